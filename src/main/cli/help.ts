@@ -7,19 +7,22 @@ import { type Style, width, wrap } from './print/style.js';
 /** Below this number of columns, descriptions are not wrapped, as in Commander. */
 const LEAST_COLUMNS = 40;
 
-/** Titles by Commander's English ones. */
+/** Titles and placeholders by Commander's English ones. */
 const TITLES: Readonly<Record<string, Message>> = {
   'Usage:': msg`Usage:`,
   'Arguments:': msg`Arguments:`,
   'Options:': msg`Options:`,
   'Global Options:': msg`Global options:`,
   'Commands:': msg`Commands:`,
+  '[options]': msg`[options]`,
+  '[command]': msg`[command]`,
 };
 
 /** Returns the help configuration. Descriptions are message templates, which are the keys of their translations. */
 export function helpIn(style: Style): HelpConfiguration {
   const { say } = style;
   const inWords = (template: string): string => say({ template, values: [] });
+  const inPlace = (usage: string): string => usage.replace(/\[\w+\]/g, (word) => say(TITLES[word] ?? word));
   const optionText = ({ description, argChoices, defaultValue, required, optional }: Option): string => {
     const more = [
       ...(argChoices === undefined ? [] : [msg`choices: ${argChoices}`]),
@@ -35,6 +38,8 @@ export function helpIn(style: Style): HelpConfiguration {
     displayWidth: width,
     boxWrap: (text, columns) => (columns < LEAST_COLUMNS ? text : wrap(text, columns)),
     styleTitle: (title) => say(TITLES[title] ?? title),
+    styleUsage: inPlace,
+    styleSubcommandTerm: inPlace,
     commandDescription: (command) => inWords(command.description()),
     subcommandDescription: (command) => inWords(command.description()),
     argumentDescription: (argument) => inWords(argument.description),

@@ -209,4 +209,6 @@ export const commandHelp: Sentences = [
   ['no host given', '没有给出主机'],
   ['Use --host USER@ADDRESS once for each host.', '请为每台主机指定一次 --host USER@ADDRESS。'],
   ['use either --on or --off', '请指定 --on 或 --off 之一'],
+  ['[options]', '[选项]'],
+  ['[command]', '[命令]'],
 ];
