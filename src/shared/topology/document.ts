@@ -1,10 +1,12 @@
 /** Edits a document written by a user: comments, order and, if possible, every other byte are kept. */
-import { type Document, isCollection, isMap, isScalar, isSeq, parseDocument, Scalar } from 'yaml';
+import { type Document, isCollection, isMap, isScalar, isSeq, parseDocument, Scalar, visit } from 'yaml';
 import { RaftyardError } from '../errors.js';
 import { type Message, msg } from '../text/message.js';
+import { type Draft, draftOf } from './draft.js';
+import { writtenAt } from './lenient.js';
 import { readTopology } from './read.js';
 import { PRINT_OPTIONS } from './serialise.js';
-import { PARSE_OPTIONS, readSource } from './source.js';
+import { PARSE_OPTIONS, readSource, valuesOf } from './source.js';
 import type { ReadResult } from './types.js';
 
 export type DocumentPath = readonly (string | number)[];
@@ -20,6 +22,10 @@ const isPlain = (value: DocumentValue): value is DocumentScalar => typeof value 
 /** An open document. Works on text only, without file access. */
 export class TopologyDocument {
   #text: string;
+  /** The parsed text with all changes so far. */
+  #document: Document | undefined;
+  /** Whether the text was printed anew: positions in the parsed document then mean nothing. */
+  #printed = false;
 
   private constructor(text: string) {
     this.#text = text;
@@ -33,6 +39,16 @@ export class TopologyDocument {
   /** Returns the current topology with all findings. */
   read(): ReadResult {
     return readTopology(this.#text);
+  }
+
+  /** Datacenters, nodes and hosts as they are now. @throws RaftyardError `invalid-topology` when the text is not readable YAML */
+  get draft(): Draft {
+    return draftOf(this.get([]));
+  }
+
+  /** Returns the value at a path as written; undefined if there is none. @throws RaftyardError `invalid-topology`, as {@link draft} */
+  get(path: DocumentPath): unknown {
+    return writtenAt(valuesOf(this.#parse()), path);
   }
 
   toString(): string {
@@ -104,6 +120,7 @@ export class TopologyDocument {
   }
 
   #parse(): Document {
+    if (this.#document !== undefined) return this.#document;
     // Editing has the same limits and restrictions as reading.
     const source = readSource(this.#text);
     const first = source.report.findings().find((f) => f.severity === 'error');
@@ -115,7 +132,8 @@ export class TopologyDocument {
           : msg`${problem} (line ${first.line}, column ${first.column ?? 1})`,
       );
     }
-    return source.document;
+    this.#document = source.document.clone();
+    return this.#document;
   }
 
   #edit(document: Document, path: DocumentPath, change: () => void): void {
@@ -124,6 +142,8 @@ export class TopologyDocument {
       change();
       this.#print(document);
     } catch (error) {
+      // The text is as before; the parsed document may be changed in part.
+      [this.#document, this.#printed] = [undefined, false];
       if (error instanceof RaftyardError) throw error;
       throw notEditable(msg`there is nothing at ${path.join('.')} that can be changed`, error);
     }
@@ -131,13 +151,14 @@ export class TopologyDocument {
 
   #print(document: Document): void {
     const printed = document.toString(PRINT_OPTIONS);
+    this.#printed = true;
     this.#text = /\r\n/.test(this.#text) ? printed.replace(/\n/g, '\r\n') : printed;
   }
 
   /** Replaces one value in the text itself; returns false if that is not safe. */
   #splice(document: Document, path: DocumentPath, value: DocumentScalar): boolean {
     const node = document.getIn(path, true);
-    if (!isScalar(node) || node.range === undefined || node.range === null || node.anchor) return false;
+    if (this.#printed || !isScalar(node) || !node.range || node.anchor || node.tag) return false;
     if (
       node.type !== Scalar.PLAIN &&
       node.type !== Scalar.QUOTE_DOUBLE &&
@@ -150,14 +171,39 @@ export class TopologyDocument {
     if (start === end || old.includes('\n')) return false;
     const candidates = typeof value === 'string' ? writeText(value, old) : [String(value)];
     for (const written of candidates) {
-      const text = this.#text.slice(0, start) + written + this.#text.slice(end);
-      const result = parseDocument(text, PARSE_OPTIONS);
-      if (result.errors.length > 0 || result.getIn(path) !== value) continue;
-      this.#text = text;
+      // Within brackets the fewest characters are plain: what is read right there is read right everywhere.
+      const alone = parseDocument(`[${written}]`, PARSE_OPTIONS);
+      const scalar = alone.get(0, true);
+      if (alone.errors.length > 0 || !isScalar(scalar) || scalar.value !== value) continue;
+      this.#text = this.#text.slice(0, start) + written + this.#text.slice(end);
+      Object.assign(node, { value, source: scalar.source, type: scalar.type, format: scalar.format });
+      shift(document, end, written.length - old.length);
       return true;
     }
     return false;
   }
+}
+
+/** Moves the positions of scalars from an offset on by a number of characters. */
+function shift(document: Document, from: number, by: number): void {
+  visit(document, {
+    Scalar(_key, { range }) {
+      range?.forEach((offset, index) => {
+        if (offset >= from) range[index] = offset + by;
+      });
+    },
+  });
+}
+
+/**
+ * Returns a text with changes, however many, for which it is parsed at most once.
+ *
+ * @throws RaftyardError `invalid-topology` when the text is not readable YAML
+ */
+export function edit(text: string, change: (document: TopologyDocument) => unknown): string {
+  const document = TopologyDocument.open(text);
+  change(document);
+  return document.toString();
 }
 
 /**

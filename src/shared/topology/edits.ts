@@ -3,9 +3,10 @@
  */
 import { RaftyardError } from '../errors.js';
 import { msg } from '../text/message.js';
-import { type DocumentPath, type DocumentValue, TopologyDocument } from './document.js';
+import { type DocumentPath, type DocumentValue, edit, TopologyDocument } from './document.js';
 import { type Draft, type DraftDatacenter, type DraftNode, defaultContainer } from './draft.js';
-import { readModel } from './model.js';
+import { fields, writtenAt } from './lenient.js';
+import { readSource } from './source.js';
 import type { Role } from './types.js';
 
 /** Position of a node in the document. */
@@ -37,13 +38,7 @@ export interface HostFields {
   readonly jump?: readonly string[];
 }
 
-const draftOf = (text: string): Draft => readModel(text).draft;
-
-function edit(text: string, change: (document: TopologyDocument) => void): string {
-  const document = TopologyDocument.open(text);
-  change(document);
-  return document.toString();
-}
+const pathOf = ({ datacenter, node }: NodeRef): DocumentPath => ['datacenters', datacenter, 'nodes', node];
 
 /** Returns the first free name among `<stem>1`, `<stem>2` … (zero-padded to `digits`: `<stem>01`). */
 export function freeName(stem: string, taken: Iterable<string | undefined>, digits = 1): string {
@@ -78,6 +73,63 @@ function nodeAt(draft: Draft, ref: NodeRef): DraftNode {
 const freeContainer = (draft: Draft): string =>
   freeName('consul', [...nodesOf(draft).map((n) => n.container)], 2);
 
+function flag(document: TopologyDocument, ref: NodeRef): void {
+  for (const [node, other] of datacenterAt(document.draft, ref.datacenter).nodes.entries()) {
+    if (node === ref.node) document.set([...other.path, 'bootstrap'], true);
+    else if (other.bootstrap) document.delete([...other.path, 'bootstrap']);
+  }
+}
+
+function flagFirstServer(document: TopologyDocument, datacenter: number): void {
+  const { nodes } = datacenterAt(document.draft, datacenter);
+  if (nodes.some((n) => n.bootstrap && n.role === 'server')) return;
+  const node = nodes.findIndex((n) => n.role === 'server');
+  if (node >= 0) flag(document, { datacenter, node });
+}
+
+const namesOf = (named: readonly { readonly name: string | undefined }[]) => named.map(({ name }) => name);
+
+function insertDatacenter(document: TopologyDocument, name?: string): number {
+  const { datacenters } = document.draft;
+  const value = { name: name ?? freeName('dc', namesOf(datacenters)), nodes: [] };
+  document.insert(['datacenters'], datacenters.length, value);
+  return datacenters.length;
+}
+
+function insertNode(document: TopologyDocument, given: NewNode): { ref: NodeRef; name: string } {
+  if (document.draft.datacenters.length === 0) insertDatacenter(document);
+  const { draft } = document;
+  const datacenter = given.datacenter ?? 0;
+  const target = datacenterAt(draft, datacenter);
+  let host = given.host ?? freeHosts(draft)[0];
+  if (host === undefined) {
+    host = freeName('docker', namesOf(draft.hosts), 2);
+    document.insert(['hosts'], draft.hosts.length, { name: host, address: '' });
+  }
+  const name = given.name ?? freeName(given.role === 'server' ? 'node' : 'client', namesOf(nodesOf(draft)));
+  const servers = target.nodes.filter((n) => n.role === 'server');
+  const bootstrap = given.role === 'server' && (given.bootstrap === true || servers.length === 0);
+  const ref = { datacenter, node: target.nodes.length };
+  document.insert([...target.path, 'nodes'], ref.node, {
+    name,
+    host,
+    role: given.role,
+    ...(bootstrap ? { bootstrap: true } : {}),
+    container: freeContainer(draft),
+  });
+  if (bootstrap && servers.length > 0) flag(document, ref);
+  return { ref, name };
+}
+
+function deleteNodes(document: TopologyDocument, refs: readonly NodeRef[]): void {
+  // Last first, so that the remaining indexes stay valid.
+  const order = [...refs].sort((a, b) => b.datacenter - a.datacenter || b.node - a.node);
+  const { draft } = document;
+  const lost = new Set(order.filter((ref) => nodeAt(draft, ref).bootstrap).map((ref) => ref.datacenter));
+  for (const ref of order) document.delete(pathOf(ref));
+  for (const datacenter of lost) flagFirstServer(document, datacenter);
+}
+
 /**
  * Adds a node with a unique name and container name. The first server of a datacenter gets the bootstrap flag; if another server is to have
  * it, the flag moves there.
@@ -85,155 +137,68 @@ const freeContainer = (draft: Draft): string =>
  * @throws RaftyardError `invalid-topology` when the text is not readable YAML, `usage` for a missing datacenter
  */
 export function addNode(text: string, given: NewNode): { text: string; ref: NodeRef; name: string } {
-  let now = text;
-  let draft = draftOf(now);
-  if (draft.datacenters.length === 0) {
-    now = addDatacenter(now).text;
-    draft = draftOf(now);
-  }
-  const datacenter = given.datacenter ?? 0;
-  const target = datacenterAt(draft, datacenter);
-  let host = given.host ?? freeHosts(draft)[0];
-  if (host === undefined) {
-    host = freeName(
-      'docker',
-      draft.hosts.map((h) => h.name),
-      2,
-    );
-    now = addHosts(now, [{ name: host, address: '' }]);
-  }
-  const stem = given.role === 'server' ? 'node' : 'client';
-  const name =
-    given.name ??
-    freeName(
-      stem,
-      nodesOf(draft).map((n) => n.name),
-    );
-  const servers = target.nodes.filter((n) => n.role === 'server');
-  const bootstrap = given.role === 'server' && (given.bootstrap === true || servers.length === 0);
-  const value: Record<string, DocumentValue> = {
-    name,
-    host,
-    role: given.role,
-    ...(bootstrap ? { bootstrap: true } : {}),
-    container: freeContainer(draft),
-  };
-  const node = target.nodes.length;
-  now = edit(now, (document) => document.insert(['datacenters', datacenter, 'nodes'], node, value));
-  const ref = { datacenter, node };
-  return { text: bootstrap && servers.length > 0 ? setBootstrap(now, ref) : now, ref, name };
+  const document = TopologyDocument.open(text);
+  return { ...insertNode(document, given), text: document.toString() };
 }
 
 /** Removes nodes; their hosts stay. If a datacenter loses its bootstrap server, its first remaining server gets the flag. */
-export function removeNodes(text: string, refs: readonly NodeRef[]): string {
-  // Last first, so that the remaining indexes stay valid.
-  const order = [...refs].sort((a, b) => b.datacenter - a.datacenter || b.node - a.node);
-  const draft = draftOf(text);
-  const lost = new Set(order.filter((ref) => nodeAt(draft, ref).bootstrap).map((ref) => ref.datacenter));
-  let now = edit(text, (document) => {
-    for (const ref of order) document.delete(['datacenters', ref.datacenter, 'nodes', ref.node]);
-  });
-  for (const datacenter of lost) now = flagFirstServer(now, datacenter);
-  return now;
-}
-
-function flagFirstServer(text: string, datacenter: number): string {
-  const nodes = datacenterAt(draftOf(text), datacenter).nodes;
-  if (nodes.some((n) => n.bootstrap && n.role === 'server')) return text;
-  const first = nodes.findIndex((n) => n.role === 'server');
-  return first < 0 ? text : setBootstrap(text, { datacenter, node: first });
-}
+export const removeNodes = (text: string, refs: readonly NodeRef[]): string =>
+  edit(text, (document) => deleteNodes(document, refs));
 
 /** Sets the bootstrap flag on one server of a datacenter, and removes it from the others. */
-export function setBootstrap(text: string, ref: NodeRef): string {
-  const { nodes } = datacenterAt(draftOf(text), ref.datacenter);
-  return edit(text, (document) => {
-    for (const [node, other] of nodes.entries()) {
-      const path: DocumentPath = ['datacenters', ref.datacenter, 'nodes', node, 'bootstrap'];
-      if (node === ref.node) document.set(path, true);
-      else if (other.bootstrap) document.delete(path);
-    }
-  });
-}
+export const setBootstrap = (text: string, ref: NodeRef): string =>
+  edit(text, (document) => flag(document, ref));
 
 /** Changes a node's role; clients lose the bootstrap flag. */
 export function setRole(text: string, ref: NodeRef, role: Role): string {
-  const path: DocumentPath = ['datacenters', ref.datacenter, 'nodes', ref.node];
-  const had = nodeAt(draftOf(text), ref).bootstrap;
-  const now = edit(text, (document) => {
+  return edit(text, (document) => {
+    const { bootstrap, path } = nodeAt(document.draft, ref);
     document.set([...path, 'role'], role);
     if (role === 'client') document.delete([...path, 'bootstrap']);
+    if (bootstrap || role === 'server') flagFirstServer(document, ref.datacenter);
   });
-  return had || role === 'server' ? flagFirstServer(now, ref.datacenter) : now;
 }
 
 /** Moves a node to the end of another datacenter. Returns its new position. */
 export function moveNode(text: string, ref: NodeRef, datacenter: number): { text: string; ref: NodeRef } {
   if (ref.datacenter === datacenter) return { text, ref };
-  const draft = draftOf(text);
+  const document = TopologyDocument.open(text);
+  const { draft } = document;
   const node = datacenterAt(draft, datacenter).nodes.length;
-  const flagged = nodeAt(draft, ref).bootstrap;
-  const value = valueAt(text, ['datacenters', ref.datacenter, 'nodes', ref.node]);
+  const value = document.get(nodeAt(draft, ref).path);
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     throw new RaftyardError('invalid-topology', msg`the node is not a mapping and cannot be moved`);
   }
   const { bootstrap: _flag, ...rest } = value as Record<string, DocumentValue>;
-  let now = edit(text, (document) => {
-    document.insert(['datacenters', datacenter, 'nodes'], node, rest);
-    document.delete(['datacenters', ref.datacenter, 'nodes', ref.node]);
-  });
-  if (flagged) now = flagFirstServer(now, ref.datacenter);
-  return { text: flagFirstServer(now, datacenter), ref: { datacenter, node } };
+  document.insert(['datacenters', datacenter, 'nodes'], node, rest);
+  deleteNodes(document, [ref]);
+  flagFirstServer(document, datacenter);
+  return { text: document.toString(), ref: { datacenter, node } };
 }
 
 /** Returns the value at a path as written; undefined if there is none. */
-export function valueAt(text: string, path: DocumentPath): unknown {
-  let value: unknown = readModel(text).value;
-  for (const step of path) {
-    if (typeof value !== 'object' || value === null) return undefined;
-    value = (value as Record<string | number, unknown>)[step];
-  }
-  return value;
-}
+export const valueAt = (text: string, path: DocumentPath): unknown => writtenAt(readSource(text).value, path);
 
 /** Copies nodes onto free hosts (or new entries) in the same datacenter, without the bootstrap flag. */
 export function duplicateNodes(text: string, refs: readonly NodeRef[]): { text: string; refs: NodeRef[] } {
-  let now = text;
-  const made: NodeRef[] = [];
-  for (const ref of refs) {
-    const node = nodeAt(draftOf(now), ref);
-    const added = addNode(now, {
-      datacenter: ref.datacenter,
-      role: node.role === 'client' ? 'client' : 'server',
-    });
-    now = added.text;
-    made.push(added.ref);
-  }
-  return { text: now, refs: made };
+  const document = TopologyDocument.open(text);
+  const { draft } = document;
+  const made = refs.map((ref) => {
+    const role = nodeAt(draft, ref).role === 'client' ? 'client' : 'server';
+    return insertNode(document, { datacenter: ref.datacenter, role }).ref;
+  });
+  return { text: document.toString(), refs: made };
 }
 
 /** Adds an empty datacenter, by default named dc1, dc2 … */
 export function addDatacenter(text: string, name?: string): { text: string; datacenter: number } {
-  const { datacenters } = draftOf(text);
-  const value = {
-    name:
-      name ??
-      freeName(
-        'dc',
-        datacenters.map((d) => d.name),
-      ),
-    nodes: [],
-  };
-  const now = edit(text, (document) => document.insert(['datacenters'], datacenters.length, value));
-  return { text: now, datacenter: datacenters.length };
+  const document = TopologyDocument.open(text);
+  return { datacenter: insertDatacenter(document, name), text: document.toString() };
 }
 
 /** Removes a datacenter with its nodes; the hosts stay. */
-export function removeDatacenter(text: string, datacenter: number): string {
-  return edit(text, (document) => {
-    document.delete(['datacenters', datacenter]);
-  });
-}
+export const removeDatacenter = (text: string, datacenter: number): string =>
+  edit(text, (document) => document.delete(['datacenters', datacenter]));
 
 function hostValue(host: HostFields): Record<string, DocumentValue> {
   const { name, address, advertise, advertiseWan, user, port, identity, password, sudoPassword, jump } = host;
@@ -256,30 +221,30 @@ function hostValue(host: HostFields): Record<string, DocumentValue> {
 
 /** Appends hosts to the inventory; secrets only as references (`prompt`, `env:`, `file:`). */
 export function addHosts(text: string, hosts: readonly HostFields[]): string {
-  const at = draftOf(text).hosts.length;
   return edit(text, (document) => {
+    const at = document.draft.hosts.length;
     for (const [i, host] of hosts.entries()) document.insert(['hosts'], at + i, hostValue(host));
   });
 }
 
 /** Removes a host from the inventory, with the nodes on it. */
 export function removeHost(text: string, host: number): string {
-  const draft = draftOf(text);
-  const name = draft.hosts[host]?.name;
-  const refs = draft.datacenters.flatMap((dc, datacenter) =>
-    dc.nodes.flatMap((n, node) => (name !== undefined && n.host === name ? [{ datacenter, node }] : [])),
-  );
-  const now = refs.length === 0 ? text : removeNodes(text, refs);
-  return edit(now, (document) => {
+  return edit(text, (document) => {
+    const { draft } = document;
+    const name = draft.hosts[host]?.name;
+    const refs = draft.datacenters.flatMap((dc, datacenter) =>
+      dc.nodes.flatMap((n, node) => (name !== undefined && n.host === name ? [{ datacenter, node }] : [])),
+    );
+    deleteNodes(document, refs);
     document.delete(['hosts', host]);
   });
 }
 
 /** Renames a host, including the references in nodes and jump hosts. */
 export function renameHost(text: string, host: number, name: string): string {
-  const draft = draftOf(text);
-  const old = draft.hosts[host]?.name;
   return edit(text, (document) => {
+    const { draft } = document;
+    const old = draft.hosts[host]?.name;
     document.set(['hosts', host, 'name'], name);
     if (old === undefined) return;
     for (const node of nodesOf(draft)) if (node.host === old) document.set([...node.path, 'host'], name);
@@ -291,35 +256,36 @@ export function renameHost(text: string, host: number, name: string): string {
 
 /** Moves a node to another host. Removes the previous entry if it was only a placeholder without an address. */
 export function assignHost(text: string, ref: NodeRef, host: string): string {
-  const draft = draftOf(text);
-  const before = nodeAt(draft, ref).host;
-  const now = edit(text, (document) =>
-    document.set(['datacenters', ref.datacenter, 'nodes', ref.node, 'host'], host),
-  );
-  const index = draft.hosts.findIndex((h) => h.name === before);
-  const placeholder = before !== undefined && before !== host && draft.hosts[index]?.address === '';
-  const shared = nodesOf(draftOf(now)).some((n) => n.host === before);
-  if (!placeholder || shared) return now;
-  return edit(now, (document) => {
-    document.delete(['hosts', index]);
+  return edit(text, (document) => {
+    const before = nodeAt(document.draft, ref).host;
+    document.set([...pathOf(ref), 'host'], host);
+    const { draft } = document;
+    const index = draft.hosts.findIndex((h) => h.name === before);
+    const placeholder = before !== undefined && draft.hosts[index]?.address === '';
+    if (placeholder && !nodesOf(draft).some((n) => n.host === before)) document.delete(['hosts', index]);
   });
 }
 
 /** Renames a node. The container keeps its name: a default name is written into the document first. */
 export function renameNode(text: string, ref: NodeRef, name: string): string {
-  const path: DocumentPath = ['datacenters', ref.datacenter, 'nodes', ref.node];
-  const node = nodeAt(draftOf(text), ref);
   return edit(text, (document) => {
-    if (valueAt(text, [...path, 'container']) === undefined && node.name !== undefined)
-      document.set([...path, 'container'], defaultContainer(node.name));
+    const { path, name: old } = nodeAt(document.draft, ref);
+    if (document.get([...path, 'container']) === undefined && old !== undefined)
+      document.set([...path, 'container'], defaultContainer(old));
     document.set([...path, 'name'], name);
   });
 }
 
-/** Sets a value, or removes it if `undefined`, which restores the default. */
+/** Mappings that have no meaning when empty. */
+const OPTIONAL: ReadonlySet<unknown> = new Set(['ssh', 'secure', 'dns', 'pull']);
+
+/** Sets a value, or removes it if `undefined`, which restores the default; a mapping of options goes with its last entry. */
 export function setField(text: string, path: DocumentPath, value: DocumentValue | undefined): string {
   return edit(text, (document) => {
-    if (value === undefined) document.delete(path);
-    else document.set(path, value);
+    if (value !== undefined) return document.set(path, value);
+    document.delete(path);
+    const parent = path.slice(0, -1);
+    if (OPTIONAL.has(parent.at(-1)) && Object.keys(fields(document.get(parent))).length === 0)
+      document.delete(parent);
   });
 }

@@ -15,6 +15,7 @@ export {
 export type { Draft, DraftDatacenter, DraftHost, DraftNode } from './draft.js';
 
 export * from './edits.js';
+export { writtenAt } from './lenient.js';
 export { type DocumentModel, readModel } from './model.js';
 
 export { DEFAULT_WORKDIR, readTopology, sshSettings } from './read.js';

@@ -11,3 +11,13 @@ export const list = (value: unknown): readonly unknown[] => (Array.isArray(value
 
 /** Returns the value if it is a string, else undefined. */
 export const text = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
+
+/** Returns the value at a path below a value; undefined if there is none. */
+export function writtenAt(value: unknown, path: readonly PropertyKey[]): unknown {
+  let current = value;
+  for (const segment of path) {
+    if (typeof current !== 'object' || current === null || !Object.hasOwn(current, segment)) return undefined;
+    current = (current as Record<PropertyKey, unknown>)[segment];
+  }
+  return current;
+}

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { isMessage, type Message, msg } from '../text/message.js';
 import { MAX_UPSTREAM, searchDomain, upstreamAddress } from './dns.js';
 import * as rule from './fields.js';
+import { writtenAt } from './lenient.js';
 import { registryMirror, registryUser } from './pull.js';
 import type { Path, Report } from './report.js';
 import { check, service } from './services-shape.js';
@@ -125,15 +126,6 @@ const TYPES: Readonly<Record<string, Message>> = {
   record: MAPPING,
 };
 
-function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
-  let current = value;
-  for (const segment of path) {
-    if (typeof current !== 'object' || current === null || !Object.hasOwn(current, segment)) return undefined;
-    current = (current as Record<PropertyKey, unknown>)[segment];
-  }
-  return current;
-}
-
 const INVALID = msg`is not valid here`;
 
 /** Reports schema errors as findings. Returns the document if there are none, else undefined. */
@@ -142,7 +134,7 @@ export function checkShape(value: unknown, report: Report): WrittenDocument | un
   if (result.success) return result.data;
   for (const issue of result.error.issues) {
     const path = issue.path.map((s) => (typeof s === 'number' ? s : String(s)));
-    const given = valueAt(value, path);
+    const given = writtenAt(value, path);
     if (issue.code === 'unrecognized_keys') {
       for (const key of issue.keys) {
         report.add(

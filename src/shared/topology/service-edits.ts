@@ -1,7 +1,7 @@
 /** Edits of services and their checks from the inspector: text in, text out, comments kept. */
-import { type DocumentPath, type DocumentValue, TopologyDocument } from './document.js';
-import { type NodeRef, valueAt } from './edits.js';
-import { list } from './lenient.js';
+import { type DocumentPath, type DocumentValue, edit } from './document.js';
+import { freeName, type NodeRef, valueAt } from './edits.js';
+import { text as asText, fields, list } from './lenient.js';
 import { CHECK_KINDS, type CheckKind } from './services-shape.js';
 
 const servicesAt = ({ datacenter, node }: NodeRef): DocumentPath => [
@@ -12,12 +12,6 @@ const servicesAt = ({ datacenter, node }: NodeRef): DocumentPath => [
   'services',
 ];
 
-function edit(text: string, change: (document: TopologyDocument) => void): string {
-  const document = TopologyDocument.open(text);
-  change(document);
-  return document.toString();
-}
-
 /** Removes an entry from a list; removes the list as well if it was the last entry. */
 function without(text: string, path: DocumentPath, index: number): string {
   const last = list(valueAt(text, path)).length <= 1;
@@ -26,23 +20,12 @@ function without(text: string, path: DocumentPath, index: number): string {
   });
 }
 
-/** Returns the first unused name among service1, service2 … on the node. */
-function freeService(names: readonly unknown[]): string {
-  for (let n = 1; ; n++) if (!names.includes(`service${n}`)) return `service${n}`;
-}
-
 /** Appends a service to a node's list. */
 export function addService(text: string, ref: NodeRef): string {
   const path = servicesAt(ref);
   const there = list(valueAt(text, path));
-  const taken = there.flatMap((entry) => {
-    const { name, id } = (typeof entry === 'object' && entry !== null ? entry : {}) as Record<
-      string,
-      unknown
-    >;
-    return [name, id];
-  });
-  return edit(text, (document) => document.insert(path, there.length, { name: freeService(taken) }));
+  const taken = there.flatMap((entry) => [asText(fields(entry)['name']), asText(fields(entry)['id'])]);
+  return edit(text, (document) => document.insert(path, there.length, { name: freeName('service', taken) }));
 }
 
 /** Returns the document without the node’s service at that index. */

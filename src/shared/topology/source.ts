@@ -24,6 +24,7 @@ const MAX_DEPTH = 12;
 const MAX_ITEMS = 2000;
 
 export interface Source {
+  /** Shared by all readers of the same text: change only a clone. */
   readonly document: Document | undefined;
   /** Plain objects, arrays and scalars; `undefined` if the text could not be parsed. */
   readonly value: unknown;
@@ -70,8 +71,18 @@ function nestsTooDeep(text: string): boolean {
   return /(?:[-?:][ \t]+){100}/.test(text);
 }
 
+interface Parsed {
+  readonly text: string;
+  readonly document: Document;
+  readonly lines: LineCounter;
+}
+
+/** An edit begins with the text that the editor has read last: it is not parsed a second time. */
+let latest: Parsed | undefined;
+
 /** Parses the first document of a text. A second one is reported as an error; the rest of the text is not parsed. */
-function parse(text: string, lines: LineCounter): Document {
+function parse(text: string): Parsed {
+  const lines = new LineCounter();
   let errors = 0;
   function* tokens() {
     for (const token of new Parser(lines.addNewLine).parse(text)) {
@@ -88,7 +99,7 @@ function parse(text: string, lines: LineCounter): Document {
       break;
     }
   }
-  return first ?? new Document(null, PARSE_OPTIONS);
+  return { text, document: first ?? new Document(null, PARSE_OPTIONS), lines };
 }
 
 /** Parses a text; YAML features that a topology does not need are reported as findings. */
@@ -100,13 +111,12 @@ export function readSource(text: string): Source {
   };
   if (text.length > MAX_TEXT) return fail('too-large', msg`the document is larger than 512 KiB`);
   if (nestsTooDeep(text)) return fail('too-deep', TOO_DEEP);
-  const lines = new LineCounter();
-  let document: Document;
   try {
-    document = parse(text, lines);
+    if (latest?.text !== text) latest = parse(text);
   } catch {
     return fail('too-deep', TOO_DEEP);
   }
+  const { document, lines } = latest;
   const placeOf = (offset: number): Place => {
     const { line, col } = lines.linePos(offset);
     return { line: Math.max(1, line), column: Math.max(1, col) };
@@ -121,6 +131,10 @@ export function readSource(text: string): Source {
   const value = reader.read(document.contents, [], 0);
   return { document, value, report, readable: true };
 }
+
+/** Returns the plain values of a document that is being edited. */
+export const valuesOf = (document: Document): unknown =>
+  new Reader(new Report(), () => ({ line: 1, column: 1 })).read(document.contents, [], 0);
 
 const startOf = (node: unknown): number | undefined => {
   const range = (node as { range?: readonly number[] | null } | null | undefined)?.range;
@@ -212,7 +226,8 @@ class Reader {
     for (const pair of items.slice(0, MAX_ITEMS)) {
       if (!isPair(pair)) continue;
       const at = { place: this.#place(pair.key) ?? place };
-      const raw = isScalar(pair.key) ? pair.key.value : undefined;
+      // An edit adds keys as plain strings.
+      const raw = isScalar(pair.key) ? pair.key.value : pair.key;
       if (raw === undefined || raw === null || typeof raw === 'object') {
         this.report.add('bad-key', path, msg`a key must be a plain word`, at);
         continue;

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Parser } from 'yaml';
 import {
   addDatacenter,
   addHosts,
@@ -130,5 +131,31 @@ describe('edits', () => {
         },
       ),
     );
+  });
+});
+
+describe('an edit of the text that was read last', () => {
+  const first = { datacenter: 0, node: 0 };
+  const two = addDatacenter(three).text;
+  it.each<[string, (text: string) => string]>([
+    ['a value', (text) => setField(text, ['name'], 'other')],
+    ['a new host name', (text) => renameHost(text, 0, 'a-much-longer-name')],
+    ['a new bootstrap server', (text) => addNode(text, { role: 'server', bootstrap: true }).text],
+    ['copies', (text) => duplicateNodes(text, [first, first]).text],
+    ['a move', (text) => moveNode(text, first, 1).text],
+    ['a host less', (text) => removeHost(text, 0)],
+  ])('parses the document once, and leaves the former text as it was read: %s', (_what, change) => {
+    const before = readModel(two);
+    const parse = vi.spyOn(Parser.prototype, 'parse');
+    onTestFinished(() => parse.mockRestore());
+    const text = change(two);
+    expect(readModel(two)).toEqual(before);
+    expect(readModel(text).value).not.toEqual(before.value);
+    expect(parse.mock.calls.filter(([source]) => source.includes('datacenters'))).toEqual([[text]]);
+  });
+
+  it('changes no other byte where it replaces several values', () => {
+    const text = 'hosts: [{name:   a}]  # kept\ndatacenters: [{nodes: [{host: "a"},  {host: a}]}]\n';
+    expect(renameHost(text, 0, 'longer')).toBe(text.replace(/\ba\b/g, 'longer'));
   });
 });

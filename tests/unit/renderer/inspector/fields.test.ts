@@ -11,10 +11,10 @@ import {
   nearestField,
   otherFindings,
   toleranceOf,
-  writtenAt,
 } from '../../../../src/renderer/features/topology/inspector/fields.js';
 import { msg } from '../../../../src/shared/text/index.js';
 import type { Finding } from '../../../../src/shared/topology/index.js';
+import { writtenAt } from '../../../../src/shared/topology/index.js';
 
 const finding = (...path: (string | number)[]): Finding => ({
   code: 'empty',

@@ -1,10 +1,15 @@
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
-import { DEFAULT_SEARCH, DEFAULT_WORKDIR, SECURE_PARTS } from '../../../../shared/topology/index.js';
+import {
+  DEFAULT_SEARCH,
+  DEFAULT_WORKDIR,
+  SECURE_PARTS,
+  writtenAt,
+} from '../../../../shared/topology/index.js';
 import { documentName, useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { write } from './edit.js';
-import { asText, multiplierKind, writtenAt } from './fields.js';
+import { asText, multiplierKind } from './fields.js';
 import { ImageField } from './ImageField.js';
 import { ImageSource } from './ImageSource.js';
 import { ChoiceField, LinesField, NumberField, SwitchField, TextField, useWritten } from './inputs.js';

@@ -1,14 +1,14 @@
 import { Button } from '@mantine/core';
 import { Pin, PinOff } from 'lucide-react';
 import { useTranslation } from 'react-i18next';
-import { setField } from '../../../../shared/topology/index.js';
+import { setField, writtenAt } from '../../../../shared/topology/index.js';
 import { withoutDigest } from '../../../../shared/values/index.js';
 import { call } from '../../../lib/ipc.js';
 import { useTask } from '../../../lib/tasks.js';
 import { useDocument } from '../../../stores/document.js';
 import { ErrorNote } from '../../../ui/parts.js';
 import { change, write } from './edit.js';
-import { asText, writtenAt } from './fields.js';
+import { asText } from './fields.js';
 import { TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { useSetting } from './Section.js';

@@ -13,6 +13,7 @@ import {
   setBootstrap,
   setRole,
   type Topology,
+  writtenAt,
 } from '../../../../shared/topology/index.js';
 import { isIpAddress } from '../../../../shared/values/index.js';
 import { runCommand } from '../../../commands/commands.js';
@@ -20,7 +21,7 @@ import { copyText } from '../../../commands/notify.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { change, rename, write } from './edit.js';
-import { asText, commandLines, writtenAt } from './fields.js';
+import { asText, commandLines } from './fields.js';
 import { type Choice, ChoiceField, LinesField, SwitchField, TextField } from './inputs.js';
 import styles from './inspector.module.css';
 import { LiveFacts } from './LiveFacts.js';

@@ -14,10 +14,10 @@ import {
   removeCheck,
   removeService,
   setCheckKind,
+  writtenAt,
 } from '../../../../shared/topology/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { change, write } from './edit.js';
-import { writtenAt } from './fields.js';
 import { ChoiceField, LinesField, MetaField, SwitchField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 

@@ -1,15 +1,17 @@
 /** Fields of the SSH login: sources of secrets, private key, jump hosts, connection test. */
+
 import { Button, MultiSelect, Select, TextInput } from '@mantine/core';
 import { CircleCheck, PlugZap } from 'lucide-react';
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { HostTest } from '../../../../shared/ipc/index.js';
 import type { DocumentPath } from '../../../../shared/topology/index.js';
+import { writtenAt } from '../../../../shared/topology/index.js';
 import { testFacts, testHost } from '../../../lib/login.js';
 import { useDocument } from '../../../stores/document.js';
 import { ChooseKeyFile, ErrorNote } from '../../../ui/parts.js';
 import { useDraft, write } from './edit.js';
-import { asList, hostInputOf, writtenAt } from './fields.js';
+import { asList, hostInputOf } from './fields.js';
 import { ChoiceField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { Field, type FieldProps } from './Panel.js';

@@ -5,11 +5,11 @@ import {
   type DocumentPath,
   type DocumentValue,
   setField,
-  valueAt,
+  writtenAt,
 } from '../../../../shared/topology/index.js';
 import { attempt } from '../../../commands/notify.js';
 import { useDocument } from '../../../stores/document.js';
-import { fieldKey, writtenAt } from './fields.js';
+import { fieldKey } from './fields.js';
 
 const mergeWord = (path: DocumentPath): string => `field:${fieldKey(path)}`;
 
@@ -22,19 +22,7 @@ export function change(apply: (text: string) => string, merge?: string): void {
 export function write(path: DocumentPath, value: DocumentValue | undefined): void {
   // Removing an entry whose parent mapping is missing would throw.
   if (value === undefined && writtenAt(useDocument.getState().model.value, path) === undefined) return;
-  change((text) => withoutEmpty(setField(text, path, value), path), mergeWord(path));
-}
-
-/** Mappings that have no meaning when empty. */
-const OPTIONAL: ReadonlySet<unknown> = new Set(['ssh', 'secure', 'dns', 'pull']);
-
-/** Removes such a mapping when its last entry is removed. */
-function withoutEmpty(text: string, path: DocumentPath): string {
-  const parent = path.slice(0, -1);
-  if (!OPTIONAL.has(parent.at(-1))) return text;
-  const left = valueAt(text, parent);
-  const empty = typeof left === 'object' && left !== null && Object.keys(left).length === 0;
-  return empty ? setField(text, parent, undefined) : text;
+  change((text) => setField(text, path, value), mergeWord(path));
 }
 
 /** Runs an edit that affects more than the field itself, merged into the undo step of typing in that field. */

@@ -2,6 +2,7 @@
 
 import type { HostInput } from '../../../../shared/ipc/index.js';
 import type { DocumentPath, Finding } from '../../../../shared/topology/index.js';
+import { writtenAt } from '../../../../shared/topology/index.js';
 import { quorumOf } from '../../../../shared/values/index.js';
 
 /** Returns the key of a field: its path in the document. */
@@ -31,16 +32,6 @@ export function otherFindings(
 export function nearestField(keys: readonly string[], path: string): string | undefined {
   const above = keys.filter((key) => path === key || path.startsWith(`${key}.`));
   return above.toSorted((a, b) => b.length - a.length)[0] ?? keys.find((key) => key.startsWith(`${path}.`));
-}
-
-/** Returns the value at a path; undefined if there is none. */
-export function writtenAt(value: unknown, path: DocumentPath): unknown {
-  let current = value;
-  for (const step of path) {
-    if (typeof current !== 'object' || current === null || !Object.hasOwn(current, step)) return undefined;
-    current = (current as Record<string | number, unknown>)[step];
-  }
-  return current;
 }
 
 /** Returns a value as text for a text field, including values of the wrong type, e.g. a bare number. */

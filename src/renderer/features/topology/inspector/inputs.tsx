@@ -1,18 +1,11 @@
 /** Input types of the inspector; each reads and writes the document at its path. */
+
 import { NumberInput, Select, Switch, Textarea, TextInput } from '@mantine/core';
 import { type ReactNode, useId } from 'react';
+import { writtenAt } from '../../../../shared/topology/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useDraft, write } from './edit.js';
-import {
-  asList,
-  asText,
-  fieldKey,
-  linesToList,
-  linesToMeta,
-  listToLines,
-  metaToLines,
-  writtenAt,
-} from './fields.js';
+import { asList, asText, fieldKey, linesToList, linesToMeta, listToLines, metaToLines } from './fields.js';
 import styles from './inspector.module.css';
 import { Field, type FieldProps, Glossary, useNotes } from './Panel.js';
 import { useSetting } from './Section.js';

@@ -1,6 +1,6 @@
 /** The cluster's settings by section, and which of them differ from their defaults. Pure. */
-import { DEFAULT_WORKDIR, type DocumentPath } from '../../../../shared/topology/index.js';
-import { fieldKey, writtenAt } from './fields.js';
+import { DEFAULT_WORKDIR, type DocumentPath, writtenAt } from '../../../../shared/topology/index.js';
+import { fieldKey } from './fields.js';
 
 /** Settings of each section, in the order in which they are shown. */
 export const SECTIONS = {
