@@ -4,8 +4,15 @@ import type { SomeHandlers } from '../ipc/gateway.js';
 import type { SettingsStore } from '../store/settings.js';
 import type { MainWindow } from './main-window.js';
 import type { AppMenu } from './menu.js';
-import { PAGES } from './pages.js';
 import type { Updates } from './updates.js';
+
+/** The external pages that the app can open, by name: the renderer cannot pass a URL. */
+export const PAGES = {
+  guide: 'https://raftyard.example/guide',
+  issues: 'https://raftyard.example/issues',
+  releases: 'https://raftyard.example/releases',
+  'consul-docs': 'https://developer.hashicorp.com/consul/docs',
+} as const;
 
 interface AppHandlerDeps {
   readonly window: MainWindow;

@@ -1,5 +1,6 @@
-/** Reads the input of commands: topology documents and saved plans. */
+/** Files of commands: reads topology documents and saved plans, and writes output without overwriting it unasked. */
 import { createReadStream } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { RaftyardError } from '../../shared/errors.js';
 import type { PlanOptions } from '../../shared/plan/index.js';
@@ -7,6 +8,8 @@ import type { Plan } from '../../shared/plan/types.js';
 import { msg } from '../../shared/text/index.js';
 import { readTopology } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';
+import { writeFileAtomic } from '../store/atomic.js';
+import { fileError } from '../store/file-error.js';
 import { utf8Text } from '../store/topology-file.js';
 import { InvalidTopology } from './exit.js';
 
@@ -120,4 +123,23 @@ function asSavedPlan(
     },
     id: plan.id,
   };
+}
+
+/** Writes a new file; an existing one with the same content is accepted. @throws RaftyardError conflict if it has other content, io */
+export async function writeNew(file: string, content: string, force: boolean, mode = 0o644): Promise<void> {
+  try {
+    const old = force ? null : await readFile(file, 'utf8').catch(absent);
+    if (old !== null && old !== content)
+      throw new RaftyardError('conflict', msg`${file} already exists`, {
+        hint: msg`Choose another name, or use --force to overwrite it.`,
+      });
+    await writeFileAtomic(file, content, mode);
+  } catch (error) {
+    throw fileError(`${file} cannot be written`, error);
+  }
+}
+
+function absent(error: NodeJS.ErrnoException): null {
+  if (error.code === 'ENOENT') return null;
+  throw error;
 }

@@ -4,8 +4,8 @@ import { english } from '../../shared/text/index.js';
 import { has } from '../../shared/versions/index.js';
 import type { Asking } from './acl.js';
 import { expectedIn, selfBase } from './fields.js';
-import { integers, parseJson } from './integers.js';
 import { unexpectedForm } from './refusals.js';
+import { integers, parseJson } from './schemas.js';
 
 const PATH = '/v1/operator/autopilot/configuration';
 

@@ -6,16 +6,14 @@ import type { Host } from '../../shared/topology/types.js';
 import { parseEndpoint } from '../../shared/values/index.js';
 import type { HostConnection, HttpRequest, HttpResponse, Listener } from '../host/types.js';
 import { type AclApi, aclMethods } from './acl.js';
-import { TOKEN_HEADER, type TokenSource } from './authorised.js';
+import { recipientOf, TOKEN_HEADER, type TokenSource, verified } from './authorised.js';
 import { type AutopilotApi, autopilotMethods } from './autopilot.js';
 import { execHttp } from './exec-http.js';
-import { parseJson } from './integers.js';
 import { type KeyringApi, keyringMethods } from './keyring.js';
 import { type LookupApi, lookupMethods } from './lookup.js';
 import { type MembershipApi, membershipMethods } from './membership.js';
 import { type Metrics, metricsAnswer } from './metrics.js';
 import { datacenterQuery, type OtherDatacenter } from './other-datacenter.js';
-import { recipientOf, verified } from './recipient.js';
 import { ABSENT, Absent, LIMITED, refusalOf, Unreadable, unexpectedForm } from './refusals.js';
 import {
   type AutopilotHealth,
@@ -29,6 +27,7 @@ import {
   leaderAnswer,
   type Member,
   membersAnswer,
+  parseJson,
   peersAnswer,
   type RaftConfiguration,
   raftAnswer,

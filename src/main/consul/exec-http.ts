@@ -1,8 +1,27 @@
-/** Sends HTTP requests from inside the agent's container, for hosts whose sshd refuses TCP forwarding. */
+/** Runs programs inside the agent's container, and sends HTTP requests from there for hosts whose sshd refuses TCP forwarding. */
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
+import { outputOf } from '../host/docker/stream.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../host/types.js';
-import { runInContainer } from './container-exec.js';
+
+/** Limits for both streams in bytes, and for silence in milliseconds; these programs exit within 30 s. */
+const BOUNDS = { mostBytes: 16 * 1024 * 1024, silenceMs: 60_000 };
+
+/** Returns the output of a program run in a container. @throws Docker's errors; RaftyardError timeout, cancelled, docker-failed */
+export async function runInContainer(
+  connection: HostConnection,
+  container: string,
+  argv: readonly string[],
+  signal?: AbortSignal,
+): Promise<{ readonly stdout: string; readonly stderr: string }> {
+  const docker = await connection.docker();
+  const abortable = signal === undefined ? {} : { abortSignal: signal };
+  const exec = await docker
+    .getContainer(container)
+    .exec({ Cmd: [...argv], AttachStdout: true, AttachStderr: true, ...abortable });
+  const stream = await exec.start({ Tty: false, ...abortable });
+  return await outputOf(stream, { ...BOUNDS, host: connection.host.name, signal });
+}
 
 /**
  * $1 method, $2 port, $3 path, $4 body. curl and nc print the whole HTTP response; busybox's wget supports only GET and prints the status

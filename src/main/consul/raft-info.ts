@@ -1,7 +1,7 @@
 /** Reads a server's Raft state with `consul info`, because the API does not report it before 0.7. */
 import { measuredMs } from '../../shared/values/index.js';
 import type { HostConnection } from '../host/types.js';
-import { runInContainer } from './container-exec.js';
+import { runInContainer } from './exec-http.js';
 import type { Self } from './self.js';
 
 const TIMEOUT_MS = 10_000;

@@ -2,8 +2,8 @@
 import { RaftyardError } from '../../shared/errors.js';
 import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
-import { originalOf } from '../store/copies.js';
 import type { DraftStore, LayoutStore } from '../store/drafts.js';
+import { originalOf } from '../store/drafts.js';
 import type { RecentStore } from '../store/recent.js';
 import { isTopologyFile, readTopologyFile, writeTopologyFile } from '../store/topology-file.js';
 import type { Dialogs } from './dialogs.js';

@@ -2,12 +2,33 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, readdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import ssh2 from 'ssh2';
 import { z } from 'zod';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
-import { newKeyPair } from './key.js';
 import { rangePath, rangesPath } from './paths.js';
 import { isSuite } from './suites.js';
+
+export interface KeyPair {
+  /** In OpenSSH format. */
+  readonly private: string;
+  /** One line for authorized_keys. */
+  readonly public: string;
+}
+
+/**
+ * Returns a new ed25519 key pair.
+ *
+ * ssh2 strips leading zero bytes from the public half, which one key in 256 has, and SSH rejects such a key; these pairs are discarded.
+ * Source: https://github.com/mscdex/ssh2/issues/1390
+ */
+export function newKeyPair(comment?: string): KeyPair {
+  for (;;) {
+    const pair = ssh2.utils.generateKeyPairSync('ed25519', comment === undefined ? {} : { comment });
+    const whole = [pair.public, pair.private].every((text) => !(ssh2.utils.parseKey(text) instanceof Error));
+    if (whole) return pair;
+  }
+}
 
 const hostSchema = z.object({
   name: z.string(),

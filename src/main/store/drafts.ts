@@ -1,13 +1,35 @@
-/** Stores drafts (unsaved edits) and the positions of cards on the canvas. */
+/** Stores drafts (unsaved edits) and the positions of cards on the canvas; finds copies of a document by its id. */
 import { readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import type { Layout, OpenedDocument, Recoverable } from '../../shared/ipc/index.js';
 import { readModel } from '../../shared/topology/index.js';
 import { writeFileAtomic } from './atomic.js';
-import { clusterIdOf } from './copies.js';
 import { readJson } from './json-file.js';
+import { isTopologyFile, readTopologyFile } from './topology-file.js';
+
+/** Returns the cluster's id in lower case; null if the document has none. */
+export function clusterIdOf(text: string): string | null {
+  const id: unknown = readModel(text).value['id'];
+  return typeof id === 'string' && /^[0-9a-f-]{36}$/i.test(id) ? id.toLowerCase() : null;
+}
+
+/** Returns the first of the other files with the same cluster id, or null. Missing and unreadable files are skipped. */
+export async function originalOf(
+  path: string,
+  text: string,
+  others: readonly string[],
+): Promise<string | null> {
+  const id = clusterIdOf(text);
+  if (id === null) return null;
+  for (const other of others) {
+    if (resolve(other) === resolve(path) || !isTopologyFile(other)) continue;
+    const found = await readTopologyFile(other).catch(() => null);
+    if (found !== null && clusterIdOf(found) === id) return other;
+  }
+  return null;
+}
 
 const layoutSchema = z.record(z.string(), z.object({ x: z.number(), y: z.number() }));
 const draftSchema = z.object({

@@ -1,7 +1,7 @@
 /** Identifies the process that holds a lock, so that others can verify that it has exited. */
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
-import { hostname } from 'node:os';
+import { hostname, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { raftyardHome } from './paths.js';
@@ -79,4 +79,15 @@ export function isProvenDead(other: ProcessIdentity): boolean {
   if (other.computer === '' || other.computer !== self.computer) return false;
   // Same computer: it has rebooted since, or provides no boot id.
   return other.boot !== self.boot || hasEnded(other);
+}
+
+/** Returns `user@computer`, shown to other people as the holder of a host lock. */
+export function holder(): string {
+  let user = 'someone';
+  try {
+    user = userInfo().username;
+  } catch {
+    // The user id has no entry in the password file.
+  }
+  return `${user}@${hostname()}`;
 }

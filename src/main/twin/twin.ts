@@ -20,7 +20,30 @@ import { withLock } from '../store/file-lock.js';
 import { raftyardHome } from '../store/paths.js';
 import { memoryStore } from '../store/secrets/memory.js';
 import type { SecretStore } from '../store/secrets/types.js';
-import { serversIn, twinOf } from './document.js';
+
+/** Returns the number of servers in a datacenter. */
+export const serversIn = ({ datacenters }: Topology, datacenter: string): number =>
+  datacenters.find(({ name }) => name === datacenter)?.nodes.filter(({ role }) => role === 'server').length ??
+  0;
+
+/**
+ * Returns the twin of one datacenter. It has the security settings of the cluster, and nothing that leads elsewhere: no other datacenter, no
+ * agent options, no services with checks, no registry. Gossip is always encrypted, with a key of its own.
+ *
+ * Its nodes have names that the cluster does not use: an agent removes services from the catalog that are registered under its name and that
+ * it does not know.
+ * @param practice document of practice hosts, with a server on each
+ */
+export function twinOf({ secure }: Topology, datacenter: string, practice: Topology): Topology {
+  return {
+    ...practice,
+    secure: { ...secure, gossip: true },
+    datacenters: practice.datacenters.map(({ nodes }) => ({
+      name: datacenter,
+      nodes: nodes.map((node, index) => ({ ...node, name: `twin${index + 1}` })),
+    })),
+  };
+}
 
 /** What a twin is made with. */
 export interface TwinServices {

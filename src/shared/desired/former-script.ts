@@ -3,7 +3,7 @@
  * version of Raftyard plans no changes on a cluster that matches its document.
  */
 import { quote } from '../shell/quote.js';
-import { baseName, parent } from './paths.js';
+import { baseName, parent } from './places.js';
 import {
   chmodUnless,
   GATED,

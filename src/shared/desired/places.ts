@@ -1,4 +1,4 @@
-/** Placeholders of secrets in templates, and their directories on hosts. */
+/** Paths on hosts, and placeholders of secrets in templates. */
 
 /** Returns the placeholder of a secret in a template. */
 export const placeOf = (name: string): string => `@@raftyard:${name}@@`;
@@ -7,3 +7,9 @@ export const placeOf = (name: string): string => `@@raftyard:${name}@@`;
 export const secretRoot = (workdir: string): string => `${workdir}/.secret`;
 /** Returns the directory that the container mounts. */
 export const secretDirectory = (workdir: string): string => `${secretRoot(workdir)}/agent`;
+
+/** Returns the parent directory of an absolute path on a host. */
+export const parent = (path: string): string => path.slice(0, Math.max(path.lastIndexOf('/'), 1));
+
+/** Returns the last part of a path. */
+export const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);

@@ -1,7 +1,7 @@
 /** The part of consul-start.sh that handles secrets: the script receives them once, and never contains them. */
 import { quote } from '../shell/quote.js';
 import type { SecurePart } from '../topology/secure-parts.js';
-import { baseName, parent } from './paths.js';
+import { baseName, parent } from './places.js';
 import { freshTemplateOf, GOSSIP_KEY, placeOf } from './secrets.js';
 import type { DesiredNode, SecretFile } from './types.js';
 

@@ -3,7 +3,7 @@ import { quote } from '../shell/quote.js';
 import { getImage } from './image.js';
 import { asideName, CLUSTER_LABEL } from './labels.js';
 import { mountText } from './mounts.js';
-import { parent } from './paths.js';
+import { parent } from './places.js';
 import { askOthers, awaitOthers } from './script-gate.js';
 import { writeSecrets } from './script-secrets.js';
 import { DOCKER_SOCKET } from './services.js';

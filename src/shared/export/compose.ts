@@ -1,10 +1,10 @@
 /** Exports a Docker Compose project for each host. https://docs.docker.com/reference/compose-file/ */
-import { DOCKER_SOCKET, mountText } from '../desired/index.js';
+import { DOCKER_SOCKET, mountText, parent } from '../desired/index.js';
 import type { DesiredMount, DesiredNode } from '../desired/types.js';
 import { commandLine } from '../shell/quote.js';
 import { dnsFiles, dnsSection } from './dns.js';
 import { imageCommands, imageSection } from './image.js';
-import { belowWorkdir, type ExportInput, filesOf, folder, octal, parent } from './nodes.js';
+import { belowWorkdir, type ExportInput, filesOf, folder, octal } from './nodes.js';
 import {
   checkSection,
   firewallSection,

@@ -105,8 +105,5 @@ export function belowWorkdir(node: DesiredNode, path: string): string {
   return rest;
 }
 
-/** Returns the parent directory of an absolute path; `/` at the top level. */
-export const parent = (path: string): string => path.slice(0, Math.max(path.lastIndexOf('/'), 1));
-
 /** Returns a mode as `chmod` and YAML files write it: `0644`. */
 export const octal = (mode: number): string => `0${mode.toString(8)}`;

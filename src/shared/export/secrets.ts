@@ -1,9 +1,15 @@
 /** README sections on keys and certificates, which no exported file contains. */
-import { type DesiredNode, freshTemplateOf, GOSSIP_KEY, placeOf } from '../desired/index.js';
+import {
+  baseName,
+  type DesiredNode,
+  freshTemplateOf,
+  GOSSIP_KEY,
+  parent,
+  placeOf,
+} from '../desired/index.js';
 import { KEY_LENGTHS } from '../desired/script-secrets.js';
 import { commandLine, quote } from '../shell/quote.js';
 import type { SecurePart } from '../topology/index.js';
-import { parent } from './nodes.js';
 import { code, shellBlock } from './text.js';
 
 /** File beside the exported ones that holds the key while users distribute it. */
@@ -13,8 +19,6 @@ const TLS_FOLDER = 'tls';
 
 const hasPart = ({ secret }: DesiredNode, part: SecurePart): boolean =>
   secret?.parts.some((entry) => entry.part === part) === true;
-
-const name = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
 /** Returns the sections on creating the gossip key, once for the whole cluster, and on certificates and tokens. */
 export function keySection(nodes: readonly DesiredNode[]): string[] {
@@ -78,7 +82,7 @@ export function keyCommands(node: DesiredNode): string[] {
         ]),
     `${text} | ${write}`,
     place,
-    ...secret.files.flatMap(({ path }) => put(`${TLS_FOLDER}/${name(path)}`, path)),
+    ...secret.files.flatMap(({ path }) => put(`${TLS_FOLDER}/${baseName(path)}`, path)),
   ];
 }
 

@@ -3,7 +3,7 @@ import { groupBy } from '../group-by.js';
 import { addressOf, quorumOf } from '../values/index.js';
 import { lanRtt, wanRtt } from './coordinates.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
-import { mergedLeader, mergedMembers, mergedRaft } from './merge.js';
+import { mergedLeader, mergedMembers, mergedRaft, reuse } from './merge.js';
 import type {
   CheckSeen,
   ClusterSeen,
@@ -14,7 +14,6 @@ import type {
   RaftSeen,
 } from './observations.js';
 import { problemsOf } from './problems.js';
-import { reuse } from './reuse.js';
 import type {
   LiveCheck,
   LiveDatacenter,

@@ -8,9 +8,18 @@ export type { PlanOptions } from './host/node.js';
 export { timerFiles } from './host/snapshots.js';
 export { statePath, uploadPath } from './host/steps.js';
 export { planImages } from './images.js';
-export { HOST_LOCK, lockPath } from './lock.js';
 export { outlineOf } from './outline.js';
-export { changeCount, changesOn, isAsWanted, leftOut, nothingPlanned, planApply, stoppers } from './plan.js';
+export {
+  changeCount,
+  changesOn,
+  HOST_LOCK,
+  isAsWanted,
+  leftOut,
+  lockPath,
+  nothingPlanned,
+  planApply,
+  stoppers,
+} from './plan.js';
 export { missingServers, planRecover, type RecoverOptions } from './recover.js';
 export type { LegacyTokens } from './security/legacy-tokens.js';
 export { NEW_HOLDER, type NewHolder, type PlanSecrets } from './security/secrets.js';

@@ -7,10 +7,17 @@ import { draftOf } from './draft.js';
 import type { Facts } from './facts.js';
 import { ADOPTED_STAYS } from './host/issues.js';
 import type { PlanOptions } from './host/node.js';
-import { lockPath } from './lock.js';
 import { APPLY } from './phases.js';
 import { factsDigest } from './relevant.js';
 import { CHANGING, type Plan, type PlanIssue } from './types.js';
+
+/** Returns the path of a cluster's lock on a host. /run is emptied by a reboot, so a lock never outlives the boot in which it was taken. */
+export function lockPath(clusterId: string): string {
+  return `/run/raftyard-${clusterId.slice(0, 8)}.lock`;
+}
+
+/** Lock for host-wide changes (firewall, engine, resolver), since two clusters may share a host. */
+export const HOST_LOCK = '/run/raftyard-host.lock';
 
 /**
  * Plans the steps from the hosts' current state to the state in the document. Pure: the same document and the same facts give the same plan

@@ -16,9 +16,7 @@ export type { Draft, DraftDatacenter, DraftHost, DraftNode } from './draft.js';
 
 export * from './edits.js';
 export { writtenAt } from './lenient.js';
-export { type DocumentModel, readModel } from './model.js';
-
-export { DEFAULT_WORKDIR, readTopology, sshSettings } from './read.js';
+export { DEFAULT_WORKDIR, type DocumentModel, readModel, readTopology, sshSettings } from './read.js';
 export { MAX_FINDINGS } from './report.js';
 export {
   isSecured,

@@ -3,17 +3,17 @@ import { msg } from '../text/message.js';
 import { isIpAddress } from '../values/index.js';
 import { crossCheck } from './crosscheck.js';
 import { checkDns, dnsFrom } from './dns.js';
-import { defaultContainer, draftOf } from './draft.js';
+import { type Draft, defaultContainer, draftOf } from './draft.js';
 import { checkPull, pullFrom } from './pull.js';
 import type { Report } from './report.js';
-import { checkRisks } from './risks.js';
+import { checkRisks, checkSecure } from './risks.js';
 import { checkShape, type WrittenDocument } from './schema.js';
-import { checkSecure } from './secure.js';
 import { secureFrom } from './secure-parts.js';
 import { checkServices } from './services.js';
 import { servicesFrom } from './services-shape.js';
 import { readSource, type Source } from './source.js';
 import { show } from './text.js';
+import type { Finding } from './types.js';
 import { DOCUMENT_VERSION, type Host, type ReadResult, type SshSettings, type Topology } from './types.js';
 
 /** Default directory on the hosts, as in the tutorial. */
@@ -158,4 +158,31 @@ export function checkSource({ value, report, readable }: Source): ReadResult {
   const findings = report.findings();
   if (written === undefined || report.hasErrors) return { findings };
   return { topology: topologyFrom(written), findings };
+}
+
+export interface DocumentModel {
+  /** False if the text is not a readable YAML mapping: the other parts are then empty. */
+  readonly readable: boolean;
+  /** Values as written, without defaults; for forms. */
+  readonly value: Readonly<Record<string, unknown>>;
+  /** Datacenters, nodes and hosts, as far as readable. */
+  readonly draft: Draft;
+  readonly findings: readonly Finding[];
+  /** Present only if there are no errors. */
+  readonly topology?: Topology;
+}
+
+/** Parses a text for an editor. Never throws. */
+export function readModel(text: string): DocumentModel {
+  const source = readSource(text);
+  const { value, readable } = source;
+  const { topology, findings } = checkSource(source);
+  const mapping = typeof value === 'object' && value !== null && !Array.isArray(value);
+  return {
+    readable: readable && mapping,
+    value: mapping ? (value as Record<string, unknown>) : {},
+    draft: draftOf(value),
+    findings,
+    ...(topology === undefined ? {} : { topology }),
+  };
 }

@@ -1,9 +1,10 @@
-/** Valid but risky choices: warnings here, confirmations when a plan is applied. */
+/** What a secured cluster requires of the document, and valid but risky choices: warnings here, confirmations in a plan. */
 import { msg } from '../text/message.js';
 import { familyOf, isGone, parseImage } from '../values/index.js';
-import { DEFAULT_IMAGE } from '../versions/index.js';
+import { DEFAULT_IMAGE, neededFor } from '../versions/index.js';
 import type { Draft } from './draft.js';
 import type { Report } from './report.js';
+import { SECURE_PARTS } from './secure-parts.js';
 
 /** Warns of valid but risky choices in the document. */
 export function checkRisks(draft: Draft, report: Report): void {
@@ -59,5 +60,24 @@ export function checkRisks(draft: Draft, report: Report): void {
       ['image'],
       msg`without a version tag, hosts may run different versions; name a version, as in ${DEFAULT_IMAGE}`,
     );
+  }
+}
+
+/** Checks `secure` for conflicts with other fields of the document; one finding per conflict, at the first affected part. */
+export function checkSecure(draft: Draft, report: Report): void {
+  const part = SECURE_PARTS.find((name) => draft.secure[name]);
+  if (part === undefined) return;
+  const path = ['secure', part];
+  if (draft.bootstrap === 'classic')
+    report.add(
+      'secure-classic',
+      path,
+      msg`the classic style gives the agents no configuration files, so there is no place for a key; use robust`,
+    );
+  for (const name of SECURE_PARTS) {
+    const needed = draft.secure[name] ? neededFor(draft.image, 'feature', `secure.${name}`) : undefined;
+    if (needed === undefined) continue;
+    report.add('secure-version', ['secure', name], msg`a secured cluster needs Consul ${needed} or later`);
+    return;
   }
 }

@@ -5,7 +5,7 @@ import ssh2, { type Algorithms } from 'ssh2';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { createConnector } from '../../../src/main/host/index.js';
 import type { ConnectorOptions, ConnectorPrompts, HostConnector } from '../../../src/main/host/types.js';
-import { newKeyPair } from '../../../src/main/range/key.js';
+import { newKeyPair } from '../../../src/main/range/state.js';
 import { trustKey } from '../../../src/main/store/known-hosts.js';
 import type { Host, SshSettings } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';

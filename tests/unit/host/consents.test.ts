@@ -13,7 +13,7 @@ import type {
   HostConnector,
   SecretQuestion,
 } from '../../../src/main/host/types.js';
-import { newKeyPair } from '../../../src/main/range/key.js';
+import { newKeyPair } from '../../../src/main/range/state.js';
 import { said } from '../../../src/shared/text/index.js';
 import type { Host, SshSettings } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';

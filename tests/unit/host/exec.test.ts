@@ -7,7 +7,7 @@ import ssh2 from 'ssh2';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createConnector } from '../../../src/main/host/index.js';
 import type { HostConnection, HostConnector } from '../../../src/main/host/types.js';
-import { newKeyPair } from '../../../src/main/range/key.js';
+import { newKeyPair } from '../../../src/main/range/state.js';
 import { sshSettings } from '../../../src/shared/topology/index.js';
 import { temporaryFolder } from '../../temporary.js';
 

@@ -10,7 +10,7 @@ import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { createConnector } from '../../../src/main/host/index.js';
 import { hopOf, SshConfiguration } from '../../../src/main/host/ssh/route.js';
 import type { HostConnector } from '../../../src/main/host/types.js';
-import { newKeyPair } from '../../../src/main/range/key.js';
+import { newKeyPair } from '../../../src/main/range/state.js';
 import { sshSettings } from '../../../src/shared/topology/index.js';
 import type { Host, SshSettings } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { PassThrough } from 'node:stream';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { loginShellSafe } from '../../../src/main/host/ssh/exec.js';
 import { newMark, Preface, skipPreface } from '../../../src/main/host/ssh/marker-stream.js';
-import { loginShellSafe } from '../../../src/main/host/ssh/shell.js';
 import { commandLine } from '../../../src/shared/shell/quote.js';
 import { runs } from '../generated.js';
 

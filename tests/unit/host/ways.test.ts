@@ -8,7 +8,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createConnector } from '../../../src/main/host/index.js';
 import { agentSockets } from '../../../src/main/host/ssh/auth-methods.js';
 import type { HostConnector, SecretQuestion } from '../../../src/main/host/types.js';
-import { newKeyPair } from '../../../src/main/range/key.js';
+import { newKeyPair } from '../../../src/main/range/state.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Host, SshSettings } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';

@@ -1,6 +1,6 @@
 import ssh2 from 'ssh2';
 import { describe, expect, it } from 'vitest';
-import { newKeyPair } from '../../../src/main/range/key.js';
+import { newKeyPair } from '../../../src/main/range/state.js';
 import { runs } from '../generated.js';
 
 /** One key in 256 begins with a zero byte: with fewer, a fault that is there might not show. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { reachableServers } from '../../../src/main/range/dns.js';
+import { reachableServers } from '../../../src/main/range/hosts.js';
 import { deletions, mountsBelow } from '../../../src/main/range/leftovers.js';
 import { pickMirror } from '../../../src/main/range/mirror.js';
 import { isDebianLike } from '../../../src/main/range/packages.js';

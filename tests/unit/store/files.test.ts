@@ -11,8 +11,7 @@ import {
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { writeFileAtomic } from '../../../src/main/store/atomic.js';
-import { clusterIdOf, originalOf } from '../../../src/main/store/copies.js';
-import { DraftStore, LayoutStore } from '../../../src/main/store/drafts.js';
+import { clusterIdOf, DraftStore, LayoutStore, originalOf } from '../../../src/main/store/drafts.js';
 import { RecentStore } from '../../../src/main/store/recent.js';
 import { SettingsStore } from '../../../src/main/store/settings.js';
 import { readTopologyFile, writeTopologyFile } from '../../../src/main/store/topology-file.js';

@@ -1,6 +1,6 @@
 /** The document of a twin: of the same form as the cluster, and nothing in it leads elsewhere. */
 import { expect, it } from 'vitest';
-import { serversIn, twinOf } from '../../../src/main/twin/document.js';
+import { serversIn, twinOf } from '../../../src/main/twin/twin.js';
 import {
   newTopology,
   readTopology,

@@ -1,6 +1,7 @@
 /** Serves the UI to the system's browser: a local loopback server that only the browser we opened can use. */
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import {
   createServer,
   type IncomingMessage,
@@ -8,12 +9,35 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { toEnvelope } from '../../../shared/errors.js';
 import { english, type Text } from '../../../shared/text/index.js';
-import { isOwnPeer } from './peer.js';
 import { answerHeaders, hasBody, judge, type Upstream } from './request.js';
+
+/**
+ * Returns whether the program at the other end of a loopback connection runs as the current user. Linux lists the owner of each socket
+ * (field `uid` of /proc/net/tcp, https://docs.kernel.org/networking/proc_net_tcp.html); the check is needed there because every user can
+ * read the URL in the browser's arguments. Other systems do not expose it, so the result is always true.
+ */
+export function isOwnPeer({ localPort, remotePort }: Pick<Socket, 'localPort' | 'remotePort'>): boolean {
+  const uid = process.getuid?.();
+  if (process.platform !== 'linux' || uid === undefined) return true;
+  const port = (number = 0): string => `:${number.toString(16).toUpperCase().padStart(4, '0')}`;
+  const owners = ['/proc/net/tcp', '/proc/net/tcp6'].flatMap((path) => {
+    try {
+      return readFileSync(path, 'latin1')
+        .split('\n')
+        .map((line) => line.trim().split(/\s+/))
+        .filter(([, from = '', to = '']) => from.endsWith(port(remotePort)) && to.endsWith(port(localPort)))
+        .map((fields) => Number(fields[7]));
+    } catch {
+      // A kernel without IPv6 has no second file.
+      return [];
+    }
+  });
+  return owners.length > 0 && owners.every((owner) => owner === uid);
+}
 
 /** An unused tunnel closes automatically after this time. */
 const IDLE_MS = 30 * 60_000;

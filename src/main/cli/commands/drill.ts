@@ -6,7 +6,7 @@ import { type DrillReport, drill } from '../../twin/index.js';
 import type { App } from '../app.js';
 import { loadTopology } from '../documents.js';
 import { EXIT } from '../exit.js';
-import { noteOf } from '../print/note.js';
+import { noteOf } from '../print/progress.js';
 import { table } from '../print/style.js';
 import type { VaultOptions } from '../vault.js';
 import { agreeToHosts } from './range.js';

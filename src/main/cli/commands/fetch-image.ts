@@ -4,7 +4,7 @@ import { msg } from '../../../shared/text/index.js';
 import type { App } from '../app.js';
 import { loadTopology } from '../documents.js';
 import { EXIT } from '../exit.js';
-import { noteOf } from '../print/note.js';
+import { noteOf } from '../print/progress.js';
 
 export interface FetchImageCommandOptions {
   readonly out: string;

@@ -2,8 +2,8 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import { isSecretReference } from '../../../shared/values/index.js';
 import type { App } from '../app.js';
+import { writeNew } from '../documents.js';
 import { EXIT } from '../exit.js';
-import { writeNew } from '../files.js';
 import { parseHosts } from '../hosts.js';
 import { clean } from '../print/clean.js';
 

@@ -1,9 +1,9 @@
 import { hostsIn, msg } from '../../../shared/text/index.js';
 import type { RangeStatus, RangeTopologyOptions, RangeUpOptions } from '../../range/index.js';
 import type { App } from '../app.js';
+import { writeNew } from '../documents.js';
 import { EXIT } from '../exit.js';
-import { writeNew } from '../files.js';
-import { noteOf } from '../print/note.js';
+import { noteOf } from '../print/progress.js';
 import { type Style, table } from '../print/style.js';
 import { declined } from './execute.js';
 

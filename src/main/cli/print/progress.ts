@@ -5,6 +5,7 @@ import { causesOf, GOES_ON, hostStates, NOT_BEGUN } from '../../../shared/run/ca
 import { changesIn, hostsIn, msg, named, type Text } from '../../../shared/text/index.js';
 import { durationText } from '../../../shared/values/index.js';
 import type { ApplySummary, ProgressEvent, StepState } from '../../cluster/types.js';
+import type { App } from '../app.js';
 import { clean } from './clean.js';
 import type { Screen } from './screen.js';
 import { type Colour, cut, type Look, pad, type Style, table, width } from './style.js';
@@ -196,4 +197,25 @@ export function summaryLines(raw: ApplySummary, steps: Plan['steps'], style: Sty
     lines.push(`${datacenter}: ${style('green', 'leader')} ${style('bold', leader)}${took}`);
   }
   return lines;
+}
+
+export interface Note {
+  readonly title: Text;
+  readonly detail?: Text;
+  /** 0 to 1, if known. */
+  readonly progress?: number;
+}
+
+/** Returns a listener for the progress of work without steps: updates one line on a terminal, otherwise prints each new text. */
+export function noteOf(app: App): (note: Note) => void {
+  let last = '';
+  return (note) => {
+    const { title, detail } = app.errStyle.say(note);
+    const percent = note.progress === undefined ? '' : `${Math.round(note.progress * 100)} %  `;
+    const text = `${percent}${title}${detail === undefined ? '' : `: ${detail}`}`.replaceAll(/\s+/g, ' ');
+    if (app.json) app.event({ type: 'progress', ...note });
+    else if (app.err.live) app.err.setLive([cut(text, Math.max(20, app.io.stderr.columns - 1))]);
+    else if (text !== last) app.err.line(text);
+    last = text;
+  };
 }

@@ -7,8 +7,7 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { HOST_LOCK, lockPath } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { HostConnection } from '../../host/types.js';
-import { holder } from '../../store/lock-owner.js';
-import { isProvenDead, processIdentity, thisProcess } from '../../store/process-identity.js';
+import { holder, isProvenDead, processIdentity, thisProcess } from '../../store/process-identity.js';
 
 /**
  * Arguments: $1 `take` or `free`, $2 our holder, $3 the holder that may be replaced (`any` for every holder), then the locks. mkdir creates

@@ -3,7 +3,7 @@
  * their own are nested sections, so that their lines cannot be mistaken for those of another part.
  */
 
-import { SEARCH_PATH } from '../../../shared/shell/search-path.js';
+import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { FIREWALL_SCRIPT, UNIT_FUNCTIONS } from '../../host/firewall/read.js';
 import { DNS_SCRIPT } from './dns.js';
 

@@ -1,4 +1,6 @@
-/** Converts agents' responses for the live view and the status. */
+/** Reads and converts agents' responses for the live view and the status. */
+
+import PQueue from 'p-queue';
 import {
   type CheckSeen,
   type CheckStatus,
@@ -8,7 +10,13 @@ import {
   type WanView,
 } from '../../../shared/live/index.js';
 import type { SnapshotRecord } from '../../../shared/snapshots/index.js';
-import type { ConsulApi, HealthCheck, Member, RaftConfiguration } from '../../consul/client.js';
+import type {
+  ConsulApi,
+  HealthCheck,
+  Member,
+  RaftConfiguration,
+  ServiceInstance,
+} from '../../consul/client.js';
 
 const MOST_OUTPUT = 400;
 
@@ -56,3 +64,26 @@ export const toWan = (from: string, members: readonly Member[]): WanView => ({
   from,
   members: members.map(({ datacenter, status }) => ({ datacenter, alive: status === 'alive' })),
 });
+
+/** The catalog answers for one service at a time. */
+const MOST_SERVICES = 500;
+const AT_ONCE = 4;
+
+/**
+ * Returns the instances of the first 500 services.
+ * @param names from the catalog
+ * @param instancesOf asks an agent for the instances of one service
+ */
+export async function readServices(
+  names: readonly string[],
+  instancesOf: (service: string) => Promise<readonly ServiceInstance[]>,
+): Promise<{ readonly instances: readonly ServiceInstance[]; readonly truncated: boolean }> {
+  const queue = new PQueue({ concurrency: AT_ONCE });
+  const found = await Promise.all(
+    names
+      .toSorted()
+      .slice(0, MOST_SERVICES)
+      .map((name) => queue.add(() => instancesOf(name))),
+  );
+  return { instances: found.flatMap((entry) => entry ?? []), truncated: names.length > MOST_SERVICES };
+}

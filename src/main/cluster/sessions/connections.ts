@@ -4,8 +4,8 @@ import { digestOf } from '../../../shared/digest.js';
 import type { SshClientName } from '../../../shared/topology/types.js';
 import type { createConnector } from '../../host/index.js';
 import type { ConnectorPrompts, HostConnector } from '../../host/types.js';
-import { holder } from '../../store/lock-owner.js';
 import { raftyardHome } from '../../store/paths.js';
+import { holder } from '../../store/process-identity.js';
 import { connectorFor, type HostsOf } from '../secrets/registry-login.js';
 import type { UseCaseContext } from '../types.js';
 

@@ -1,8 +1,7 @@
 /** Reads services, checks and coordinates from one server with blocking queries. */
 import type { DatacenterSeen, NodeCoordinate } from '../../../shared/live/index.js';
 import { reuse } from '../../../shared/live/index.js';
-import { toCheck } from '../sessions/answers.js';
-import { readServices } from '../sessions/services.js';
+import { readServices, toCheck } from '../sessions/answers.js';
 import { follow } from './blocking.js';
 import type { WatchedServer } from './server.js';
 

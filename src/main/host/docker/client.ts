@@ -3,7 +3,7 @@ import type { ClientRequest } from 'node:http';
 import type { Duplex } from 'node:stream';
 import Docker from 'dockerode';
 import { RaftyardError } from '../../../shared/errors.js';
-import { SEARCH_PATH } from '../../../shared/shell/search-path.js';
+import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
 import { inTime } from '../../lib/wait.js';
 import { ChannelAgent } from '../ssh/agent.js';

@@ -30,11 +30,10 @@ import {
   wantsPassword,
   wantsTerminal,
 } from './elevation.js';
-import { openExec, runCommand } from './exec.js';
+import { loginShellSafe, openExec, runCommand } from './exec.js';
 import { ProvenListeners } from './listener.js';
 import { newMark, skipPreface } from './marker-stream.js';
 import type { Secrets } from './secrets.js';
-import { loginShellSafe } from './shell.js';
 
 /** sshd's MaxSessions is 10 by default; the rest is reserved for `docker system dial-stdio` streams. */
 const MAX_EXEC = 6;

@@ -2,7 +2,7 @@
  * The inventory: how to reach the hosts, and each host's desired state as variables. Every value of the topology is literal (see {@link
  * literal}); only text written here is a template.
  */
-import { CONFIG_LABEL, type DesiredNode } from '../../desired/index.js';
+import { CONFIG_LABEL, type DesiredNode, parent } from '../../desired/index.js';
 import { testSecret } from '../../desired/script-secrets.js';
 import { RaftyardError } from '../../errors.js';
 import { disableCommands, type ManagedFirewall, openCommands } from '../../shell/firewall.js';
@@ -12,7 +12,7 @@ import { show } from '../../topology/text.js';
 import type { Host, Topology } from '../../topology/types.js';
 import { endpoint, parseSecretReference } from '../../values/index.js';
 import { DNS_SCRIPT } from '../dns.js';
-import { belowWorkdir, type ExportInput, filesOf, firstToStart, folder, octal, parent } from '../nodes.js';
+import { belowWorkdir, type ExportInput, filesOf, firstToStart, folder, octal } from '../nodes.js';
 import { rulesFor } from '../readme.js';
 import { literal, yamlText } from '../yaml.js';
 

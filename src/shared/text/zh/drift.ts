@@ -1,4 +1,4 @@
-/** What is not as the document says, and who can take it over. */
+/** What is not as the document says, and who can take it over; who changed a cluster. */
 import type { Sentences } from './types.js';
 
 export const drift: Sentences = [
@@ -57,4 +57,11 @@ export const drift: Sentences = [
   ['Not everything is as the document says.', '有些内容与文档不一致。'],
   ['No difference was found, but not everything could be checked.', '没有发现差异，但有些内容无法检查。'],
   ['Not checked', '未检查'],
+  [
+    'show who changed the cluster, when, by which plan, and how that ended',
+    '显示谁在何时按哪个计划更改了集群，以及结果如何',
+  ],
+  ['no end recorded', '没有结束记录'],
+  ['Nothing is recorded of {0}.', '没有 {0} 的记录。'],
+  ['{0} could not be asked: runs that only they know are missing.', '无法查询 {0}：缺少只有它们记录的操作。'],
 ];

@@ -6,7 +6,6 @@ import { desired } from './desired.js';
 import { document } from './document.js';
 import { drift } from './drift.js';
 import { drill } from './drill.js';
-import { history } from './history.js';
 import { hosts } from './hosts.js';
 import { importing } from './import.js';
 import { live } from './live.js';
@@ -38,7 +37,6 @@ export const zh: Sentences = [
   ...drift,
   ...upgrade,
   ...recover,
-  ...history,
   ...runs,
   ...operations,
   ...importing,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import {
   formatReference,
   parseReference,
-} from '../../../../src/renderer/features/topology/inspector/reference.js';
+} from '../../../../src/renderer/features/topology/inspector/fields.js';
 
 describe('a reference to a secret', () => {
   it('is read and written as it was', () => {

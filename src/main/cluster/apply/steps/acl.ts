@@ -13,7 +13,7 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import { addressOf } from '../../../../shared/values/index.js';
 import type { ConsulApi } from '../../../consul/client.js';
-import { runInContainer } from '../../../consul/container-exec.js';
+import { runInContainer } from '../../../consul/exec-http.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { accessorOf } from '../../secrets/tokens.js';
 import {

@@ -6,7 +6,7 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { addressOf, sameAddress } from '../../../../shared/values/index.js';
 import type { ConsulApi } from '../../../consul/client.js';
-import { runInContainer } from '../../../consul/container-exec.js';
+import { runInContainer } from '../../../consul/exec-http.js';
 import { Absent } from '../../../consul/refusals.js';
 import { dockerError } from '../../../host/docker/errors.js';
 import { provenAgent } from '../../sessions/proven-agent.js';

@@ -11,11 +11,17 @@ import { testFacts, testHost } from '../../../lib/login.js';
 import { useDocument } from '../../../stores/document.js';
 import { ChooseKeyFile, ErrorNote } from '../../../ui/parts.js';
 import { useDraft, write } from './edit.js';
-import { asList, hostInputOf } from './fields.js';
+import {
+  asList,
+  formatReference,
+  hostInputOf,
+  isReferenceKind,
+  parseReference,
+  REFERENCE_KINDS,
+} from './fields.js';
 import { ChoiceField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { Field, type FieldProps } from './Panel.js';
-import { formatReference, isReferenceKind, parseReference, REFERENCE_KINDS } from './reference.js';
 
 interface SecretFieldProps extends FieldProps {
   /** Placeholders. */
