@@ -1,6 +1,6 @@
 /** Exports of a secured cluster: key and certificates are given once, by hand, and what comes of it is what apply makes. */
 
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { ClusterSecrets } from '../../src/main/cluster/index.js';
@@ -64,9 +64,14 @@ async function startedByCompose(topology: Topology, name: string): Promise<void>
   const directory = written(topology, 'compose');
   const engines = remoteEngines();
   try {
-    await expect(engines.up(one, directory)).rejects.toThrow('run the commands of README.md first');
-    expect(await rootScript(topology, name, 'docker ps -aq')).toBe('');
-    appendFileSync(join(directory, name, '.env'), 'RAFTYARD_SECRETS=\n');
+    // As a full disk leaves it.
+    await rootScript(topology, name, `mv ${SECRET} /root/secret.json; touch ${SECRET}`);
+    await expect(engines.up(one, directory)).rejects.toThrow(/exit(ed with code)? 1/);
+    expect(await rootScript(topology, name, 'docker ps -q')).toBe('');
+    expect(await rootScript(topology, name, 'docker logs $(docker ps -aqf status=exited) 2>&1')).toContain(
+      'run the commands of README.md first',
+    );
+    await rootScript(topology, name, `mv /root/secret.json ${SECRET}`);
     await engines.up(one, directory);
     const self = () => onHost(topology, name, (connection) => consulApi(connection).self());
     await until('an encrypted agent', 30_000, async () => (await self()).gossip?.encrypted === true);

@@ -1,7 +1,9 @@
 /** Exports a Docker Compose project for each host. https://docs.docker.com/reference/compose-file/ */
+
 import { DOCKER_SOCKET, mountText, parent } from '../desired/index.js';
-import type { DesiredMount, DesiredNode } from '../desired/types.js';
-import { commandLine } from '../shell/quote.js';
+import { testSecret } from '../desired/script-secrets.js';
+import type { DesiredMount, DesiredNode, SecretFile } from '../desired/types.js';
+import { commandLine, quote } from '../shell/quote.js';
 import { dnsFiles, dnsSection } from './dns.js';
 import { imageCommands, imageSection } from './image.js';
 import { belowWorkdir, type ExportInput, filesOf, folder, octal } from './nodes.js';
@@ -25,15 +27,6 @@ const VOLUME = 'data';
 /** Variable with the group ID of the host's Docker socket. */
 const DOCKER_GROUP = 'DOCKER_GID';
 
-/** Variable that the README’s commands define, with an empty value, once they have written the secrets. */
-const SECRETS = 'RAFTYARD_SECRETS';
-
-/**
- * Appended to the image of an agent with secrets: Compose rejects a file with an undefined variable. Otherwise Compose would create the
- * missing directory itself, and Consul would start without encryption and ACLs.
- */
-const NEEDS_SECRETS = `\${${SECRETS}?run the commands of README.md first, which write the secrets of the agent}`;
-
 /** Escapes dollar signs: Compose replaces `$NAME` in every value; `$$` is a dollar. */
 const dollar = (text: string): string => text.replaceAll('$', '$$$$');
 
@@ -46,7 +39,10 @@ function volumeEntry(mount: DesiredMount): string {
 
 function service({ container, secret }: DesiredNode): Record<string, unknown> {
   return {
-    image: `${dollar(container.image)}${secret === undefined ? '' : NEEDS_SECRETS}`,
+    image: dollar(container.image),
+    ...(secret === undefined
+      ? {}
+      : { depends_on: { secrets: { condition: 'service_completed_successfully' } } }),
     container_name: dollar(container.name),
     hostname: dollar(container.hostname),
     network_mode: container.networkMode,
@@ -62,10 +58,32 @@ function service({ container, secret }: DesiredNode): Record<string, unknown> {
   };
 }
 
+/**
+ * Returns the service that has to succeed before an agent with secrets starts. With a missing or empty file, Consul would start without
+ * encryption and ACLs. Needs Compose 1.29 or later.
+ */
+function secretsTest({ container }: DesiredNode, secret: SecretFile): Record<string, unknown> {
+  const directory = parent(secret.path);
+  const advice = `${secret.path} is missing or incomplete: run the commands of README.md first.`;
+  return {
+    image: dollar(container.image),
+    network_mode: 'none',
+    userns_mode: container.usernsMode,
+    // With SELinux, a label of its own would take the directory away from an agent that runs.
+    security_opt: ['label=disable'],
+    volumes: [dollar(`${directory}:${directory}:ro`)],
+    entrypoint: ['sh', '-c'],
+    command: [dollar(`${testSecret(secret)} || { echo ${quote(advice)} >&2; exit 1; }`)],
+  };
+}
+
 function composeFile(node: DesiredNode): string {
-  const { volume } = node;
+  const { volume, secret } = node;
   const value = {
-    services: { consul: service(node) },
+    services: {
+      consul: service(node),
+      ...(secret === undefined ? {} : { secrets: secretsTest(node, secret) }),
+    },
     ...(volume === undefined
       ? {}
       : { volumes: { [VOLUME]: { name: dollar(volume.name), labels: dollars(volume.labels) } } }),
@@ -113,7 +131,6 @@ function install(node: DesiredNode): string[] {
     ...keyCommands(node),
     ...imageCommands(node),
     commandLine(['cd', node.workdir]),
-    ...(node.secret === undefined ? [] : [`echo ${SECRETS}= >> .env`]),
     ...(node.container.dockerUser === undefined
       ? []
       : [`echo "${DOCKER_GROUP}=$(stat -c %g ${DOCKER_SOCKET})" >> .env`]),
@@ -134,6 +151,11 @@ function hostReadme(node: DesiredNode, place: Turn): string {
     '以 root 身份在本机的本文件夹中执行:',
     shellBlock(startCommands(node, install(node))),
     kept,
+    ...(node.secret === undefined
+      ? []
+      : [
+          `The agent starts only if the service ${code('secrets')} finds its secret file complete; otherwise see ${code('docker compose logs secrets')}. 仅当 ${code('secrets')} 服务确认密钥文件完整后,agent 才会启动。`,
+        ]),
     ...(node.role === 'server'
       ? [
           `Compose re-creates the agent when its file has changed. In a running cluster, do that on one server at a time, while ${code(commandLine(membersInContainer(node)))} lists all servers as alive. 文件有变化时 Compose 会重建容器:请逐台进行,并确认所有 server 均为 alive。`,

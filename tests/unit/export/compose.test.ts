@@ -11,11 +11,8 @@ import { at, HOSTILE_OPTION, readYaml, UNREADABLE } from './parse.js';
 /** As Compose replaces variables; one that is left is a fault. */
 function interpolate(value: unknown): unknown {
   if (typeof value === 'string') {
-    // The two variables that are set in .env: known on the host only.
-    const text = value
-      .replaceAll('$$', '\0')
-      .replace(/^(consul:)\$\{DOCKER_GID\}$/, '$1GROUP')
-      .replace(/\$\{RAFTYARD_SECRETS\?[^}]+\}$/, '');
+    // The variable that is set in .env: known on the host only.
+    const text = value.replaceAll('$$', '\0').replace(/^(consul:)\$\{DOCKER_GID\}$/, '$1GROUP');
     if (text.includes('$')) throw new Error(`a variable: ${value}`);
     return text.replaceAll('\0', '$');
   }
@@ -24,13 +21,17 @@ function interpolate(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, interpolate(inner)]));
 }
 
-function expected({ container, volume }: DesiredNode): unknown {
+function expected({ container, volume, secret }: DesiredNode): unknown {
   const volumes = container.mounts.map(({ type, source, target, readOnly, shared }) =>
     type === 'volume' ? `data:${target}` : `${source}:${target}${readOnly ? (shared ? ':ro' : ':ro,Z') : ''}`,
   );
   return {
     services: {
+      ...(secret === undefined ? {} : { secrets: expect.objectContaining({ image: container.image }) }),
       consul: {
+        ...(secret === undefined
+          ? {}
+          : { depends_on: { secrets: { condition: 'service_completed_successfully' } } }),
         image: container.image,
         container_name: container.name,
         hostname: container.hostname,
@@ -71,16 +72,8 @@ describe('compose', () => {
     check(modernTopology({ agentOptions: [HOSTILE_OPTION, '-node-meta=a:\u0001\t\r\n', '-domain=no'] }));
   });
 
-  it('is refused by Compose until the secrets are written', () => {
-    const of = (gossip: boolean) => {
-      const files = exportTopology(modernTopology({ secure: { ...NOT_SECURED, gossip } }), 'compose');
-      return [at(files, 'docker01/compose.yaml'), at(files, 'docker01/README.md')];
-    };
-    const [file = '', readme = ''] = of(true);
-    // `?` asks for a variable that is set, and may be empty.
-    expect(file).toMatch(/image: .*\$\{RAFTYARD_SECRETS\?/);
-    expect(readme).toMatch(/secret\.json\n[\s\S]*\necho RAFTYARD_SECRETS= >> \.env\ndocker compose up/);
-    expect(of(false).join()).not.toContain('RAFTYARD_SECRETS');
+  it('starts an agent with secrets after the service that tests them', () => {
+    check(modernTopology({ secure: { ...NOT_SECURED, gossip: true } }));
   });
 
   it('lists a folder for each host', () => {
