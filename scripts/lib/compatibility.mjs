@@ -17,6 +17,9 @@ export const STORIES = [
     'Upgrade to a second Consul while it is written to: no acknowledged write is lost',
     { second: true },
   ],
+  ['eight-days-off', 'Start all servers with the time that they were last seen set back by eight days'],
+  ['firewalls', 'Raise, reboot and destroy with iptables, nftables and ufw; rules of others stay'],
+  ['side-load', 'Send the image from an archive to a host that no registry serves'],
   ['destroy', 'Destroy a wholly secured cluster: the hosts are as they were'],
 ].map(([name, about, { extra = false, second = false } = {}]) => ({ name, about, extra, second }));
 

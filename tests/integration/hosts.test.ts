@@ -1,6 +1,6 @@
 /** Hosts that differ from the range's own: a cluster on IPv6 alone, an engine that maps users, another release. */
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { rangeDown, rangeTopology, rangeUp } from '../../src/main/range/index.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { readTopology } from '../../src/shared/topology/index.js';
@@ -133,7 +133,7 @@ more.describe('an engine that maps users, on a host without a docker program', (
   }, 180_000);
 });
 
-more.describe('hosts of Debian 13', () => {
+describe('hosts of Debian 13', () => {
   const NAME = `${range.name}-trixie`;
   let topology: Topology;
   beforeAll(async () => {

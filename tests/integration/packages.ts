@@ -1,22 +1,51 @@
 /** Real Debian packages on practice hosts: fetched by this computer, since the hosts themselves go nowhere. */
+
 import { execFile } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { debianMirror } from '../../src/main/range/mirror.js';
+import { DEFAULT_SUITE, SUITES } from '../../src/main/range/suites.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
+import { givenSuite } from './given.js';
 import { onHost } from './support.js';
 
 const run = promisify(execFile);
 
+/** Options with which apt fetches from the hosts' Debian release; none for the usual one, which is this computer's. */
+async function release(): Promise<readonly string[]> {
+  const { suite = DEFAULT_SUITE } = givenSuite();
+  if (suite === DEFAULT_SUITE) return [];
+  const folder = temporaryFolder('raftyard-apt-');
+  const [mirror = 'https://deb.debian.org/debian'] = await debianMirror();
+  writeFileSync(
+    join(folder, 'sources.list'),
+    `deb [check-valid-until=no] ${mirror} ${SUITES[suite].release} main\n`,
+  );
+  mkdirSync(join(folder, 'lists', 'partial'), { recursive: true });
+  const options = [
+    `Dir::Etc::SourceList=${folder}/sources.list`,
+    'Dir::Etc::SourceParts=/dev/null',
+    `Dir::State::Lists=${folder}/lists`,
+    'Dir::State::Status=/dev/null',
+    `Dir::Cache=${folder}`,
+  ].flatMap((option) => ['-o', option]);
+  await run('apt-get', ['-qq', ...options, 'update']);
+  return options;
+}
+let released: ReturnType<typeof release> | undefined;
+
 async function fetched(names: readonly string[]): Promise<string[]> {
   const folder = join(temporaryFolder('raftyard-packages-'), 'debs');
   mkdirSync(folder);
-  const download = () => run('apt-get', ['-qq', 'download', ...names], { cwd: folder });
+  released ??= release();
+  const options = ['-qq', ...(await released)];
+  const download = () => run('apt-get', [...options, 'download', ...names], { cwd: folder });
   try {
     await download();
   } catch {
-    await run('apt-get', ['-qq', 'update']);
+    await run('apt-get', [...options, 'update']);
     await download();
   }
   return readdirSync(folder).map((name) => join(folder, name));

@@ -1,0 +1,2 @@
+// Every other story runs with firewalld.
+import '../integration/packet-filter.test.js';

@@ -1,0 +1,18 @@
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { ownImage, saveImage, takeImage } from '../integration/own-engine.js';
+import { rootScript } from '../integration/support.js';
+import { cluster } from './support.js';
+
+const on = cluster({ raise: false });
+
+it('gets its image from an archive where no registry has it', async () => {
+  const own = await ownImage(on.life.plain, 'docker03');
+  onTestFinished(() => takeImage(own));
+  const archive = join(on.life.folder, 'image.tar');
+  await saveImage(own, 'docker01', own.image, archive);
+  on.life.write({ image: own.image });
+  await on.life.apply('--image-archive', archive);
+  expect(await rootScript(own, 'docker03', "docker inspect -f '{{.Config.Image}}' consul03")).toBe(own.image);
+  await on.life.nothingLeft();
+});
