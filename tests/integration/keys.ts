@@ -1,6 +1,7 @@
 /** Writes and reads keys of Consul as a program on the host does, with the token of the connection. */
-import { API_PORT } from '../../src/main/consul/client.js';
+
 import type { HostConnection, HttpRequest } from '../../src/main/host/types.js';
+import { API_PORT } from '../../src/shared/consul/index.js';
 
 async function ask(
   connection: HostConnection,

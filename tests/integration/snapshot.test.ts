@@ -6,10 +6,11 @@ import type { ClusterSecrets } from '../../src/main/cluster/index.js';
 import { downloadSnapshot, findSnapshots } from '../../src/main/cluster/operations/host-snapshots.js';
 import { planRestore, restoreSnapshot } from '../../src/main/cluster/operations/restore.js';
 import { saveSnapshot } from '../../src/main/cluster/operations/snapshot.js';
+import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { recordOf } from '../../src/main/store/snapshots/index.js';
-import { MANAGEMENT_TOKEN, snapshotPlaces } from '../../src/shared/desired/index.js';
+import { MANAGEMENT_TOKEN, snapshotPlaces, snapshotToken } from '../../src/shared/desired/index.js';
 import type { SavedSnapshot } from '../../src/shared/snapshots/index.js';
-import { serialiseTopology } from '../../src/shared/topology/index.js';
+import { NOT_SECURED, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
 import { putKey, readKey } from './keys.js';
@@ -127,6 +128,60 @@ describe('a cluster without ACLs', () => {
       await onFirst(`ls -d ${folder} /etc/systemd/system/*/${unit}* /etc/systemd/system/${unit}* || true`),
     ).toBe('');
   }, 120_000);
+});
+
+describe('daily snapshots of a cluster with ACLs', () => {
+  beforeEach(afterEarlierSteps);
+  const store = memoryStore();
+  let without: Topology;
+  let agreed: Topology;
+  const onFirst = (text: string): Promise<string> => rootScript(agreed, 'docker01', text);
+  const statusWith = (token: string): Promise<string> =>
+    onFirst(`curl -so /dev/null -w '%{http_code}' -H 'X-Consul-Token: ${token}' 127.0.0.1:8500/v1/snapshot`);
+  const applied = async (topology: Topology): Promise<string> => {
+    const secrets = await secretsFor(topology, store);
+    expect((await applyTo(topology, { secrets })).summary.failed).toEqual([]);
+    expect(await changesWith(topology, secrets)).toBe(0);
+    return secrets.token(snapshotToken('node1')) ?? '';
+  };
+  let token = '';
+
+  beforeAll(async () => {
+    const three = await rangeDocument({ dailySnapshots: 2, secure: { ...NOT_SECURED, acl: true } });
+    await bareHosts(three);
+    const datacenters = three.datacenters.map(({ name, nodes }) => ({ name, nodes: nodes.slice(0, 1) }));
+    without = { ...three, datacenters, hosts: three.hosts.slice(0, 1) };
+    agreed = { ...without, snapshotToken: true };
+  });
+
+  it('are saved with a token that only root can read, and that no other program on the port gets', async () => {
+    token = await applied(agreed);
+    const { unit, folder, script, token: file } = snapshotPlaces(agreed.id, agreed.workdir);
+    expect(await onFirst(`stat -c %a ${file} $(dirname ${file})`)).toBe('600\n700');
+    expect(await onFirst(`systemctl start ${unit}.service && tar tzf ${folder}/*.snap`)).toContain(
+      'state.bin',
+    );
+    // To another container, the agent is such a program.
+    const other = `docker run -d --name other --net host --entrypoint sleep ${agreed.image} 60
+      sed s/^container=.*/container=other/ ${script} | sh 2>&1; docker rm -fv other`;
+    expect(await onFirst(other)).toContain('the token is not sent');
+  });
+
+  it('lose their token with the consent, for good', async () => {
+    expect(await statusWith(token)).toBe('200');
+    await applied(without);
+    expect(await onFirst('ls /opt/consul/.secret')).toBe('agent');
+    const next = await applied(agreed);
+    expect([await statusWith(token), await statusWith(next)]).toEqual(['403', '200']);
+    token = next;
+  });
+
+  it('lose it with the cluster, also where its data is kept', async () => {
+    expect((await destroyAll(agreed, true)).failed).toEqual([]);
+    expect(await onFirst('ls -A /opt/consul')).toBe('snapshots');
+    await applied(without);
+    expect(await statusWith(token)).toBe('403');
+  });
 });
 
 more.describe('a secured cluster', () => {

@@ -1,5 +1,7 @@
 /** Client for Consul's HTTP API on a host's loopback, over the SSH connection. */
+
 import type { z } from 'zod';
+import { API_PORT } from '../../shared/consul/index.js';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import type { Host } from '../../shared/topology/types.js';
@@ -50,9 +52,6 @@ export type {
 } from './schemas.js';
 export type { Self, Setup } from './self.js';
 export type { ServiceInstance } from './service-instance.js';
-
-/** The agent's HTTP port. */
-export const API_PORT = 8500;
 
 export interface ApiPlace {
   /** As the host reaches it; absent: the container's own loopback, reached with `docker exec`. */

@@ -91,3 +91,6 @@ export function portsFor({ role, datacenters, api, family, httpsPort }: PortQues
     return from === undefined ? [] : protocols.map((protocol) => ({ port, protocol, purpose, from }));
   });
 }
+
+/** Port of the HTTP API. */
+export const API_PORT = 8500;

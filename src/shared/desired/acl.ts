@@ -1,7 +1,9 @@
 /** ACLs: the tokens of a cluster, their rights, and the ACL settings of its agents. */
+
 import { imageFamily } from '../consul/index.js';
 import type { Node, Role, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
+import { dailyKept, snapshotToken } from './snapshots.js';
 import type { Settings, Stage } from './types.js';
 
 /** Names of the cluster's tokens in the secret store. */
@@ -118,6 +120,13 @@ const REPLICATION_POLICY: AclPolicy = {
   ].join('\n'),
 };
 
+/** https://developer.hashicorp.com/consul/api-docs/snapshot */
+export const SNAPSHOT_POLICY: AclPolicy = {
+  name: 'raftyard-snapshot',
+  description: 'Raftyard: daily snapshots',
+  rules: 'acl = "write"',
+};
+
 /** Returns whether an agent needs to read data about its servers, for feature gates: clients of 2.1 and later. */
 export const readsOperator = (role: Role, version: string | undefined): boolean =>
   role === 'client' && has(version, 'right', 'client agents: operator:read');
@@ -153,6 +162,7 @@ export function aclObjects(
   readonly tokens: readonly AclToken[];
 } {
   const nodes = topology.datacenters.flatMap((datacenter) => [...datacenter.nodes]);
+  const saving = nodes.filter((node) => dailyKept(topology, node) !== undefined);
   const several = topology.datacenters.length > 1;
   const token = (secret: string, { name, description }: AclPolicy): AclToken => ({
     secret,
@@ -165,12 +175,19 @@ export function aclObjects(
       WRITE_POLICY,
       DNS_POLICY,
       ...(several ? [REPLICATION_POLICY] : []),
+      ...(saving.length > 0 ? [SNAPSHOT_POLICY] : []),
       ...nodes.map((node) => agentPolicy(node, versionOf(node.name))),
     ],
     tokens: [
       token(READ_TOKEN, READ_POLICY),
       token(WRITE_TOKEN, WRITE_POLICY),
       ...(several ? [token(REPLICATION_TOKEN, REPLICATION_POLICY)] : []),
+      ...saving.map(({ name }) =>
+        token(snapshotToken(name), {
+          ...SNAPSHOT_POLICY,
+          description: `${SNAPSHOT_POLICY.description} on ${name}`,
+        }),
+      ),
       ...nodes.map((node) => token(agentToken(node.name), agentPolicy(node, versionOf(node.name)))),
     ],
   };

@@ -1,9 +1,13 @@
 /** Daily snapshots on the servers' hosts, saved by a systemd timer: they need neither Raftyard nor Consul Enterprise. */
+
 import type { ImageFamily } from '../consul/index.js';
+import { API_PORT } from '../consul/index.js';
 import { sha256Hex } from '../digest.js';
+import { LISTENER_PROOF } from '../shell/listener.js';
 import { quote } from '../shell/quote.js';
 import type { Host, Node, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
+import { placeOf, secretRoot } from './places.js';
 import type { DesiredSnapshots } from './types.js';
 
 /** Files beside the archives on a host: what a restore elsewhere needs. */
@@ -31,6 +35,8 @@ export interface SnapshotPlaces {
   /** systemd's link to the timer, which starts it at boot. */
   readonly link: string;
   readonly folder: string;
+  /** File with the token, if the cluster has ACLs. No container mounts it. */
+  readonly token: string;
 }
 
 /** Returns the places for a cluster. @param clusterId names the units, so that clusters can share a host */
@@ -43,6 +49,7 @@ export function snapshotPlaces(clusterId: string, workdir: string): SnapshotPlac
     timer: `/etc/systemd/system/${unit}.timer`,
     link: `/etc/systemd/system/timers.target.wants/${unit}.timer`,
     folder: `${workdir}/snapshots`,
+    token: `${secretRoot(workdir)}/snapshot-token`,
   };
 }
 
@@ -50,8 +57,34 @@ export function snapshotPlaces(clusterId: string, workdir: string): SnapshotPlac
 const unitQuote = (value: string): string =>
   `"${value.replace(/[\\"]/g, '\\$&').replaceAll('%', '%%').replaceAll('$', '$$$$')}"`;
 
-const script = (container: string, keep: number, folder: string, api: string | undefined): string => {
-  const save = ['consul snapshot save', ...(api === undefined ? [] : [`-http-addr=${api}`]), '"$f" >&2'];
+/** Returns the name, in the secret store, of the token with which a server's host saves snapshots. */
+export const snapshotToken = (node: string): string => `acl-snapshot/${node}`;
+
+/**
+ * Returns a command that runs a script in the container `$container` with the token of a file, if the API's port is that container's. The token
+ * goes by standard input. Should the agent end after the proof, the script ends with it: they share a PID namespace.
+ */
+export function withTokenOf(file: string, inside: string): string {
+  const reading = `read -r CONSUL_HTTP_TOKEN && export CONSUL_HTTP_TOKEN CONSUL_HTTP_ADDR=127.0.0.1:${API_PORT} && ${inside}`;
+  return `sh -c ${quote(LISTENER_PROOF)} sh ${API_PORT} "$(docker inspect -f '{{.State.Pid}}' "$container")" ||
+  { echo "Port ${API_PORT} does not belong to $container: the token is not sent." >&2; exit 1; }
+docker exec -i -u 0 "$container" sh -c ${quote(reading)} < ${quote(file)}`;
+}
+
+const script = (
+  topology: Topology,
+  { container }: Node,
+  keep: number,
+  httpApi: string | undefined,
+): string => {
+  const { id, workdir, secure, snapshotDays } = topology;
+  const { folder, token } = snapshotPlaces(id, workdir);
+  const address = httpApi === undefined || secure.acl ? '' : ` -http-addr=${httpApi}`;
+  const save = `f=$(mktemp) && trap 'rm -f "$f"' EXIT && consul snapshot save${address} "$f" >&2 && cat "$f"`;
+  const byAge =
+    snapshotDays === undefined
+      ? ''
+      : `find "$folder" -maxdepth 1 -name '${DAILY_SNAPSHOTS}' -mmin +${snapshotDays * MINUTES_A_DAY} -exec rm -f -- {} +\n`;
   return `#!/bin/sh
 # Saves a snapshot of Consul's state. Created by Raftyard; run by systemd once a day.
 set -eu
@@ -62,7 +95,7 @@ keep=${keep}
 mkdir -p -- "$folder"
 new=$folder/.new
 trap 'rm -f -- "$new"' EXIT
-docker exec "$container" sh -c ${quote(`f=$(mktemp) && trap 'rm -f "$f"' EXIT && ${save.join(' ')} && cat "$f"`)} > "$new"
+${secure.acl ? withTokenOf(token, save) : `docker exec "$container" sh -c ${quote(save)}`} > "$new"
 gzip -t < "$new"
 mv -- "$new" "$folder/$(date -u +%Y-%m-%dT%H-%M-%SZ).snap"
 
@@ -73,15 +106,17 @@ tenth=$(df -Pk -- "$folder" | awk 'NR == 2 { print int($2 / 10) }')
 while [ "$(saved | wc -l)" -gt 1 ] && { [ "$(saved | wc -l)" -gt "$keep" ] || [ "$(size)" -gt "$tenth" ]; }; do
   rm -f -- "$(saved | head -n 1)"
 done
-`;
+${byAge}`;
 };
 
 /**
  * Returns how many daily snapshots a node keeps; undefined if it saves none. With ACLs, a snapshot needs a token that can do everything, which
- * no host gets.
+ * a host gets only if the document agrees.
  */
-export const dailyKept = ({ dailySnapshots, secure }: Topology, { role }: Node): number | undefined =>
-  role === 'server' && !secure.acl ? dailySnapshots : undefined;
+export const dailyKept = (topology: Topology, { role }: Node): number | undefined =>
+  role === 'server' && (!topology.secure.acl || topology.snapshotToken === true)
+    ? topology.dailySnapshots
+    : undefined;
 
 /** Returns whether hosts save snapshots of the cluster every day. */
 export const savesDaily = (topology: Topology): boolean =>
@@ -106,11 +141,12 @@ export function desiredSnapshots(
   return {
     keep,
     at,
+    ...(topology.secure.acl ? { token: `${placeOf(snapshotToken(node.name))}\n` } : {}),
     files: [
       {
         path: places.script,
         mode: 0o755,
-        content: script(node.container, keep, places.folder, httpApi),
+        content: script(topology, node, keep, httpApi),
       },
       {
         path: places.service,

@@ -137,6 +137,8 @@ export interface DesiredSnapshots {
   readonly keep: number;
   /** Time of day on the host's clock, `03:17`. */
   readonly at: string;
+  /** Template of the file with the token; absent without ACLs. */
+  readonly token?: string;
   /** The script, and systemd's units. */
   readonly files: readonly DesiredFile[];
 }

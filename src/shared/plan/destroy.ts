@@ -5,6 +5,7 @@ import { PlanBuilder } from './builder.js';
 import { formerHosts } from './cluster/former-hosts.js';
 import type { Facts } from './facts.js';
 import { type DestroyOptions, removeNode } from './host/removal.js';
+import { addRevocation } from './host/snapshots.js';
 import { finishPlan } from './plan.js';
 import type { Plan } from './types.js';
 
@@ -14,7 +15,15 @@ import type { Plan } from './types.js';
  */
 export function planDestroy(topology: Topology, facts: Facts, options: DestroyOptions = {}): Plan {
   const builder = new PlanBuilder();
-  for (const node of desiredNodes(topology)) {
+  const nodes = desiredNodes(topology);
+  const needs = addRevocation(
+    builder,
+    nodes.flatMap((node) => {
+      const found = facts[node.host];
+      return found?.reachable === true ? [{ node, facts: found }] : [];
+    }),
+  );
+  for (const node of nodes) {
     const found = facts[node.host];
     if (found?.reachable !== true) {
       builder.issue({
@@ -26,7 +35,7 @@ export function planDestroy(topology: Topology, facts: Facts, options: DestroyOp
       });
       continue;
     }
-    removeNode(node, found, options, builder);
+    removeNode(node, found, { ...options, needs }, builder);
   }
   for (const { node, facts: found } of formerHosts(topology, facts))
     removeNode(node, found, options, builder);

@@ -1,5 +1,5 @@
 /** Phases of the plan that brings the hosts to the state in the document. */
-import { primaryDatacenter } from '../desired/index.js';
+import { agentToken, primaryDatacenter, snapshotToken } from '../desired/index.js';
 import type { PlanBuilder } from './builder.js';
 import { addMinQuorum } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
@@ -17,7 +17,7 @@ import { type Draft, findingPhase, type Phase, phase, worksOf } from './draft.js
 import { addStaleClosing } from './host/closing.js';
 import { archiveBlocker, pullWarning } from './host/image.js';
 import { addServices } from './host/services.js';
-import { addTimer } from './host/snapshots.js';
+import { addTimers } from './host/snapshots.js';
 import { addSnapshots, refuseLegacyTokens, upgradeNote, versionIssues } from './host/versions.js';
 import { addTokens } from './security/acl.js';
 import { askedIssue } from './security/asked.js';
@@ -169,7 +169,11 @@ const formerRights = phase((builder, draft) => {
   const works = worksOf(draft);
   const { topology, membership } = draft;
   const former = [...membership.leaving.filter(({ moved }) => !moved), ...membership.gone];
-  const taken = hasAcls(draft) ? addTokenRemoval(builder, works, primaryDatacenter(topology), former) : [];
+  const nodes = former.map(({ name }) => name);
+  const tokens = [...nodes.map(agentToken), ...nodes.map(snapshotToken)];
+  const taken = hasAcls(draft)
+    ? addTokenRemoval(builder, works, primaryDatacenter(topology), nodes, tokens)
+    : [];
   addStaleClosing(builder, works, taken);
 });
 
@@ -187,8 +191,16 @@ const minQuorum = phase((builder, draft) => {
 
 /** Starts or removes the timers for daily snapshots, once the agents run. */
 const snapshots = phase((builder, draft) => {
-  for (const { node, facts, timer } of worksOf(draft))
-    if (timer !== undefined) addTimer(builder.lane(node), facts, timer);
+  const works = worksOf(draft);
+  const make = (): readonly string[] => {
+    const made = builder.steps.findLast(({ action }) => action.kind === 'acl-tokens');
+    return made === undefined ? tokenMaker(builder, draft)(builder.steps.map(({ id }) => id)) : [made.id];
+  };
+  const remove = (node: string): readonly string[] =>
+    hasAcls(draft)
+      ? addTokenRemoval(builder, works, primaryDatacenter(draft.topology), [node], [snapshotToken(node)])
+      : [];
+  addTimers(builder, works, stoppedIn(draft).length > 0 ? null : { make, remove });
 });
 
 /** Removes containers that an interrupted re-creation left. */

@@ -98,7 +98,7 @@ export type StepAction =
       readonly policies: readonly AclPolicy[];
       readonly tokens: readonly AclToken[];
     }
-  /** Deletes tokens of former agents, by their names in the secret store. */
+  /** Deletes tokens of former agents and timers, by their names in the secret store. */
   | { readonly kind: 'acl-token-remove'; readonly tokens: readonly string[] }
   /** Makes an agent leave its cluster, and waits until neither gossip nor Raft lists it. */
   | {
@@ -230,6 +230,8 @@ export type StepAction =
       readonly unit: string;
       readonly on: boolean;
       readonly folder?: string;
+      /** Script that takes the rights from the timers' tokens. */
+      readonly revoke?: string;
     }
   /** Checks from the host that Consul's DNS answers at this address. */
   | { readonly kind: 'dns-check'; readonly address: string; readonly port: number; readonly name: string }

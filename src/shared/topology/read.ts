@@ -93,6 +93,8 @@ function topologyFrom(written: WrittenDocument): Topology {
     ...(written.serverRejoinAgeMax === undefined ? {} : { serverRejoinAgeMax: written.serverRejoinAgeMax }),
     ...(written.clientsAtOnce === undefined ? {} : { clientsAtOnce: atOnceFrom(written.clientsAtOnce) }),
     ...(written.dailySnapshots === undefined ? {} : { dailySnapshots: written.dailySnapshots }),
+    ...(written.snapshotDays === undefined ? {} : { snapshotDays: written.snapshotDays }),
+    ...(written.snapshotToken === true ? { snapshotToken: true as const } : {}),
     datacenters: written.datacenters.map((datacenter) => ({
       name: datacenter.name,
       nodes: datacenter.nodes.map((node) => ({

@@ -90,6 +90,8 @@ export const documentSchema = z.strictObject({
   serverRejoinAgeMax: text(rule.rejoinAge, 16).optional(),
   clientsAtOnce: z.union([z.int().min(1).max(999), text(rule.atOnce, 16)]).optional(),
   dailySnapshots: z.int().min(1).max(366).optional(),
+  snapshotDays: z.int().min(1).max(3660).optional(),
+  snapshotToken: z.boolean().optional(),
   datacenters: z.array(datacenter).min(1).max(64),
   hosts: z.array(host).min(1).max(1000),
 });

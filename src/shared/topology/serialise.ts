@@ -81,6 +81,8 @@ export function serialiseTopology(topology: Topology): string {
       ...unless(topology.serverRejoinAgeMax === undefined, 'serverRejoinAgeMax', topology.serverRejoinAgeMax),
       ...unless(topology.clientsAtOnce === undefined, 'clientsAtOnce', topology.clientsAtOnce),
       ...unless(topology.dailySnapshots === undefined, 'dailySnapshots', topology.dailySnapshots),
+      ...unless(topology.snapshotDays === undefined, 'snapshotDays', topology.snapshotDays),
+      ...unless(topology.snapshotToken !== true, 'snapshotToken', true),
       datacenters: topology.datacenters.map((d) => ({ name: d.name, nodes: d.nodes.map(writeNode) })),
       hosts: topology.hosts.map(writeHost),
     },

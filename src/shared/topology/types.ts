@@ -74,6 +74,10 @@ export interface Topology {
   readonly clientsAtOnce?: number | string;
   /** Number of daily snapshots that each server's host keeps; absent: it saves none. */
   readonly dailySnapshots?: number;
+  /** Age in days after which a host deletes a daily snapshot, except its latest; absent: only their number counts. */
+  readonly snapshotDays?: number;
+  /** Consent to a token on the servers' hosts that saves daily snapshots despite ACLs; absent: with ACLs none are saved. */
+  readonly snapshotToken?: true;
   readonly datacenters: readonly Datacenter[];
   readonly hosts: readonly Host[];
 }

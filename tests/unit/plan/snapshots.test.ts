@@ -1,4 +1,5 @@
 /** Daily snapshots: which hosts get a timer, what becomes of it, and what its script keeps. */
+
 import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
@@ -7,6 +8,7 @@ import {
   mkdirSync,
   readdirSync,
   statSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -22,6 +24,7 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { REAL } from '../store/real-snapshot.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
+import { KNOWN, of as stepsOf } from './secured.js';
 
 const daily = threeServers({ dailySnapshots: 7 });
 const timers = ({ steps }: Plan) =>
@@ -95,6 +98,26 @@ describe('the timer for daily snapshots', () => {
     expect(rest.steps.filter(({ action }) => action.kind === 'file-remove')).toHaveLength(3);
   });
 
+  it('gets a token with ACLs only by consent, after the token exists, and never on a client’s host', () => {
+    const guarded = { ...daily, secure: { ...NOT_SECURED, acl: true } };
+    const planOf = (topology: Topology) => planApply(topology, bareFacts(topology), { secrets: KNOWN });
+    expect(JSON.stringify(planOf(guarded))).not.toMatch(/(acl|raftyard)-snapshot/);
+    const datacenters = daily.datacenters.map(({ name, nodes }) => ({
+      name,
+      nodes: nodes.map((node, index) => (index === 0 ? node : { ...node, role: 'client' as const })),
+    }));
+    const plan = planOf({ ...guarded, datacenters, snapshotToken: true });
+    const files = stepsOf(plan, 'secret-file').filter(({ action }) =>
+      JSON.stringify(action).includes('acl-snapshot'),
+    );
+    expect(files).toMatchObject([
+      { host: 'docker01', action: { mode: 0o600 }, needs: expect.arrayContaining(['docker01/acl-tokens/1']) },
+    ]);
+    expect(plan.issues).toContainEqual(
+      expect.objectContaining({ code: 'snapshot-token', severity: 'confirm' }),
+    );
+  });
+
   it('is missing where systemd is, and the plan says so', () => {
     const bare = bareFacts(daily);
     const facts = { ...bare, docker01: { ...(bare['docker01'] as ReachableFacts), systemd: false } };
@@ -154,7 +177,7 @@ describe('its script', () => {
   const workdir = temporaryFolder('raftyard timer $HOME-');
   const tools = join(workdir, 'bin');
   const folder = join(workdir, 'snapshots');
-  const [node] = desiredNodes({ ...daily, workdir, dailySnapshots: 3 });
+  const [node] = desiredNodes({ ...daily, workdir, dailySnapshots: 3, snapshotDays: 10 });
   const script = node?.snapshots?.files[0];
   mkdirSync(tools);
   mkdirSync(folder);
@@ -186,6 +209,13 @@ describe('its script', () => {
       expect(statSync(join(folder, left[2] ?? '')).mode & 0o777).toBe(0o600);
     },
   );
+
+  it.skipIf(process.platform === 'win32')('deletes its own that are too old', () => {
+    const then = Date.now() / 1000 - 11 * 86_400;
+    for (const name of readdirSync(folder)) utimesSync(join(folder, name), then, then);
+    run('cat "$REAL"');
+    expect(readdirSync(folder).sort()).toEqual([expect.not.stringMatching(/^2026-01-0/), 'mine.snap']);
+  });
 
   it.skipIf(process.platform === 'win32')('keeps nothing of a snapshot that fails or is cut short', () => {
     const before = readdirSync(folder).sort();

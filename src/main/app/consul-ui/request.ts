@@ -1,7 +1,7 @@
 /** Filters the page's requests to the agent, and the agent's responses to the page. Pure. */
 
+import { API_PORT } from '../../../shared/consul/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
-import { API_PORT } from '../../consul/client.js';
 import { kindOf, withoutToken } from './allowed.js';
 
 /** Forwarded request headers. Others concern only the browser, or would reveal an origin or a token to the agent. */

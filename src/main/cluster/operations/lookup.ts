@@ -1,5 +1,6 @@
 /** Resolves a name by DNS and HTTP, and explains why other instances are missing from the answers. */
 
+import { API_PORT } from '../../../shared/consul/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import {
   type DnsReply,
@@ -28,7 +29,7 @@ import { msg, type Text } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { faultsOf } from '../../../shared/versions/index.js';
-import { API_PORT, Unreadable } from '../../consul/client.js';
+import { Unreadable } from '../../consul/client.js';
 import { askDns } from '../../consul/dns.js';
 import { type HealthEntry, nodePath, queryPath, serviceHealthPath } from '../../consul/lookup.js';
 import type { HostContext } from '../../host/with-host.js';

@@ -163,6 +163,12 @@ export class ClusterSecrets {
     return Object.hasOwn(this.#values, name);
   }
 
+  /** Removes secrets from the store. */
+  async forget(names: readonly string[]): Promise<void> {
+    const kept = names.filter((name) => this.has(name));
+    if (kept.length > 0) await this.#set(Object.fromEntries(kept.map((name) => [name, null])));
+  }
+
   /** Creates the next gossip key unless one is pending. */
   async makeNextKey(): Promise<void> {
     if (!this.rotating) await this.#set({ [GOSSIP_KEY_NEXT]: newGossipKey() });

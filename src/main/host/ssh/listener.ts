@@ -4,6 +4,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
 import { connect } from 'node:tls';
 import { RaftyardError } from '../../../shared/errors.js';
+import { LISTENER_PROOF, STRANGER } from '../../../shared/shell/listener.js';
 import { msg } from '../../../shared/text/index.js';
 import { dockerError } from '../docker/errors.js';
 import type {
@@ -19,37 +20,6 @@ import { curlRequest } from './curl.js';
 
 /** An idle connection is kept for the next request of the same step, not for one after a restart of the agent. */
 const IDLE_MS = 500;
-
-/**
- * $1 port, $2 the container's first process; further arguments are run if the check succeeds. Every socket that a connection to 127.0.0.1
- * on this port can reach must belong to a process of the container, which has its own PID namespace. Sockets that are opened or closed
- * while the processes are read (other requests to the same agent) do not count: the connection to verify stays open all the time.
- * Source: https://docs.kernel.org/networking/proc_net_tcp.html
- */
-const PROOF = `port=$(printf %04X "$1"); space=$(readlink "/proc/$2/ns/pid") || exit 86
-[ "$space" != "$(readlink /proc/self/ns/pid)" ] || exit 86
-number=$(printf %s "$space" | tr -cd 0-9)
-sockets() {
-  for list in /proc/net/tcp /proc/net/tcp6; do
-    [ -r "$list" ] || continue
-    while read -r _ address _ _ _ _ _ _ _ inode _; do
-      case $address in *0100007F:$port | *7F000001:$port | *00000000:$port) [ "$inode" = 0 ] || printf '%s ' "$inode" ;; esac
-    done < "$list"
-  done
-}
-before=$(sockets)
-held=$(for pid in $(ls -l /proc/[0-9]*/ns/pid 2>/dev/null | sed -n "s|.* /proc/\\([0-9]*\\)/ns/pid -> pid:.$number.\\$|\\1|p"); do
-  ls -l "/proc/$pid/fd" 2>/dev/null; done)
-after=" $(sockets)"
-found=
-for inode in $before; do
-  case $held in *"socket:[$inode]"*) found=1; continue ;; esac
-  case $after in *" $inode "*) exit 86 ;; esac
-done
-[ -n "$found" ] || exit 86
-shift 2; [ $# = 0 ] || exec "$@"`;
-
-const STRANGER = 86;
 
 /** Returns the host's PID of a container's first process. @throws RaftyardError docker-failed */
 async function processOf(connection: HostConnection, container: string): Promise<number> {
@@ -70,7 +40,7 @@ async function whereProven(
   options: ExecOptions,
 ): Promise<ExecResult> {
   const pid = await processOf(connection, container);
-  const command = ['sh', '-c', PROOF, 'sh', String(port), String(pid), ...argv];
+  const command = ['sh', '-c', LISTENER_PROOF, 'sh', String(port), String(pid), ...argv];
   const result = await connection.exec(command, { ...options, root: true });
   if (result.code !== STRANGER) return result;
   throw new RaftyardError('consul-api', msg`port ${port} does not belong to the container ${container}`, {

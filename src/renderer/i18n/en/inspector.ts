@@ -322,9 +322,13 @@ export const inspector = {
     daily: 'Daily snapshots to keep on each server',
     dailyHelp: {
       open: 'A systemd timer on each server’s host saves Consul’s state once a day. 0: none.',
-      guarded:
-        'None are saved while ACLs are on: a snapshot needs a token with all rights, which Raftyard leaves on no host.',
+      guarded: 'With ACLs, none are saved until you allow a token on the servers’ hosts.',
     },
+    days: 'Delete daily snapshots after days',
+    daysHelp: 'The latest one always stays. 0: only their number counts.',
+    token: 'Allow a token for snapshots',
+    tokenHelp:
+      'Stored on each server’s host, for root only. Whoever has it can create a token with all rights.',
     caTaken: 'The cluster uses this CA, which is valid until {{date}}.',
     resetAcl: 'New management token…',
     resetAclHelp: 'If the stored one was lost or exposed: it is revoked, and missing tokens are created.',

@@ -302,8 +302,12 @@ export const inspector = {
     daily: '每个 server 保留的每日快照数',
     dailyHelp: {
       open: '每个 server 的主机上有一个 systemd 定时器，每天保存一次 Consul 的状态。0 表示不保存。',
-      guarded: '启用 ACL 时不会保存：快照需要拥有全部权限的令牌，Raftyard 不会把它留在任何主机上。',
+      guarded: '启用 ACL 时，只有允许在 server 的主机上存放令牌后才会保存。',
     },
+    days: '每日快照的保留天数',
+    daysHelp: '最新的一个始终保留。0 表示只按数量保留。',
+    token: '允许存放快照令牌',
+    tokenHelp: '存放在每个 server 的主机上，仅 root 可读。得到它的人可以创建拥有全部权限的令牌。',
     caTaken: '集群将使用此 CA，有效期至 {{date}}。',
     resetAcl: '新的管理令牌…',
     resetAclHelp: '用于管理令牌已丢失或泄露的情况：旧令牌随即失效；一同丢失的令牌也会重新生成。',

@@ -2,7 +2,6 @@
  * Nodes that the document no longer has, or has on another host. Nothing is taken from a node that is still a member: a server that is cut
  * off while Raft lists it as a peer counts against the quorum.
  */
-import { agentToken } from '../../desired/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
@@ -170,20 +169,20 @@ export function addTokenRemoval(
   builder: PlanBuilder,
   works: readonly { readonly node: DesiredNode }[],
   primary: string,
-  former: readonly RecordedNode[],
+  names: readonly string[],
+  tokens: readonly string[],
 ): readonly string[] {
   const server = works.find(({ node }) => node.role === 'server' && node.datacenter === primary);
-  if (server === undefined || former.length === 0) return [];
-  const names = former.map(({ name }) => name);
+  if (server === undefined || names.length === 0) return [];
   const id = builder.add(
     server.node.host,
-    { kind: 'acl-token-remove', tokens: names.map(agentToken) },
+    { kind: 'acl-token-remove', tokens },
     {
       node: server.node.node,
-      title: msg`Delete the tokens of ${names}`,
-      before: msg`no longer in the document, and no longer a member`,
+      title: msg`Delete tokens of ${names}`,
+      before: msg`the document no longer needs them`,
       after: msg`these tokens no longer have any permissions`,
-      commands: names.map((name) => `consul acl token delete -id …   # “Raftyard: the agent ${name}”`),
+      commands: tokens.map((name) => `consul acl token delete -id …   # ${name}, if it exists`),
       needs: builder.steps.flatMap((step) =>
         step.action.kind === 'quorum' || step.action.kind === 'leave' ? [step.id] : [],
       ),

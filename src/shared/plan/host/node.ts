@@ -261,7 +261,7 @@ export function planNode(
   const waits = runs && need !== 'replace' && rollOut.change === 'roll-out';
   const stops = waits ? reachedOf(rollOut, node.node) < LAST_STAGE : life === 'led' && need === 'replace';
   const turn = (stops || held !== undefined) && hasFiles(files) ? files : undefined;
-  const timer = timerNeed(input);
+  const timer = timerNeed(input, options.secrets?.digest);
   const changes =
     creating ||
     need === 'start' ||

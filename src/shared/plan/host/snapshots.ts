@@ -1,10 +1,16 @@
 /** The systemd timer that saves daily snapshots on a server's host. */
-import { type SnapshotPlaces, snapshotPlaces } from '../../desired/index.js';
+import {
+  SNAPSHOT_POLICY,
+  type SnapshotPlaces,
+  secretRoot,
+  snapshotPlaces,
+  withTokenOf,
+} from '../../desired/index.js';
 import type { DesiredFile, DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
-import { commandLine } from '../../shell/quote.js';
+import { commandLine, quote } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
-import type { Lane } from '../builder.js';
+import type { Lane, PlanBuilder } from '../builder.js';
 import type { ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
 
@@ -17,8 +23,8 @@ const placesOf = ({ clusterId, workdir }: DesiredNode): SnapshotPlaces => snapsh
 
 /** Returns the files that preflight has to read for {@link timerNeed}. */
 export function timerFiles(clusterId: string, workdir: string): readonly string[] {
-  const { script, service, timer, link } = snapshotPlaces(clusterId, workdir);
-  return [script, service, timer, link];
+  const { script, service, timer, link, token } = snapshotPlaces(clusterId, workdir);
+  return [script, service, timer, link, token];
 }
 
 const isRecorded = ({ clusterId }: DesiredNode, { workdir: { state } }: ReachableFacts): boolean =>
@@ -33,12 +39,15 @@ const hasTimerFiles = ({ node, facts }: OnHost): boolean =>
 /** What a host's timer needs. */
 export type TimerNeed =
   | { readonly kind: 'none' }
-  | { readonly kind: 'on'; readonly files: readonly DesiredFile[] }
+  | { readonly kind: 'on'; readonly files: readonly DesiredFile[]; readonly token?: string }
   | { readonly kind: 'off' };
 
-/** Returns what the timer of a host needs. It is on if systemd's link leads to the unit as it should be. */
-export function timerNeed({ node, facts }: OnHost): TimerNeed {
-  const { link } = placesOf(node);
+/** Returns what the timer of a host needs. It is on if systemd's link leads to the unit as it should be. @param digest of a template with its secrets */
+export function timerNeed(
+  { node, facts }: OnHost,
+  digest?: (template: string) => string | undefined,
+): TimerNeed {
+  const { link, token: path } = placesOf(node);
   if (node.snapshots === undefined) {
     return hasTimerFiles({ node, facts }) && isRecorded(node, facts) ? { kind: 'off' } : { kind: 'none' };
   }
@@ -46,6 +55,10 @@ export function timerNeed({ node, facts }: OnHost): TimerNeed {
   const files = node.snapshots.files.filter(
     ({ path, content }) => digestAt(facts, path) !== sha256Hex(content),
   );
+  const { token } = node.snapshots;
+  const have = digestAt(facts, path);
+  if (token !== undefined && (have === undefined || have !== digest?.(token)))
+    return { kind: 'on', files, token };
   return files.length > 0 || digestAt(facts, link) === undefined ? { kind: 'on', files } : { kind: 'none' };
 }
 
@@ -72,12 +85,88 @@ export const timerIssue = (node: DesiredNode, facts: ReachableFacts): PlanIssue 
         hint: msg`Save them from another computer, for example with cron: raftyard snapshot save FILE.`,
       };
 
-/** Adds the steps that start or remove the timer. */
-export function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed): void {
+const hasToken = ({ node, facts }: OnHost): boolean => digestAt(facts, placesOf(node).token) !== undefined;
+
+/** How the timers of a cluster with ACLs get and lose their tokens; each returns the steps to wait for. */
+interface TimerTokens {
+  make(): readonly string[];
+  remove(node: string): readonly string[];
+}
+
+/** Adds the steps that start or remove timers. @param tokens null without a leader: timers with a token then stay as they are */
+export function addTimers(
+  builder: PlanBuilder,
+  hosts: readonly (OnHost & { readonly timer?: TimerNeed })[],
+  tokens: TimerTokens | null,
+): void {
+  const first: string[] = [];
+  for (const { node, facts, timer } of hosts) {
+    if (timer === undefined) continue;
+    const [has, wants] = [hasToken({ node, facts }), node.snapshots?.token !== undefined];
+    if ((has || wants) && tokens === null) continue;
+    const needs = wants ? tokens?.make() : has ? tokens?.remove(node.node) : [];
+    if (wants && !has) first.push(node.host);
+    addTimer(builder.lane(node), facts, timer, needs ?? []);
+  }
+  if (first.length > 0)
+    builder.issue({
+      severity: 'confirm',
+      code: 'snapshot-token',
+      message: msg`For daily snapshots, a token with acl:write is stored on ${first}. Only root can read it there; whoever has it can create a token with all rights`,
+    });
+}
+
+/**
+ * Adds the step that takes all rights from the timers' tokens before a cluster is destroyed, since its data may be kept. Destroying needs no
+ * store of secrets, and Consul lets no token delete itself: one of them deletes the policy of all.
+ * @returns the steps to wait for before agents are removed
+ */
+export function addRevocation(builder: PlanBuilder, hosts: readonly OnHost[]): readonly string[] {
+  const { node } =
+    hosts.find(
+      (host) =>
+        hasToken(host) &&
+        host.facts.workdir.changeable === undefined &&
+        (host.facts.agent?.leader ?? '') !== '',
+    ) ?? {};
+  if (node === undefined) return [];
+  const { unit, token } = placesOf(node);
+  const command = `consul acl policy delete -name ${SNAPSHOT_POLICY.name}`;
+  const revoke = `container=${quote(node.container.name)}\n${withTokenOf(token, command)}`;
+  const id = builder.lane(node).add(
+    { kind: 'snapshot-timer', unit, on: false, revoke },
+    {
+      title: msg`Revoke the tokens for daily snapshots`,
+      before: msg`they can create a token with all rights`,
+      after: msg`these tokens no longer have any permissions`,
+      needsRoot: true,
+      commands: [
+        `systemctl disable --now ${unit}.timer`,
+        `docker exec ${node.container.name} ${command}   # with ${token}`,
+      ],
+    },
+  );
+  return [id];
+}
+
+function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed, needs: readonly string[]): void {
   const { node } = lane;
-  const { unit, folder } = placesOf(node);
-  if (need.kind === 'off') addTimerRemoval(lane, facts, false);
+  const { unit, folder, token } = placesOf(node);
+  if (need.kind === 'off') addTimerRemoval(lane, facts, false, needs);
   if (need.kind !== 'on') return;
+  if (need.token !== undefined)
+    lane.add(
+      { kind: 'secret-file', path: token, mode: 0o600, root: secretRoot(node.workdir), template: need.token },
+      {
+        title: msg`Write ${token}`,
+        before: digestAt(facts, token) === undefined ? msg`absent` : msg`an earlier version`,
+        after: msg`${token}, mode ${'600'}`,
+        needsRoot: true,
+        commands: [`install -m 600 /dev/stdin ${commandLine([token])}   # over SSH, in no argument`],
+        undo: msg`destroy removes it`,
+        needs,
+      },
+    );
   for (const { path, mode, content } of need.files)
     lane.add(
       { kind: 'file', path, mode, content },
@@ -106,15 +195,21 @@ export function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed): vo
         `systemctl restart ${unit}.timer`,
       ],
       undo: msg`destroy removes the timer and the snapshots`,
+      needs,
     },
   );
 }
 
 /** Adds the steps that remove the timer. @param archives removes the snapshots too */
-export function addTimerRemoval(lane: Lane, facts: ReachableFacts, archives: boolean): void {
+export function addTimerRemoval(
+  lane: Lane,
+  facts: ReachableFacts,
+  archives: boolean,
+  needs: readonly string[] = [],
+): void {
   const { node } = lane;
   if (!isRecorded(node, facts)) return;
-  const { unit, folder, service, timer, script } = placesOf(node);
+  const { unit, folder, service, timer, script, token } = placesOf(node);
   // An interrupted removal may have left some of them.
   const runs = hasTimerFiles({ node, facts });
   if (!runs && !archives) return;
@@ -127,6 +222,7 @@ export function addTimerRemoval(lane: Lane, facts: ReachableFacts, archives: boo
       before: runs ? msg`a timer saves snapshots in ${folder}` : msg`a former timer saved them in ${folder}`,
       after: archives ? msg`no timer, and no snapshots` : msg`no timer; the snapshots stay`,
       risk: archives ? 'high' : 'low',
+      needs,
       needsRoot: true,
       commands: [
         ...(runs ? [`systemctl disable --now ${unit}.timer`] : []),
@@ -134,7 +230,7 @@ export function addTimerRemoval(lane: Lane, facts: ReachableFacts, archives: boo
       ],
     },
   );
-  for (const path of [service, timer, script]) {
+  for (const path of [token, service, timer, script]) {
     const sha256 = digestAt(facts, path);
     if (sha256 === undefined) continue;
     lane.add(

@@ -210,7 +210,5 @@ export const planSecurity: Sentences = [
     '恢复包已过期：制作后 gossip 密钥已更换，本机上的密钥较新',
   ],
   ['Create a new kit, and delete this one.', '请制作新的恢复包，并删除这一个。'],
-  ['Delete the tokens of {0}', '删除 {0} 的令牌'],
-  ['no longer in the document, and no longer a member', '已不在文档中，也不再是集群成员'],
   ['these tokens no longer have any permissions', '这些令牌不再有任何权限'],
 ];

@@ -188,4 +188,12 @@ export const snapshots: Sentences = [
   ['it unpacks to more than {0} times its size', '它解压后超过自身大小的 {0} 倍'],
   ['it ends too early', '它过早结束'],
   ['it is not an archive of Consul', '它不是 Consul 的归档'],
+  ['Delete tokens of {0}', '删除 {0} 的令牌'],
+  ['the document no longer needs them', '文档不再需要它们'],
+  ['Revoke the tokens for daily snapshots', '吊销每日快照的令牌'],
+  ['they can create a token with all rights', '它们可以创建拥有全部权限的令牌'],
+  [
+    'For daily snapshots, a token with acl:write is stored on {0}. Only root can read it there; whoever has it can create a token with all rights',
+    '为保存每日快照，{0} 上将存放具有 acl:write 权限的令牌。只有 root 能读取它；得到它的人可以创建拥有全部权限的令牌',
+  ],
 ];

@@ -201,22 +201,23 @@ export async function makeTokens(action: Action<'acl-tokens'>, context: StepCont
   return 'done';
 }
 
-/** Deletes the tokens of removed agents; skipped if none exist. */
+/** Deletes tokens in Consul and in the store, so that none comes back with its former secret; skipped if none exist. */
 export async function removeTokens(
   action: Action<'acl-token-remove'>,
   context: StepContext,
 ): Promise<StepResult> {
-  const { clusterId } = secretsOf(context);
+  const secrets = secretsOf(context);
   const api = agentWith(context, MANAGEMENT_TOKEN);
   let removed = false;
   await persistently(context, async () => {
     for (const name of action.tokens) {
-      const accessor = accessorOf(clusterId, name);
+      const accessor = accessorOf(secrets.clusterId, name);
       if ((await api.aclToken(accessor)) === null) continue;
       await api.aclDeleteToken(accessor);
       removed = true;
     }
   });
+  await secrets.forget(action.tokens);
   return removed ? 'done' : 'skipped';
 }
 

@@ -51,7 +51,8 @@ export async function writeSecretFile(
   const content = secretsOf(context).render(action.template);
   // Create the protected directory before anything is written into it.
   await must(connection, ['install', '-d', '-m', '700', action.root]);
-  await must(connection, ['install', '-d', '-m', '755', dirname(action.path)]);
+  const directory = dirname(action.path);
+  if (directory !== action.root) await must(connection, ['install', '-d', '-m', '755', directory]);
   const noted = await noteRestartDue(action, context);
   await connection.writeFile(action.path, content, action.mode, { signal: cutOff });
   const written = await connection.readFile(action.path);

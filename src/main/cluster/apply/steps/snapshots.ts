@@ -49,9 +49,10 @@ cd / && rmdir -- "$1" 2>/dev/null || true`;
 
 /** Starts the timer for daily snapshots as its unit file says, or stops it for good. */
 export async function setSnapshotTimer(
-  { unit, on, folder }: Action<'snapshot-timer'>,
-  { connection }: StepContext,
+  { unit, on, folder, revoke }: Action<'snapshot-timer'>,
+  context: StepContext,
 ): Promise<StepResult> {
+  const { connection } = context;
   const timer = `${unit}.timer`;
   if (on) {
     await must(connection, ['systemctl', 'daemon-reload']);
@@ -64,5 +65,9 @@ export async function setSnapshotTimer(
   const { code } = await connection.exec(['systemctl', 'cat', timer], { root: true });
   if (code === 0) await must(connection, ['systemctl', 'disable', '--now', timer]);
   if (folder !== undefined) await must(connection, ['sh', '-c', REMOVE_ARCHIVES, 'sh', folder]);
-  return 'done';
+  if (revoke === undefined) return 'done';
+  // A token that is revoked already is refused, which must not keep a cluster from being destroyed.
+  const revoked = await connection.exec(['sh', '-c', revoke], { root: true });
+  context.output(revoked.stderr);
+  return revoked.code === 0 ? 'done' : 'skipped';
 }

@@ -1,9 +1,9 @@
 /** Asks a running agent about itself, wherever its HTTP API listens. */
+import { API_PORT } from '../../../../shared/consul/index.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { endpoint, isLoopback, isPort, isUnspecified, sameAddress } from '../../../../shared/values/index.js';
 import {
-  API_PORT,
   type ApiPlace,
   type ConsulApi,
   consulApi,

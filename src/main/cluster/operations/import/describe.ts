@@ -1,5 +1,5 @@
 /** What the document says of one agent: the agent's own word, else what its container was started with. */
-import { DEFAULT_DATACENTER, imageFamily } from '../../../../shared/consul/index.js';
+import { API_PORT, DEFAULT_DATACENTER, imageFamily } from '../../../../shared/consul/index.js';
 import type { Host } from '../../../../shared/topology/types.js';
 import {
   addressOf,
@@ -9,7 +9,7 @@ import {
   isUnspecified,
   sameAddress,
 } from '../../../../shared/values/index.js';
-import { API_PORT, type ApiPlace } from '../../../consul/client.js';
+import type { ApiPlace } from '../../../consul/client.js';
 import { dataPlace, usualDataDir } from '../../preflight/run-options.js';
 import type { AgentAnswers, Silent } from './agent.js';
 import type { AgentContainer } from './containers.js';

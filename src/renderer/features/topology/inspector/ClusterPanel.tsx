@@ -22,21 +22,7 @@ import { Upgrade } from './Upgrade.js';
 
 const FIELDS = [
   'name',
-  'image',
-  'pull',
-  'bootstrap',
-  'api',
-  'firewall',
-  'data',
-  'secure',
-  'dns',
-  'workdir',
-  'raftMultiplier',
-  'agentOptions',
-  'disableUpdateCheck',
-  'serverRejoinAgeMax',
-  'clientsAtOnce',
-  'dailySnapshots',
+  ...Object.values(SECTIONS).flat(),
   // Shown on the canvas and in their own panels.
   'datacenters',
   'hosts',
@@ -70,6 +56,8 @@ export function ClusterPanel() {
   const quiet = useWritten(['disableUpdateCheck']) === true;
   const image = useWritten(['image']);
   const daily = Number(asText(useWritten(['dailySnapshots'])) || '0');
+  const token = useWritten(['snapshotToken']) === true;
+  const saves = !guarded || token;
   const secure = useWritten(['secure']);
   const dns = useWritten(['dns']);
   const secured = SECURE_PARTS.filter((part) => writtenAt(secure, [part]) === true);
@@ -165,7 +153,7 @@ export function ClusterPanel() {
           name="data"
           summary={[
             t(`cluster.dataKinds.${data}`),
-            ...(daily > 0 ? [t('settings.daily', { count: daily })] : []),
+            ...(daily > 0 && saves ? [t('settings.daily', { count: daily })] : []),
           ].join(' · ')}
         >
           <ChoiceField
@@ -186,8 +174,25 @@ export function ClusterPanel() {
             min={0}
             max={366}
             fallback={0}
-            help={t(`cluster.dailyHelp.${guarded ? 'guarded' : 'open'}`)}
+            help={t(`cluster.dailyHelp.${saves ? 'open' : 'guarded'}`)}
           />
+          <NumberField
+            path={['snapshotDays']}
+            label={t('cluster.days')}
+            min={0}
+            max={3660}
+            fallback={0}
+            help={t('cluster.daysHelp')}
+          />
+          {(guarded || token) && (
+            <SwitchField
+              path={['snapshotToken']}
+              label={t('cluster.token')}
+              help={t('cluster.tokenHelp')}
+              checked={token}
+              onSwitch={(on) => write(['snapshotToken'], on ? true : undefined)}
+            />
+          )}
           <Snapshots />
         </Section>
         <Section

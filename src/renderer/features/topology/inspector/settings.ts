@@ -9,7 +9,7 @@ export const SECTIONS = {
   network: ['api', 'firewall'],
   security: ['secure'],
   dns: ['dns'],
-  data: ['data', 'dailySnapshots'],
+  data: ['data', 'dailySnapshots', 'snapshotDays', 'snapshotToken'],
   upkeep: ['clientsAtOnce', 'serverRejoinAgeMax', 'disableUpdateCheck'],
 } as const;
 
@@ -24,6 +24,7 @@ const DEFAULTS: Readonly<Record<string, unknown>> = {
   firewall: 'open',
   data: 'volume',
   dailySnapshots: 0,
+  snapshotDays: 0,
 };
 
 const OPTIONAL: ReadonlySet<unknown> = new Set(
