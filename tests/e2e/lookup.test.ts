@@ -159,3 +159,17 @@ describe('snapshots', () => {
     await page.getByTestId('list-snapshots').filter({ hasText: '2 snapshots' }).waitFor();
   });
 });
+
+describe('autopilot', () => {
+  it('is shown as Consul has it, and changed by a plan', async ({ page, main, inspector, plan }) => {
+    await main.show('Topology');
+    await inspector.open('autopilot');
+    await page.getByText('Now in dc1: 250. Now in east: 250.').waitFor();
+    await page.getByLabel('Most trailing log entries').fill('500');
+    await plan.make();
+    expect(await plan.counts.textContent()).toContain('2 changes');
+    expect(await plan.apply()).toBe('done');
+    await main.show('Topology');
+    await page.getByText('Now in dc1: 500. Now in east: 500.').waitFor();
+  });
+});

@@ -79,7 +79,7 @@ describe('a cluster with everything on from the start', () => {
     const management = secrets.token(MANAGEMENT_TOKEN);
     expect(management).not.toBeNull();
     const autopilot = await asking(all, first, management, (api) => api.autopilotConfiguration());
-    expect(autopilot?.minQuorum).toBe(2);
+    expect(autopilot?.values.minQuorum).toBe(2);
     const put = (_api: unknown, connection: HostConnection): Promise<void> => putKey(connection, 'a', 'b');
     // Nobody without a token, and the read-only one only reads.
     for (const host of [first, third]) {

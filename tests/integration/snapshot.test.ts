@@ -147,7 +147,11 @@ describe('daily snapshots of a cluster with ACLs', () => {
   let token = '';
 
   beforeAll(async () => {
-    const three = await rangeDocument({ dailySnapshots: 2, secure: { ...NOT_SECURED, acl: true } });
+    const three = await rangeDocument({
+      autopilot: { lastContactThreshold: '60s', cleanupDeadServers: false },
+      dailySnapshots: 2,
+      secure: { ...NOT_SECURED, acl: true },
+    });
     await bareHosts(three);
     const datacenters = three.datacenters.map(({ name, nodes }) => ({ name, nodes: nodes.slice(0, 1) }));
     without = { ...three, datacenters, hosts: three.hosts.slice(0, 1) };

@@ -133,6 +133,7 @@ export class LiveSession {
       'live:maintenance': ({ task, ...wish }) =>
         this.#tasks.run(task, (signal) => this.#cluster.setMaintenance(now(), wish, signal)),
       'live:drift': () => this.#cluster.drift(now(), { unlock: false }),
+      'live:autopilot': ({ datacenter }) => this.#cluster.autopilot(now(), datacenter, { unlock: false }),
       'live:read': ({ datacenter, through }) =>
         this.#cluster.readDatacenter(now(), datacenter, through, { unlock: false }),
       'live:look-up': ({ task, name, ...whom }) =>

@@ -1,4 +1,5 @@
 export * from './agent.js';
+export * from './autopilot.js';
 export * from './container-command.js';
 export * from './document-options.js';
 export * from './image.js';

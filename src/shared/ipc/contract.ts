@@ -2,7 +2,9 @@
  * The IPC contract between the renderer and the main process: one map of channels with request schemas and response types, and one of
  * events. It is the only list of them; main validates every request against its schema.
  */
+
 import { z } from 'zod';
+import type { AutopilotValues } from '../consul/index.js';
 import type { ErrorEnvelope } from '../errors.js';
 import type { LookupResult } from '../live/lookup.js';
 import type { LiveEvent, LiveSnapshot } from '../live/types.js';
@@ -288,6 +290,7 @@ export const channels = {
   ).answers<{ readonly changed: boolean; readonly told: boolean }>(),
   /** Returns what differs from the document that is being watched; never prompts. */
   'live:drift': ask(nothing).answers<Drift>(),
+  'live:autopilot': ask(z.strictObject({ datacenter: name })).answers<AutopilotValues>(),
   /** Returns services and checks of a datacenter, queried through the agent of a node in any datacenter. */
   'live:read': ask(z.strictObject({ datacenter: name, through: name })).answers<DatacenterReading>(),
   /** Looks up a name. `node`: whose agent is queried; `about`: the datacenter, if the name has none. */

@@ -76,7 +76,10 @@ const CAUSES = {
   },
   autopilot: {
     title: msg`Autopilot`,
-    ways: [{ by: 'apply', what: msg`apply sets MinQuorum to the number of servers` }],
+    ways: [
+      { by: 'apply', what: msg`apply sets MinQuorum to the number of servers, and what the document says` },
+      { by: 'document', what: msg`autopilot in the document can say what is set` },
+    ],
   },
   former: {
     title: msg`Left by nodes that the document no longer has`,

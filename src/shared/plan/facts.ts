@@ -1,4 +1,5 @@
 /** Facts that preflight collects from a host. Serialisable; a plan is a pure function of these facts and the document. */
+import type { AutopilotValues } from '../consul/index.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
 import type { OpenableFirewall } from '../shell/firewall.js';
@@ -335,8 +336,8 @@ export interface AgentFacts {
   readonly services?: readonly RegisteredService[];
   /** LAN gossip pool as the leader reports it; absent on other agents, or if the leader did not answer. */
   readonly members?: readonly MemberFacts[];
-  /** Autopilot's MinQuorum as the leader reports it; absent on other agents, or if unknown. */
-  readonly minQuorum?: number;
+  /** Autopilot's settings as the leader reports them; absent on other agents, or if unknown. */
+  readonly autopilot?: AutopilotValues;
   /** Absent if this Consul does not report it. */
   readonly acl?: {
     readonly enabled: boolean;

@@ -1,7 +1,7 @@
 /** Phases of the plan that brings the hosts to the state in the document. */
 import { agentToken, primaryDatacenter, snapshotToken } from '../desired/index.js';
 import type { PlanBuilder } from './builder.js';
-import { addMinQuorum } from './cluster/autopilot.js';
+import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
 import { addTokenRemoval } from './cluster/former-nodes.js';
 import { atOnceBy, writesStop } from './cluster/in-turn.js';
@@ -189,6 +189,11 @@ const minQuorum = phase((builder, draft) => {
     );
 });
 
+/** Sets what the document says of autopilot. */
+const autopilot = phase((builder, { datacenters, facts, topology }) => {
+  for (const { works } of datacenters) addSettings(builder, works, facts, topology.autopilot);
+});
+
 /** Starts or removes the timers for daily snapshots, once the agents run. */
 const snapshots = phase((builder, draft) => {
   const works = worksOf(draft);
@@ -240,6 +245,7 @@ export const APPLY = {
   services,
   names,
   minQuorum,
+  autopilot,
   snapshots,
   leftovers,
   formerRights,

@@ -1,4 +1,5 @@
 /** A plan: steps as serialisable data, shown before they run, stored and applied by ID. */
+import type { AutopilotValues } from '../consul/index.js';
 import type { AclPolicy, AclToken, RegisteredService } from '../desired/index.js';
 import type { DesiredContainer } from '../desired/types.js';
 import type { EngineDns, EngineFile } from '../shell/engine-file.js';
@@ -114,8 +115,8 @@ export type StepAction =
   /** Gives a running agent its token, with which it registers the node. */
   | { readonly kind: 'agent-token'; readonly replication: boolean }
   | { readonly kind: 'secret-promote'; readonly from: string; readonly to: string }
-  /** Sets the number of servers below which autopilot removes no dead server. */
-  | { readonly kind: 'autopilot'; readonly datacenter: string; readonly minQuorum: number }
+  /** Changes these settings of autopilot, and no other. */
+  | (AutopilotValues & { readonly kind: 'autopilot'; readonly datacenter: string })
   | { readonly kind: 'container-run'; readonly container: DesiredContainer }
   /** Lets a server start that was off for too long: removes the file with its last-seen time from its data. */
   | {

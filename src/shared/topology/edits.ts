@@ -277,7 +277,7 @@ export function renameNode(text: string, ref: NodeRef, name: string): string {
 }
 
 /** Mappings that have no meaning when empty. */
-const OPTIONAL: ReadonlySet<unknown> = new Set(['ssh', 'secure', 'dns', 'pull']);
+const OPTIONAL: ReadonlySet<unknown> = new Set(['ssh', 'secure', 'dns', 'pull', 'autopilot']);
 
 /** Sets a value, or removes it if `undefined`, which restores the default; a mapping of options goes with its last entry. */
 export function setField(text: string, path: DocumentPath, value: DocumentValue | undefined): string {

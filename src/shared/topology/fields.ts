@@ -2,6 +2,7 @@
 
 import { type Message, msg } from '../text/message.js';
 import {
+  durationMs,
   isContainerName,
   isHostEntryName,
   isImageReference,
@@ -188,6 +189,16 @@ export const rejoinAge: Rule = (v) => {
         msg`"${show(v)}" is not a number of hours such as 720h; the least is 6h, the most 87600h`,
       );
 };
+
+/** Returns the rule for a Go duration within limits. */
+export const durationWithin =
+  (least: string, most: string): Rule =>
+  (v) => {
+    const [from = 0, ms = -1, to = 0] = [least, v, most].map(durationMs);
+    return ms >= from && ms <= to
+      ? undefined
+      : problem('bad-duration', msg`"${show(v)}" is not a duration from ${least} to ${most}`);
+  };
 
 /** Number of simultaneous operations, absolute or in percent. */
 export const atOnce: Rule = (v) =>

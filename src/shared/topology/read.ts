@@ -73,6 +73,7 @@ const atOnceFrom = (written: number | string): number | string =>
   typeof written === 'string' && !written.endsWith('%') ? Number(written) : written;
 
 function topologyFrom(written: WrittenDocument): Topology {
+  const autopilot = Object.entries(written.autopilot ?? {}).filter(([, value]) => value !== undefined);
   return {
     version: written.raftyard,
     id: written.id.toLowerCase(),
@@ -92,6 +93,7 @@ function topologyFrom(written: WrittenDocument): Topology {
     ...(written.disableUpdateCheck === true ? { disableUpdateCheck: true as const } : {}),
     ...(written.serverRejoinAgeMax === undefined ? {} : { serverRejoinAgeMax: written.serverRejoinAgeMax }),
     ...(written.clientsAtOnce === undefined ? {} : { clientsAtOnce: atOnceFrom(written.clientsAtOnce) }),
+    ...(autopilot.length === 0 ? {} : { autopilot: Object.fromEntries(autopilot) }),
     ...(written.dailySnapshots === undefined ? {} : { dailySnapshots: written.dailySnapshots }),
     ...(written.snapshotDays === undefined ? {} : { snapshotDays: written.snapshotDays }),
     ...(written.snapshotToken === true ? { snapshotToken: true as const } : {}),

@@ -70,6 +70,16 @@ const dns = z.strictObject({
   search: z.array(text(searchDomain)).max(6).optional(),
 });
 
+/** Beyond these limits, no server counts as healthy or votes within the time that a change waits for it. */
+const autopilot = z
+  .strictObject({
+    cleanupDeadServers: z.boolean(),
+    lastContactThreshold: text(rule.durationWithin('200ms', '1m'), 16),
+    maxTrailingLogs: z.int().min(100).max(1_000_000),
+    serverStabilizationTime: text(rule.durationWithin('1s', '30s'), 16),
+  })
+  .partial();
+
 export const documentSchema = z.strictObject({
   raftyard: z.literal(DOCUMENT_VERSION),
   id: text(rule.uuid),
@@ -89,6 +99,7 @@ export const documentSchema = z.strictObject({
   disableUpdateCheck: z.boolean().optional(),
   serverRejoinAgeMax: text(rule.rejoinAge, 16).optional(),
   clientsAtOnce: z.union([z.int().min(1).max(999), text(rule.atOnce, 16)]).optional(),
+  autopilot: autopilot.optional(),
   dailySnapshots: z.int().min(1).max(366).optional(),
   snapshotDays: z.int().min(1).max(3660).optional(),
   snapshotToken: z.boolean().optional(),
@@ -105,6 +116,7 @@ export function knownKeys(path: Path): readonly string[] {
     '': documentSchema.shape,
     secure: secure.shape,
     dns: dns.shape,
+    autopilot: autopilot.shape,
     pull: pull.shape,
     'datacenters/#': datacenter.shape,
     'datacenters/#/nodes/#': node.shape,

@@ -80,6 +80,7 @@ export function serialiseTopology(topology: Topology): string {
       ...unless(topology.disableUpdateCheck !== true, 'disableUpdateCheck', true),
       ...unless(topology.serverRejoinAgeMax === undefined, 'serverRejoinAgeMax', topology.serverRejoinAgeMax),
       ...unless(topology.clientsAtOnce === undefined, 'clientsAtOnce', topology.clientsAtOnce),
+      ...unless(topology.autopilot === undefined, 'autopilot', topology.autopilot),
       ...unless(topology.dailySnapshots === undefined, 'dailySnapshots', topology.dailySnapshots),
       ...unless(topology.snapshotDays === undefined, 'snapshotDays', topology.snapshotDays),
       ...unless(topology.snapshotToken !== true, 'snapshotToken', true),

@@ -42,6 +42,18 @@ export interface PullOptions {
   readonly password?: string;
 }
 
+/** Settings of autopilot. https://developer.hashicorp.com/consul/api-docs/operator/autopilot#update-configuration */
+export interface AutopilotSettings {
+  /** Removes failed servers from Raft, down to MinQuorum. */
+  readonly cleanupDeadServers?: boolean;
+  /** Longest time without contact to the leader of a healthy server, as a Go duration. */
+  readonly lastContactThreshold?: string;
+  /** Most entries of the Raft log that a healthy server is behind. */
+  readonly maxTrailingLogs?: number;
+  /** Time that a new server has to be healthy before it votes, as a Go duration. */
+  readonly serverStabilizationTime?: string;
+}
+
 export interface Topology {
   readonly version: typeof DOCUMENT_VERSION;
   /** UUID; the cluster's identity on hosts (label `raftyard.cluster`). */
@@ -72,6 +84,8 @@ export interface Topology {
   readonly serverRejoinAgeMax?: string;
   /** Maximum number of clients of a datacenter to stop at the same time during changes, absolute or in percent (`20%`); absent: one. */
   readonly clientsAtOnce?: number | string;
+  /** For every datacenter; a setting that is absent stays as Consul has it. */
+  readonly autopilot?: AutopilotSettings;
   /** Number of daily snapshots that each server's host keeps; absent: it saves none. */
   readonly dailySnapshots?: number;
   /** Age in days after which a host deletes a daily snapshot, except its latest; absent: only their number counts. */

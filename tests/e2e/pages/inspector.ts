@@ -1,6 +1,6 @@
 import { Screen } from './screen.js';
 
-export type Section = 'image' | 'start' | 'network' | 'security' | 'dns' | 'data' | 'upkeep';
+export type Section = 'image' | 'start' | 'network' | 'security' | 'dns' | 'data' | 'autopilot' | 'upkeep';
 
 /** The panel beside the canvas. */
 export class InspectorPage extends Screen {

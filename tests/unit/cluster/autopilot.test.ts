@@ -1,9 +1,9 @@
 /** Setting MinQuorum: with check-and-set, and without touching the rest. */
 import { describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { setMinQuorum } from '../../../src/main/cluster/apply/steps/autopilot.js';
+import { setAutopilot } from '../../../src/main/cluster/apply/steps/autopilot.js';
 import { agentFacts } from '../../../src/main/cluster/preflight/agent.js';
-import { withMinQuorum } from '../../../src/main/consul/autopilot.js';
+import { withValues } from '../../../src/main/consul/autopilot.js';
 import { consulApi } from '../../../src/main/consul/client.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
 import { answer, connectionTo, VERSIONS } from '../consul-client/stand-in.js';
@@ -43,7 +43,7 @@ const contextOf = (http: (request: HttpRequest) => HttpResponse): StepContext =>
   }) as unknown as StepContext;
 
 const run = (agent: Agent, minQuorum = 3) =>
-  setMinQuorum(
+  setAutopilot(
     { ...ACTION, minQuorum },
     contextOf((request) => agent.http(request)),
   );
@@ -78,10 +78,16 @@ describe('the step that sets MinQuorum', () => {
   it('keeps numbers of 64 bits', async () => {
     const api = consulApi(contextOf(() => answered(ODD)).connection as HostConnection);
     expect(await api.autopilotConfiguration()).toMatchObject({
-      minQuorum: 0,
+      values: { minQuorum: 0, cleanupDeadServers: false, lastContactThreshold: '200ms' },
       modifyIndex: '9007199254740995',
     });
-    expect(withMinQuorum(ODD, 5)).toBe(ODD.replace('"MinQuorum": 0', '"MinQuorum": 5'));
+    expect(withValues(ODD, { minQuorum: 5 })).toBe(ODD.replace('"MinQuorum": 0', '"MinQuorum": 5'));
+  });
+
+  it('changes switches and durations in the same way', () => {
+    expect(withValues(ODD, { cleanupDeadServers: true, lastContactThreshold: '1s' })).toBe(
+      ODD.replace('false', 'true').replace('200ms', '1s'),
+    );
   });
 
   it('reads again where somebody else was quicker, and keeps what that one changed', async () => {
@@ -103,7 +109,7 @@ describe('the step that sets MinQuorum', () => {
       ['1.5.3', answered('{"MaxTrailingLogs":250,"ModifyIndex":4}')],
       ['0.7.5', answered('', 404)],
     ] as const)
-      expect(await setMinQuorum(ACTION, agentOf(version, said))).toBe('skipped');
+      expect(await setAutopilot(ACTION, agentOf(version, said))).toBe('skipped');
   });
 
   it('takes nothing for missing that Consul is known to have', async () => {
@@ -131,7 +137,9 @@ describe.each(VERSIONS)('the look at autopilot on Consul %s', (version) => {
       },
     } as unknown as HostConnection;
     const times = (): number => asked.splice(0).filter((path) => path.startsWith(PATH)).length;
-    expect((await agentFacts(consulApi(connection), leader.replace(/:\d+$/, ''))).minQuorum).toBe(0);
+    expect((await agentFacts(consulApi(connection), leader.replace(/:\d+$/, ''))).autopilot?.minQuorum).toBe(
+      0,
+    );
     expect(times()).toBe(1);
     expect(await agentFacts(consulApi(connection), '192.0.2.250')).not.toHaveProperty('minQuorum');
     expect(times()).toBe(0);

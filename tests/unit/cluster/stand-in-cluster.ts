@@ -148,7 +148,7 @@ export class StandInCluster {
         break;
       }
       case 'autopilot':
-        this.#api.minQuorum = action.minQuorum;
+        this.#api.minQuorum = action.minQuorum ?? this.#api.minQuorum;
         break;
       case 'container-restart':
         this.restart(step.host);

@@ -109,7 +109,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
 /** They change something, or answer with a stream of bytes. */
 const OTHERS =
   'aclBootstrap aclDeleteToken aclPutPolicy aclPutToken changeKeyring deregisterNode forceLeave join leave reload removePeer ' +
-  'restoreSnapshot setAgentToken setMaintenance setMinQuorum snapshot transferLeader';
+  'restoreSnapshot setAgentToken setAutopilot setMaintenance snapshot transferLeader';
 
 /** The answer without one of its fields, or with something else in its place. */
 function without(answered: unknown, [...path]: Path, instead?: object): unknown {
@@ -318,7 +318,13 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
 
   it('tells autopilot’s configuration, with MinQuorum', async () => {
     expect(await consul.autopilotConfiguration()).toMatchObject({
-      minQuorum: 0,
+      values: {
+        minQuorum: 0,
+        cleanupDeadServers: true,
+        lastContactThreshold: '200ms',
+        maxTrailingLogs: 250,
+        serverStabilizationTime: expect.stringMatching(/^\d+s$/),
+      },
       modifyIndex: expect.stringMatching(/^\d+$/),
     });
   });

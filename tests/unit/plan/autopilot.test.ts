@@ -23,11 +23,11 @@ function servers(count: number): Topology {
 }
 
 /** What the leader says, which is the first host's agent. */
-const saying = (facts: Facts, minQuorum: number): Facts =>
+const saying = (facts: Facts, minQuorum: number, more = {}): Facts =>
   Object.fromEntries(
     Object.entries(facts).map(([host, found]) =>
       found.reachable && host === 'docker01' && found.agent !== undefined
-        ? [host, { ...found, agent: { ...found.agent, minQuorum } }]
+        ? [host, { ...found, agent: { ...found.agent, autopilot: { minQuorum, ...more } } }]
         : [host, found],
     ),
   );
@@ -193,5 +193,40 @@ describe('MinQuorum of a cluster that was adopted, or raised by an older Raftyar
     const plan = planned(facts, { adopt: true });
     expect(stepOf(plan)).toBeUndefined();
     expect(offers(plan)).toEqual(['note']);
+  });
+});
+
+describe('the settings of autopilot in a document', () => {
+  const topology = { ...servers(3), autopilot: { lastContactThreshold: '60s', maxTrailingLogs: 500 } };
+  const planWith = (maxTrailingLogs: number) =>
+    planApply(
+      topology,
+      saying(raised(topology, 3), 3, {
+        lastContactThreshold: '1m0s',
+        maxTrailingLogs,
+        cleanupDeadServers: false,
+      }),
+    );
+
+  it('are changed where they differ, and restart nothing', () => {
+    expect(changeCount(planWith(500))).toBe(0);
+    expect(changeCount(planWith(250))).toBe(1);
+    expect(stepOf(planWith(250))?.action).toEqual({
+      kind: 'autopilot',
+      datacenter: 'dc1',
+      maxTrailingLogs: 500,
+    });
+    expect(said(stepOf(planWith(250)))?.before).toBe('MaxTrailingLogs 250');
+  });
+
+  it('are set in a new cluster, and said to be unknown where no leader tells them', () => {
+    const bare = bareFacts(topology);
+    const first = planApply(topology, bare);
+    expect(first.steps.map(({ action }) => action)).toContainEqual(
+      expect.objectContaining(topology.autopilot),
+    );
+    const silent = planApply(topology, appliedFacts(topology, bare, first));
+    expect(stepOf(silent)).toBeUndefined();
+    expect(silent.issues.map(({ code }) => code)).toContain('autopilot-unknown');
   });
 });

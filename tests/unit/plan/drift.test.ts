@@ -80,7 +80,7 @@ describe('drift', () => {
     }));
     expect(told(driftIn(closed))).toEqual({ firewall: [expect.stringMatching(/^firewalld lacks: /)] });
     const lowered = after(
-      ({ agent }) => ({ ...(agent && { agent: { ...agent, minQuorum: 0 } }) }),
+      ({ agent }) => ({ ...(agent && { agent: { ...agent, autopilot: { minQuorum: 0 } } }) }),
       'docker01',
     );
     expect(told(driftIn(lowered))).toEqual({ autopilot: ['dc1: MinQuorum 0'] });

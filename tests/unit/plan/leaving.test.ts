@@ -67,7 +67,7 @@ function raised(topology: Topology): Facts {
   const facts = told(applied, (agent) => ({
     ...agent,
     peers,
-    ...(agent.members === undefined ? {} : { minQuorum: peers.length }),
+    ...(agent.members === undefined ? {} : { autopilot: { minQuorum: peers.length } }),
   }));
   return { ...bare, ...facts };
 }
@@ -301,7 +301,7 @@ describe('a datacenter that the document no longer has', () => {
           ...found.agent,
           peers: numbers.map((n) => `192.0.2.${n}:8300`),
           leader: `192.0.2.${numbers[0]}:8300`,
-          minQuorum: numbers.length,
+          autopilot: { minQuorum: numbers.length },
           ...(host === 'docker02' ? {} : { members }),
           ...(primary === undefined ? {} : { acl: { enabled: true, deny: true, primary } }),
         };

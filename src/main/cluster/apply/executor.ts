@@ -8,7 +8,7 @@ import type { Handler, StepContext } from './context.js';
 import { untilSparable } from './gate.js';
 import type { StepResult } from './scheduler.js';
 import { bootstrapAcl, giveAgentToken, makeTokens, removeTokens } from './steps/acl.js';
-import { setMinQuorum } from './steps/autopilot.js';
+import { setAutopilot } from './steps/autopilot.js';
 import { removeContainer, restartContainer, runContainer, startContainer } from './steps/containers.js';
 import { checkDnsAnswer, setHostResolver, tellEngine, untellEngine } from './steps/dns.js';
 import { restoreChains } from './steps/engine.js';
@@ -75,7 +75,7 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   'acl-token-remove': removeTokens,
   leave: makeLeave,
   'agent-token': giveAgentToken,
-  autopilot: setMinQuorum,
+  autopilot: setAutopilot,
   rejoin: letRejoin,
   keyring: changeKeyring,
   'secret-promote': promoteSecret,

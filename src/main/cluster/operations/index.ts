@@ -2,6 +2,8 @@
  * All operations on a cluster, used by the command line and the app. Decides which secrets are used for hosts and agents, what blocks a
  * change, and when secrets are created; the callers handle prompts and output.
  */
+
+import type { AutopilotValues } from '../../../shared/consul/index.js';
 import { desiredImage } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { LookupResult } from '../../../shared/live/lookup.js';
@@ -30,6 +32,7 @@ import { SecretAccess } from '../secrets/access.js';
 import { type Change, type KeptSecrets, planChange, refuseChange } from '../secrets/change.js';
 import { registryFor } from '../secrets/registry-login.js';
 import { reading } from '../secrets/tokens.js';
+import { askAgent } from '../sessions/chosen-agent.js';
 import { Connections } from '../sessions/connections.js';
 import type { ApplySummary, ClusterStatus, Interrupted, UseCaseContext } from '../types.js';
 import type { FetchOptions } from './fetch-image.js';
@@ -252,6 +255,18 @@ export class ClusterOperations {
       (context) => this.#use.readDatacenter(topology, datacenter, through, context),
       options,
     );
+  }
+
+  /** Returns autopilot's settings in a datacenter; none if its Consul is too old. @throws RaftyardError consul-api … */
+  autopilot(topology: Topology, datacenter: string, options: AskOptions): Promise<AutopilotValues> {
+    const read = (context: UseCaseContext) =>
+      askAgent(
+        topology,
+        { datacenter },
+        context,
+        async ({ api }) => (await api.autopilotConfiguration())?.values ?? {},
+      );
+    return this.ask(topology, read, options);
   }
 
   /** Enables or disables maintenance mode for a node or service. @throws RaftyardError secrets-needed, cancelled … */

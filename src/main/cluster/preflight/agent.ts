@@ -21,17 +21,17 @@ const silent =
     return otherwise;
   };
 
-/** Returns autopilot's MinQuorum if this agent is the leader, else undefined: the others would only forward the request to the leader. */
-async function minQuorumOf(
+/** Returns autopilot's settings if this agent is the leader, else undefined: the others would only forward the request to the leader. */
+async function autopilotOf(
   api: ConsulApi,
   advertise: string,
   self: Promise<{ readonly version: string }>,
   leader: Promise<string>,
-): Promise<number | undefined> {
+): Promise<AgentFacts['autopilot']> {
   const [{ version }, address] = await Promise.all([self, leader]);
   if (!sameAddress(addressOf(address), advertise) || !has(version, 'key', 'autopilot.min_quorum'))
     return undefined;
-  return (await api.autopilotConfiguration())?.minQuorum;
+  return (await api.autopilotConfiguration())?.values;
 }
 
 /** Returns the members of the gossip pool if this agent is the leader, else undefined: one answer per datacenter is enough. */
@@ -77,13 +77,13 @@ export async function agentFacts(api: ConsulApi, advertise: string): Promise<Age
   const asked = api.self();
   // All requests but the first fail while there is no leader, which is a fact and not an error.
   const led = api.leader().catch(silent(''));
-  const [self, leader, peers, services, members, minQuorum, raft] = await Promise.all([
+  const [self, leader, peers, services, members, autopilot, raft] = await Promise.all([
     asked,
     led,
     api.peers().catch(silent([])),
     asked.then(({ nodeName }) => api.registeredServices(nodeName)).catch(silent(undefined)),
     membersOf(api, advertise, led).catch(silent(undefined)),
-    minQuorumOf(api, advertise, asked, led).catch(silent(undefined)),
+    autopilotOf(api, advertise, asked, led).catch(silent(undefined)),
     raftOf(api, asked, led),
   ]);
   return {
@@ -97,7 +97,7 @@ export async function agentFacts(api: ConsulApi, advertise: string): Promise<Age
     ...(raft === undefined ? {} : { raft }),
     ...(services === undefined ? {} : { services }),
     ...(members === undefined ? {} : { members }),
-    ...(minQuorum === undefined ? {} : { minQuorum }),
+    ...(autopilot === undefined ? {} : { autopilot }),
     ...(self.gossip === null ? {} : { gossip: self.gossip }),
     ...(self.tls === null ? {} : { tls: self.tls }),
     ...(self.acl === null ? {} : { acl: self.acl }),

@@ -2,6 +2,24 @@ import { firstWith } from '../../../shared/versions/index.js';
 import { serviceWords } from './inspector-services.js';
 
 export const inspector = {
+  autopilot: {
+    own: 'Own settings',
+    unchanged: 'As Consul has it',
+    true: 'Yes',
+    false: 'No',
+    now: 'Now in {{datacenter}}: {{value}}.',
+    cleanupDeadServers: 'Remove dead servers',
+    lastContactThreshold: 'Last contact threshold',
+    maxTrailingLogs: 'Most trailing log entries',
+    serverStabilizationTime: 'Stabilization time',
+    help: {
+      cleanupDeadServers: 'Takes failed servers out of Raft.',
+      lastContactThreshold: 'A server that hears nothing of the leader for longer is unhealthy.',
+      maxTrailingLogs: 'A server that is further behind the leader is unhealthy.',
+      serverStabilizationTime: 'A new server votes after it has been healthy for this long.',
+      minQuorum: 'MinQuorum is the least number of servers that autopilot leaves in Raft.',
+    },
+  },
   snapshots: {
     title: 'Snapshots',
     none: 'There is no snapshot of Consul’s state.',
@@ -198,6 +216,7 @@ export const inspector = {
     security: 'Security',
     dns: 'DNS',
     data: 'Data',
+    autopilot: 'Autopilot',
     upkeep: 'Upkeep',
     off: 'Off',
     standard: 'Default',

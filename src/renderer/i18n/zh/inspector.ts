@@ -2,6 +2,24 @@ import { firstWith } from '../../../shared/versions/index.js';
 import { serviceWords } from './inspector-services.js';
 
 export const inspector = {
+  autopilot: {
+    own: '自定义设置',
+    unchanged: '保持 Consul 现有设置',
+    true: '是',
+    false: '否',
+    now: '{{datacenter}} 当前为：{{value}}。',
+    cleanupDeadServers: '移除失效的 server',
+    lastContactThreshold: '最长失联时间',
+    maxTrailingLogs: '最多落后的日志条数',
+    serverStabilizationTime: '稳定时间',
+    help: {
+      cleanupDeadServers: '把故障的 server 从 Raft 中移除。',
+      lastContactThreshold: '与 leader 失联超过此时间的 server 视为不健康。',
+      maxTrailingLogs: '落后 leader 超过此条数的 server 视为不健康。',
+      serverStabilizationTime: '新 server 持续健康达到此时间后才参与投票。',
+      minQuorum: 'MinQuorum 是 autopilot 在 Raft 中至少保留的 server 数量。',
+    },
+  },
   snapshots: {
     title: '快照',
     none: '没有 Consul 状态的快照。',
@@ -189,6 +207,7 @@ export const inspector = {
     security: '安全',
     dns: 'DNS',
     data: '数据',
+    autopilot: 'Autopilot',
     upkeep: '维护',
     off: '关闭',
     standard: '默认',

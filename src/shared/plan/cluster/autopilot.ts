@@ -1,9 +1,10 @@
 /**
- * Autopilot's MinQuorum in a plan. While it is 0, autopilot removes a server that stays dead from the Raft configuration, as long as the
+ * Autopilot in a plan. While its MinQuorum is 0, autopilot removes a server that stays dead from the Raft configuration, as long as the
  * others hold quorum: of three servers two are left, and neither can be spared.
  * Source: https://developer.hashicorp.com/consul/docs/manage/scale/autopilot; https://github.com/hashicorp/consul/issues/8118
  */
 
+import { type AutopilotValues, autopilotChanges } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
@@ -63,6 +64,66 @@ const BEFORE: ReadonlySet<StepKind> = new Set<StepKind>([
   'leave',
 ]);
 
+const ready = ({ steps }: PlanBuilder, datacenter: string): readonly string[] =>
+  steps
+    .filter(
+      ({ action }) =>
+        BEFORE.has(action.kind) || (action.kind === 'quorum' && action.datacenter === datacenter),
+    )
+    .map(({ id }) => id);
+
+const inForce = (nodes: readonly DesiredNode[], facts: Facts): AutopilotValues | undefined =>
+  seen(nodes, facts).flatMap(([, { agent }]) => agent?.autopilot ?? [])[0];
+
+const setConfig = (container: string, values: AutopilotValues): string =>
+  commandLine([
+    ...['docker', 'exec', container, 'consul', 'operator', 'autopilot', 'set-config'],
+    ...autopilotChanges(values).map(({ option, value }) => `${option}=${value}`),
+  ]);
+
+/**
+ * Adds the step that sets those of the document's settings that are not in force.
+ * @param works of one datacenter
+ */
+export function addSettings(
+  builder: PlanBuilder,
+  works: readonly NodeWork[],
+  facts: Facts,
+  wanted: AutopilotValues = {},
+): void {
+  const nodes = works.map(({ node }) => node);
+  const [server] = serversOf(nodes);
+  const now = inForce(nodes, facts);
+  const changes = autopilotChanges(wanted, now);
+  if (server === undefined || changes.length === 0) return;
+  const { datacenter, host, node, container, version } = server;
+  if (now === undefined && (lifeOf(nodes, facts) !== 'new' || !has(version, 'key', 'autopilot.min_quorum'))) {
+    builder.issue({
+      severity: 'warning',
+      code: 'autopilot-unknown',
+      message: msg`Autopilot’s settings in ${datacenter} cannot be read, and stay as they are`,
+      hint: msg`This needs a leader, the cluster’s tokens if it has ACLs, and Consul ${firstWith('key', 'autopilot.min_quorum')} or later.`,
+    });
+    return;
+  }
+  const values = Object.fromEntries(changes.map(({ key, value }) => [key, value]));
+  builder.add(
+    host,
+    { kind: 'autopilot', datacenter, ...values },
+    {
+      node,
+      title: msg`Change autopilot’s settings in ${datacenter}`,
+      before:
+        now === undefined
+          ? msg`Consul’s defaults`
+          : msg`${changes.map(({ field, before }) => `${field} ${before}`)}`,
+      after: msg`${changes.map(({ field, value }) => `${field} ${value}`)}`,
+      commands: [setConfig(container.name, values)],
+      needs: ready(builder, datacenter),
+    },
+  );
+}
+
 /**
  * Adds the step that sets MinQuorum to the number of the datacenter's servers, once they hold quorum: an added server is a voter by
  * then, and a removed one has left. If MinQuorum does not follow, a note offers it.
@@ -92,8 +153,7 @@ export function addMinQuorum(
     return;
   }
   const minQuorum = servers.length;
-  const now = seen(nodes, facts).find(([, { agent }]) => agent?.minQuorum !== undefined)?.[1].agent
-    ?.minQuorum;
+  const now = inForce(nodes, facts)?.minQuorum;
   if (now === minQuorum) return;
   if (!followsServers(nodes, facts, asked)) {
     // Autopilot never removes one of only one or two servers.
@@ -123,24 +183,8 @@ export function addMinQuorum(
       title: msg`Set autopilot’s MinQuorum to ${minQuorum} in ${datacenter}`,
       before: now === undefined ? msg`MinQuorum 0, the default` : msg`MinQuorum ${now}`,
       after: msg`MinQuorum ${minQuorum}: failed servers stay members; the rest of autopilot’s configuration is unchanged`,
-      commands: [
-        commandLine([
-          'docker',
-          'exec',
-          container.name,
-          'consul',
-          'operator',
-          'autopilot',
-          'set-config',
-          `-min-quorum=${minQuorum}`,
-        ]),
-      ],
-      needs: builder.steps
-        .filter(
-          ({ action }) =>
-            BEFORE.has(action.kind) || (action.kind === 'quorum' && action.datacenter === datacenter),
-        )
-        .map(({ id }) => id),
+      commands: [setConfig(container.name, { minQuorum })],
+      needs: ready(builder, datacenter),
       undo: msg`${commandLine(['consul', 'operator', 'autopilot', 'set-config', `-min-quorum=${now ?? 0}`])}`,
     },
   );

@@ -313,4 +313,5 @@ export const document: Sentences = [
   ['the document has no such datacenter', '文档中没有这个数据中心'],
   ['the document has no such node', '文档中没有这个节点'],
   ['the node is not a mapping and cannot be moved', '该节点不是映射，无法移动'],
+  ['"{0}" is not a duration from {1} to {2}', '“{0}”不是 {1} 到 {2} 之间的时长'],
 ];

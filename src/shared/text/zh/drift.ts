@@ -39,7 +39,6 @@ export const drift: Sentences = [
   ['Keys, tokens and encryption', '密钥、令牌和加密'],
   ['apply completes them', 'apply 会补全'],
   ['Autopilot', 'Autopilot'],
-  ['apply sets MinQuorum to the number of servers', 'apply 会把 MinQuorum 设为 server 的数量'],
   ['Left by nodes that the document no longer has', '文档中已删除的节点留下的内容'],
   ['apply makes them leave, and removes it', 'apply 会让它们离开集群，并清除这些内容'],
   ['the document can have the nodes back', '也可以把这些节点写回文档'],
@@ -64,4 +63,9 @@ export const drift: Sentences = [
   ['no end recorded', '没有结束记录'],
   ['Nothing is recorded of {0}.', '没有 {0} 的记录。'],
   ['{0} could not be asked: runs that only they know are missing.', '无法查询 {0}：缺少只有它们记录的操作。'],
+  [
+    'apply sets MinQuorum to the number of servers, and what the document says',
+    'apply 会把 MinQuorum 设为 server 的数量，并应用文档中的设置',
+  ],
+  ['autopilot in the document can say what is set', '可以把现有设置写入文档的 autopilot'],
 ];

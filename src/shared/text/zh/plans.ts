@@ -227,4 +227,14 @@ export const plans: Sentences = [
     'During the run, the lock {0} prevents other changes on each changed host; it is removed at the end.',
     '执行期间，每台有变更的主机上都有 {0}，防止他人同时修改；结束后会删除。',
   ],
+  [
+    'Autopilot’s settings in {0} cannot be read, and stay as they are',
+    '无法读取 {0} 的 autopilot 设置，因此保持不变',
+  ],
+  [
+    'This needs a leader, the cluster’s tokens if it has ACLs, and Consul {0} or later.',
+    '这需要有 leader、集群的令牌（如果启用了 ACL），以及 Consul {0} 或更高版本。',
+  ],
+  ['Change autopilot’s settings in {0}', '更改 {0} 的 autopilot 设置'],
+  ['Consul’s defaults', 'Consul 的默认值'],
 ];

@@ -1,5 +1,6 @@
-/** Sets autopilot's MinQuorum. */
+/** Changes autopilot's configuration. */
 
+import { autopilotChanges } from '../../../../shared/consul/index.js';
 import { WRITE_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
@@ -8,22 +9,21 @@ import type { StepResult } from '../scheduler.js';
 import { persistently } from './acl.js';
 
 /**
- * Sets MinQuorum with check-and-set and verifies it; retries if another client changed the configuration meanwhile. Skipped if it is
- * already set, or if this Consul version does not support it.
+ * Sets values with check-and-set and verifies them; retries if another client changed the configuration meanwhile. Skipped if they are
+ * already set, or if this Consul version has no MinQuorum.
  * Source: https://developer.hashicorp.com/consul/api-docs/operator/autopilot#update-configuration
  *
  * @throws RaftyardError consul-api if the value cannot be set; cancelled
  */
-export async function setMinQuorum(action: Action<'autopilot'>, context: StepContext): Promise<StepResult> {
-  const { minQuorum } = action;
+export async function setAutopilot(action: Action<'autopilot'>, context: StepContext): Promise<StepResult> {
   const api = agentWith(context, WRITE_TOKEN);
   let result: StepResult = 'skipped';
   await persistently(context, async () => {
     const found = await api.autopilotConfiguration();
-    if (found === null || found.minQuorum === minQuorum) return;
-    if (await api.setMinQuorum(found, minQuorum)) {
+    if (found === null || autopilotChanges(action, found.values).length === 0) return;
+    if (await api.setAutopilot(found, action)) {
       result = 'done';
-      if ((await api.autopilotConfiguration())?.minQuorum === minQuorum) return;
+      if (autopilotChanges(action, (await api.autopilotConfiguration())?.values).length === 0) return;
     }
     throw new RaftyardError(
       'consul-api',

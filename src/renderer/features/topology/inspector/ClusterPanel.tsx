@@ -8,6 +8,7 @@ import {
 } from '../../../../shared/topology/index.js';
 import { documentName, useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
+import { Autopilot } from './Autopilot.js';
 import { write } from './edit.js';
 import { asText, multiplierKind } from './fields.js';
 import { ImageField } from './ImageField.js';
@@ -194,6 +195,12 @@ export function ClusterPanel() {
             />
           )}
           <Snapshots />
+        </Section>
+        <Section
+          name="autopilot"
+          summary={t(isChanged(document, ['autopilot']) ? 'autopilot.own' : 'autopilot.unchanged')}
+        >
+          <Autopilot />
         </Section>
         <Section
           name="upkeep"

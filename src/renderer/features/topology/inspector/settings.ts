@@ -10,6 +10,7 @@ export const SECTIONS = {
   security: ['secure'],
   dns: ['dns'],
   data: ['data', 'dailySnapshots', 'snapshotDays', 'snapshotToken'],
+  autopilot: ['autopilot'],
   upkeep: ['clientsAtOnce', 'serverRejoinAgeMax', 'disableUpdateCheck'],
 } as const;
 
@@ -38,5 +39,7 @@ export function isChanged(document: unknown, path: DocumentPath): boolean {
   // A registry's password belongs to its user.
   if (!OPTIONAL.has(path[0]) || fieldKey(path) === 'pull.password') return false;
   const written = writtenAt(document, path);
+  // Without a value, these stay as Consul has them.
+  if (path[0] === 'autopilot') return written !== undefined;
   return written !== undefined && written !== false && written !== DEFAULTS[fieldKey(path)];
 }
