@@ -25,6 +25,8 @@ export interface ApplyOptions {
   readonly secrets?: ClusterSecrets | undefined;
   /** Break a lock left by another holder. */
   readonly breakLock?: boolean;
+  /** The command, for those who find the lock. */
+  readonly why?: string;
 }
 
 export interface Interrupted {

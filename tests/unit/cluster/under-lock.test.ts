@@ -195,7 +195,7 @@ describe('a run under the lock', () => {
 
 describe('the lock of a host', () => {
   const lockOf = (hosts: Hosts, who: string, cluster = topology.id) =>
-    new HostLock(hosts.connection('docker01'), cluster, who);
+    new HostLock(hosts.connection('docker01'), cluster, who, 'rotate shop');
   const gone = { ...thisProcess(), pid: spawnSync('true').pid };
   const left = { who: 'me@here', computer: hostname(), pid: gone.pid, since: '2026-01-01', nonce: 'n' };
 
@@ -230,7 +230,9 @@ describe('the lock of a host', () => {
     await first.take(false);
     await second.take(true);
     await first.release();
-    await expect(lockOf(hosts, 'third').take(false)).rejects.toThrow('second has been changing this host');
+    await expect(lockOf(hosts, 'third').take(false)).rejects.toThrow(
+      /second has been changing this host since \S+ \(rotate shop\)/,
+    );
     await second.release();
     expect(hosts.locked).toEqual([]);
   });

@@ -53,6 +53,7 @@ done`;
 const holderShape = z.object({
   who: z.string(),
   since: z.string(),
+  why: z.string().optional(),
   /** Absent in locks of earlier versions, as is `process`: whether their run has ended cannot be verified. */
   nonce: z.string().optional(),
   process: processIdentity.optional(),
@@ -83,7 +84,9 @@ function lockHeld(host: string, holder: Holder | null): RaftyardError {
     'lock-held',
     holder === null
       ? msg`this host is locked by another run`
-      : msg`${holder.who} has been changing this host since ${holder.since}`,
+      : holder.why === undefined
+        ? msg`${holder.who} has been changing this host since ${holder.since}`
+        : msg`${holder.who} has been changing this host since ${holder.since} (${holder.why})`,
     {
       host,
       hint: msg`Wait until that run has finished; if it no longer exists, remove its lock with --break-lock.`,
@@ -101,16 +104,17 @@ export class HostLock {
   readonly #paths: readonly string[];
   readonly #holder: string;
 
-  /** @param who name of the holder, shown to other users */
+  /** @param who name of the holder, shown to other users @param why the command, such as `apply shop` */
   constructor(
     readonly connection: HostConnection,
     clusterId: string,
     who: string,
+    why?: string,
   ) {
     this.#paths = [lockPath(clusterId), HOST_LOCK];
     // Earlier versions require the computer name and the process id.
     const old = { who, computer: hostname(), pid: process.pid, since: new Date().toISOString() };
-    this.#holder = JSON.stringify({ ...old, nonce: this.#nonce, process: thisProcess() });
+    this.#holder = JSON.stringify({ ...old, why, nonce: this.#nonce, process: thisProcess() });
   }
 
   /**
@@ -181,9 +185,10 @@ export class HostLock {
 export async function locked<T>(
   connection: HostConnection,
   clusterId: string,
+  why: string,
   work: () => Promise<T>,
 ): Promise<T> {
-  const lock = new HostLock(connection, clusterId, holder());
+  const lock = new HostLock(connection, clusterId, holder(), why);
   try {
     await lock.take(false);
   } catch (error) {

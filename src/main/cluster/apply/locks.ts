@@ -8,6 +8,8 @@ import { HostLock } from './lock.js';
 export interface LockOptions {
   /** Take over locks of other holders. */
   readonly breakLock?: boolean;
+  /** The command, for those who find the lock; default `apply`. */
+  readonly why?: string;
 }
 
 /** The locks of one run. Always call `release` at its end, also after an error. */
@@ -95,7 +97,13 @@ export class HostLocks {
     // Kept open until the end, because the lock is released over this connection.
     const lease = await this.context.connector.connect(host, this.context.signal);
     this.#leases.push(lease);
-    const lock = new HostLock(lease.connection, this.topology.id, this.context.holder);
+    const { id, name } = this.topology;
+    const lock = new HostLock(
+      lease.connection,
+      id,
+      this.context.holder,
+      `${this.options.why ?? 'apply'} ${name}`,
+    );
     await lock.take(this.options.breakLock === true);
     this.#locks.push(lock);
   }

@@ -163,7 +163,7 @@ export class ClusterOperations {
     // These secrets know the hosts inspected during planning.
     const secrets = agreed.toAgree ? await this.#secretsFor(topology, change, true) : agreed.secrets;
     signal.throwIfAborted();
-    const given = { breakLock, imageArchive, secrets: secrets ?? undefined };
+    const given = { breakLock, why: change.kind, imageArchive, secrets: secrets ?? undefined };
     const begin = async (plan: Plan): Promise<true> => {
       await this.#complete(change, plan, secrets);
       await onBegin?.();
@@ -210,6 +210,7 @@ export class ClusterOperations {
         { ...context, onEvent },
         {
           breakLock,
+          why: change.kind,
           imageArchive,
           secrets: secrets ?? undefined,
           plan: async (locked) => {

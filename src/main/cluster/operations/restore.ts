@@ -183,7 +183,7 @@ export async function restoreSnapshot(
   secrets: ClusterSecrets | undefined | null,
   { onPart, onSend, keys, breakLock = false, before: out, archiveToken }: RestoreOptions,
 ): Promise<Restored> {
-  const locks = new HostLocks(topology, context, { breakLock });
+  const locks = new HostLocks(topology, context, { breakLock, why: 'snapshot restore' });
   try {
     const hosts = allNodes(topology).map(({ host }) => host.name);
     await locks.take(hosts);

@@ -246,4 +246,5 @@ export const runs: Sentences = [
     'Check the agent’s log. A service that was registered with the same id over the HTTP API has to be deregistered first.',
     '请查看 agent 的日志。若有人通过 HTTP API 以相同的 id 注册了服务，需先将其注销。',
   ],
+  ['{0} has been changing this host since {1} ({2})', '{0} 自 {1} 起正在更改此主机（{2}）'],
 ];

@@ -53,6 +53,7 @@ async function lockedFor<T>(
   gate: GateContext,
   clusterId: string,
   node: string,
+  why: string,
   work: () => Promise<T>,
 ): Promise<T> {
   const isServer = gate.nodes.get(node)?.role === 'server';
@@ -62,7 +63,10 @@ async function lockedFor<T>(
   const connections = [gate.connection, ...reached.filter((connection) => connection !== null)].sort(
     (a, b) => (a.host.name < b.host.name ? 1 : -1),
   );
-  return await connections.reduce((inner, connection) => () => locked(connection, clusterId, inner), work)();
+  return await connections.reduce(
+    (inner, connection) => () => locked(connection, clusterId, why, inner),
+    work,
+  )();
 }
 
 function gateOf(
@@ -113,6 +117,7 @@ export async function containerOperation(
   const place = placeOf(topology, node);
   const host = place.host.name;
   const name = place.node.container;
+  const why = `${operation} ${node}`;
   return await withHosts(topology.hosts, context, async (connectionOf) => {
     const connection = await connectionOf(host);
     const { container, info } = await ownContainer(connection, topology, place.node);
@@ -133,7 +138,7 @@ export async function containerOperation(
     };
     // Without quorum, an agent that is restarted waits for the others: they must not wait for it.
     return mustBeSpared
-      ? await inTurn(gate, node, () => lockedFor(gate, topology.id, node, operate))
-      : await locked(connection, topology.id, operate);
+      ? await inTurn(gate, node, () => lockedFor(gate, topology.id, node, why, operate))
+      : await locked(connection, topology.id, why, operate);
   });
 }
