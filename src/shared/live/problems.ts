@@ -41,6 +41,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'version-unsupported': 'warning',
   'clock-apart': 'warning',
   'disk-filling': 'warning',
+  'port-open': 'warning',
   'snapshot-old': 'warning',
   'services-truncated': 'warning',
   'node-maintenance': 'note',

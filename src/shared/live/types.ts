@@ -154,6 +154,7 @@ export type LiveProblemCode =
   | 'version-unsupported'
   | 'clock-apart'
   | 'disk-filling'
+  | 'port-open'
   | 'snapshot-old';
 
 export interface LiveProblem {

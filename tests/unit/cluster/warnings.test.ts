@@ -53,6 +53,18 @@ describe('a host', () => {
     expect(await hostProblems('nonsense')).toEqual([]);
   });
 
+  it('warns of APIs that listen beyond the loopback, unless the document exposes that of Consul', async () => {
+    const listening = (...places: string[]) =>
+      answer(0, 5_000_000, ...places.map((place) => `ss=tcp LISTEN 0 4096 ${place} *:*`));
+    expect(await hostProblems(listening('127.0.0.1:8500', '[::1]:2375', '*:8301'))).toEqual([]);
+    const both = listening('*:8500', '192.0.2.1:2375');
+    expect(await hostProblems(both)).toEqual([
+      'warning docker01 listens on port 8500 beyond its loopback',
+      'warning docker01 listens on port 2375 beyond its loopback',
+    ]);
+    expect((await signsOf('docker01', hostWith(both), { ...topology, api: 'exposed' })).open).toEqual([2375]);
+  });
+
   it('tells by one script what it has recorded, and when it saved a snapshot', async () => {
     const gone = [{ node: 'node3', id: 'old-3', since: '2026-01-01' }];
     mkdirSync(join(workdir, '.raftyard'));

@@ -64,12 +64,13 @@ for protocol in tcp tcp6 udp udp6; do
   sed 1d "/proc/net/$protocol" 2>/dev/null | section "proc-$protocol"
 done`;
 
+const SECTION = 'section() { sed "s/^/$1=/"; }';
 const PRINT_STATE = `echo "state=$(head -c 262144 -- "$state" | base64 | tr -d '\\n')"`;
 const PRINT_DISK = "df -Pk /var/lib/docker /var/lib /var / 2>/dev/null | sed -n '2s/^/df=/p'";
 
 /**
  * A brief look at a host of a running cluster, as the login user: clock, free space, our record if it is open to everybody, how the last
- * daily snapshot ended, and when. Arguments: the state file, the unit of the snapshots, and their folder.
+ * daily snapshot ended and when, and what listens. Arguments: the state file, the unit of the snapshots, and their folder.
  */
 export const SIGNS_SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
 state=$1
@@ -77,6 +78,8 @@ state=$1
 ${PRINT_DISK}
 systemctl show -p Result "$2.service" 2>/dev/null | sed -n 's/^Result=/snapshot=/p'
 stat -c 'snapshots=%Y' -- "$3" 2>/dev/null
+${SECTION}
+${asFunction('look_at_listeners', LISTENERS_SCRIPT)}look_at_listeners
 exit 0
 `;
 
@@ -89,7 +92,7 @@ exit 0
  */
 export const LOOK_SCRIPT = `${CLOCK_SCRIPT}LC_ALL=C; export LC_ALL
 ${SEARCH_PATH}
-section() { sed "s/^/$1=/"; }
+${SECTION}
 have() { command -v "$1" >/dev/null 2>&1; }
 ${asFunction('look_at_firewall', FIREWALL_SCRIPT)}${asFunction('look_at_names', DNS_SCRIPT)}${CHANGEABLE}${UNIT_FUNCTIONS}[ -r /etc/os-release ] && grep -E '^(ID|PRETTY_NAME)=' /etc/os-release | section os
 echo "kernel=$(uname -r)"

@@ -1,5 +1,6 @@
 /** What hosts and agents say before a fault, and servers that must not run: read by `status` once, and by the live view now and then. */
-import { isEnterprise } from '../../../shared/consul/index.js';
+
+import { API_PORT, isEnterprise } from '../../../shared/consul/index.js';
 import { dailyKept, snapshotPlaces } from '../../../shared/desired/index.js';
 import { type DatacenterSeen, type LiveProblem, mergedMembers, problem } from '../../../shared/live/index.js';
 import { clockOf, diskOf, type Vitals } from '../../../shared/plan/checks/vitals.js';
@@ -9,17 +10,21 @@ import { statePath } from '../../../shared/plan/host/steps.js';
 import { isTooOld, type StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { isLoopback } from '../../../shared/values/index.js';
 import { isOutOfSupport } from '../../../shared/versions/index.js';
 import type { AutopilotHealth } from '../../consul/client.js';
 import { sections } from '../../host/firewall/sections.js';
 import type { HostConnection } from '../../host/types.js';
-import { clockOffset, parseDisk } from '../preflight/parse.js';
+import { clockOffset, parseDisk, parseListeners } from '../preflight/parse.js';
 import { SIGNS_SCRIPT } from '../preflight/script.js';
 import { parseState } from '../state-file.js';
 
 const TIMEOUT_MS = 10_000;
 /** Our record has at most 256 KiB. */
 const MOST_BYTES = 512 * 1024;
+
+/** Docker's API without TLS. https://docs.docker.com/engine/daemon/remote-access/ */
+const DOCKER_PORT = 2375;
 
 /** What a host says of itself. */
 export interface HostSigns {
@@ -32,6 +37,8 @@ export interface HostSigns {
   readonly snapshot?: { readonly at: string; readonly failed: boolean };
   /** When this host's record was last changed, if that has the timer. */
   readonly timerSince?: string;
+  /** TCP ports that listen beyond the loopback and should not; absent if there are none. */
+  readonly open?: readonly number[];
 }
 
 /** When a snapshot of a datacenter was saved on this computer. */
@@ -62,8 +69,18 @@ export async function signsOf(
   const saves = topology.datacenters.some(({ nodes }) =>
     nodes.some((node) => node.host === host && dailyKept(topology, node) !== undefined),
   );
+  const hidden =
+    topology.api === 'loopback' &&
+    topology.hosts.some(({ name, httpApi }) => name === host && httpApi === undefined);
+  const outward = parseListeners(all).filter(
+    ({ protocol, address }) => protocol === 'tcp' && !isLoopback(address),
+  );
+  const open = [...(hidden ? [API_PORT] : []), DOCKER_PORT].filter((wanted) =>
+    outward.some(({ port }) => port === wanted),
+  );
   return {
     host,
+    ...(open.length === 0 ? {} : { open }),
     vitals:
       offset === null || disk === undefined
         ? null
@@ -81,7 +98,10 @@ export async function signsOf(
   };
 }
 
-function hostProblems(datacenter: string, { host, vitals, snapshot }: HostSigns): readonly LiveProblem[] {
+function hostProblems(
+  datacenter: string,
+  { host, vitals, snapshot, open = [] }: HostSigns,
+): readonly LiveProblem[] {
   const place = { datacenter, host };
   const clock = vitals === null ? undefined : clockOf(vitals);
   const disk = vitals === null ? undefined : diskOf(vitals);
@@ -92,6 +112,16 @@ function hostProblems(datacenter: string, { host, vitals, snapshot }: HostSigns)
     ...(disk?.problem === undefined
       ? []
       : [problem('disk-filling', place, msg`${host}: ${disk.problem}`, disk.hint)]),
+    ...open.map((port) =>
+      problem(
+        'port-open',
+        place,
+        msg`${host} listens on port ${port} beyond its loopback`,
+        port === API_PORT
+          ? msg`The document keeps Consul’s API on the loopback. Unless a firewall blocks the port, other machines reach it.`
+          : msg`This is the port of Docker’s API without TLS: whoever reaches that is root on the host.`,
+      ),
+    ),
     ...(snapshot?.failed === true
       ? [
           problem(

@@ -75,4 +75,13 @@ export const live: Sentences = [
   ['queried no agent', '没有查询任何 agent'],
   ['{0}. {1}', '{0}。{1}'],
   ['Consul {0} has a known fault: {1}', 'Consul {0} 有已知缺陷：{1}'],
+  ['{0} listens on port {1} beyond its loopback', '{0} 在回环地址之外监听 {1} 端口'],
+  [
+    'The document keeps Consul’s API on the loopback. Unless a firewall blocks the port, other machines reach it.',
+    '文档要求 Consul 的 API 只在回环地址监听。除非防火墙拦截该端口，否则其他机器可以访问它。',
+  ],
+  [
+    'This is the port of Docker’s API without TLS: whoever reaches that is root on the host.',
+    '这是 Docker API 未启用 TLS 时的端口：能访问该 API 的人即拥有主机的 root 权限。',
+  ],
 ];
