@@ -173,3 +173,12 @@ describe('autopilot', () => {
     await page.getByText('Now in dc1: 500. Now in east: 500.').waitFor();
   });
 });
+
+describe('the history', () => {
+  it('has the runs that changed the cluster, the latest first', async ({ page }) => {
+    await page.getByTestId('tab-history').click();
+    const runs = page.getByTestId('history').getByRole('listitem');
+    expect(await runs.first().textContent()).toMatch(/Change autopilot’s settings in dc1.*done · 2 changes/);
+    expect(await runs.last().textContent()).toContain('Start server node1');
+  });
+});

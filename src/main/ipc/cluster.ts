@@ -66,6 +66,8 @@ export function clusterHandlers(cluster: ClusterOperations, tasks: Tasks, dialog
         refuseKept(way);
         return { way, tasks: await cluster.upgradeTasks(topology, way, { signal }) };
       }),
+    'cluster:history': ({ task, text }) =>
+      tasks.run(task, (signal) => cluster.history(topologyOf(text), signal)),
     'cluster:import': ({ task, hosts, token }) =>
       tasks.run(task, (signal) =>
         cluster.import(

@@ -4,7 +4,7 @@ import type { TemplateName } from '../../shared/topology/index.js';
 
 export const VIEWS = ['topology', 'plan', 'services', 'consul-ui', 'logs', 'export'] as const;
 export type View = (typeof VIEWS)[number];
-export type DrawerTab = 'problems' | 'events' | 'yaml';
+export type DrawerTab = 'problems' | 'events' | 'history' | 'yaml';
 
 /** Items selected on the canvas. Nodes and datacenters are identified by their index in the document. */
 export type Selected =

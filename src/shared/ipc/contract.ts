@@ -11,6 +11,7 @@ import type { LiveEvent, LiveSnapshot } from '../live/types.js';
 import type { HostCheck } from '../plan/checks/index.js';
 import type { Facts } from '../plan/facts.js';
 import type { ClusterWay, Drift, UpgradeTask } from '../plan/index.js';
+import type { History } from '../run/history.js';
 import type { ApplySummary, ProgressEvent } from '../run/types.js';
 import type { PlannedRestore, Restored, StoredSnapshot } from '../snapshots/index.js';
 import type { Text } from '../text/index.js';
@@ -187,6 +188,7 @@ export const channels = {
     readonly way: ClusterWay;
     readonly tasks: readonly UpgradeTask[];
   }>(),
+  'cluster:history': ask(z.strictObject({ task, text: documentText })).answers<History>(),
   'cluster:import': ask(
     z.strictObject({
       task,

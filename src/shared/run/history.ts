@@ -3,8 +3,25 @@
 import type { PastRun } from '../plan/facts.js';
 import type { Plan, StepKind } from '../plan/types.js';
 import type { PastUpgrade } from '../plan/upgrade.js';
-import { english } from '../text/message.js';
+import { english, type Message, msg } from '../text/message.js';
 import { reaches, versionNamed } from '../values/index.js';
+
+export interface History {
+  /** Latest first. */
+  readonly runs: readonly PastRun[];
+  /** Hosts that could not be asked: runs that only they know are missing. */
+  readonly unread: readonly string[];
+}
+
+const RESULT = { done: msg`done`, partial: msg`partly done`, failed: msg`failed`, cancelled: msg`cancelled` };
+
+/** Returns how a run ended, in words. */
+export const endOf = ({ end }: PastRun): Message =>
+  end === undefined ? msg`no end recorded` : RESULT[end.result];
+
+/** Returns what a history lacks. */
+export const unreadNote = ({ unread }: History): Message =>
+  msg`${unread} could not be asked: runs that only they know are missing.`;
 
 /** Number of runs that a host keeps: preflight reads them with the rest of its state. */
 const MOST_RUNS = 30;

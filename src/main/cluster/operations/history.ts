@@ -1,19 +1,11 @@
 /** Collects the history of a cluster from its hosts and from this computer's journal. */
-import type { PastRun } from '../../../shared/plan/facts.js';
 import { statePath } from '../../../shared/plan/index.js';
-import { mergedRuns } from '../../../shared/run/history.js';
+import { type History, mergedRuns } from '../../../shared/run/history.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { withHost } from '../../host/with-host.js';
 import { Journal } from '../apply/journal.js';
 import { readRuns } from '../state-file.js';
 import type { UseCaseContext } from '../types.js';
-
-export interface History {
-  /** Latest first. */
-  readonly runs: readonly PastRun[];
-  /** Hosts that could not be asked: runs that only they know are missing. */
-  readonly unread: readonly string[];
-}
 
 /** Returns the runs that changed a cluster, from any computer. @throws RaftyardError cancelled */
 export async function history(topology: Topology, context: UseCaseContext): Promise<History> {

@@ -23,7 +23,7 @@ import {
   upgradeWay,
 } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { lastDuration, lastUpgrade, mergedRuns } from '../../../shared/run/history.js';
+import { type History, lastDuration, lastUpgrade, mergedRuns } from '../../../shared/run/history.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { ArchiveSource } from '../apply/archive-source.js';
@@ -36,7 +36,6 @@ import { askAgent } from '../sessions/chosen-agent.js';
 import { Connections } from '../sessions/connections.js';
 import type { ApplySummary, ClusterStatus, Interrupted, UseCaseContext } from '../types.js';
 import type { FetchOptions } from './fetch-image.js';
-import type { History } from './history.js';
 import type { RegistryVersions } from './image-versions/index.js';
 import type { Imported } from './import/index.js';
 import type { LookupOptions } from './lookup.js';

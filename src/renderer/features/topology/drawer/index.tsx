@@ -13,15 +13,16 @@ import { type DrawerTab, useUi } from '../../../stores/ui.js';
 import { Connect, Dot, EmptyState } from '../../../ui/parts.js';
 import styles from './drawer.module.css';
 import { entriesOf, eventLine, type Milestone, useMilestones } from './events.js';
+import { History } from './History.js';
 import { inOrder, nodeNamed, pathWords } from './problems.js';
 
 /** Loaded on demand: the editor is large, and many users never open it. */
 const Yaml = lazy(() => import('./Yaml.js'));
 
 const isTab = (value: string | null): value is DrawerTab =>
-  value === 'problems' || value === 'events' || value === 'yaml';
+  value === 'problems' || value === 'events' || value === 'history' || value === 'yaml';
 
-/** Renders the drawer below the canvas: problems, events, and the document as text. */
+/** Renders the drawer below the canvas: problems, events, history, and the document as text. */
 export function Drawer() {
   const { t } = useTranslation('findings');
   const { t: common } = useTranslation();
@@ -41,6 +42,9 @@ export function Drawer() {
         </Tabs.Tab>
         <Tabs.Tab value="events" data-testid="tab-events">
           {common('drawer.events')}
+        </Tabs.Tab>
+        <Tabs.Tab value="history" data-testid="tab-history">
+          {t('history.title')}
         </Tabs.Tab>
         <Tabs.Tab value="yaml" data-testid="tab-yaml">
           {common('drawer.yaml')}
@@ -62,6 +66,9 @@ export function Drawer() {
       </Tabs.Panel>
       <Tabs.Panel value="events">
         <Events />
+      </Tabs.Panel>
+      <Tabs.Panel value="history">
+        <History />
       </Tabs.Panel>
       <Tabs.Panel value="yaml">
         <Suspense fallback={<p className={styles.waiting}>{t('drawer.editorLoading')}</p>}>
