@@ -158,6 +158,14 @@ describe('snapshots', () => {
     await page.keyboard.press('Enter');
     await page.getByTestId('list-snapshots').filter({ hasText: '2 snapshots' }).waitFor();
   });
+
+  it('are verified there, and deleted after a second click', async ({ page }) => {
+    await page.getByTestId('inspect-snapshot').first().click();
+    await page.getByText('The checksums match').waitFor();
+    await page.getByRole('button', { name: 'Delete…' }).click();
+    await page.getByRole('button', { name: 'Delete permanently' }).click();
+    await page.getByTestId('list-snapshots').filter({ hasText: '1 snapshot' }).waitFor();
+  });
 });
 
 describe('autopilot', () => {

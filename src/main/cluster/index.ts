@@ -1,6 +1,7 @@
 /** Cluster operations: the command line and the app call only {@link ClusterOperations}. */
 export { applyPlan } from './apply/index.js';
 export { imageFolder } from './operations/fetch-image.js';
+export { isOnHost } from './operations/host-snapshots.js';
 export { imageVersions } from './operations/image-versions/index.js';
 export { ClusterOperations } from './operations/index.js';
 export { lookUp } from './operations/lookup.js';

@@ -13,7 +13,7 @@ import type { Facts } from '../plan/facts.js';
 import type { ClusterWay, Drift, UpgradeTask } from '../plan/index.js';
 import type { History } from '../run/history.js';
 import type { ApplySummary, ProgressEvent } from '../run/types.js';
-import type { PlannedRestore, Restored, StoredSnapshot } from '../snapshots/index.js';
+import type { PlannedRestore, Restored, SnapshotContent, StoredSnapshot } from '../snapshots/index.js';
 import type { Text } from '../text/index.js';
 import type {
   AppInfo,
@@ -72,6 +72,14 @@ const host = z.strictObject({
   jump: z.array(name).max(8).optional(),
 });
 export type HostInput = z.infer<typeof host>;
+const bucket = z.strictObject({
+  url: path,
+  accessKeyId: name,
+  secretAccessKey: name,
+  region: name.exactOptional(),
+});
+/** A snapshot of a cluster, by its name in a list: never a path. */
+const snapshot = { task, text: documentText, name: name.regex(/^[^/\\]+$/) };
 const nothing = z.undefined();
 
 /** A channel: request schema and response type. */
@@ -235,10 +243,18 @@ export const channels = {
     readonly snapshots: readonly StoredSnapshot[];
     readonly unread: readonly string[];
   }>(),
-  /** Copies a snapshot from a host to this computer, and verifies it. */
-  'snapshots:download': ask(z.strictObject({ task, text: documentText, name })).answers<StoredSnapshot>(),
+  /** Copies a snapshot from a host or a bucket to this computer, and verifies it. */
+  'snapshots:download': ask(
+    z.strictObject({ ...snapshot, bucket: bucket.optional() }),
+  ).answers<StoredSnapshot>(),
+  'snapshots:upload': ask(z.strictObject({ ...snapshot, bucket })).answers<string>(),
+  'snapshots:in-bucket': ask(z.strictObject({ task, text: documentText, bucket })).answers<
+    readonly string[]
+  >(),
+  'snapshots:verify': ask(z.strictObject(snapshot)).answers<SnapshotContent>(),
+  'snapshots:delete': ask(z.strictObject(snapshot)),
   /** Verifies that a snapshot can be restored; one on a host is downloaded. Changes nothing on hosts. */
-  'snapshots:plan-restore': ask(z.strictObject({ task, text: documentText, name })).answers<PlannedRestore>(),
+  'snapshots:plan-restore': ask(z.strictObject(snapshot)).answers<PlannedRestore>(),
   /** Restores the snapshot planned last. @param cluster its name, as typed by the user */
   'snapshots:restore': ask(
     z.strictObject({ task, archive: path, cluster: name, breakLock: z.boolean() }),

@@ -98,3 +98,14 @@ export interface Restored {
   /** What Consul reports afterwards; null if this computer has no token for it. */
   readonly found: { readonly services: readonly string[]; readonly keys: number } | null;
 }
+
+/** A bucket of S3-compatible storage. Given by the user each time, never by a document. */
+export interface BucketAccess {
+  /** `https://SERVER/BUCKET`, optionally with a folder. */
+  readonly url: string;
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken?: string;
+  /** Absent: that in the server's name, else `us-east-1`. */
+  readonly region?: string;
+}

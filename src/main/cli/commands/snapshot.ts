@@ -1,9 +1,9 @@
-/** `raftyard snapshot save|list|download|inspect|verify|delete` */
+/** `raftyard snapshot save|list|upload|download|inspect|verify|delete` */
 
 import { dirname, resolve } from 'node:path';
 import { savesDaily } from '../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import { ago, type DrillRecord, isTooOld } from '../../../shared/snapshots/index.js';
+import { ago, type BucketAccess, type DrillRecord, isTooOld } from '../../../shared/snapshots/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { sizeText } from '../../../shared/values/index.js';
@@ -22,9 +22,11 @@ export interface SaveOptions extends VaultOptions {
   readonly keep?: number;
   /** For the cluster's recovery kit. */
   readonly encrypt?: boolean;
+  /** Address of S3-compatible storage. */
+  readonly bucket?: string;
 }
 
-export type DownloadOptions = Pick<SaveOptions, 'out' | 'encrypt'>;
+export type DownloadOptions = Pick<SaveOptions, 'out' | 'encrypt' | 'bucket'>;
 
 /** The document of a cluster whose hosts have the snapshot. */
 export interface WhereOptions {
@@ -40,10 +42,48 @@ const KEEP_SAFE = msg`It contains all keys and tokens of the cluster: keep it wh
 const documentOf = async (file: string | undefined): Promise<Topology | undefined> =>
   file === undefined ? undefined : await loadTopology(file);
 
+/** Returns a bucket with the access key in the variables that S3's own tools read. @throws RaftyardError usage */
+function accessTo({ io: { env } }: App, url: string): BucketAccess {
+  const {
+    AWS_ACCESS_KEY_ID: accessKeyId,
+    AWS_SECRET_ACCESS_KEY: secretAccessKey,
+    AWS_SESSION_TOKEN: sessionToken,
+    AWS_REGION: region,
+  } = env;
+  if (!accessKeyId || !secretAccessKey)
+    throw new RaftyardError(
+      'usage',
+      msg`a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment`,
+    );
+  return {
+    url,
+    accessKeyId,
+    secretAccessKey,
+    ...(sessionToken ? { sessionToken } : {}),
+    ...(region ? { region } : {}),
+  };
+}
+
+/** `raftyard snapshot upload FILE ARCHIVE --bucket URL` */
+export async function uploadSnapshot(
+  app: App,
+  file: string,
+  wanted: string,
+  bucket: string,
+): Promise<number> {
+  const access = accessTo(app, bucket);
+  const topology = await loadTopology(file);
+  const uploaded = await (await app.cluster()).snapshots.upload(topology, wanted, access, app.signal);
+  if (app.json) app.result({ uploaded });
+  else app.out.line(uploaded);
+  return EXIT.good;
+}
+
 /** `raftyard snapshot save FILE`: takes a consistent snapshot, verifies it and keeps it with what a restore needs. */
 export async function saveSnapshot(app: App, file: string, options: SaveOptions): Promise<number> {
   const topology = await loadTopology(file);
-  const { datacenter, stale, encrypt, out, keep } = options;
+  const { datacenter, stale, encrypt, out, keep, bucket } = options;
+  const access = bucket === undefined ? undefined : accessTo(app, bucket);
   if (keep !== undefined && out !== undefined)
     throw new RaftyardError(
       'usage',
@@ -55,12 +95,14 @@ export async function saveSnapshot(app: App, file: string, options: SaveOptions)
   if (options.vaultPassphraseFile !== undefined || options.vaultPassphraseFd !== undefined)
     await secrets.of(topology, { create: false });
   const saved = await snapshots.save(topology, wish, app.signal);
+  const uploaded = access && (await snapshots.upload(topology, saved.path, access, app.signal));
   const deleted = keep === undefined ? [] : await pruneSnapshots(topology.id, saved.datacenter, keep);
-  if (app.json) app.result({ ...saved, deleted });
+  if (app.json) app.result({ ...saved, uploaded, deleted });
   else {
     const size = sizeText(saved.size);
     app.out.line(msg`Saved ${saved.datacenter} of ${topology.name}, ${size}, index ${saved.index}:`);
     app.out.line(saved.path);
+    if (uploaded !== undefined) app.out.line(uploaded);
     for (const path of deleted) app.tell(msg`Deleted ${path}`);
     if (encrypt !== true) app.tell(KEEP_SAFE);
   }
@@ -70,9 +112,16 @@ export async function saveSnapshot(app: App, file: string, options: SaveOptions)
 const drilled = ({ good }: DrillRecord, when: string): Message =>
   good ? msg`restored in a drill ${when}` : msg`incomplete in a drill ${when}`;
 
-/** `raftyard snapshot list FILE`: those on this computer, and those that the servers' hosts have saved. */
-export async function listOfSnapshots(app: App, file: string): Promise<number> {
+/** `raftyard snapshot list FILE`: those on this computer, and those that the servers' hosts have saved; or those in a bucket. */
+export async function listOfSnapshots(app: App, file: string, { bucket }: DownloadOptions): Promise<number> {
   const topology = await loadTopology(file);
+  if (bucket !== undefined) {
+    const names = await (await app.cluster()).snapshots.inBucket(topology, accessTo(app, bucket), app.signal);
+    if (app.json) app.result(names.map((name) => ({ name })));
+    else for (const name of names) app.out.line(name);
+    if (names.length === 0) app.tell(msg`There is no snapshot of ${topology.name}.`);
+    return EXIT.good;
+  }
   const { snapshots: all, unread } = await (await app.cluster()).snapshots.find(topology, app.signal);
   if (unread.length > 0) app.note(msg`These hosts could not be asked for snapshots: ${unread}.`);
   if (app.json) {
@@ -100,21 +149,19 @@ export async function listOfSnapshots(app: App, file: string): Promise<number> {
   return EXIT.good;
 }
 
-/** `raftyard snapshot download FILE ARCHIVE`: copies a snapshot from a host to this computer, and verifies it. */
+/** `raftyard snapshot download FILE ARCHIVE`: copies a snapshot from a host or a bucket to this computer, and verifies it. */
 export async function downloadSnapshot(
   app: App,
   file: string,
   wanted: string,
-  { out, encrypt }: DownloadOptions,
+  { out, bucket, encrypt = bucket !== undefined }: DownloadOptions,
 ): Promise<number> {
   const topology = await loadTopology(file);
   const { snapshots } = await app.cluster();
-  const saved = await snapshots.download(
-    topology,
-    wanted,
-    { encrypt, ...(out === undefined ? {} : { out: resolve(out) }) },
-    app.signal,
-  );
+  const wish = { encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
+  const saved = await (bucket === undefined
+    ? snapshots.download(topology, wanted, wish, app.signal)
+    : snapshots.fromBucket(topology, wanted, { ...wish, access: accessTo(app, bucket) }, app.signal));
   if (app.json) app.result(saved);
   else {
     app.out.line(saved.path);

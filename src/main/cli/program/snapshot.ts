@@ -26,6 +26,10 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     );
   const archive = msg`path of a snapshot, or its name in the list`.template;
   const encrypt = ['--encrypt', msg`encrypt it for the cluster’s recovery kit`.template] as const;
+  const bucket = [
+    '--bucket <url>',
+    msg`S3-compatible storage for encrypted copies: https://SERVER/BUCKET`.template,
+  ] as const;
   const of = ['--of <file>', msg`topology document, for snapshots on its hosts`.template] as const;
   vaultOptions(snapshot.command('save'))
     .description(msg`save a verified snapshot on this computer`.template)
@@ -38,6 +42,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
       msg`then delete older snapshots of the datacenter, except the latest ones`.template,
       whole('--keep', 1, 9999),
     )
+    .option(...bucket)
     .option('--stale', msg`without a leader: save the state of the server that is furthest`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: SaveOptions) =>
@@ -47,16 +52,31 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     .command('list')
     .description(msg`show the snapshots of a cluster, on this computer and on its hosts`.template)
     .argument('<file>', msg`topology document`.template)
+    .option(...bucket)
     .option(...JSON_OPTION)
-    .action((file: string, options: object) =>
-      act(options, async (app) => (await import('../commands/snapshot.js')).listOfSnapshots(app, file)),
+    .action((file: string, options: DownloadOptions) =>
+      act(options, async (app) =>
+        (await import('../commands/snapshot.js')).listOfSnapshots(app, file, options),
+      ),
     );
-  vaultOptions(snapshot.command('download'))
-    .description(msg`copy a snapshot from a host to this computer, and verify it`.template)
+  kitOptions(vaultOptions(snapshot.command('upload')))
+    .description(msg`copy a snapshot to a bucket, encrypted for the cluster’s recovery kit`.template)
+    .argument('<file>', msg`topology document`.template)
+    .argument('<archive>', archive)
+    .requiredOption(...bucket)
+    .option(...JSON_OPTION)
+    .action((file: string, wanted: string, options: { readonly bucket: string }) =>
+      act(options, async (app) =>
+        (await import('../commands/snapshot.js')).uploadSnapshot(app, file, wanted, options.bucket),
+      ),
+    );
+  kitOptions(vaultOptions(snapshot.command('download')))
+    .description(msg`copy a snapshot from a host or a bucket to this computer, and verify it`.template)
     .argument('<file>', msg`topology document`.template)
     .argument('<name>', msg`its name in the list`.template)
     .option('--out <file>', msg`archive to write (default: in Raftyard’s own folder)`.template)
     .option(...encrypt)
+    .option(...bucket)
     .option(...JSON_OPTION)
     .action((file: string, wanted: string, options: DownloadOptions) =>
       act(options, async (app) =>

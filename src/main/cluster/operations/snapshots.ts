@@ -1,18 +1,31 @@
 /** The operations on snapshots of Consul's state, wherever they are. */
-import { rmSync } from 'node:fs';
+
+import { createReadStream, readFileSync, rmSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { PlannedRestore, Restored, SavedSnapshot } from '../../../shared/snapshots/index.js';
+import type {
+  BucketAccess,
+  PlannedRestore,
+  Restored,
+  SavedSnapshot,
+  SnapshotRecord,
+} from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { Bucket } from '../../store/snapshots/bucket.js';
+import { decrypted } from '../../store/snapshots/encrypted.js';
 import {
   decryptSnapshot,
   deleteSnapshot,
   encryptionOf,
   findSnapshot,
+  keepSnapshot,
   kitOf,
+  kitPath,
+  newSnapshotPath,
+  recordOf,
   type SnapshotKeys,
 } from '../../store/snapshots/index.js';
 import type { SecretAccess } from '../secrets/access.js';
@@ -26,6 +39,31 @@ import type { UseCases } from './use-cases.js';
 function documentOf(wanted: string, topology: Topology | undefined): Topology {
   if (topology !== undefined) return topology;
   throw new RaftyardError('usage', msg`${wanted} is on a host: name its document with --of FILE`);
+}
+
+/** Calls `use` with a folder for this user only, which is deleted afterwards. */
+async function inFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
+  const folder = await mkdtemp(join(tmpdir(), 'raftyard-snapshot-'));
+  const clear = (): void => rmSync(folder, { recursive: true, force: true });
+  // A second Ctrl-C ends the process at once; an archive has all keys and tokens.
+  process.once('exit', clear);
+  try {
+    return await use(folder);
+  } finally {
+    process.off('exit', clear);
+    clear();
+  }
+}
+
+/** Returns the record of a cluster's archive, whose values become the name of a file. @throws RaftyardError usage for any other archive */
+function ownRecord({ id, name }: Topology, archive: string): SnapshotRecord {
+  const record = recordOf(archive);
+  if (record?.cluster.id === id && /^[\w-]+ [\dT:.-]+Z$/.test(`${record.datacenter} ${record.takenAt}`))
+    return record;
+  throw new RaftyardError(
+    'usage',
+    msg`${basename(archive)} is not a snapshot that Raftyard saved of ${name}`,
+  );
 }
 
 /** Saves, finds and restores snapshots; part of `ClusterOperations`. */
@@ -82,20 +120,70 @@ export class SnapshotOperations {
     const here = isOnHost(wanted) ? null : await findSnapshot(wanted);
     const encryption = here === null ? null : await encryptionOf(here);
     if (here !== null && encryption === null) return await use(here);
-    const folder = await mkdtemp(join(tmpdir(), 'raftyard-snapshot-'));
-    const out = join(folder, wanted.slice(wanted.indexOf(':') + 1).replace(/^.*[/\\]/, ''));
-    const clear = (): void => rmSync(folder, { recursive: true, force: true });
-    // A second Ctrl-C ends the process at once; the archive has all keys and tokens.
-    process.once('exit', clear);
-    try {
+    return await inFolder(async (folder) => {
+      const out = join(folder, wanted.slice(wanted.indexOf(':') + 1).replace(/^.*[/\\]/, ''));
       if (here !== null && encryption !== null)
         await decryptSnapshot(here, await this.secrets.sealOf(encryption.kit, kitOf(here)), out);
       else await this.download(documentOf(wanted, topology), wanted, { out }, signal);
       return await use(out);
-    } finally {
-      process.off('exit', clear);
-      clear();
-    }
+    });
+  }
+
+  /**
+   * Verifies a snapshot, encrypts it for the cluster's recovery kit, and copies it to a bucket.
+   * @param wanted as {@link open} finds it
+   * @returns the address of the copy
+   * @throws RaftyardError usage, secrets-needed, io, cancelled …
+   */
+  async upload(
+    topology: Topology,
+    wanted: string,
+    access: BucketAccess,
+    signal: AbortSignal,
+  ): Promise<string> {
+    const bucket = new Bucket(access, topology.id, signal);
+    const { kit, seal } = needKit(topology, await this.#keys(topology, true));
+    return await inFolder(async (folder) => {
+      const { path } = await this.open(wanted, topology, signal, (archive) => {
+        const record = ownRecord(topology, archive);
+        const copy = join(folder, basename(newSnapshotPath(record, true)));
+        return keepSnapshot(copy, createReadStream(archive), record, { kit, seal, signal });
+      });
+      return await bucket.put(path);
+    });
+  }
+
+  /** Returns the names of a cluster's snapshots in a bucket. @throws RaftyardError usage, io, cancelled */
+  async inBucket({ id }: Topology, access: BucketAccess, signal: AbortSignal): Promise<readonly string[]> {
+    return await new Bucket(access, id, signal).list();
+  }
+
+  /**
+   * Copies a snapshot from a bucket to this computer, where it stays encrypted. That it opens proves that nobody but the holder of the
+   * recovery kit wrote it.
+   * @param wish.out file to write; absent: one in the store
+   * @throws RaftyardError usage, secrets-needed, conflict, io, cancelled
+   */
+  fromBucket(
+    topology: Topology,
+    name: string,
+    { out, access }: Pick<SnapshotWish, 'out'> & { readonly access: BucketAccess },
+    signal: AbortSignal,
+  ): Promise<SavedSnapshot> {
+    return inFolder(async (folder) => {
+      const archive = await new Bucket(access, topology.id, signal).get(name, folder);
+      const record = ownRecord(topology, archive);
+      const encryption = await encryptionOf(archive);
+      if (encryption === null)
+        throw new RaftyardError('io', msg`${name} was changed, or is encrypted for another recovery kit`);
+      const seal = await this.secrets.sealOf(encryption.kit, kitPath(archive));
+      const kit = readFileSync(kitPath(archive), 'utf8');
+      return await keepSnapshot(out ?? newSnapshotPath(record, true), decrypted(archive, seal), record, {
+        kit,
+        seal,
+        signal,
+      });
+    });
   }
 
   /** Returns the path of a snapshot on this computer, or its name if a host has it. @throws RaftyardError io if there is none */

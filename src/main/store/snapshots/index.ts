@@ -20,7 +20,7 @@ const EXTENSION = '.snap';
 /** Of archives that are encrypted for the cluster's recovery kit. */
 const ENCRYPTED = '.snap.enc';
 /** An archive has all tokens and keys of the cluster. */
-const PRIVATE = 0o600;
+export const PRIVATE = 0o600;
 
 /** What is recorded of a cluster, whenever its snapshots were taken. */
 const clusterSchema = z.object({
@@ -50,8 +50,10 @@ export function parseClusterRecord(text: string | null): ClusterRecord | null {
   }
 }
 
-const recordPath = (archive: string): string => `${archive}.json`;
-const kitPath = (archive: string): string => `${archive}.kit.json`;
+/** Returns the path of an archive's record. */
+export const recordPath = (archive: string): string => `${archive}.json`;
+/** Returns the path of the recovery kit beside an archive. */
+export const kitPath = (archive: string): string => `${archive}.kit.json`;
 const storeFolder = (): string => join(raftyardHome(), 'snapshots');
 
 /** Returns what was recorded with an archive; null for one that Raftyard did not save. @throws RaftyardError io if it is damaged */

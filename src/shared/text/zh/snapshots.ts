@@ -30,7 +30,6 @@ export const snapshots: Sentences = [
     'show the snapshots of a cluster, on this computer and on its hosts',
     '列出某个集群的快照，包括本机上和其主机上的',
   ],
-  ['copy a snapshot from a host to this computer, and verify it', '把主机上的快照复制到本机并校验'],
   ['its name in the list', '它在列表中的名称'],
   ['encrypt it for the cluster’s recovery kit', '用该集群的恢复包加密'],
   ['this computer knows no recovery kit of {0}', '本机没有 {0} 的恢复包'],
@@ -196,4 +195,32 @@ export const snapshots: Sentences = [
     'For daily snapshots, a token with acl:write is stored on {0}. Only root can read it there; whoever has it can create a token with all rights',
     '为保存每日快照，{0} 上将存放具有 acl:write 权限的令牌。只有 root 能读取它；得到它的人可以创建拥有全部权限的令牌',
   ],
+  [
+    'copy a snapshot from a host or a bucket to this computer, and verify it',
+    '把快照从主机或存储桶复制到本机并校验',
+  ],
+  [
+    'copy a snapshot to a bucket, encrypted for the cluster’s recovery kit',
+    '把快照用集群的恢复包加密后复制到存储桶',
+  ],
+  [
+    'S3-compatible storage for encrypted copies: https://SERVER/BUCKET',
+    '存放加密副本的 S3 兼容存储：https://服务器/存储桶',
+  ],
+  [
+    'a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment',
+    '访问存储桶需要环境变量 AWS_ACCESS_KEY_ID 和 AWS_SECRET_ACCESS_KEY',
+  ],
+  ['{0} is not a snapshot that Raftyard saved of {1}', '{0} 不是 Raftyard 为 {1} 保存的快照'],
+  [
+    'the address of a bucket is https://SERVER/BUCKET, optionally with a folder',
+    '存储桶的地址形如 https://服务器/存储桶，后面可以带文件夹',
+  ],
+  ['the answer is not a complete list of a bucket', '响应不是完整的存储桶列表'],
+  [
+    'Check the name, the region, and that the access key may list, read and write there.',
+    '请检查名称和区域，并确认访问密钥有列出、读取和写入的权限。',
+  ],
+  ['the answer is too long', '响应过长'],
+  ['Check the address and the network, and try again.', '请检查地址和网络后重试。'],
 ];

@@ -15,6 +15,7 @@ import { hasAgents, useLive } from '../../../stores/live.js';
 import styles from './inspector.module.css';
 import { RestoreDialog } from './RestoreDialog.js';
 import { useSetting } from './Section.js';
+import { BucketDialog, SnapshotDialog } from './SnapshotDialogs.js';
 
 const MINUTE_MS = 60_000;
 
@@ -54,8 +55,9 @@ export function Snapshots() {
   const [{ snapshots: all, unread, complete }, read] = useSnapshots(cluster, runs);
   const [busy, setBusy] = useState(false);
   const [open, setOpen] = useState(false);
-  /** Name of the snapshot to restore. */
-  const [restoring, setRestoring] = useState<string | null>(null);
+  const [dialog, setDialog] = useState<
+    { kind: 'restore' | 'inspect'; name: string } | { kind: 'bucket' } | null
+  >(null);
   const now = useNow(true, MINUTE_MS, Date.now);
   const [latest] = all;
   const setting = useSetting(t('snapshots.title'));
@@ -71,6 +73,10 @@ export function Snapshots() {
     } finally {
       setBusy(false);
     }
+  };
+  const close = (): void => {
+    setDialog(null);
+    read().catch(tellError);
   };
   const old = complete && (latest === undefined || (daily && isTooOld(latest.takenAt, now)));
   return (
@@ -94,6 +100,14 @@ export function Snapshots() {
           data-testid="save-snapshot"
         >
           {t('snapshots.save')}
+        </Button>
+        <Button
+          variant="default"
+          size="compact-xs"
+          onClick={() => setDialog({ kind: 'bucket' })}
+          data-testid="bucket"
+        >
+          {t('bucket.open')}
         </Button>
         {latest !== undefined && (
           <Button
@@ -124,10 +138,18 @@ export function Snapshots() {
                   variant="subtle"
                   size="compact-xs"
                   disabled={busy || !runs}
-                  onClick={() => setRestoring(name)}
+                  onClick={() => setDialog({ kind: 'restore', name })}
                   data-testid="restore"
                 >
                   {t('snapshots.restoreThis')}
+                </Button>
+                <Button
+                  variant="subtle"
+                  size="compact-xs"
+                  onClick={() => setDialog({ kind: 'inspect', name })}
+                  data-testid="inspect-snapshot"
+                >
+                  {t('snapshots.inspect')}
                 </Button>
                 {host !== undefined && (
                   <Button
@@ -146,15 +168,9 @@ export function Snapshots() {
           ))}
         </ul>
       </Collapse>
-      {restoring !== null && (
-        <RestoreDialog
-          name={restoring}
-          onClose={() => {
-            setRestoring(null);
-            read().catch(tellError);
-          }}
-        />
-      )}
+      {dialog?.kind === 'restore' && <RestoreDialog name={dialog.name} onClose={close} />}
+      {dialog?.kind === 'inspect' && <SnapshotDialog name={dialog.name} onClose={close} />}
+      {dialog?.kind === 'bucket' && <BucketDialog latest={latest?.name} onClose={close} />}
     </div>
   );
 }

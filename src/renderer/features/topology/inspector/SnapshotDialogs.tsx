@@ -1,0 +1,160 @@
+/** Dialogs beside the list of snapshots: one snapshot with what it contains, and copies in a bucket. */
+import { Button, Modal, PasswordInput, SimpleGrid, Table, TextInput } from '@mantine/core';
+import { type ChangeEvent, useEffect, useState } from 'react';
+import { useTranslation } from 'react-i18next';
+import type { SnapshotContent } from '../../../../shared/snapshots/index.js';
+import { sizeText } from '../../../../shared/values/index.js';
+import { tell } from '../../../commands/notify.js';
+import { call } from '../../../lib/ipc.js';
+import { type Task, useTask } from '../../../lib/tasks.js';
+import { useDocument } from '../../../stores/document.js';
+import { ErrorNote, TaskProgress } from '../../../ui/parts.js';
+import styles from './inspector.module.css';
+
+function Outcome({ task: { running, note, error }, title }: { readonly task: Task; readonly title: string }) {
+  if (error !== null) return <ErrorNote error={error} />;
+  return <div role="status">{running && <TaskProgress note={note} title={title} />}</div>;
+}
+
+/** Verifies a snapshot, shows what it contains, and deletes it after a second click. */
+export function SnapshotDialog({ name, onClose }: { readonly name: string; onClose(): void }) {
+  const { t } = useTranslation('inspector');
+  const [{ text }] = useState(useDocument.getState);
+  const work = useTask('snapshot');
+  const { run, running, cancel } = work;
+  const [content, setContent] = useState<SnapshotContent | null>(null);
+  const [deleting, setDeleting] = useState(false);
+  useEffect(() => {
+    void run((task) => call('snapshots:verify', { task, text, name })).then(setContent);
+  }, [run, text, name]);
+  const close = (): void => {
+    cancel();
+    onClose();
+  };
+  return (
+    <Modal opened onClose={close} title={<strong>{name}</strong>}>
+      <Outcome task={work} title={t(deleting ? 'snapshots.deleting' : 'snapshots.checking')} />
+      {content !== null && (
+        <>
+          <p className={styles.restoreText}>
+            {t('snapshots.good', { index: content.index, size: sizeText(content.stateSize) })}
+          </p>
+          <Table
+            fz="xs"
+            verticalSpacing={3}
+            data={{
+              head: [t('snapshots.type'), t('snapshots.records')],
+              body: Object.entries(content.records ?? {}).sort(([, a], [, b]) => b - a),
+            }}
+          />
+        </>
+      )}
+      <div className="dialog-buttons">
+        <Button
+          color="red"
+          variant={deleting ? 'filled' : 'default'}
+          disabled={running}
+          onClick={({ detail }) => {
+            // The second click of a double click confirms nothing.
+            if (deleting && detail < 2)
+              void run((task) => call('snapshots:delete', { task, text, name }).then(onClose));
+            setDeleting(true);
+          }}
+        >
+          {t(deleting ? 'snapshots.deleteForGood' : 'snapshots.delete')}
+        </Button>
+        <Button variant="default" data-autofocus onClick={close}>
+          {t('snapshots.close')}
+        </Button>
+      </div>
+    </Modal>
+  );
+}
+
+/** Lists the copies in a bucket, downloads them, and uploads the latest snapshot. The access key is forgotten with the dialog. */
+export function BucketDialog({ latest, onClose }: { readonly latest: string | undefined; onClose(): void }) {
+  const { t } = useTranslation('inspector');
+  const [{ text }] = useState(useDocument.getState);
+  const work = useTask('bucket');
+  const [form, setForm] = useState({ url: '', accessKeyId: '', secretAccessKey: '', region: '' });
+  const [names, setNames] = useState<readonly string[] | null>(null);
+  const { region, ...needed } = form;
+  const bucket = region === '' ? needed : form;
+  const ready = !work.running && !Object.values(needed).includes('');
+  const field = (key: keyof typeof form) => ({
+    label: t(`bucket.${key}`),
+    value: form[key],
+    disabled: work.running,
+    onChange: ({ currentTarget }: ChangeEvent<HTMLInputElement>) => {
+      setForm({ ...form, [key]: currentTarget.value.trim() });
+      setNames(null);
+    },
+  });
+  const list = async (task: string): Promise<void> =>
+    setNames(await call('snapshots:in-bucket', { task, text, bucket }));
+  const upload = async (task: string): Promise<void> => {
+    tell(
+      t('snapshots.saved', {
+        path: await call('snapshots:upload', { task, text, name: latest ?? '', bucket }),
+      }),
+    );
+    await list(task);
+  };
+  const download = (name: string) => async (task: string) =>
+    tell(
+      t('snapshots.saved', { path: (await call('snapshots:download', { task, text, name, bucket })).path }),
+    );
+  const close = work.running ? work.cancel : onClose;
+  return (
+    <Modal
+      opened
+      size="lg"
+      onClose={close}
+      closeOnClickOutside={false}
+      title={<strong>{t('bucket.title')}</strong>}
+    >
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          void work.run(list);
+        }}
+      >
+        <p className={styles.restoreText}>{t('bucket.help')}</p>
+        <SimpleGrid cols={2} spacing="sm" mb="sm">
+          <TextInput {...field('url')} data-autofocus placeholder="https://s3.example.com/backups" />
+          <TextInput {...field('region')} />
+          <TextInput {...field('accessKeyId')} />
+          <PasswordInput {...field('secretAccessKey')} />
+        </SimpleGrid>
+        <Outcome task={work} title={t('bucket.working')} />
+        {names?.length === 0 && <p className={styles.restoreText}>{t('bucket.none')}</p>}
+        <ul className={styles.snapshotList}>
+          {names?.toReversed().map((name) => (
+            <li key={name}>
+              {name}{' '}
+              <Button
+                variant="subtle"
+                size="compact-xs"
+                disabled={!ready}
+                onClick={() => void work.run(download(name))}
+              >
+                {t('snapshots.download')}
+              </Button>
+            </li>
+          ))}
+        </ul>
+        <div className="dialog-buttons">
+          <Button variant="default" onClick={close}>
+            {t(work.running ? 'snapshots.cancel' : 'snapshots.close')}
+          </Button>
+          <Button type="submit" variant="default" disabled={!ready}>
+            {t('bucket.list')}
+          </Button>
+          <Button disabled={!ready || latest === undefined} onClick={() => void work.run(upload)}>
+            {t('bucket.upload')}
+          </Button>
+        </div>
+      </form>
+    </Modal>
+  );
+}
