@@ -1,7 +1,13 @@
 /** Whether the servers that stay can do without one, and whether one that was started again is back. */
 import { describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { type Expected, proveBack, proveWhole, spare } from '../../../src/main/cluster/apply/gate.js';
+import {
+  type Expected,
+  noteServices,
+  proveBack,
+  proveWhole,
+  spare,
+} from '../../../src/main/cluster/apply/gate.js';
 import {
   amiss,
   needed,
@@ -300,5 +306,43 @@ describe('a leader that is to be stopped', () => {
 
   it('is asked for at its turn: a server that leads no more hands over nothing', async () => {
     expect((await handingOver('1.21.4', 'node2', '127.0.0.1')).asked).toEqual([]);
+  });
+});
+
+describe('the services of a re-created agent', () => {
+  const json = (value: unknown) => ({ status: 200, body: JSON.stringify(value) });
+  const web = { web: { ID: 'web', Service: 'web', Tags: [], Address: '', Port: 80 } };
+  const answers = (state: 'passing' | 'critical' | 'not synced' | 'removed') => ({
+    'GET /v1/agent/services': json(state === 'removed' ? {} : web),
+    'GET /v1/catalog/node/client1': json({
+      Services: state === 'passing' || state === 'critical' ? web : {},
+    }),
+    'GET /v1/health/node/client1': json([
+      {
+        Node: 'client1',
+        CheckID: 'c',
+        Name: '',
+        Status: state,
+        ServiceID: 'web',
+        ServiceName: 'web',
+        Output: '',
+        Notes: '',
+      },
+    ]),
+  });
+
+  it.each([
+    ['passing', 'not synced', true],
+    ['passing', 'critical', true],
+    ['passing', 'passing', false],
+    ['passing', 'removed', false],
+    ['critical', 'critical', false],
+  ] as const)('that were %s and are %s are waited for: %s', async (before, after, waits) => {
+    const instead = { client1: answers(before) };
+    const { context, said } = recorded('1.21.4', 'client1', instead);
+    const back = await noteServices(context, 'client1');
+    instead.client1 = answers(after);
+    await back().catch(() => undefined);
+    expect(said).toEqual(waits ? ['waiting: services of client1 are not back yet: web'] : []);
   });
 });

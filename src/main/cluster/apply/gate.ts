@@ -17,6 +17,8 @@ const SPARE_MS = 60_000;
 const WHOLE_MS = 90_000;
 /** How long to wait until a restarted agent is healthy, in milliseconds: it may have to restore a large snapshot. */
 const BACK_MS = 180_000;
+/** How long to wait for the services of a re-created agent: its first checks come within their intervals. */
+const SERVING_MS = 30_000;
 const HAND_OVER_MS = 10_000;
 const PAUSE_MS = 250;
 
@@ -211,6 +213,37 @@ export async function proveBack(
     hint: msg`Check its log. Nothing else in the cluster was changed; apply again when it is healthy.`,
     retryable: true,
   });
+}
+
+/** Returns the IDs of a node's services that are in the catalog's answers, with no critical check. */
+async function serving(api: ConsulApi, node: string): Promise<readonly string[]> {
+  const services = await api.registeredServices(node);
+  const critical =
+    services.length === 0 ? [] : (await api.health(node)).filter(({ status }) => status === 'critical');
+  return services
+    .map(({ id }) => id)
+    .filter((id) => !critical.some(({ serviceId }) => ['', id].includes(serviceId)));
+}
+
+/**
+ * Notes the services of an agent that is about to be stopped, so that the next one is not stopped while these are still missing.
+ * @returns a function that waits until those that the new agent has are back, and returns what is missing after that time, else null
+ */
+export async function noteServices(context: GateContext, node: string): Promise<() => Promise<Text | null>> {
+  const api = agentApi(context.connection, context.nodes.get(node)?.container ?? '');
+  // The agent may be down, which is why it is re-created.
+  const before = await serving(api, node).catch((): readonly string[] => []);
+  const missing = async (): Promise<Text | null> => {
+    if (before.length === 0) return null;
+    const [own, now] = await Promise.all([api.agentServices(), serving(api, node)]);
+    const late = own.map(({ id }) => id).filter((id) => before.includes(id) && !now.includes(id));
+    return late.length === 0 ? null : msg`services of ${node} are not back yet: ${late}`;
+  };
+  // Refused while ACLs are being enabled: see ownWord.
+  return () =>
+    reportedWait(context, SERVING_MS, () =>
+      missing().catch((error: unknown) => (error instanceof Absent ? null : inWords(error))),
+    );
 }
 
 /**

@@ -247,4 +247,5 @@ export const runs: Sentences = [
     '请查看 agent 的日志。若有人通过 HTTP API 以相同的 id 注册了服务，需先将其注销。',
   ],
   ['{0} has been changing this host since {1} ({2})', '{0} 自 {1} 起正在更改此主机（{2}）'],
+  ['services of {0} are not back yet: {1}', '{0} 上的服务尚未恢复：{1}'],
 ];

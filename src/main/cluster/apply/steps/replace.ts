@@ -4,11 +4,11 @@ import type Docker from 'dockerode';
 import { asideName, CLUSTER_LABEL, NODE_LABEL } from '../../../../shared/desired/labels.js';
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
-import { msg, type Text } from '../../../../shared/text/index.js';
+import { english, msg, type Text } from '../../../../shared/text/index.js';
 import { dockerError, dockerStatus } from '../../../host/docker/errors.js';
 import { pollUntil } from '../../../lib/wait.js';
 import type { Action, StepContext } from '../context.js';
-import { inTurn, isBack, proveBack, proveWhole, spare } from '../gate.js';
+import { inTurn, isBack, noteServices, proveBack, proveWhole, spare } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
 import { createAndStart, inspectOrNull, started, stopped, unlessAlready } from './containers.js';
 import { forget, putBack } from './former-files.js';
@@ -61,6 +61,7 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
     const was = await old.inspect();
     const before = nameOf(was);
     const kept = await keptAside(context, docker, action);
+    const servicesBack = live ? await noteServices(context, node) : undefined;
     const spared = live ? await spare(context, node).catch((error) => asBefore(context, error)) : undefined;
     try {
       await old.update(NEVER);
@@ -94,6 +95,9 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
     forget(context);
     context.apply.clients?.delete(node);
     if (live) await proveWhole(context, node);
+    // A check with a long interval, or one that this very change makes fail, must not end the run.
+    const late = await servicesBack?.();
+    if (late != null) context.output(`${english(late)}\n`);
     return 'done';
   } catch (error) {
     throw dockerError(context.connection.host.name, msg`cannot re-create ${desired.name}`, error);
