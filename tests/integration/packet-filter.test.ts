@@ -86,7 +86,7 @@ beforeAll(async () => {
   await Promise.all([0, 1, 2].map((index) => at(index, 'systemctl disable --now firewalld 2>/dev/null')));
   await Promise.all([
     install(topology, host(0), 'netfilter-persistent', 'iptables-persistent'),
-    install(topology, host(1), 'nftables'),
+    install(topology, host(1), 'nftables', 'libedit2', 'libbsd0'),
     install(topology, host(2), 'ufw', 'ucf'),
   ]);
   await Promise.all([
