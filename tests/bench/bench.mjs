@@ -1,11 +1,12 @@
 #!/usr/bin/env node
 /**
- * npm run bench [-- --rounds N] [--keep]: how long Raftyard takes to look, apply and destroy beside Ansible and plain
- * Docker, time to quorum of four ways side by side, and how soon a live view shows a killed leader; on a practice range
+ * npm run bench [-- --rounds N] [--only raising|rolling] [--consul FILE] [--keep]: how long Raftyard takes to look, apply and destroy beside Ansible and plain
+ * Docker, time to quorum of four ways side by side, and how soon a live view shows a killed leader (raising);
+ * what writers and readers notice of a rolling change (rolling); on a practice range
  * of its own.
- * Five rounds or more write docs/benchmarks.md. Exit code 1 when a target is missed.
+ * Five rounds or more write docs/benchmarks.md and docs/rolling-changes.md. Exit code 1 when a target is missed.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,7 +17,7 @@ import { Hosts, output } from './lib/hosts.mjs';
 import { measureLive } from './lib/live.mjs';
 import { judge, median, page, spread } from './lib/report.mjs';
 import { measureStarts } from './lib/starts.mjs';
-import { ansible, apply, floor, scripts } from './lib/ways.mjs';
+import { ansible, apply, floor, scripts, seedScript } from './lib/ways.mjs';
 
 /** Another name where two runs share a computer. */
 const RANGE = process.env.RAFTYARD_BENCH_RANGE ?? 'bench';
@@ -27,12 +28,21 @@ const KILLS = 20;
 function options() {
   try {
     const { values } = parseArgs({
-      options: { rounds: { type: 'string', default: String(MINIMUM) }, keep: { type: 'boolean' } },
+      options: {
+        rounds: { type: 'string', default: String(MINIMUM) },
+        keep: { type: 'boolean' },
+        only: { type: 'string' },
+        consul: { type: 'string', multiple: true, default: [] },
+      },
     });
     if (!/^[1-9]\d{0,2}$/.test(values.rounds)) throw new Error('--rounds is a whole number from 1');
-    return { rounds: Number(values.rounds), keep: values.keep === true };
+    if (![undefined, 'raising', 'rolling'].includes(values.only))
+      throw new Error('--only is raising or rolling');
+    return { ...values, rounds: Number(values.rounds), keep: values.keep === true };
   } catch (error) {
-    throw new Stop(`${error.message}\nUsage: npm run bench [-- --rounds N] [--keep]`);
+    throw new Stop(
+      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only raising|rolling] [--consul FILE] [--keep]`,
+    );
   }
 }
 
@@ -85,7 +95,11 @@ async function compare(hosts, folder, rounds, rangeTopology) {
     },
     ansible: {
       title: 'Ansible playbook with the tutorial’s steps',
-      run: ansible(hosts, image('progrium/consul'), folder),
+      run: ansible(
+        hosts,
+        hosts.list.map((_, index) => seedScript(hosts.list, index, image('progrium/consul'))),
+        folder,
+      ),
     },
     floor: { title: 'parallel floor: `docker run` on all hosts at once', ...start },
     apply: { title: '**`raftyard apply`**', run: apply(document) },
@@ -112,22 +126,10 @@ async function compare(hosts, folder, rounds, rangeTopology) {
   return { rounds, results, versions };
 }
 
-await main(async () => {
-  const { rounds, keep } = options();
-  heading('Set-up');
-  await setUp();
-  await systemPackages({ ssh: 'openssh-client', 'ansible-playbook': 'ansible-core' }, 'The bench');
-  const { rangeUp, rangeDown, rangeTopology } = await import(join(root, 'dist', 'main', 'range', 'index.js'));
-  const folder = mkdtempSync(join(tmpdir(), 'raftyard-bench-'));
-  let hosts;
-  try {
-    const range = await rangeUp({
-      name: RANGE,
-      hosts: 3,
-      onProgress: ({ title }) => console.log(`${title}`),
-    });
-    hosts = new Hosts(range, folder);
-    await hosts.open();
+/** Each part returns its targets, and its page of docs with the new text. */
+const PARTS = {
+  async raising(hostsOf, folder, rounds, rangeTopology) {
+    const hosts = await hostsOf(3);
     heading('Raftyard’s own time');
     const modern = modernImage(hosts);
     const document = join(folder, 'speed.raftyard');
@@ -141,18 +143,59 @@ await main(async () => {
     const run = await compare(hosts, folder, rounds, rangeTopology);
     hosts.close();
     heading(`The leader is killed, ${KILLS} times`);
-    const live = (await measureLive(KILLS, range, folder)).map(({ delay }) => delay);
+    const live = (await measureLive(KILLS, hosts.range, folder)).map(({ delay }) => delay);
     heading('Medians');
     for (const { title, quorum } of Object.values(run.results))
       console.log(`${(median(quorum) / 1000).toFixed(2).padStart(6)} s  (${spread(quorum)})  ${title}`);
-    const verdicts = judge(run.results, live, speed);
-    for (const { what, ratio, target, met } of verdicts)
-      console.log(`${String(ratio).padStart(6)}    ${what}: ${target}, ${met ? 'met' : 'MISSED'}`);
-    if (rounds >= MINIMUM) {
-      writeFileSync(join(root, 'docs', 'benchmarks.md'), page(run, live, speed));
-      console.log('\nWrote docs/benchmarks.md.');
-    } else console.log(`\nFewer than ${MINIMUM} rounds: docs/benchmarks.md is left as it is.`);
-    return verdicts.every(({ met }) => met) ? 0 : 1;
+    return { verdicts: judge(run.results, live, speed), file: 'benchmarks.md', text: page(run, live, speed) };
+  },
+  async rolling(hostsOf, folder, rounds, rangeTopology) {
+    const { CLIENTS, judgeRolling, measureRolling, rollingSection } = await import('./lib/rolling.mjs');
+    const hosts = await hostsOf(3 + CLIENTS);
+    heading('Rolling changes');
+    const measured = await measureRolling(hosts, folder, rounds, (clients) =>
+      rangeTopology(RANGE, { firewall: 'leave', clients }),
+    );
+    const file = 'rolling-changes.md';
+    const others = readFileSync(join(root, 'docs', file), 'utf8')
+      .split(/\n(?=## )/)
+      .filter((section) => !section.startsWith(`## Consul ${measured.consul}\n`));
+    return { verdicts: judgeRolling(measured), file, text: [...others, rollingSection(measured)].join('\n') };
+  },
+};
+
+await main(async () => {
+  const { rounds, keep, only, consul } = options();
+  heading('Set-up');
+  await setUp();
+  await systemPackages({ ssh: 'openssh-client', 'ansible-playbook': 'ansible-core' }, 'The bench');
+  const { rangeUp, rangeDown, rangeTopology } = await import(join(root, 'dist', 'main', 'range', 'index.js'));
+  const folder = mkdtempSync(join(tmpdir(), 'raftyard-bench-'));
+  let hosts;
+  const hostsOf = async (count) => {
+    const range = await rangeUp({
+      name: RANGE,
+      hosts: count,
+      consul,
+      onProgress: ({ title }) => console.log(`${title}`),
+    });
+    hosts = new Hosts({ ...range, hosts: range.hosts.slice(0, count) }, folder);
+    await hosts.open();
+    return hosts;
+  };
+  try {
+    let missed = false;
+    for (const part of only === undefined ? Object.values(PARTS) : [PARTS[only]]) {
+      const { verdicts, file, text } = await part(hostsOf, folder, rounds, rangeTopology);
+      for (const { what, ratio, target, met } of verdicts)
+        console.log(`${String(ratio).padStart(6)}    ${what}: ${target}, ${met ? 'met' : 'MISSED'}`);
+      missed ||= verdicts.some(({ met }) => !met);
+      if (rounds >= MINIMUM) {
+        writeFileSync(join(root, 'docs', file), text);
+        console.log(`\nWrote docs/${file}.`);
+      } else console.log(`\nFewer than ${MINIMUM} rounds: docs/${file} is left as it is.`);
+    }
+    return missed ? 1 : 0;
   } finally {
     hosts?.close();
     rmSync(folder, { recursive: true, force: true });

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { Agent, get } from 'node:http';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Stop } from '../../../scripts/lib/run.mjs';
 
@@ -11,9 +12,10 @@ const POLL_MS = 20;
 const GIVE_UP_MS = 180_000;
 
 /** A program's output; its failure is a Stop that shows what it said. */
-export function output(program, argv, { input, env } = {}) {
+export function output(program, argv, { input, env, onLine } = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(program, argv, { env: env ?? process.env, stdio: ['pipe', 'pipe', 'pipe'] });
+    if (onLine !== undefined) createInterface({ input: child.stdout }).on('line', onLine);
     let out = '';
     let err = '';
     child.stdout.setEncoding('utf8').on('data', (text) => {
@@ -121,6 +123,18 @@ export class Hosts {
         if (Date.now() > until) throw new Stop(`No ssh connection to ${host.name}.`);
         await sleep(100);
       }
+    }
+  }
+
+  /** Asks the agent of the nth host; null if it does not answer with success within two seconds. */
+  async ask(nth, path, options = {}) {
+    try {
+      const url = `http://127.0.0.1:${this.#forwards[nth].port}/v1/${path}`;
+      const response = await fetch(url, { ...options, signal: AbortSignal.timeout(2000) });
+      const text = await response.text();
+      return response.ok ? JSON.parse(text) : null;
+    } catch {
+      return null;
     }
   }
 

@@ -11,14 +11,14 @@ export function median(values) {
   return sorted.length % 2 === 1 ? sorted[half] : (sorted[half - 1] + sorted[half]) / 2;
 }
 
-const s = (ms) => (ms / 1000).toFixed(2);
+export const s = (ms) => (ms / 1000).toFixed(2);
 
 export function spread(values) {
   return `${s(Math.min(...values))}–${s(Math.max(...values))}`;
 }
 
 /** A quotient of medians and the most that it may be. */
-const atMost = (what, over, under, most) => ({
+export const atMost = (what, over, under, most) => ({
   what,
   ratio: (over / under).toFixed(2),
   target: `at most ${most}`,
@@ -78,7 +78,7 @@ export function judge({ scripts, ansible, floor, apply }, live, speed) {
   ];
 }
 
-function machine() {
+export function machine() {
   let os = `${process.platform} ${release()}`;
   try {
     os = /^PRETTY_NAME="?(.*?)"?$/m.exec(readFileSync('/etc/os-release', 'utf8'))?.[1] ?? os;
@@ -99,14 +99,21 @@ const LIFE = {
   destroy: '**`raftyard destroy --yes`** until exit',
 };
 
+/** The table of targets. */
+export const goals = (verdicts) =>
+  [
+    '| | value | target | |',
+    '|---|---|---|---|',
+    ...verdicts.map(
+      ({ what, ratio, target, met }) => `| ${what} | ${ratio} | ${target} | ${met ? 'met' : '**missed**'} |`,
+    ),
+  ].join('\n');
+
 /** docs/benchmarks.md. Holds no host name and no path of the machine. */
 export function page({ rounds, results, versions }, live, speed) {
   const rows = Object.values(results).map(
     ({ title, quorum, whole }) =>
       `| ${title} | ${s(median(quorum))} | ${spread(quorum)} | ${quorum.map(s).join(', ')} | ${s(median(whole))} |`,
-  );
-  const verdicts = judge(results, live, speed).map(
-    ({ what, ratio, target, met }) => `| ${what} | ${ratio} | ${target} | ${met ? 'met' : '**missed**'} |`,
   );
   const own = results.apply.own;
   const looks = speed.looks.map(
@@ -134,9 +141,9 @@ Written by \`npm run bench\` on ${new Date().toISOString().slice(0, 10)}; run it
 
 ## Goals
 
-| | value | target | |
-|---|---|---|---|
-${verdicts.join('\n')}
+${goals(judge(results, live, speed))}
+
+What a change of a running cluster costs its users: [rolling-changes.md](rolling-changes.md).
 
 ## Raftyard's own time
 

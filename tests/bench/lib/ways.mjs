@@ -1,10 +1,11 @@
 /** The four ways from bare hosts to a cluster that are compared. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
 import { output } from './hosts.mjs';
 
-const raftyard = (argv) => output(process.execPath, [join(root, 'bin', 'raftyard.js'), ...argv]);
+export const raftyard = (argv, options) =>
+  output(process.execPath, [join(root, 'bin', 'raftyard.js'), ...argv], options);
 
 /** The tutorial's script for the host at this place, with this host's addresses and image. */
 export function seedScript(hosts, index, image) {
@@ -33,7 +34,8 @@ export function scripts(hosts, image) {
   };
 }
 
-const PLAYBOOK = `- hosts: consul
+const playbook = (serial) => `- hosts: consul
+  serial: ${serial}
   tasks:
     - name: Working directory
       ansible.builtin.file:
@@ -49,25 +51,24 @@ const PLAYBOOK = `- hosts: consul
       ansible.builtin.command: sh /opt/consul/consul-start.sh
 `;
 
-/** A playbook with the tutorial's steps, pipelining on, all hosts at a time. */
-export function ansible(hosts, image, folder) {
-  const place = join(folder, 'ansible');
-  mkdirSync(place);
+/** A playbook with the tutorial's steps, pipelining on, `serial` hosts at a time. @param starts the script of each host */
+export function ansible(hosts, starts, folder, serial = '100%') {
+  const place = mkdtempSync(join(folder, 'ansible-'));
+  const list = hosts.list.slice(0, starts.length);
   const common = hosts.options().filter((option) => option !== '-q');
-  writeFileSync(join(place, 'site.yml'), PLAYBOOK);
+  writeFileSync(join(place, 'site.yml'), playbook(serial));
   writeFileSync(
     join(place, 'ansible.cfg'),
     `[defaults]\nforks = 10\nretry_files_enabled = False\n[ssh_connection]\npipelining = True\nssh_args = -o ControlMaster=auto -o ControlPersist=60s ${common.join(' ')}\n`,
   );
-  const lines = hosts.list.map(
+  const lines = list.map(
     (host) => `${host.name} ansible_host=127.0.0.1 ansible_port=${host.sshPort} ansible_user=root`,
   );
   writeFileSync(
     join(place, 'hosts.ini'),
     `[consul]\n${lines.join('\n')}\n[consul:vars]\nansible_python_interpreter=/usr/bin/python3\n`,
   );
-  for (const [index, host] of hosts.list.entries())
-    writeFileSync(join(place, `${host.name}.sh`), seedScript(hosts.list, index, image));
+  for (const [index, host] of list.entries()) writeFileSync(join(place, `${host.name}.sh`), starts[index]);
   const env = ansibleIn(place);
   return () => output('ansible-playbook', ['-i', join(place, 'hosts.ini'), join(place, 'site.yml')], { env });
 }

@@ -1,0 +1,232 @@
+/** What the users of a cluster notice while its agents are re-created: by Raftyard, by hand, by Ansible, and in a mere election. */
+import { randomUUID } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parse, stringify } from 'yaml';
+import { Stop } from '../../../scripts/lib/run.mjs';
+import { atMost, goals, machine, median, s, spread } from './report.mjs';
+import { ansible, raftyard } from './ways.mjs';
+
+const SERVERS = 3;
+export const CLIENTS = 4;
+const EVERY_MS = 25;
+/** A longer time between two acknowledged writes is a pause. */
+const PAUSE_MS = 200;
+
+const TITLES = {
+  election: 'an election: `docker stop` of the leader',
+  raftyard: '**`raftyard apply`**',
+  hand: '`docker rm -f` and `docker run`, host after host',
+  ansible: 'the same by Ansible, `serial: 1`',
+};
+
+async function until(what, condition) {
+  const deadline = Date.now() + 120_000;
+  while (!(await condition())) {
+    if (Date.now() > deadline) throw new Stop(`Not within two minutes: ${what}.`);
+    await sleep(100);
+  }
+}
+
+/** Asks one server again and again, and the next one after each failure. @returns its answers with their times, and how to end */
+function keepAsking(ask) {
+  const answers = [];
+  let going = true;
+  const ended = (async () => {
+    for (let turn = 0; going; await sleep(EVERY_MS)) {
+      const value = await ask(turn % SERVERS, answers.length);
+      if (value === null) turn += 1;
+      else answers.push({ at: performance.now(), value });
+    }
+  })();
+  const end = () => {
+    going = false;
+    return ended;
+  };
+  return { answers, end };
+}
+
+/**
+ * Runs a change with a writer and a reader at work, until both are served as before.
+ * @param change may return, by node, from when to when it re-created that node
+ */
+async function noticed(hosts, clients, change) {
+  const folder = `kv/${randomUUID()}/`;
+  const writer = keepAsking((nth, count) =>
+    hosts.ask(nth, `${folder}${count}`, { method: 'PUT', body: 'x' }),
+  );
+  const reader = keepAsking(
+    async (nth) => (await hosts.ask(nth, 'health/service/web?passing'))?.map(({ Node }) => Node.Node) ?? null,
+  );
+  const served = (since) =>
+    until(
+      'writes and all services',
+      () =>
+        writer.answers.at(-1)?.at > since &&
+        reader.answers.at(-1)?.at > since &&
+        reader.answers.at(-1).value.length === clients.length,
+    );
+  try {
+    await served(0);
+    const began = performance.now();
+    const turns = await change();
+    const whole = performance.now() - began;
+    await served(performance.now() + PAUSE_MS);
+    await writer.end();
+    const gaps = writer.answers
+      .slice(1)
+      .flatMap(({ at }, index) => (at > began ? [at - writer.answers[index].at] : []));
+    let keys = null;
+    let turn = 0;
+    await until('the keys', async () => {
+      keys = await hosts.ask(turn++ % SERVERS, `${folder}?keys&consistent`);
+      return keys !== null;
+    });
+    const kept = new Set(keys.map((key) => `kv/${key}`));
+    const inTurn = (node, at) => at >= turns?.[node]?.running && at <= turns[node].done;
+    const read = reader.answers.filter(({ at }) => at > began);
+    return {
+      whole,
+      longest: Math.max(...gaps),
+      sum: gaps.filter((gap) => gap > PAUSE_MS).reduce((all, gap) => all + gap, 0),
+      lost: writer.answers.filter((_, count) => !kept.has(`${folder}${count}`)).length,
+      fewest: Math.min(...read.map(({ value }) => value.length)),
+      untimely: read.filter(({ at, value }) =>
+        clients.some((node) => !value.includes(node) && !inTurn(node, at)),
+      ).length,
+    };
+  } finally {
+    await Promise.all([writer.end(), reader.end()]);
+  }
+}
+
+/** Raises the cluster of a document, with a service on each client, and measures each way so many times. */
+async function measureForm(hosts, folder, text, rounds) {
+  const topology = parse(text);
+  const [{ nodes }] = topology.datacenters;
+  const clients = nodes.slice(SERVERS);
+  for (const node of clients) node.services = [{ name: 'web', port: 22 }];
+  const document = join(folder, 'rolling.raftyard');
+  const write = () =>
+    writeFileSync(document, stringify({ ...topology, agentOptions: [`-node-meta=round:${randomUUID()}`] }));
+  write();
+  await hosts.bare();
+  const { steps } = JSON.parse(await raftyard(['plan', document, '--json'])).plan;
+  const starts = nodes.map(({ name, container }) => {
+    const { commands } = steps.find(({ node, action }) => node === name && action.kind === 'container-run');
+    return `docker rm -f ${container}\n${commands[0]}\n`;
+  });
+  await raftyard(['apply', document, '--yes']);
+  let leader;
+  const onLeader = (command) =>
+    hosts.ssh(hosts.list[leader], `docker ${command} ${nodes[leader].container}`, { shared: true });
+  const ways = {
+    election: () => onLeader('stop'),
+    raftyard: async () => {
+      write();
+      const turns = {};
+      const onLine = (line) => {
+        const { step, host, state } = JSON.parse(line);
+        if (!step?.includes('/container-replace/')) return;
+        const { name } = nodes.find((node) => node.host === host);
+        turns[name] = { [state]: performance.now(), ...turns[name] };
+      };
+      await raftyard(['apply', document, '--yes', '--json'], { onLine });
+      return turns;
+    },
+    hand: async () => {
+      for (const [nth, start] of starts.entries()) await hosts.ssh(hosts.list[nth], start);
+    },
+    ansible: ansible(hosts, starts, folder, 1),
+  };
+  const results = {};
+  for (const [way, count] of Object.entries(rounds)) {
+    results[way] = [];
+    for (let round = 0; round < count; round++) {
+      await until('healthy voters', async () => {
+        const health = await hosts.ask(0, 'operator/autopilot/health');
+        leader = nodes.findIndex(({ name }) =>
+          health?.Servers?.some(({ Name, Leader }) => Leader && Name === name),
+        );
+        const seen = await Promise.all(nodes.map((_, nth) => hosts.ask(nth, 'status/leader')));
+        return (
+          health?.FailureTolerance === 1 &&
+          leader >= 0 &&
+          seen.every((one) => one?.startsWith(`${hosts.list[leader].address}:`))
+        );
+      });
+      const found = await noticed(
+        hosts,
+        clients.map(({ name }) => name),
+        ways[way],
+      );
+      if (way === 'election') await onLeader('start');
+      results[way].push(found);
+      console.log(
+        `${way.padEnd(9)} ${nodes.length} agents: longest pause ${s(found.longest)} s, all ${s(found.sum)} s, lost ${found.lost}`,
+      );
+    }
+  }
+  return results;
+}
+
+/** Measures both forms. @param documentWith returns the range's document with a number of clients */
+export async function measureRolling(hosts, folder, rounds, documentWith) {
+  const few = Math.ceil(rounds / 2);
+  const servers = await measureForm(hosts, folder, documentWith(0), {
+    election: 2 * rounds,
+    raftyard: 2 * rounds,
+    hand: few,
+    ansible: few,
+  });
+  const all = await measureForm(hosts, folder, documentWith(CLIENTS), {
+    raftyard: few,
+    hand: few,
+    ansible: few,
+  });
+  return { servers, all, consul: await hosts.consulVersion() };
+}
+
+const each = (runs, key) => runs.map((run) => run[key]);
+const total = (runs, key) => runs.reduce((sum, run) => sum + run[key], 0);
+const none = (what, count) => ({ what, ratio: count, target: 'none', met: count === 0 });
+
+/** The targets. */
+export function judgeRolling({ servers, all }) {
+  const of = (way, key) => median(each(servers[way], key));
+  return [
+    none('acknowledged writes lost', total([...servers.raftyard, ...all.raftyard], 'lost')),
+    atMost(
+      'longest pause of writes ÷ an election',
+      of('raftyard', 'longest'),
+      of('election', 'longest'),
+      1.25,
+    ),
+    atMost('sum of the pauses ÷ by hand', of('raftyard', 'sum'), of('hand', 'sum'), 0.2),
+    atMost('sum of the pauses ÷ Ansible', of('raftyard', 'sum'), of('ansible', 'sum'), 0.2),
+    none('answers without a service whose client was not being re-created', total(all.raftyard, 'untimely')),
+  ];
+}
+
+/** The section of docs/rolling-changes.md for one version of Consul. */
+export function rollingSection(measured) {
+  const rows = (results, clients) =>
+    Object.entries(results).map(([way, runs]) => {
+      const cells = ['longest', 'sum'].map(
+        (key) => `${s(median(each(runs, key)))} (${spread(each(runs, key))})`,
+      );
+      const fewest = clients === 0 ? '' : Math.min(...each(runs, 'fewest'));
+      return `| ${[TITLES[way], clients, runs.length, ...cells, s(median(each(runs, 'whole'))), total(runs, 'lost'), fewest].join(' | ')} |`;
+    });
+  return `## Consul ${measured.consul}
+
+${new Date().toISOString().slice(0, 10)}; ${machine()}.
+
+${goals(judgeRolling(measured))}
+
+| way | clients | runs | longest pause, s | sum of pauses, s | whole, s | writes lost | fewest services in an answer |
+|---|---|---|---|---|---|---|---|
+${[...rows(measured.servers, 0), ...rows(measured.all, CLIENTS)].join('\n')}
+`;
+}
