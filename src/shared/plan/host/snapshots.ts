@@ -1,4 +1,5 @@
 /** The systemd timer that saves daily snapshots on a server's host. */
+
 import {
   SNAPSHOT_POLICY,
   type SnapshotPlaces,
@@ -13,6 +14,7 @@ import { msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
+import { existingContainer } from './compare.js';
 
 interface OnHost {
   readonly node: DesiredNode;
@@ -127,7 +129,7 @@ export function addRevocation(builder: PlanBuilder, hosts: readonly OnHost[]): r
       (host) =>
         hasToken(host) &&
         host.facts.workdir.changeable === undefined &&
-        (host.facts.agent?.leader ?? '') !== '',
+        existingContainer(host.node, host.facts)?.running === true,
     ) ?? {};
   if (node === undefined) return [];
   const { unit, token } = placesOf(node);
@@ -139,6 +141,7 @@ export function addRevocation(builder: PlanBuilder, hosts: readonly OnHost[]): r
       title: msg`Revoke the tokens for daily snapshots`,
       before: msg`they can create a token with all rights`,
       after: msg`these tokens no longer have any permissions`,
+      note: msg`Without a leader this is skipped, and the tokens stay valid in data that is kept.`,
       needsRoot: true,
       commands: [
         `systemctl disable --now ${unit}.timer`,

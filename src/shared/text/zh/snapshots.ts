@@ -223,4 +223,8 @@ export const snapshots: Sentences = [
   ],
   ['the answer is too long', '响应过长'],
   ['Check the address and the network, and try again.', '请检查地址和网络后重试。'],
+  [
+    'Without a leader this is skipped, and the tokens stay valid in data that is kept.',
+    '没有 leader 时会跳过此步骤，这些令牌在保留的数据中仍然有效。',
+  ],
 ];
