@@ -293,7 +293,7 @@ zone_rules() {
 const WIPE = `
 ids=$(docker ps -aq); [ -z "$ids" ] || docker rm -fv $ids >/dev/null
 vols=$(docker volume ls -q); [ -z "$vols" ] || docker volume rm -f $vols >/dev/null
-rm -rf /opt/consul /run/raftyard-*.lock
+rm -rf /opt/consul /run/raftyard-*.lock /etc/systemd/system/raftyard-snapshot-* /etc/systemd/system/*/raftyard-snapshot-*
 systemctl is-active -q firewalld || systemctl enable --now firewalld >/dev/null 2>&1
 systemctl is-enabled -q firewalld || systemctl enable firewalld >/dev/null 2>&1
 # An engine that was started while firewalld was off does not put its own rules back when firewalld starts.
