@@ -363,7 +363,7 @@ export const inspector = {
       open: 'A systemd timer on each server’s host saves Consul’s state once a day. 0: none.',
       guarded: 'With ACLs, none are saved until you allow a token on the servers’ hosts.',
     },
-    days: 'Delete daily snapshots after days',
+    days: 'Days to keep a daily snapshot',
     daysHelp: 'The latest one always stays. 0: only their number counts.',
     token: 'Allow a token for snapshots',
     tokenHelp:
