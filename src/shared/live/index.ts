@@ -1,4 +1,6 @@
 /** Domain of the live view: merges the servers' views into one snapshot, and computes changes between snapshots. */
+
+export * from './alerts.js';
 export * from './coordinates.js';
 export { diffLive } from './diff.js';
 export * from './flaps.js';

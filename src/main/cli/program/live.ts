@@ -3,10 +3,23 @@ import type { Command } from 'commander';
 import { msg } from '../../../shared/text/index.js';
 import type { LookupCommandOptions } from '../commands/lookup.js';
 import type { MaintenanceOptions } from '../commands/maintenance.js';
-import { type Act, JSON_OPTION, vaultOptions, YES } from './options.js';
+import type { WatchOptions } from '../commands/watch.js';
+import { type Act, JSON_LINES, JSON_OPTION, vaultOptions, YES } from './options.js';
 
 /** Adds the commands to the program. */
 export function addLiveCommands(program: Command, act: Act): void {
+  vaultOptions(program.command('watch'))
+    .description(msg`watch clusters, and tell each problem when it begins and when it ends`.template)
+    .argument('<file...>', msg`topology document`.template)
+    .option(
+      '--on-change <command>',
+      msg`shell command that gets each change as JSON on standard input, and in RAFTYARD_SUMMARY`.template,
+    )
+    .option('--until-problem', msg`end with exit code 1 at the first problem`.template)
+    .option(...JSON_LINES)
+    .action((files: string[], options: WatchOptions) =>
+      act(options, async (app) => (await import('../commands/watch.js')).watch(app, files, options)),
+    );
   vaultOptions(program.command('lookup'))
     .description(
       msg`show which instances a name resolves to, over DNS and HTTP, and why others are excluded`.template,

@@ -6,6 +6,7 @@
 import type { AutopilotValues } from '../../../shared/consul/index.js';
 import { desiredImage } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import type { Alert } from '../../../shared/live/index.js';
 import type { LookupResult } from '../../../shared/live/lookup.js';
 import { checkHosts } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
@@ -241,6 +242,11 @@ export class ClusterOperations {
     const found = await this.ask(topology, (context) => this.#use.status(topology, context), { signal });
     signal.throwIfAborted();
     return found;
+  }
+
+  /** Reports problems that begin and end, until the signal aborts. @throws RaftyardError cancelled, secrets-needed */
+  watch(topology: Topology, onAlert: (alert: Alert) => void, signal: AbortSignal): Promise<never> {
+    return this.ask(topology, (context) => this.#use.watchAlerts(topology, context, onAlert), { signal });
   }
 
   /** Resolves a name by DNS and HTTP. */

@@ -2,6 +2,7 @@ import { createConnector } from '../../host/index.js';
 import { applyPlan } from '../apply/index.js';
 import { applyUnderLock } from '../apply/under-lock.js';
 import { preflight } from '../preflight/index.js';
+import { watchAlerts } from '../watch/index.js';
 import { fetchImage } from './fetch-image.js';
 import { history } from './history.js';
 import { deleteHostSnapshot, downloadSnapshot, findSnapshots } from './host-snapshots.js';
@@ -23,6 +24,7 @@ export const useCases = {
   applyPlan,
   applyUnderLock,
   status,
+  watchAlerts,
   lookUp,
   readDatacenter,
   setMaintenance,

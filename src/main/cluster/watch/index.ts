@@ -3,6 +3,8 @@
 import { setMaxListeners } from 'node:events';
 import { RaftyardError } from '../../../shared/errors.js';
 import {
+  type Alert,
+  Alerts,
   type ClusterSeen,
   inDatacenter,
   type LiveSnapshot,
@@ -13,6 +15,7 @@ import { msg, type Text } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { HostConnector } from '../../host/types.js';
+import { pause } from '../../lib/wait.js';
 import { plannedOf } from '../sessions/servers.js';
 import { containerPoller } from './containers.js';
 import { DatacenterWatch } from './datacenter.js';
@@ -235,4 +238,33 @@ export function watchCluster(
   if (context.signal?.aborted === true) void watch.close();
   else watch.resume();
   return watch;
+}
+
+/** Nobody looks at a picture: once a second is enough. */
+const QUIET_MS = 1000;
+
+/** Watches a cluster until the signal aborts, and reports problems that begin and end. @throws RaftyardError cancelled, its only end */
+export async function watchAlerts(
+  topology: Topology,
+  context: WatchContext,
+  onAlert: (alert: Alert) => void,
+): Promise<never> {
+  const ignore = (): void => undefined;
+  const watch = watchCluster(
+    topology,
+    context,
+    { onSnapshot: ignore, onEvents: ignore },
+    { leaderPollMs: QUIET_MS },
+  );
+  const alerts = new Alerts();
+  try {
+    for (;;) {
+      await pause(QUIET_MS, context);
+      const snapshot = watch.current();
+      const alert = snapshot && alerts.next(snapshot, performance.now());
+      if (alert !== null) onAlert(alert);
+    }
+  } finally {
+    await watch.close();
+  }
 }

@@ -211,4 +211,13 @@ export const commandHelp: Sentences = [
   ['use either --on or --off', '请指定 --on 或 --off 之一'],
   ['[options]', '[选项]'],
   ['[command]', '[命令]'],
+  [
+    'watch clusters, and tell each problem when it begins and when it ends',
+    '监视集群，在每个问题出现和消失时报告',
+  ],
+  [
+    'shell command that gets each change as JSON on standard input, and in RAFTYARD_SUMMARY',
+    '每次变化时执行的 shell 命令；变化以 JSON 传入标准输入，摘要在 RAFTYARD_SUMMARY 中',
+  ],
+  ['end with exit code 1 at the first problem', '出现第一个问题时以退出码 1 结束'],
 ];

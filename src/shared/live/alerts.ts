@@ -1,0 +1,74 @@
+/** Decides which problems of a watched cluster are worth telling someone who is not looking. Pure. */
+import { groupBy } from '../group-by.js';
+import { msg } from '../text/index.js';
+import { clusterPresence } from './presence.js';
+import { problem } from './problems.js';
+import type { LiveProblem, LiveSnapshot } from './types.js';
+
+/** How long a problem has to last, or to be gone: longer than an election. */
+const SETTLED_MS = 5000;
+
+/** What has changed since the last alert. */
+export interface Alert {
+  /** Whether no error is left; warnings do not count. */
+  readonly healthy: boolean;
+  readonly began: readonly LiveProblem[];
+  readonly ended: readonly LiveProblem[];
+}
+
+/** Not the message: its figures change while the problem stays. */
+const keyOf = ({ code, datacenter, node, host, service }: LiveProblem): string =>
+  JSON.stringify([code, datacenter, node, host, service]);
+
+/** Returns whether one of the problems is an error. */
+export const hasError = (problems: readonly LiveProblem[]): boolean =>
+  problems.some(({ severity }) => severity === 'error');
+
+const problemsIn = (snapshot: LiveSnapshot): readonly LiveProblem[] =>
+  clusterPresence({ snapshot, looked: 'unseen' }) === 'absent'
+    ? [problem('container-not-running', { datacenter: '' }, msg`no host has a container of this cluster`)]
+    : snapshot.problems.filter(({ severity }) => severity !== 'note');
+
+/** Returns whether a problem may be missing only because nothing answers where it was. */
+const isHidden = ({ code, datacenter, host }: LiveProblem, now: readonly LiveProblem[]): boolean =>
+  now.some(
+    (other) =>
+      (other.code === 'stale' && other.datacenter === datacenter && code !== 'host-unreachable') ||
+      (other.code === 'host-unreachable' && other.host === host),
+  );
+
+/** Tells each problem of one cluster once when it has begun, and once when it has ended. */
+export class Alerts {
+  readonly #told = new Map<string, readonly LiveProblem[]>();
+  /** Since when a problem differs from what was told. */
+  #differs = new Map<string, number>();
+  /** No end of an error will say that the cluster is healthy: at first, and after an alert during an error too brief to be told. */
+  #owesHealth = true;
+
+  /**
+   * Returns what to tell now; null if nothing. The first alert may have no problems: it says that the cluster is healthy.
+   * @param now milliseconds of a steady clock
+   */
+  next(snapshot: LiveSnapshot, now: number): Alert | null {
+    const problems = problemsIn(snapshot);
+    const present = groupBy(problems, keyOf);
+    const differing = [
+      ...[...present.keys()].filter((key) => !this.#told.has(key)),
+      ...[...this.#told].flatMap(([key, told]) =>
+        present.has(key) || told.some((one) => isHidden(one, problems)) ? [] : [key],
+      ),
+    ];
+    this.#differs = new Map(differing.map((key) => [key, this.#differs.get(key) ?? now]));
+    const due = [...this.#differs].flatMap(([key, since]) => (now - since >= SETTLED_MS ? [key] : []));
+    const well = !hasError(problems) && snapshot.datacenters.every(({ leader }) => leader !== null);
+    if (due.length === 0 && !(this.#owesHealth && well)) return null;
+    const ended = due.flatMap((key) => this.#told.get(key) ?? []);
+    for (const key of due) {
+      this.#differs.delete(key);
+      if (!this.#told.delete(key)) this.#told.set(key, present.get(key) ?? []);
+    }
+    const failing = hasError([...this.#told.values()].flat());
+    this.#owesHealth = !well && !failing;
+    return { healthy: well && !failing, began: due.flatMap((key) => present.get(key) ?? []), ended };
+  }
+}

@@ -1,0 +1,54 @@
+import { describe, expect, it } from 'vitest';
+import { Alerts, type LiveProblemCode, problem } from '../../../src/shared/live/index.js';
+import { msg } from '../../../src/shared/text/index.js';
+import { healthy, snapshotOf } from './fixture.js';
+
+/** What is told of a cluster that has these problems, every three seconds the next ones. */
+function told(...moments: readonly (readonly LiveProblemCode[])[]): string[] {
+  const alerts = new Alerts();
+  return moments.flatMap((codes, index) => {
+    const problems = codes.map((code) => problem(code, { datacenter: 'dc1' }, msg`${index}`));
+    const alert = alerts.next({ ...snapshotOf(healthy()), problems }, index * 3000);
+    if (alert === null) return [];
+    return [
+      alert.healthy,
+      ...alert.began.map(({ code }) => `+${code}`),
+      ...alert.ended.map(({ code }) => `-${code}`),
+    ].join(' ');
+  });
+}
+const lasting = (...codes: LiveProblemCode[]) => [codes, codes, codes, codes];
+
+describe('alerts', () => {
+  it('tell what lasts once, together, and its end', () => {
+    expect(
+      told(
+        [],
+        ...lasting('node-failed', 'quorum-at-risk'),
+        [],
+        ...lasting('node-failed', 'quorum-at-risk'),
+        ...lasting(),
+      ),
+    ).toEqual(['true', 'false +node-failed +quorum-at-risk', 'true -node-failed -quorum-at-risk']);
+  });
+
+  it('tell neither an election nor maintenance', () => {
+    expect(told([], ['no-leader'], ['no-leader'], ...lasting('node-maintenance'))).toEqual(['true']);
+  });
+
+  it('call nothing resolved while no server answers', () => {
+    expect(told(...lasting('check-critical'), ...lasting('stale'))).toEqual([
+      'false +check-critical',
+      'false +stale',
+    ]);
+  });
+
+  it('do not leave a cluster called unhealthy after a brief error', () => {
+    const disk = ['disk-filling'] as const;
+    expect(told(disk, disk, [...disk, 'no-leader'], disk, disk)).toEqual([
+      'true',
+      'false +disk-filling',
+      'true',
+    ]);
+  });
+});
