@@ -1,5 +1,5 @@
 /** The command tree. Descriptions are message templates, which help.ts translates. */
-import { Command, Option } from 'commander';
+import { Argument, Command, Option } from 'commander';
 import { msg } from '../../../shared/text/index.js';
 import type { App, CommonOptions } from '../app.js';
 import { helpIn } from '../help.js';
@@ -9,7 +9,7 @@ import type { Style } from '../print/style.js';
 import { addClusterCommands } from './cluster.js';
 import { addDocumentCommands, addImageCommands } from './document.js';
 import { addLiveCommands } from './live.js';
-import type { Act } from './options.js';
+import { type Act, JSON_OPTION } from './options.js';
 import { addRangeCommands } from './range.js';
 import { addSecretCommands } from './secrets.js';
 import { addSnapshotCommands } from './snapshot.js';
@@ -19,6 +19,33 @@ import { addUpkeepCommands } from './upkeep.js';
 export type Perform = (options: CommonOptions, work: (app: App) => Promise<number>) => Promise<void>;
 
 const EXIT_CODES = msg`Exit codes: 0 good, 1 failed or partly failed, 64 wrong usage, 65 invalid topology, 130 cancelled.`;
+
+/** Adds the commands that concern this computer, and no cluster. */
+function addComputerCommands(program: Command, act: Act, { stdout }: Io, style: Style): void {
+  const reference = () => import('../commands/reference.js');
+  program
+    .command('doctor')
+    .description(msg`show what this computer lacks, and what to do`.template)
+    .option(...JSON_OPTION)
+    .action((options: object) =>
+      act(options, async (app) => (await import('../commands/doctor.js')).doctor(app)),
+    );
+  program
+    .command('completion')
+    .description(msg`print the script that completes commands and options in a shell`.template)
+    .addArgument(new Argument('<shell>', 'bash, zsh, fish').choices(['bash', 'zsh', 'fish']))
+    .action(async (shell: 'bash' | 'zsh' | 'fish') => stdout.write((await reference()).COMPLETIONS[shell]));
+  program
+    .command('complete', { hidden: true })
+    .argument('[words...]')
+    .action(async (words: string[]) => {
+      for (const line of (await reference()).candidates(program, words)) stdout.write(`${line}\n`);
+    });
+  program
+    .command('man')
+    .description(msg`print the manual page`.template)
+    .action(async () => stdout.write((await reference()).manual(program, style, style.say(EXIT_CODES))));
+}
 
 /** Returns the command tree; parsing calls `perform`. Parse errors are thrown (exitOverride). */
 export function buildProgram(io: Io, style: Style, perform: Perform, version: string): Command {
@@ -75,5 +102,6 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
   addUpkeepCommands(program, act);
   addSecretCommands(program, act);
   addRangeCommands(program, act);
+  addComputerCommands(program, act, io, style);
   return program;
 }

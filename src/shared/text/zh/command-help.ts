@@ -220,4 +220,12 @@ export const commandHelp: Sentences = [
     '每次变化时执行的 shell 命令；变化以 JSON 传入标准输入，摘要在 RAFTYARD_SUMMARY 中',
   ],
   ['end with exit code 1 at the first problem', '出现第一个问题时以退出码 1 结束'],
+  ['show what this computer lacks, and what to do', '显示本机缺少什么，以及如何处理'],
+  ['print the script that completes commands and options in a shell', '输出在 shell 中补全命令和选项的脚本'],
+  ['print the manual page', '输出手册页'],
+  ['NAME', '名称'],
+  ['SYNOPSIS', '概要'],
+  ['OPTIONS', '选项'],
+  ['COMMANDS', '命令'],
+  ['EXIT STATUS', '退出状态'],
 ];

@@ -264,4 +264,25 @@ export const commandLine: Sentences = [
   ['There is no practice range named {0}.', '没有名为 {0} 的练习主机组。'],
   ['The practice range {0} is removed.', '练习主机组 {0} 已删除。'],
   ['Wrote {0}. Deploy the cluster with: raftyard apply {1}', '已写入 {0}。部署集群：raftyard apply {1}'],
+  ['ok:', '正常：'],
+  [
+    'Keys, journals and snapshots are kept there. RAFTYARD_HOME names another folder.',
+    '密钥、操作日志和快照保存在这里。可以用 RAFTYARD_HOME 指定其他文件夹。',
+  ],
+  ['{0} free in {1}', '{1} 有 {0} 可用空间'],
+  ['there is no ssh program', '没有 ssh 程序'],
+  [
+    'Install the OpenSSH client if your logins use certificates, security keys or ProxyCommand. All others work without it.',
+    '如果登录要用证书、安全密钥或 ProxyCommand，请安装 OpenSSH 客户端。其他登录方式不需要它。',
+  ],
+  [
+    'Install or start Docker to fetch images for hosts that reach no registry.',
+    '如需为无法访问镜像仓库的主机获取镜像，请安装或启动 Docker。',
+  ],
+  ['this session has a keyring', '当前会话有密钥环'],
+  ['no keyring was found in this session', '当前会话中没有找到密钥环'],
+  [
+    'Without GNOME Keyring or KWallet, the app saves no passwords, and keeps keys in a vault with a passphrase, as the command line does.',
+    '没有 GNOME Keyring 或 KWallet 时，应用不会保存密码，并像命令行一样把密钥存入有口令保护的密钥库。',
+  ],
 ];

@@ -1,0 +1,99 @@
+/** `raftyard completion` and `raftyard man`: both are made from the command tree, so they cannot fall behind it. */
+import type { Command, Help } from 'commander';
+import { msg } from '../../../shared/text/index.js';
+import type { Style } from '../print/style.js';
+
+/** Each script asks `raftyard complete` for the words so far, and offers files where that has no answer. */
+export const COMPLETIONS = {
+  bash: `_raftyard() {
+  local IFS=$'\\n'
+  COMPREPLY=($(raftyard complete -- "\${COMP_WORDS[@]:1:COMP_CWORD}" | cut -f1))
+}
+complete -o default -F _raftyard raftyard
+`,
+  zsh: `_raftyard() {
+  local -a found
+  found=(\${(f)"$(raftyard complete -- "\${(@)words[2,CURRENT]}" | tr '\\t' :)"})
+  if (( $#found )); then _describe raftyard found; else _files; fi
+}
+compdef _raftyard raftyard
+`,
+  fish: `function __raftyard
+  set -l word (commandline -ct)
+  raftyard complete -- (commandline -opc)[2..] "$word" | string match '*'; or __fish_complete_path "$word"
+end
+complete -c raftyard -f -a '(__raftyard)'
+`,
+} as const;
+
+const optionsOf = (help: Help, command: Command) => [
+  ...help.visibleOptions(command),
+  ...help.visibleGlobalOptions(command),
+];
+
+/** Returns what the last of the words may become: a line each, with its description after a tab. */
+export function candidates(program: Command, words: readonly string[]): readonly string[] {
+  const help = program.createHelp();
+  const typed = words.at(-1) ?? '';
+  const command = words
+    .slice(0, -1)
+    .reduce((parent, word) => parent.commands.find((one) => one.name() === word) ?? parent, program);
+  const options = optionsOf(help, command);
+  const open = options.find(({ long, required }) => required && long === words.at(-2));
+  const all =
+    open !== undefined
+      ? (open.argChoices ?? [])
+      : typed.startsWith('-')
+        ? options.map((option) => `${option.long}\t${help.optionDescription(option)}`)
+        : [
+            ...help
+              .visibleCommands(command)
+              .map((one) => `${one.name()}\t${help.subcommandDescription(one)}`),
+            ...(command.registeredArguments[0]?.argChoices ?? []),
+          ];
+  return all.filter((line) => line.startsWith(typed));
+}
+
+/** Escapes text for roff. Source: groff_man_style(7), groff_char(7) */
+const roff = (text: string): string =>
+  text.replaceAll('\\', '\\e').replaceAll('-', '\\-').replace(/^[.']/gm, '\\&$&');
+
+/** Returns the manual page, in the language of the help. @param exitCodes the sentence on them */
+export function manual(program: Command, { say }: Style, exitCodes: string): string {
+  const help = program.createHelp();
+  const item = (term: string, text: string): string[] => ['.TP', `\\fB${roff(term)}\\fR`, roff(text)];
+  const options = (command: Command): string[] =>
+    command.options.flatMap((one) => item(help.optionTerm(one), help.optionDescription(one)));
+  const commands = (parent: Command): string[] =>
+    help
+      .visibleCommands(parent)
+      .filter((command) => command.parent === parent)
+      .flatMap((command) =>
+        command.commands.length > 0
+          ? commands(command)
+          : [
+              `.SS "${roff(help.styleUsage(help.commandUsage(command)))}"`,
+              roff(help.commandDescription(command)),
+              ...help
+                .visibleArguments(command)
+                .flatMap((one) => item(one.name(), help.argumentDescription(one))),
+              ...options(command),
+            ],
+      );
+  return [
+    '.\\" -*- coding: UTF-8 -*-',
+    `.TH RAFTYARD 1 "" "Raftyard ${program.version()}"`,
+    '.nh',
+    '.ad l',
+    `.SH ${say(msg`NAME`)}`,
+    roff(`raftyard - ${help.commandDescription(program)}`),
+    `.SH ${say(msg`SYNOPSIS`)}`,
+    roff(help.styleUsage(help.commandUsage(program))),
+    `.SH ${say(msg`OPTIONS`)}`,
+    ...options(program),
+    `.SH ${say(msg`COMMANDS`)}`,
+    ...commands(program),
+    `.SH ${say(msg`EXIT STATUS`)}`,
+    `${roff(exitCodes)}\n`,
+  ].join('\n');
+}

@@ -1,0 +1,55 @@
+/** The commands that concern this computer: completion, manual page, doctor. */
+import { join } from 'node:path';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { temporaryFolder } from '../../temporary.js';
+import { fakeIo, raftyard } from './fake-io.js';
+
+afterEach(() => void vi.unstubAllEnvs());
+
+describe('completion', () => {
+  it.each([
+    ['sn', ['snapshot']],
+    ['compl', ['completion']],
+    ['--lang en snapshot d', ['download', 'drill', 'delete']],
+    ['apply shop.raftyard --a', ['--adopt', '--accept-new-host-keys', '--allow-secret-references']],
+    ['export shop.raftyard --format c', ['compose', 'config']],
+    ['completion z', ['zsh']],
+    ['--help', ['--help']],
+    ['apply ', []],
+  ])('of “%s”', async (line, expected) => {
+    const { stdout } = await raftyard(['complete', '--', ...line.split(' ')]);
+    expect(stdout.match(/^\S+/gm) ?? []).toEqual(expected);
+  });
+});
+
+describe('the manual page', () => {
+  it('has nested commands with their options, in the language of the help', async () => {
+    expect((await raftyard(['man'])).stdout).toMatch(
+      /^\.SS "raftyard snapshot save .*\\fB\\-\\-stale\\fR\nwithout a leader/ms,
+    );
+    expect((await raftyard(['--lang', 'zh', 'man'])).stdout).toContain(
+      '.SS "raftyard man [选项]"\n输出手册页',
+    );
+  });
+});
+
+describe.runIf(process.platform === 'linux')('doctor', () => {
+  it('warns of what some features need, and fails where nothing can be kept', async () => {
+    const empty = temporaryFolder('raftyard-doctor-');
+    vi.stubEnv('DOCKER_HOST', `unix://${empty}/none`);
+    const doctor = (home: string) => {
+      vi.stubEnv('RAFTYARD_HOME', home);
+      return raftyard(['doctor'], fakeIo({ env: { PATH: empty } }));
+    };
+    expect(await doctor(join(empty, 'new'))).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(
+        /free in .*warning: there is no ssh.*warning: no Docker.*warning: no keyring/s,
+      ),
+    });
+    expect(await doctor('/dev/null/home')).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('cannot be written'),
+    });
+  });
+});
