@@ -1,4 +1,5 @@
 /** Hosts that differ from the range's own: a cluster on IPv6 alone, an engine that maps users, another release. */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { rangeDown, rangeTopology, rangeUp } from '../../src/main/range/index.js';
@@ -15,6 +16,7 @@ import {
   bareHosts,
   changesLeft as changesOf,
   destroyAll,
+  raftyard,
   range,
   rangeDocument,
   rootScript,
@@ -147,12 +149,16 @@ describe('hosts of Debian 13', () => {
     await rangeDown(NAME);
   }, 120_000);
 
-  it('get a cluster that needs nothing a second time, and are as before when it is gone', async () => {
+  it('get a cluster that needs nothing a second time; when it is gone, `watch` says so, and they are as before', async () => {
     const before = await Promise.all(topology.hosts.map(({ name }) => traces(topology, name)));
     expect((await applyTo(topology)).summary.failed).toEqual([]);
     expect((await statusOf(topology)).problems).toEqual([]);
     expect(await changesOf(topology)).toBe(0);
+    const file = join(temporaryFolder('raftyard-hosts-'), 'trixie.raftyard');
+    writeFileSync(file, rangeTopology(NAME));
+    const watched = raftyard('watch', file, '--until-problem');
     expect((await destroyAll(topology)).result).toBe('done');
+    expect(await watched).toMatchObject({ code: 1, stdout: expect.stringContaining('problem: ') });
     expect(await Promise.all(topology.hosts.map(({ name }) => traces(topology, name)))).toEqual(before);
   }, 180_000);
 });

@@ -118,6 +118,12 @@ describe('the timer for daily snapshots', () => {
     );
   });
 
+  it('has the script that versions without tokens wrote, so that an update plans no change', () => {
+    expect(sha256Hex(desiredNodes(daily)[0]?.snapshots?.files[0]?.content ?? '')).toBe(
+      '6737974f405c4a18811eea08045639d312d935f26b503e8d6d3deaf55c70106f',
+    );
+  });
+
   it('is missing where systemd is, and the plan says so', () => {
     const bare = bareFacts(daily);
     const facts = { ...bare, docker01: { ...(bare['docker01'] as ReachableFacts), systemd: false } };
