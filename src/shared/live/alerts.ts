@@ -1,7 +1,6 @@
 /** Decides which problems of a watched cluster are worth telling someone who is not looking. Pure. */
 import { groupBy } from '../group-by.js';
 import { msg } from '../text/index.js';
-import { clusterPresence } from './presence.js';
 import { problem } from './problems.js';
 import type { LiveProblem, LiveSnapshot } from './types.js';
 
@@ -24,10 +23,14 @@ const keyOf = ({ code, datacenter, node, host, service }: LiveProblem): string =
 export const hasError = (problems: readonly LiveProblem[]): boolean =>
   problems.some(({ severity }) => severity === 'error');
 
-const problemsIn = (snapshot: LiveSnapshot): readonly LiveProblem[] =>
-  clusterPresence({ snapshot, looked: 'unseen' }) === 'absent'
-    ? [problem('container-not-running', { datacenter: '' }, msg`no host has a container of this cluster`)]
-    : snapshot.problems.filter(({ severity }) => severity !== 'note');
+/** A snapshot has no problems where no container exists, as before the first apply. For a cluster that is watched, it is the worst one. */
+function problemsIn({ datacenters, problems }: LiveSnapshot): readonly LiveProblem[] {
+  return datacenters.every(({ nodes }) => nodes.every(({ container }) => container === 'missing'))
+    ? datacenters.map(({ name }) =>
+        problem('stale', { datacenter: name }, msg`no host has a container of ${name}`),
+      )
+    : problems.filter(({ severity }) => severity !== 'note');
+}
 
 /** Returns whether a problem may be missing only because nothing answers where it was. */
 const isHidden = ({ code, datacenter, host }: LiveProblem, now: readonly LiveProblem[]): boolean =>

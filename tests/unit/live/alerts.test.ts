@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Alerts, type LiveProblemCode, problem } from '../../../src/shared/live/index.js';
 import { msg } from '../../../src/shared/text/index.js';
-import { healthy, snapshotOf } from './fixture.js';
+import { healthy, planned, snapshotOf } from './fixture.js';
 
 /** What is told of a cluster that has these problems, every three seconds the next ones. */
 function told(...moments: readonly (readonly LiveProblemCode[])[]): string[] {
@@ -41,6 +41,18 @@ describe('alerts', () => {
       'false +check-critical',
       'false +stale',
     ]);
+  });
+
+  it('tell of containers that are all gone while the last word of their agents is alive', () => {
+    const gone = snapshotOf({
+      ...healthy(),
+      containers: Object.fromEntries(
+        planned.datacenters.flatMap(({ nodes }) => nodes.map(({ name }) => [name, 'missing'] as const)),
+      ),
+    });
+    const alerts = new Alerts();
+    expect(alerts.next(gone, 0)).toBeNull();
+    expect(alerts.next(gone, 5000)).toMatchObject({ healthy: false, began: [{ severity: 'error' }] });
   });
 
   it('do not leave a cluster called unhealthy after a brief error', () => {
