@@ -467,7 +467,7 @@ describe('adoption', () => {
     const [blocker] = afterRemoval(await adopted(made), ['host1']);
     expect(blocker).toMatchObject({ severity: 'blocker', code: 'adopted-beyond' });
     expect(String(blocker?.message)).toContain(
-      '-encrypt, -e CONSUL_LOCAL_CONFIG, -e CONSUL_LICENSE, --ulimit nofile=1:1',
+      '-encrypt, -e CONSUL_LICENSE, -e CONSUL_LOCAL_CONFIG, --ulimit nofile=1:1',
     );
   });
 

@@ -145,3 +145,12 @@ it('data in memory is lost with its container', () => {
   };
   expect(dataPlace({ Mounts: [mount] as Info['Mounts'] }, '/consul/data')).toBeUndefined();
 });
+
+describe('variables and mounts', () => {
+  it('are named in one order, whichever Docker has', () => {
+    const info = inspected({ name: 'consul', command: ['agent', '-server'], agent: null }, 1);
+    const Mounts = ['/b', '/a'].map((path) => ({ Type: 'bind', Source: path, Destination: path, RW: true }));
+    const shuffled = { ...info, Mounts, Config: { ...info.Config, Env: ['B=1', 'A=1'] } } as Info;
+    expect(beyondDocument(shuffled, IMAGE, ENGINE)).toEqual(['-e A', '-e B', '-v /a:/a', '-v /b:/b']);
+  });
+});

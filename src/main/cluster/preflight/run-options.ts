@@ -145,9 +145,10 @@ export function beyondDocument(
 ): string[] {
   return [
     ...droppedOptions(agentOptionsOf(info), info.Config.Image),
-    ...variables(info, image),
+    // The docker program shuffles variables, and the engine shuffles mounts in each answer: a plan must not depend on either.
+    ...variables(info, image).sort(),
     ...labels(info, image),
-    ...mounts(info, dataDir),
+    ...mounts(info, dataDir).sort(),
     ...hostOptions(info.HostConfig, engine),
     ...processOptions(info.Config, image),
   ];
