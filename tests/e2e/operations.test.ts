@@ -47,7 +47,18 @@ describe('a run that fails on one host', () => {
 });
 
 describe('a server that is stopped from the window', () => {
-  it('costs what is said before it is done, and is started again', async ({ page, main, canvas }) => {
+  it('costs what is said before it is done, and is started again', async ({
+    page,
+    main,
+    canvas,
+    onTestFailed,
+  }) => {
+    // Later tests, and a second try of this one, need the whole cluster.
+    onTestFailed(async () => {
+      await page.keyboard.press('Escape');
+      await rootScript(await rangeDocument(), 'docker03', 'docker start consul03');
+      await main.healthy();
+    });
     await canvas.node('node3').click();
     await page.getByTestId('stop-node3').click();
     const dialog = page.getByRole('dialog');
@@ -68,6 +79,7 @@ describe('a server that is stopped from the window', () => {
     await page.getByTestId('anyway-operation').getByText('Stop anyway').waitFor();
     expect(await canvas.status('node2').textContent()).not.toMatch(/stopped|failed|left/);
     await dialog.getByRole('button', { name: 'Cancel' }).click();
+    await dialog.waitFor({ state: 'detached' });
     await canvas.node('node3').click();
     await page.getByTestId('start-node3').click();
     await main.healthy();
