@@ -274,7 +274,7 @@ describe('firewalld', () => {
     await rootScript(
       topology,
       host(),
-      `docker run -d --stop-signal SIGKILL --name web -p 8088:80 --entrypoint sleep ${topology.image} 600`,
+      `docker rm -f web; docker run -d --stop-signal SIGKILL --name web -p 8088:80 --entrypoint sleep ${topology.image} 600`,
     );
     const started = "docker inspect -f '{{.State.StartedAt}}' web";
     const before = await rootScript(topology, host(), `${started}; ${rules}`);

@@ -17,6 +17,8 @@ import { type DockerMarks, hasDockerChains, missingDockerRules } from './chains-
 /** On a tmpfs: deleted by a reboot, after which Docker recreates its rules. */
 const SNAPSHOT = '/run/raftyard-docker-chains.json';
 const MAX_AGE_MS = 15 * 60_000;
+/** How long rules stay unchanged before dockerd counts as done with them. */
+const QUIET_MS = { whole: 3_000, broken: 6_000 };
 
 type Options = { readonly signal?: AbortSignal };
 
@@ -136,21 +138,21 @@ export async function dockerChainsBroken(
 }
 
 /**
- * Waits after a start of firewalld until dockerd has restored its rules, which it does one by one, and they no longer change: at most six
- * seconds.
+ * Waits after a start of firewalld until Docker's rules no longer change: at most half a minute. dockerd learns of the start over D-Bus,
+ * then removes its rules and adds them again one by one. It signals neither the beginning nor the end, and on a busy host it begins more
+ * than a second later: rules that are whole may be rules that it has not removed yet.
  */
 export async function awaitDockerChains(connection: HostConnection, options: Options = {}): Promise<void> {
-  let last = '';
+  let last = { rules: '', since: Date.now() };
   const settled = async (): Promise<boolean> => {
     const now = await savedRules(connection, '4', options);
     if (now === null) return true;
     // Comments contain the time, brackets the counters.
     const rules = now.replace(/^#.*$|\[\d+:\d+\]/gm, '');
-    const before = last;
-    last = rules;
-    return hasDockerChains(now) && rules === before;
+    if (rules !== last.rules) last = { rules, since: Date.now() };
+    return Date.now() - last.since >= (hasDockerChains(now) ? QUIET_MS.whole : QUIET_MS.broken);
   };
-  await pollUntil({ everyMs: 600, withinMs: 6_000, ...options }, settled, (is) => is);
+  await pollUntil({ everyMs: 400, withinMs: 30_000, ...options }, settled, (is) => is);
 }
 
 /** Deletes the saved rules, unless a repair will need them. */
