@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /**
- * npm run compatibility -- [--consul FILE] [--to FILE2]: the stories of tests/compatibility on one version of Consul (without
+ * npm run compatibility -- [--consul FILE] [--to FILE…]: the stories of tests/compatibility on one version of Consul (without
  * --consul the range's own), each result written to docs/compatibility.json and docs/compatibility.md when its story ends. A call
  * that was cut off goes on with what has not passed on this commit. `--suite NAME` runs on hosts of another Debian release,
  * `--story NAME…` these stories only, `--again` also those that passed, `--out FOLDER` writes elsewhere. Any failure gives exit
@@ -122,7 +122,7 @@ await main(async () => {
     throw new Stop(
       `There is no story ${unknown}; there are: ${STORIES.map((story) => story.name).join(', ')}`,
     );
-  if (consul.length > 1 || second.length > 1) throw new Stop('One version a call: one file each.');
+  if (consul.length > 1) throw new Stop('One version a call: one file after --consul.');
   const [suite = DEFAULT_SUITE] = words('--suite');
   if (!Object.hasOwn(SUITES, suite))
     throw new Stop(`There is no suite ${suite}; there are: ${Object.keys(SUITES).join(', ')}`);
@@ -135,10 +135,10 @@ await main(async () => {
     const files = [...consul, ...second];
     const images = await raised(files, suite);
     // The range's own Consul comes after those that it was given.
-    const [last] = second.length === 0 ? [] : images.splice(consul.length, 1);
+    const stops = images.splice(consul.length, second.length);
     const [first] = images;
     const version = await versionOf(first);
-    const to = last === undefined ? undefined : await versionOf(last);
+    const to = stops.length === 0 ? undefined : (await Promise.all(stops.map(versionOf))).join(' to ');
     const commit = commitNow();
     const stored = join(folder, 'compatibility.json');
     const read = () => (existsSync(stored) ? JSON.parse(readFileSync(stored, 'utf8')) : {});
@@ -154,7 +154,7 @@ await main(async () => {
       RAFTYARD_KEEP_RANGE: '1',
       RAFTYARD_TEST_CONSUL: asVariable(files),
       RAFTYARD_TEST_SUITE: suite,
-      RAFTYARD_TEST_IMAGES: [first, last].join(' '),
+      RAFTYARD_TEST_IMAGES: [first, ...stops].join(' '),
     };
     const failed = [];
     for (const story of stories) {

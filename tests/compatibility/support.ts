@@ -7,8 +7,8 @@ import { ClusterLife } from '../story/cluster-life.js';
 
 export { NOT_SECURED };
 
-/** What every story raises, and what `upgrade` goes to: the choice of scripts/compatibility.mjs, else the range's first images. */
-export const [IMAGE = '', NEXT_IMAGE = ''] = process.env['RAFTYARD_TEST_IMAGES']?.split(' ') ?? range.images;
+/** What every story raises, and the stops of `upgrade`: the choice of scripts/compatibility.mjs, else the range's first images. */
+export const [IMAGE = '', ...STOPS] = process.env['RAFTYARD_TEST_IMAGES']?.split(' ') ?? range.images;
 
 /**
  * A cluster for the tests of a file; raised before them unless `raise` is false.

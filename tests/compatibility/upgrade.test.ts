@@ -4,16 +4,18 @@ import { imageAt } from '../../src/shared/plan/upgrade.js';
 import { statusOf } from '../integration/support.js';
 import { lostOf, writingWhile } from '../integration/writing.js';
 import { run } from '../story/cluster-life.js';
-import { cluster, NEXT_IMAGE } from './support.js';
+import { cluster, STOPS } from './support.js';
 
 const on = cluster();
 
-it('is upgraded to the second Consul while it is written to, and loses nothing', async () => {
-  const { family, version } = imageFamily(NEXT_IMAGE);
-  if (family !== 'hashicorp' || version === undefined) throw new Error(`no version to go to: ${NEXT_IMAGE}`);
-  // Builds of forks have suffixes of their own, and an upgrade keeps that of the document's tag.
-  const wanted = imageAt(on.life.plain.image, version);
-  if (wanted !== NEXT_IMAGE) await on.life.everywhere(`docker tag ${NEXT_IMAGE} ${wanted}`);
+it('is upgraded over all stops by one command while it is written to, and loses nothing', async () => {
+  let [version, wanted] = ['', ''];
+  for (const stop of STOPS) {
+    version = imageFamily(stop).version ?? '';
+    // Builds of forks have suffixes of their own, and an upgrade keeps that of the document's tag.
+    wanted = imageAt(on.life.plain.image, version);
+    if (wanted !== stop) await on.life.everywhere(`docker tag ${stop} ${wanted}`);
+  }
   await on.life.putValue();
   const written = await writingWhile(on.life.plain, async () => {
     await run(0, 'upgrade', on.life.file, '--to', version, '--yes', ...on.life.unlock);

@@ -1,4 +1,5 @@
 /** A datacenter whose servers are mostly gone for good goes on with those that are left, and refuses the lost ones when they return. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -10,8 +11,10 @@ import { imageFamily } from '../../src/shared/consul/index.js';
 import { readTopology, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { has } from '../../src/shared/versions/index.js';
+import { ClusterLife, run } from '../story/cluster-life.js';
 import { temporaryFolder } from '../temporary.js';
 import { givenConsul } from './given.js';
+import { ALL } from './secured.js';
 import { afterEarlierSteps, more } from './steps.js';
 import {
   applyTo,
@@ -29,6 +32,7 @@ import {
 } from './support.js';
 
 const LOST = ['docker02', 'docker03'];
+const LOSE_DISK = 'docker rm -fv $(docker ps -aq); docker volume rm $(docker volume ls -q)';
 const machineOf = (name: string) =>
   outer.getContainer(range.hosts.find((host) => host.name === name)?.container ?? '');
 
@@ -102,11 +106,7 @@ describe('three servers, of which two are gone', () => {
   });
 
   more.it('go on when two have lost their disks, which is not asked for', async () => {
-    await Promise.all(
-      LOST.map((name) =>
-        rootScript(topology, name, 'docker rm -fv $(docker ps -aq); docker volume rm $(docker volume ls -q)'),
-      ),
-    );
+    await Promise.all(LOST.map((name) => rootScript(topology, name, LOSE_DISK)));
     await until('the quorum is lost', 60_000, async () =>
       (await statusOf(topology)).problems.some((problem) => problem.includes('has lost its quorum')),
     );
@@ -117,6 +117,26 @@ describe('three servers, of which two are gone', () => {
     expect(await kept()).toBe('yes');
   });
 });
+
+more.it(
+  'a secured cluster goes on with one of three servers, and grows back',
+  async () => {
+    const life = new ClusterLife(await rangeDocument(ALL));
+    await bareHosts(life.plain);
+    await life.apply();
+    await life.putValue();
+    await life.valueKept();
+    await Promise.all(LOST.map((name) => rootScript(life.plain, name, LOSE_DISK)));
+    await until('the quorum is lost', 60_000, async () =>
+      /lost its quorum|no leader/.test((await raftyard('status', life.file, ...life.unlock)).stdout),
+    );
+    await run(0, 'recover', life.file, '--yes', ...life.unlock);
+    await life.apply();
+    await life.valueKept();
+    await life.nothingLeft();
+  },
+  400_000,
+);
 
 more.describe('five servers, of which three are gone', () => {
   beforeEach(afterEarlierSteps);
