@@ -94,6 +94,7 @@ function setupCluster(window: MainWindow, settings: SettingsStore) {
   const questions = new Questions(window, secrets, learn);
   const cluster = new ClusterOperations({
     prompts: questions,
+    confirmName: questions.confirmName,
     sshClient: () => settings.current.sshClient,
     secrets: {
       keyring: hasKeyring() ? new KeyringStore(join(folder, 'cluster-secrets.json'), safeStorage) : null,

@@ -20,6 +20,9 @@ import { passphrases, type VaultOptions, vaultPath } from './vault.js';
 export interface CommonOptions extends VaultOptions {
   readonly json?: boolean;
   readonly color?: boolean;
+  readonly yes?: boolean;
+  /** Name of a production cluster: its confirmation, given in advance. */
+  readonly production?: string;
   readonly acceptNewHostKeys?: boolean;
   readonly allowSecretReferences?: boolean;
   readonly sshClient?: SshClientName;
@@ -106,6 +109,23 @@ export class App {
     return this.#one(() => this.io.ask(`${this.errStyle.say(question)} `));
   }
 
+  /** @throws RaftyardError usage if nobody can be asked, or another name was given */
+  async #confirmName(name: string): Promise<boolean> {
+    const { production, yes } = this.options;
+    if (production === name) return true;
+    if (production !== undefined)
+      throw new RaftyardError('usage', msg`the cluster is called ${name}, not ${production}`);
+    if (yes === true || !this.io.interactive)
+      throw new RaftyardError(
+        'usage',
+        msg`${name} is in production, and this stops an agent, opens a port or destroys something`,
+        {
+          hint: msg`Look at the plan, and confirm with the name of the cluster: --production NAME. --yes does not cover this.`,
+        },
+      );
+    return (await this.askText(msg`${name} is in production. Type its name to go on:`))?.trim() === name;
+  }
+
   /** Prompts for a secret without echo; null if none was entered. */
   askSecret(question: Message): Promise<string | null> {
     return this.#one(() => this.io.askHidden(`${this.errStyle.say(question)} `));
@@ -169,6 +189,7 @@ export class App {
   cluster(): Promise<ClusterOperations> {
     this.#cluster ??= this.services.cluster({
       prompts: this.prompts,
+      confirmName: (name) => this.#confirmName(name),
       sshClient: () => this.options.sshClient ?? 'builtin',
       secrets: {
         keyring: null,

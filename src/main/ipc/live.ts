@@ -122,6 +122,7 @@ export class LiveSession {
       'live:operate': ({ task, node, operation, anyway = false }) =>
         this.#tasks.run(task, async (signal) => {
           const wanted = now();
+          if (operation !== 'start') await this.#cluster.confirmProduction(wanted);
           // With ACLs, the servers need a token to report whether one of them can be stopped.
           const secrets =
             operation === 'start' ? null : await this.#cluster.secrets.forAsking(wanted).catch(() => null);

@@ -88,6 +88,11 @@ export class Questions implements ConnectorPrompts {
     return answer.secret;
   };
 
+  readonly confirmName = async (cluster: string): Promise<boolean> => {
+    const answer = await this.#ask({ kind: 'production', cluster });
+    return answer !== null && 'accept' in answer && answer.accept;
+  };
+
   #ask(question: WithoutId<Question>): Promise<Answer> {
     const id = randomUUID();
     return new Promise((done) => {

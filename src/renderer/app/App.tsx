@@ -2,6 +2,7 @@ import { Notification, useMantineColorScheme } from '@mantine/core';
 import { FileUp, Layers, ListChecks, PanelsTopLeft, ScrollText, Settings, Share2 } from 'lucide-react';
 import { type ReactNode, useEffect } from 'react';
 import { useTranslation } from 'react-i18next';
+import { labelKind } from '../../shared/values/index.js';
 import { dismissToast, useToasts } from '../commands/notify.js';
 import { ConsulUiView } from '../features/consul-ui/index.js';
 import { ExportView } from '../features/export/index.js';
@@ -17,7 +18,7 @@ import { Welcome, WelcomeDialogs } from '../features/welcome/index.js';
 import { useSay } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
 import { useApp } from '../stores/app.js';
-import { useDocument } from '../stores/document.js';
+import { documentLabel, useDocument } from '../stores/document.js';
 import { useUi, VIEWS, type View } from '../stores/ui.js';
 import styles from './App.module.css';
 import { firstScreen } from './start.js';
@@ -38,6 +39,7 @@ export function App() {
   const theme = useApp((state) => state.info?.settings.theme ?? 'system');
   const { setColorScheme } = useMantineColorScheme();
   const open = useDocument((state) => state.key !== null);
+  const label = useDocument(documentLabel);
   const view = useUi((state) => state.view);
   useEffect(() => setColorScheme(theme === 'system' ? 'auto' : theme), [theme, setColorScheme]);
   useEffect(() => void call('app:ready').then(firstScreen), []);
@@ -45,7 +47,7 @@ export function App() {
   return (
     <>
       {open ? (
-        <div className={styles.shell}>
+        <div className={styles.shell} data-label={label && labelKind(label)}>
           <TopBar />
           <Rail />
           <main className={styles.main} aria-label={t(`view.${view}`)}>

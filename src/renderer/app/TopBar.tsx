@@ -5,11 +5,11 @@ import { changeCount } from '../../shared/plan/index.js';
 import { runCommand } from '../commands/commands.js';
 import { closeDocument } from '../commands/files.js';
 import { useSay, useTime } from '../i18n/index.js';
-import { documentName, isDirty, useDocument } from '../stores/document.js';
+import { documentLabel, documentName, isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { canApply, isCurrent, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
-import { Connect, Dot, Logo } from '../ui/parts.js';
+import { Connect, Dot, Label, Logo } from '../ui/parts.js';
 import styles from './App.module.css';
 import { healthOf } from './health.js';
 
@@ -20,6 +20,7 @@ export function TopBar() {
   const { t } = useTranslation();
   const name = useDocument(documentName);
   const path = useDocument((state) => state.path);
+  const label = useDocument(documentLabel);
   const dirty = useDocument(isDirty);
   const file = path?.split(/[\\/]/).at(-1);
   const saved = path === null ? t('bar.draft') : dirty ? t('bar.unsaved') : t('bar.saved');
@@ -29,6 +30,7 @@ export function TopBar() {
         <Logo />
         <span className={styles.name}>{name}</span>
       </button>
+      <Label label={label} />
       <span className={styles.file}>{file === undefined ? saved : `${file} · ${saved}`}</span>
       <Health />
       <DriftNote />

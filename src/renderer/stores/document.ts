@@ -2,9 +2,10 @@
  * The open document. Its text is the single source of truth; canvas, forms and the YAML view are projections of it. Every change creates a
  * new text (and layout), so that undo restores the previous text wherever the change was made.
  */
+
 import { create } from 'zustand';
 import type { Layout, OpenedDocument, Position } from '../../shared/ipc/index.js';
-import { type DocumentModel, readModel } from '../../shared/topology/index.js';
+import { type DocumentModel, readModel, writtenAt } from '../../shared/topology/index.js';
 import { newTask } from '../lib/ipc.js';
 
 interface Snapshot {
@@ -140,4 +141,10 @@ export const isDirty = (state: DocumentState): boolean =>
 export function documentName(state: DocumentState): string {
   const name: unknown = state.shown.value['name'];
   return typeof name === 'string' && name !== '' ? name : (state.path?.split(/[\\/]/).at(-1) ?? '');
+}
+
+/** Returns the label of the document, also while it has errors. */
+export function documentLabel({ shown }: Parameters<typeof documentName>[0]): string | undefined {
+  const label = writtenAt(shown.value, ['label']);
+  return typeof label === 'string' ? label.slice(0, 24) : undefined;
 }

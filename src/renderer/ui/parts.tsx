@@ -7,6 +7,7 @@ import { useTranslation } from 'react-i18next';
 import type { ErrorEnvelope } from '../../shared/errors.js';
 import { clusterPresence } from '../../shared/live/index.js';
 import { msg, named } from '../../shared/text/index.js';
+import { labelKind } from '../../shared/values/index.js';
 import { runCommand } from '../commands/commands.js';
 import { tellError } from '../commands/notify.js';
 import { watch } from '../commands/watch.js';
@@ -41,6 +42,16 @@ export function Dot({ tone, size = 9 }: { readonly tone: Tone; readonly size?: n
         background: COLOUR[tone],
       }}
     />
+  );
+}
+
+/** Shows what a cluster is for. Known labels are not translated: an own label must not look like one that protects. */
+export function Label({ label }: { readonly label: string | undefined }) {
+  if (label === undefined) return null;
+  return (
+    <span className={styles.label} data-label={labelKind(label)} data-testid="label">
+      {label}
+    </span>
   );
 }
 

@@ -106,6 +106,8 @@ export interface PlanView {
 }
 
 export type Question =
+  /** The name of a production cluster has to be typed. */
+  | { readonly id: string; readonly kind: 'production'; readonly cluster: string }
   | {
       readonly id: string;
       readonly kind: 'host-key';

@@ -65,3 +65,26 @@ export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly Ou
       : [{ text: msg`Last time, this took ${durationText(lastMs)}.`, lasting: false }]),
   ];
 }
+
+/** Steps that stop an agent, or may; that open a port, as an agent does that starts anew; and that delete data. */
+const isGrave = isOne(
+  'container-stop',
+  'container-remove',
+  'container-replace',
+  'container-restart',
+  'leave',
+  'rejoin',
+  'raft-peers',
+  'engine-dns',
+  'engine-dns-undo',
+  'docker-chains',
+  'container-run',
+  'firewall-open',
+  'firewall-disable',
+  'volume-remove',
+);
+
+/** Returns whether a plan stops an agent, opens a port or destroys something: in production, the user has to type the cluster's name. */
+export const needsName = (plan: Plan): boolean =>
+  plan.steps.some(({ action }) => plan.kind === 'destroy' || isGrave(action)) ||
+  outlineOf(plan).some(({ lasting }) => lasting);

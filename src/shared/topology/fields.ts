@@ -39,6 +39,12 @@ export const clusterName: Rule = (v) =>
         msg`"${show(v)}" is not a valid cluster name: begin with a letter or digit, at most 64 characters`,
       );
 
+/** What a cluster is for, in a word or two. */
+export const label: Rule = (v) =>
+  /^[\p{L}\p{N}]+(?:[ ._-][\p{L}\p{N}]+)*$/u.test(v)
+    ? undefined
+    : problem('bad-name', msg`"${show(v)}" is not a valid label: use words of letters and digits`);
+
 /** A UUID other than all zeros: the cluster's identity on its hosts. */
 export const uuid: Rule = (v) =>
   /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/i.test(v) && /[1-9a-f]/i.test(v)

@@ -95,6 +95,7 @@ function topologyFrom(written: WrittenDocument): Topology {
     ...(written.clientsAtOnce === undefined ? {} : { clientsAtOnce: atOnceFrom(written.clientsAtOnce) }),
     ...(autopilot.length === 0 ? {} : { autopilot: Object.fromEntries(autopilot) }),
     ...(written.dailySnapshots === undefined ? {} : { dailySnapshots: written.dailySnapshots }),
+    ...(written.label === undefined ? {} : { label: written.label }),
     ...(written.snapshotDays === undefined ? {} : { snapshotDays: written.snapshotDays }),
     ...(written.snapshotToken === true ? { snapshotToken: true as const } : {}),
     datacenters: written.datacenters.map((datacenter) => ({

@@ -84,6 +84,7 @@ export const documentSchema = z.strictObject({
   raftyard: z.literal(DOCUMENT_VERSION),
   id: text(rule.uuid),
   name: text(rule.clusterName),
+  label: text(rule.label, 24).optional(),
   image: text(rule.imageReference),
   pull: pull.optional(),
   bootstrap: z.enum(['robust', 'classic']).optional(),

@@ -65,6 +65,7 @@ export function serialiseTopology(topology: Topology): string {
       raftyard: DOCUMENT_VERSION,
       id: topology.id,
       name: topology.name,
+      ...unless(topology.label === undefined, 'label', topology.label),
       image: topology.image,
       ...unless(topology.pull === undefined, 'pull', topology.pull),
       bootstrap: topology.bootstrap,

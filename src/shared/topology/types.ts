@@ -59,6 +59,8 @@ export interface Topology {
   /** UUID; the cluster's identity on hosts (label `raftyard.cluster`). */
   readonly id: string;
   readonly name: string;
+  /** What the cluster is for: `development`, `staging`, `production`, or any other word. Changes nothing on hosts. */
+  readonly label?: string;
   /** Docker image reference, for example `hashicorp/consul:2.0.3`; with a digest it is pinned and verified on every host. */
   readonly image: string;
   /** Absent: hosts pull from the image's own registry, without a login. */

@@ -42,3 +42,10 @@ export const isUserName = (text: string): boolean =>
 
 /** Returns whether a text satisfies the Docker Engine's rule for container names, with a maximum length; also true for IDs. */
 export const isContainerName = (text: string): boolean => /^[a-zA-Z0-9][a-zA-Z0-9_.-]{1,127}$/.test(text);
+
+/** Labels of clusters that Raftyard knows. */
+export const LABELS = ['development', 'staging', 'production'] as const;
+
+/** Returns which of the known labels a text is, in any case; `own` for any other. */
+export const labelKind = (label: string): (typeof LABELS)[number] | 'own' =>
+  LABELS.find((known) => known === label.toLowerCase()) ?? 'own';

@@ -627,3 +627,30 @@ describe('questions of hosts', () => {
     expect((await ask(fakeIo(), ['--accept-new-host-keys'])).answers).toEqual([true, null]);
   });
 });
+
+describe('a cluster with the label production', () => {
+  const file = join(folder, 'production.raftyard');
+  writeFileSync(file, serialiseTopology({ ...topology, label: 'Production' }));
+
+  it.each([
+    [['--yes'], [], 64],
+    [['--yes', '--production', 'another'], [], 64],
+    [['--yes', '--production', topology.name], [], 0],
+    [[], ['y', 'y'], 130],
+    [[], ['y', topology.name], 0],
+  ])('is destroyed only with its name: %j, %j', async (options, answers, code) => {
+    const ended = await raftyard(
+      ['destroy', file, ...options],
+      fakeIo({ tty: true, answers }),
+      cluster({ facts: done }),
+    );
+    expect([ended.code, applied.length]).toEqual([code, code === 0 ? 1 : 0]);
+  });
+
+  it('needs no change for its label, and no name where nothing is at stake', async () => {
+    expect(await raftyard(['apply', file, '--yes'], fakeIo(), cluster({ facts: done }))).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('0 changes'),
+    });
+  });
+});

@@ -72,6 +72,11 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
           .template,
       ).choices(['builtin', 'openssh']),
     )
+    .option(
+      '--production <name>',
+      msg`name of a cluster with the label production: stop its agents, open ports or destroy without asking for it`
+        .template,
+    )
     .option('--no-color', msg`print without colours`.template)
     .addOption(
       new Option(

@@ -17,6 +17,7 @@ import {
   type Drift,
   driftOf,
   NEW_HOLDER,
+  needsName,
   runningVersions,
   stoppers,
   type UpgradeTask,
@@ -27,6 +28,7 @@ import type { Plan } from '../../../shared/plan/types.js';
 import { type History, lastDuration, lastUpgrade, mergedRuns } from '../../../shared/run/history.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
+import { labelKind } from '../../../shared/values/index.js';
 import { ArchiveSource } from '../apply/archive-source.js';
 import { Journal } from '../apply/journal.js';
 import { SecretAccess } from '../secrets/access.js';
@@ -160,6 +162,7 @@ export class ClusterOperations {
     }: RunOptions & { readonly onBegin?: () => void | Promise<void> },
   ): Promise<ApplySummary> {
     const { topology, change, imageArchive } = agreed;
+    await this.#confirmPlan(agreed);
     // These secrets know the hosts inspected during planning.
     const secrets = agreed.toAgree ? await this.#secretsFor(topology, change, true) : agreed.secrets;
     signal.throwIfAborted();
@@ -218,13 +221,25 @@ export class ClusterOperations {
             return planned.plan;
           },
           begin: async (plan) => {
-            if (planned === undefined || !(await review(planned))) return false;
+            if (planned === undefined) return false;
+            await this.#confirmPlan(planned);
+            if (!(await review(planned))) return false;
             await this.#complete(change, plan, secrets);
             return true;
           },
         },
       ),
     );
+  }
+
+  /** Has the user type the name of a cluster with the label `production`. @throws RaftyardError cancelled; errors of the caller */
+  async confirmProduction({ name, label = '' }: Topology): Promise<void> {
+    if (labelKind(label) === 'production' && (await this.#caller.confirmName?.(name)) !== true)
+      throw new RaftyardError('cancelled', msg`nothing was changed`);
+  }
+
+  async #confirmPlan({ topology, plan, toAgree }: PlannedChange): Promise<void> {
+    if (toAgree && needsName(plan)) await this.confirmProduction(topology);
   }
 
   /** Returns the last run for this cluster from this computer if it was interrupted; else null. */

@@ -10,6 +10,8 @@ import type { ProgressEvent } from '../types.js';
 
 export interface Caller extends ConnectionCaller {
   readonly secrets: SecretOptions;
+  /** Has the user type the name of a production cluster; returns whether it was right. Absent: such a cluster is not interrupted. */
+  readonly confirmName?: (name: string) => Promise<boolean>;
   /** Called when the preflight starts; returns a callback for its end. */
   readonly onLook?: (hosts: number) => () => void;
 }

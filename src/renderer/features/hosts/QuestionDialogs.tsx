@@ -1,4 +1,4 @@
-import { Button, Checkbox, Modal, PasswordInput } from '@mantine/core';
+import { Button, Checkbox, Modal, PasswordInput, TextInput } from '@mantine/core';
 import { type ReactNode, useRef, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { Answer, Question } from '../../../shared/ipc/index.js';
@@ -25,6 +25,14 @@ export function QuestionDialogs() {
         {t('position', { number: position.number, all: position.all })}
       </span>
     ) : null;
+  if (question.kind === 'production')
+    return (
+      <ProductionDialog
+        key={question.id}
+        name={question.cluster}
+        onAnswer={(accept) => void answer(question.id, { accept })}
+      />
+    );
   // The key gives each question its own dialog, so that input for one question never appears in the next.
   return question.kind === 'host-key' ? (
     <HostKeyDialog
@@ -53,6 +61,44 @@ export function QuestionDialogs() {
       more={more}
       onAnswer={(given) => void answer(question.id, given)}
     />
+  );
+}
+
+/** Has the name of a production cluster typed. */
+function ProductionDialog({ name, onAnswer }: { readonly name: string; onAnswer(accept: boolean): void }) {
+  const { t } = useTranslation(['hosts', 'plan']);
+  const [typed, setTyped] = useState('');
+  return (
+    <Modal
+      opened
+      onClose={() => onAnswer(false)}
+      zIndex={300}
+      title={<strong>{t('production', { name })}</strong>}
+    >
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          if (typed === name) onAnswer(true);
+        }}
+      >
+        <p className={styles.text}>{t('productionText')}</p>
+        <TextInput
+          data-autofocus
+          label={t('plan:typeName', { name })}
+          value={typed}
+          onChange={(event) => setTyped(event.currentTarget.value)}
+          data-testid="production-name"
+        />
+        <div className="dialog-buttons">
+          <Button variant="default" onClick={() => onAnswer(false)}>
+            {t('cancel')}
+          </Button>
+          <Button type="submit" color="red" disabled={typed !== name}>
+            {t('go')}
+          </Button>
+        </div>
+      </form>
+    </Modal>
   );
 }
 

@@ -249,6 +249,8 @@ export const inspector = {
     part: { gossip: 'gossip', tls: 'TLS', acl: 'ACLs', containers: 'containers', hosts: 'hosts' },
   },
   cluster: {
+    label: 'Label',
+    labelHelp: 'With “production”, risky changes need the typed name.',
     name: 'Name',
     image: 'Image',
     pull: {

@@ -240,6 +240,8 @@ export const inspector = {
     part: { gossip: 'gossip', tls: 'TLS', acl: 'ACL', containers: '容器', hosts: '主机' },
   },
   cluster: {
+    label: '标签',
+    labelHelp: '设为 production 后，有风险的变更需要输入集群名称。',
     name: '名称',
     image: '镜像',
     pull: {

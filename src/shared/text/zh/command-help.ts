@@ -228,4 +228,8 @@ export const commandHelp: Sentences = [
   ['OPTIONS', '选项'],
   ['COMMANDS', '命令'],
   ['EXIT STATUS', '退出状态'],
+  [
+    'name of a cluster with the label production: stop its agents, open ports or destroy without asking for it',
+    '带 production 标签的集群的名称：停止 agent、开放端口或销毁时不再询问名称',
+  ],
 ];

@@ -314,4 +314,8 @@ export const document: Sentences = [
   ['the document has no such node', '文档中没有这个节点'],
   ['the node is not a mapping and cannot be moved', '该节点不是映射，无法移动'],
   ['"{0}" is not a duration from {1} to {2}', '“{0}”不是 {1} 到 {2} 之间的时长'],
+  [
+    '"{0}" is not a valid label: use words of letters and digits',
+    '“{0}”不是有效的标签：请使用由文字和数字组成的词',
+  ],
 ];

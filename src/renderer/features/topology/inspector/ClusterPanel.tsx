@@ -1,3 +1,4 @@
+import { Autocomplete } from '@mantine/core';
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import {
@@ -6,15 +7,16 @@ import {
   SECURE_PARTS,
   writtenAt,
 } from '../../../../shared/topology/index.js';
+import { LABELS } from '../../../../shared/values/index.js';
 import { documentName, useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { Autopilot } from './Autopilot.js';
-import { write } from './edit.js';
+import { useDraft, write } from './edit.js';
 import { asText, multiplierKind } from './fields.js';
 import { ImageField } from './ImageField.js';
 import { ImageSource } from './ImageSource.js';
 import { ChoiceField, LinesField, NumberField, SwitchField, TextField, useWritten } from './inputs.js';
-import { Panel } from './Panel.js';
+import { Field, Panel } from './Panel.js';
 import { Section, Settings } from './Section.js';
 import { SecureFields } from './SecureFields.js';
 import { Snapshots } from './Snapshots.js';
@@ -23,6 +25,7 @@ import { Upgrade } from './Upgrade.js';
 
 const FIELDS = [
   'name',
+  'label',
   ...Object.values(SECTIONS).flat(),
   // Shown on the canvas and in their own panels.
   'datacenters',
@@ -42,6 +45,21 @@ function useChoice<T extends string>(
 ): [value: T, written: string] {
   const written = asText(useWritten([field]));
   return [values.find((value) => value === written) ?? values[0], written === '' ? values[0] : written];
+}
+
+/** Offers the known labels, and takes any other. */
+function LabelField() {
+  const { t } = useTranslation('inspector');
+  const draft = useDraft(
+    asText(useWritten(['label'])),
+    (next) => write(['label'], next.trim() || undefined),
+    (next) => next.trim(),
+  );
+  return (
+    <Field path={['label']} label={t('cluster.label')} help={t('cluster.labelHelp')}>
+      {(input) => <Autocomplete {...input} {...draft} data={LABELS} filter={({ options }) => options} />}
+    </Field>
+  );
 }
 
 /** Shows the cluster's settings while nothing is selected. Each setting explains its trade-offs. */
@@ -79,6 +97,7 @@ export function ClusterPanel() {
       fields={FIELDS}
     >
       <TextField path={['name']} label={t('cluster.name')} />
+      <LabelField />
       <Settings words={words} onSearch={(next) => setSearch({ words: next, focused })}>
         <Section name="image" summary={asText(image)}>
           <ImageField />
