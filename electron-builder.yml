@@ -15,6 +15,7 @@ files:
   - LICENSE
   - dist/{main/bundled,preload,renderer}/**/*
   - assets/examples/**/*
+  - assets/icons/icon.png
   - assets/range/**/*
   - "!dist/**/*.map"
   - "!dist/**/*.test.*"

@@ -32,6 +32,9 @@ const PROGRAMS = {
   'docker-compose': 'docker-compose',
   'ansible-playbook': 'ansible-core',
   'dbus-daemon': 'dbus',
+  dunst: 'dunst',
+  // With the library by which Electron notifies.
+  'notify-send': 'libnotify-bin',
   'gnome-keyring-daemon': 'gnome-keyring',
 };
 

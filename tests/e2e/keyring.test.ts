@@ -6,8 +6,8 @@ import { consulApi } from '../../src/main/consul/client.js';
 import { afterEarlierTests } from '../integration/steps.js';
 import { onHost, rangeDocument } from '../integration/support.js';
 import { temporaryFolder } from '../temporary.js';
+import { keyring } from './desktop.js';
 import { appOnRange } from './fixture.js';
-import { keyring } from './keyring.js';
 
 const home = temporaryFolder('raftyard-e2e-keyring-');
 const it = appOnRange(async () => {

@@ -37,6 +37,7 @@ export class MainWindow implements Outbox {
   /** Path requested before the page was ready to show it. */
   #waiting: string | null;
   #applyAtOnce: boolean;
+  #connect = false;
 
   constructor(deps: MainWindowDeps) {
     this.#deps = deps;
@@ -86,15 +87,16 @@ export class MainWindow implements Outbox {
     this.#window?.focus();
   }
 
-  /** Opens a file in the page, or as soon as the page has loaded. */
-  show(path: string): void {
+  /** Opens a file in the page, or as soon as the page has loaded. @param connect see {@link OpenedDocument} */
+  show(path: string, connect = false): void {
     if (!isTopologyFile(path)) return;
     if (!this.#pageReady) {
       this.#waiting = path;
+      this.#connect = connect;
       return;
     }
     this.#deps.read(path).then(
-      (document) => this.send('document:open-requested', document),
+      (document) => this.send('document:open-requested', { ...document, connect }),
       (error: unknown) => write('warn', `cannot open ${path}: ${String(error)}`),
     );
   }
@@ -106,7 +108,10 @@ export class MainWindow implements Outbox {
     const applyAtOnce = this.#applyAtOnce;
     this.#waiting = null;
     this.#applyAtOnce = false;
-    return { open: path === null ? null : await this.#deps.read(path), applyAtOnce };
+    return {
+      open: path === null ? null : { ...(await this.#deps.read(path)), connect: this.#connect },
+      applyAtOnce,
+    };
   }
 
   /** Sets the open document, and whether it has unsaved changes. */

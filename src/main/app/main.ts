@@ -1,4 +1,5 @@
 /** Entry point of the app: sets up each part in turn. */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { app, ipcMain, nativeTheme, protocol, safeStorage, session, shell } from 'electron';
@@ -21,6 +22,7 @@ import { KeyringStore } from '../store/secrets/keyring.js';
 import { SettingsStore } from '../store/settings.js';
 import { appHandlers, PAGES } from './app-handlers.js';
 import { parseArguments } from './arguments.js';
+import { setupBackground } from './background.js';
 import { CONSUL_SCHEME, ConsulUi, consulUiHandlers } from './consul-ui/index.js';
 import { systemDialogs } from './dialogs.js';
 import { leaveInOrder } from './leaving.js';
@@ -124,15 +126,23 @@ function setupUpdates(window: MainWindow): Updates {
 }
 
 /** Handles files opened through the operating system, and further instances of the app. */
-function setupSystem(window: MainWindow, openWindow: () => void, isLeaving: () => boolean): void {
+function setupSystem(
+  window: MainWindow,
+  openWindow: () => void,
+  isLeaving: () => boolean,
+  watches: () => boolean,
+): void {
+  app.on('window-all-closed', () => {
+    if (process.platform !== 'darwin' && !watches()) app.quit();
+  });
   app.on('activate', openWindow);
   app.on('open-file', (event, path) => {
     event.preventDefault();
     window.show(path);
   });
   app.on('second-instance', (_event, argv, cwd) => {
-    // If this instance is waiting for hosts before it quits, reopen its window. If it quits immediately, the other one takes over.
-    if (isLeaving()) openWindow();
+    // If this instance watches, or waits for hosts before it quits, reopen its window. If it quits immediately, the other one takes over.
+    if (isLeaving() || watches()) openWindow();
     if (window.isOpen) window.focus();
     const { file } = parseArguments(argv, app.isPackaged, cwd);
     if (file !== null) window.show(file);
@@ -149,6 +159,21 @@ function start(): void {
   const consulUi = new ConsulUi({ window: () => window.current, cluster, outbox: window, texts });
   const updates = setupUpdates(window);
   const dialogs = systemDialogs(() => window.current, texts);
+  const yard = setupBackground({
+    file: join(folder, 'yard.json'),
+    cluster,
+    prompts: questions.unattended,
+    recent: () => recent.files.map(({ path }) => path),
+    outbox: window,
+    texts,
+    open: (path) => {
+      openWindow();
+      window.focus();
+      if (path !== undefined) window.show(path, true);
+    },
+  });
+  // An unlocked vault may have the token that a watch lacks.
+  cluster.secrets.onNews(() => yard.restart());
   openGateway(
     { ipc: ipcMain, origin: ORIGIN, log: write },
     {
@@ -169,6 +194,7 @@ function start(): void {
       ...snapshotHandlers(cluster, tasks),
       ...rangeHandlers(tasks, dialogs),
       ...live.handlers(),
+      ...yard.handlers(),
       ...consulUiHandlers(consulUi),
       ...exportHandlers(dialogs),
     },
@@ -192,15 +218,12 @@ function start(): void {
     isOpen: () => window.isOpen,
     close: () => cluster.connections.close(),
   });
-  setupSystem(window, openWindow, isLeaving);
+  setupSystem(window, openWindow, isLeaving, () => yard.watches);
   if (settings.current.lookForUpdates) void updates.check();
 }
 
 setupProcess();
 // A second instance passes its file to the first one and quits.
-if (app.requestSingleInstanceLock()) {
-  app.on('window-all-closed', () => {
-    if (process.platform !== 'darwin') app.quit();
-  });
+if (app.requestSingleInstanceLock())
   app.whenReady().then(start, (error: unknown) => write('error', String(error)));
-} else app.quit();
+else app.quit();

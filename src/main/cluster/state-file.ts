@@ -56,8 +56,17 @@ const hostState = z.looseObject({
 
 /** Longer texts are no records of Raftyard. */
 const text = z.string().max(1000);
-const message: z.ZodType<Message> = z.object({ template: text, values: z.array(z.lazy(() => value)) });
-const value: z.ZodType<MessageValue> = z.union([text, z.number(), message, z.array(z.lazy(() => value))]);
+/** A message as JSON has it. */
+export const messageSchema: z.ZodType<Message> = z.object({
+  template: text,
+  values: z.array(z.lazy(() => value)),
+});
+const value: z.ZodType<MessageValue> = z.union([
+  text,
+  z.number(),
+  messageSchema,
+  z.array(z.lazy(() => value)),
+]);
 const pastRun = z.object({
   run: text,
   at: text,
@@ -66,7 +75,7 @@ const pastRun = z.object({
   plan: text,
   image: text,
   what: z.array(text).max(10),
-  titles: z.array(message).max(10).exactOptional(),
+  titles: z.array(messageSchema).max(10).exactOptional(),
   agents: z.number().exactOptional(),
   end: z
     .object({

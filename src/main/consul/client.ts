@@ -147,8 +147,8 @@ export interface ConsulApi
     from?: OtherDatacenter,
   ): Promise<Indexed<Readonly<Record<string, readonly string[]>>>>;
   serviceInstances(service: string, from?: OtherDatacenter): Promise<ServiceInstance[]>;
-  /** Returns all health checks of the datacenter. Blocks with `wait`. */
-  checks(wait?: Wait, from?: OtherDatacenter): Promise<Indexed<HealthCheck[]>>;
+  /** Returns the health checks of the datacenter: all, or those in a state. Blocks with `wait`. */
+  checks(wait?: Wait, from?: OtherDatacenter, state?: 'any' | 'critical'): Promise<Indexed<HealthCheck[]>>;
   /** Returns the network coordinates of the LAN pool; null if this Consul has none (before 0.6). Blocks with `wait`. */
   coordinates(wait?: Wait): Promise<Indexed<NodeCoordinateAnswer[]> | null>;
   /** Returns the servers' WAN coordinates by datacenter; null if this Consul has none. */
@@ -346,7 +346,8 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
       indexed(servicesAnswer, `/v1/catalog/services?${placeQuery(from)}`, wait),
     serviceInstances: (service, from) =>
       get(instancesAnswer, `/v1/catalog/service/${encodeURIComponent(service)}?${placeQuery(from)}`),
-    checks: (wait, from) => indexed(checksAnswer, `/v1/health/state/any?${placeQuery(from)}`, wait),
+    checks: (wait, from, state = 'any') =>
+      indexed(checksAnswer, `/v1/health/state/${state}?${placeQuery(from)}`, wait),
     coordinates: (wait) => orNull(indexed(coordinatesAnswer, '/v1/coordinate/nodes?stale', wait)),
     wanCoordinates: () => orNull(get(wanCoordinatesAnswer, '/v1/coordinate/datacenters?stale')),
     async kvKeys(prefix, from) {

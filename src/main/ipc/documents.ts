@@ -69,11 +69,10 @@ export function documentHandlers(deps: DocumentDeps) {
       deps.onRecent();
       return { path: chosen, ...copy };
     },
-    'document:recent': () => recent.files,
     'document:forget-recent': async ({ path }) => {
-      const files = await recent.forget(path);
+      await recent.forget(path);
       deps.onRecent();
-      return files;
+      return undefined;
     },
     'document:draft': async ({ key, path, text, layout, dirty }) => {
       deps.onState({ dirty, path });

@@ -16,6 +16,9 @@ export interface SecretKeeper {
 
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 
+/** Not by host name: different documents may use the same name. */
+const nameOf = ({ kind, boundTo = '' }: SecretQuestion): string => `${kind} ${boundTo}`;
+
 export class Questions implements ConnectorPrompts {
   readonly #open = new Map<string, (answer: Answer) => void>();
   readonly #outbox: Outbox;
@@ -58,8 +61,7 @@ export class Questions implements ConnectorPrompts {
 
   async secret(question: SecretQuestion): Promise<string | null> {
     const once = question.boundTo === undefined;
-    // Not by host name: different documents may use the same name.
-    const name = `${question.kind} ${question.boundTo ?? ''}`;
+    const name = nameOf(question);
     const kept = once || this.#tried.has(name) ? null : this.#keeper.get(name);
     if (!once) this.#tried.add(name);
     if (kept !== null) {
@@ -86,6 +88,22 @@ export class Questions implements ConnectorPrompts {
     if (answer === null || !('secret' in answer)) return null;
     this.#onSecret(answer.secret);
     return answer.secret;
+  };
+
+  /** Returns prompts that ask nobody and agree to nothing; each secret that the user has had kept is tried once. */
+  readonly unattended = (): ConnectorPrompts => {
+    const tried = new Set<string>();
+    return {
+      hostKey: async () => false,
+      consent: async () => 'nobody',
+      secret: async (question) => {
+        const name = nameOf(question);
+        const kept = question.boundTo === undefined || tried.has(name) ? null : this.#keeper.get(name);
+        tried.add(name);
+        if (kept !== null) this.#onSecret(kept);
+        return kept;
+      },
+    };
   };
 
   readonly confirmName = async (cluster: string): Promise<boolean> => {

@@ -4,7 +4,7 @@ import { call, listen } from '../lib/ipc.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { canApply, unconfirmed, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
-import { closeDocument, guarded, openFile, saveFile, show } from './files.js';
+import { closeDocument, openFile, saveFile, showRequested } from './files.js';
 
 type Handler = () => void;
 /** Commands of components that are mounted now, e.g. zoom of the canvas. */
@@ -76,7 +76,7 @@ export function runCommand(command: MenuCommand): void {
 
 export function listenToMenu(): void {
   listen('menu:command', ({ command }) => runCommand(command));
-  listen('document:open-requested', (document) => guarded(() => show(document)));
+  listen('document:open-requested', showRequested);
   listen('app:close-requested', ({ running }) => {
     const close = () => void call('app:close', 'close');
     if (isDirty(useDocument.getState()) || running) ui().openDialog({ kind: 'unsaved', next: close });

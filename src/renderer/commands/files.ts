@@ -1,4 +1,5 @@
 /** Opens, saves and closes documents, and asks before unsaved changes are lost. */
+
 import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { call } from '../lib/ipc.js';
 import { documentName, isDirty, useDocument } from '../stores/document.js';
@@ -6,6 +7,7 @@ import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { tellError } from './notify.js';
+import { watch } from './watch.js';
 
 /** Replaces the open document. The caller must have handled unsaved changes. */
 export function show(document: OpenedDocument): void {
@@ -15,6 +17,19 @@ export function show(document: OpenedDocument): void {
   useDocument.getState().open(document);
   useUi.setState({ view: 'topology', selection: [], dialog: null });
   askAboutCopy(document.copyOf);
+  if (document.connect === true) showProblems();
+}
+
+function showProblems(): void {
+  useUi.getState().show('topology');
+  useUi.getState().openDrawer('problems');
+  if (!useLive.getState().watching) void watch();
+}
+
+/** Shows a document that was asked for from outside the page. A notification of the open one costs neither its edits nor its run. */
+export function showRequested(document: OpenedDocument): void {
+  if (document.connect === true && document.path === useDocument.getState().path) showProblems();
+  else guarded(() => show(document));
 }
 
 function askAboutCopy(original: string | undefined): void {
@@ -27,10 +42,10 @@ export function guarded(next: () => void): void {
   else next();
 }
 
-export async function openFile(path?: string): Promise<void> {
+export async function openFile(path?: string, connect = false): Promise<void> {
   try {
     const opened = await call('document:open', path === undefined ? {} : { path });
-    if (opened !== null) guarded(() => show(opened));
+    if (opened !== null) guarded(() => show({ ...opened, connect }));
   } catch (error) {
     tellError(error);
   }

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import type { AutopilotValues } from '../consul/index.js';
 import type { ErrorEnvelope } from '../errors.js';
+import type { KnownCluster } from '../live/glance.js';
 import type { LookupResult } from '../live/lookup.js';
 import type { LiveEvent, LiveSnapshot } from '../live/types.js';
 import type { HostCheck } from '../plan/checks/index.js';
@@ -27,7 +28,6 @@ import type {
   OpenedDocument,
   PlanView,
   Question,
-  RecentFile,
   Recoverable,
   Settings,
   SshConfigHost,
@@ -139,8 +139,7 @@ export const channels = {
       layout,
     }),
   ).answers<{ readonly path: string; readonly copyOf?: string } | null>(),
-  'document:recent': ask(nothing).answers<readonly RecentFile[]>(),
-  'document:forget-recent': ask(z.strictObject({ path: path.optional() })).answers<readonly RecentFile[]>(),
+  'document:forget-recent': ask(z.strictObject({ path: path.optional() })),
   /** Autosave; `text: null` discards the draft. While `dirty` is set, closing the window asks for confirmation. */
   'document:draft': ask(
     z.strictObject({
@@ -155,6 +154,10 @@ export const channels = {
   'document:recover': ask(
     z.strictObject({ key: task, discard: z.boolean().optional() }),
   ).answers<OpenedDocument | null>(),
+
+  'yard:list': ask(nothing).answers<readonly KnownCluster[]>(),
+  /** Turns the watch of a known document in the background on or off. */
+  'yard:watch': ask(z.strictObject({ path, on: z.boolean() })),
 
   'task:cancel': ask(z.strictObject({ task })),
   'question:answer': ask(
@@ -400,6 +403,7 @@ export interface Events {
   question: Question;
   /** The question was answered elsewhere, or its connection is closed. */
   'question:withdrawn': { readonly id: string };
+  'yard:changed': readonly KnownCluster[];
   'live:snapshot': LiveSnapshot;
   'live:events': readonly LiveEvent[];
   'logs:lines': { readonly stream: string; readonly lines: readonly LogLine[] };

@@ -54,6 +54,8 @@ export interface OpenedDocument {
   readonly copyOf?: string;
   /** Restored from an unsaved draft of a previous run. */
   readonly recovered?: boolean;
+  /** The user came for the state of a cluster that is watched: connect to it, and show its problems. */
+  readonly connect?: boolean;
 }
 
 export interface RecentFile {

@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { applyUnderLock } from '../../../src/main/cluster/apply/under-lock.js';
 import { importCluster } from '../../../src/main/cluster/operations/import/index.js';
-import { status } from '../../../src/main/cluster/operations/status.js';
 import { containerFacts } from '../../../src/main/cluster/preflight/docker.js';
 import { adoptionFacts } from '../../../src/main/cluster/preflight/run-options.js';
+import { status } from '../../../src/main/cluster/sessions/status.js';
 import { parseState } from '../../../src/main/cluster/state-file.js';
 import { consulApi } from '../../../src/main/consul/client.js';
 import { withHost } from '../../../src/main/host/with-host.js';

@@ -53,15 +53,15 @@ describe('who asks', () => {
   it('is refused before the handler hears of it, and noted', async () => {
     let heard = 0;
     const { call, logged } = gateway({
-      'document:recent': () => {
+      'yard:list': () => {
         heard += 1;
         return [];
       },
     });
-    const answer = await call('document:recent', undefined, from('https://example.org/'));
+    const answer = await call('yard:list', undefined, from('https://example.org/'));
     expect(answer).toMatchObject({ ok: false, error: { code: 'usage' } });
     expect(heard).toBe(0);
-    expect(logged).toEqual([expect.stringContaining('document:recent: refused')]);
+    expect(logged).toEqual([expect.stringContaining('yard:list: refused')]);
   });
 });
 
@@ -97,11 +97,11 @@ describe('what is asked', () => {
 describe('an error', () => {
   it('leaves with its code, host and hint', async () => {
     const { call, logged } = gateway({
-      'document:recent': () => {
+      'yard:list': () => {
         throw new RaftyardError('io', 'the disk is full', { host: 'docker01', hint: 'Make room.' });
       },
     });
-    expect(await call('document:recent')).toMatchObject({
+    expect(await call('yard:list')).toMatchObject({
       ok: false,
       error: { code: 'io', message: 'the disk is full', host: 'docker01', hint: 'Make room.' },
     });
@@ -110,9 +110,9 @@ describe('an error', () => {
 
   it('of our own making is logged with its stack, which does not leave', async () => {
     const { call, logged } = gateway({
-      'document:recent': () => Promise.reject(new TypeError('x is undefined')),
+      'yard:list': () => Promise.reject(new TypeError('x is undefined')),
     });
-    const answer = await call('document:recent');
+    const answer = await call('yard:list');
     expect(answer).toMatchObject({ ok: false, error: { code: 'internal' } });
     expect(JSON.stringify(answer)).not.toContain('gateway.test');
     expect(logged.join()).toContain('gateway.test');

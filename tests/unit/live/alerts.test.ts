@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Alerts, type LiveProblemCode, problem } from '../../../src/shared/live/index.js';
 import { msg } from '../../../src/shared/text/index.js';
-import { healthy, planned, snapshotOf } from './fixture.js';
+import { healthy, snapshotOf } from './fixture.js';
 
 /** What is told of a cluster that has these problems, every three seconds the next ones. */
 function told(...moments: readonly (readonly LiveProblemCode[])[]): string[] {
@@ -43,16 +43,16 @@ describe('alerts', () => {
     ]);
   });
 
-  it('tell of containers that are all gone while the last word of their agents is alive', () => {
-    const gone = snapshotOf({
-      ...healthy(),
-      containers: Object.fromEntries(
-        planned.datacenters.flatMap(({ nodes }) => nodes.map(({ name }) => [name, 'missing'] as const)),
-      ),
-    });
-    const alerts = new Alerts();
-    expect(alerts.next(gone, 0)).toBeNull();
-    expect(alerts.next(gone, 5000)).toMatchObject({ healthy: false, began: [{ severity: 'error' }] });
+  it('tell nothing again after a restart, but its end', () => {
+    const problems = [problem('node-failed', { datacenter: 'dc1' }, msg`node3`)];
+    const alerts = new Alerts(problems);
+    const well = snapshotOf(healthy());
+    expect([0, 9000].map((now) => alerts.next({ ...well, problems }, now))).toEqual([null, null]);
+    expect([18_000, 27_000].map((now) => alerts.next(well, now)?.ended)).toEqual([undefined, problems]);
+  });
+
+  it('do not call a full disk resolved while its host may be down', () => {
+    expect(told(...lasting('disk-filling'), ...lasting('node-failed')).at(-1)).toBe('false +node-failed');
   });
 
   it('do not leave a cluster called unhealthy after a brief error', () => {

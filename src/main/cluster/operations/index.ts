@@ -38,6 +38,7 @@ import { reading } from '../secrets/tokens.js';
 import { askAgent } from '../sessions/chosen-agent.js';
 import { Connections } from '../sessions/connections.js';
 import type { ApplySummary, ClusterStatus, Interrupted, UseCaseContext } from '../types.js';
+import type { QuietOptions } from '../watch/quiet.js';
 import type { FetchOptions } from './fetch-image.js';
 import type { RegistryVersions } from './image-versions/index.js';
 import type { Imported } from './import/index.js';
@@ -262,6 +263,24 @@ export class ClusterOperations {
   /** Reports problems that begin and end, until the signal aborts. @throws RaftyardError cancelled, secrets-needed */
   watch(topology: Topology, onAlert: (alert: Alert) => void, signal: AbortSignal): Promise<never> {
     return this.ask(topology, (context) => this.#use.watchAlerts(topology, context, onAlert), { signal });
+  }
+
+  /** Like {@link watch}, with connections of its own that end with it. Unlocks no vault. @param prompts answer without the user */
+  async watchUnattended(
+    topology: Topology,
+    prompts: Caller['prompts'],
+    onAlert: (alert: Alert) => void,
+    options: QuietOptions & { readonly signal: AbortSignal },
+  ): Promise<never> {
+    const secrets = await this.secrets.readily(topology);
+    const own = new Connections({ ...this.#caller, prompts }, this.#use.createConnector);
+    try {
+      return await own.use(topology, options.signal, (context) =>
+        this.#use.watchAlerts(topology, reading(context, secrets), onAlert, options),
+      );
+    } finally {
+      await own.close();
+    }
   }
 
   /** Resolves a name by DNS and HTTP. */

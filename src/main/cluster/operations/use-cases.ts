@@ -2,7 +2,8 @@ import { createConnector } from '../../host/index.js';
 import { applyPlan } from '../apply/index.js';
 import { applyUnderLock } from '../apply/under-lock.js';
 import { preflight } from '../preflight/index.js';
-import { watchAlerts } from '../watch/index.js';
+import { status } from '../sessions/status.js';
+import { watchAlerts } from '../watch/quiet.js';
 import { fetchImage } from './fetch-image.js';
 import { history } from './history.js';
 import { deleteHostSnapshot, downloadSnapshot, findSnapshots } from './host-snapshots.js';
@@ -14,7 +15,6 @@ import { pinImage } from './pin.js';
 import { readDatacenter } from './read-datacenter.js';
 import { planRestore, restoreSnapshot } from './restore.js';
 import { saveSnapshot } from './snapshot.js';
-import { status } from './status.js';
 import { legacyTokens } from './upgrade.js';
 
 /** Use cases behind the operations. Tests replace them. */

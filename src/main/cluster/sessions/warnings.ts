@@ -135,6 +135,15 @@ function hostProblems(
   ];
 }
 
+/** Returns the time of the last good snapshot, ISO 8601. */
+export const lastSaved = (signs: readonly HostSigns[], saved: readonly SavedAt[]): string | undefined =>
+  [
+    ...signs.flatMap(({ snapshot }) => (snapshot?.failed === false ? [snapshot.at] : [])),
+    ...saved.map(({ takenAt }) => takenAt),
+  ]
+    .sort()
+    .at(-1);
+
 /** Returns a warning for each datacenter whose last good snapshot, on any host or on this computer, is older than its schedule allows. */
 function snapshotProblems(
   topology: Topology,
@@ -148,12 +157,10 @@ function snapshotProblems(
     const own = signs.filter(({ host }) => daily.has(host));
     // Hosts that do not answer may have newer ones than this computer.
     if (own.length === 0) return [];
-    const last = [
-      ...own.flatMap(({ snapshot }) => (snapshot?.failed === false ? [snapshot.at] : [])),
-      ...saved.flatMap(({ datacenter, takenAt }) => (datacenter === name ? [takenAt] : [])),
-    ]
-      .sort()
-      .at(-1);
+    const last = lastSaved(
+      own,
+      saved.filter(({ datacenter }) => datacenter === name),
+    );
     // Where the last run failed, which is a problem of its own, there may be earlier ones.
     if (last === undefined && own.some(({ snapshot }) => snapshot !== undefined)) return [];
     // Before the first one, the latest change of a timer counts.

@@ -9,6 +9,7 @@ import { ServerWatch, type WatchedServer } from './server.js';
 
 /** Further servers are polled less often. */
 const QUICK_SERVERS = 5;
+const QUICK_MS = 150;
 const SLOW_MS = 1000;
 const DETAILED_SERVERS = 2;
 
@@ -53,7 +54,6 @@ export class DatacenterWatch {
   constructor(
     readonly servers: readonly WatchedServer[],
     readonly hooks: DatacenterHooks,
-    leaderPollMs: number,
   ) {
     this.#watches = servers.map((server) => {
       const view = (): ServerView => this.#view(server.node);
@@ -68,7 +68,7 @@ export class DatacenterWatch {
             material,
           ),
         asked: (news) => this.#asked(server.node, news),
-        interval: () => (this.#quick(server.node) ? leaderPollMs : Math.max(SLOW_MS, leaderPollMs)),
+        interval: () => (this.#quick(server.node) ? QUICK_MS : SLOW_MS),
       });
     });
   }

@@ -3,8 +3,6 @@
 import { setMaxListeners } from 'node:events';
 import { RaftyardError } from '../../../shared/errors.js';
 import {
-  type Alert,
-  Alerts,
   type ClusterSeen,
   inDatacenter,
   type LiveSnapshot,
@@ -15,7 +13,6 @@ import { msg, type Text } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { HostConnector } from '../../host/types.js';
-import { pause } from '../../lib/wait.js';
 import { plannedOf } from '../sessions/servers.js';
 import { containerPoller } from './containers.js';
 import { DatacenterWatch } from './datacenter.js';
@@ -27,8 +24,6 @@ import { wanPoller } from './wan.js';
 
 export type { WatchHandlers } from './snapshots.js';
 
-const LEADER_POLL_MS = 150;
-
 export interface WatchContext {
   readonly connector: HostConnector;
   /** Aborting it closes the watch. */
@@ -36,8 +31,6 @@ export interface WatchContext {
 }
 
 export interface WatchOptions {
-  /** Milliseconds between leader polls, for up to five servers per datacenter; default 150. */
-  readonly leaderPollMs?: number;
   /** Called before each request, with the host's name. */
   readonly onRequest?: (host: string) => void;
 }
@@ -92,16 +85,12 @@ class Watch implements ClusterWatch {
           ? [{ node: node.name, container: node.container, link }]
           : [];
       });
-      return new DatacenterWatch(
-        servers,
-        {
-          seen: () => this.#datacenter(name),
-          update: (change, material) => this.#update((seen) => inDatacenter(seen, name, change), material),
-          reachabilityChanged: (node) =>
-            this.#containers.get(places.find((place) => place.node.name === node)?.host.name ?? '')?.kick(),
-        },
-        options.leaderPollMs ?? LEADER_POLL_MS,
-      );
+      return new DatacenterWatch(servers, {
+        seen: () => this.#datacenter(name),
+        update: (change, material) => this.#update((seen) => inDatacenter(seen, name, change), material),
+        reachabilityChanged: (node) =>
+          this.#containers.get(places.find((place) => place.node.name === node)?.host.name ?? '')?.kick(),
+      });
     });
     this.#containers = new Map(
       [...this.#links].map(([name, link]) => [
@@ -238,33 +227,4 @@ export function watchCluster(
   if (context.signal?.aborted === true) void watch.close();
   else watch.resume();
   return watch;
-}
-
-/** Nobody looks at a picture: once a second is enough. */
-const QUIET_MS = 1000;
-
-/** Watches a cluster until the signal aborts, and reports problems that begin and end. @throws RaftyardError cancelled, its only end */
-export async function watchAlerts(
-  topology: Topology,
-  context: WatchContext,
-  onAlert: (alert: Alert) => void,
-): Promise<never> {
-  const ignore = (): void => undefined;
-  const watch = watchCluster(
-    topology,
-    context,
-    { onSnapshot: ignore, onEvents: ignore },
-    { leaderPollMs: QUIET_MS },
-  );
-  const alerts = new Alerts();
-  try {
-    for (;;) {
-      await pause(QUIET_MS, context);
-      const snapshot = watch.current();
-      const alert = snapshot && alerts.next(snapshot, performance.now());
-      if (alert !== null) onAlert(alert);
-    }
-  } finally {
-    await watch.close();
-  }
 }

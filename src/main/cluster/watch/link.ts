@@ -8,7 +8,7 @@ import { type ConsulApi, consulApi } from '../../consul/client.js';
 import type { HostConnection, HostConnector, HostLease } from '../../host/types.js';
 
 /** Errors that a retry cannot fix: prompt for a changed host key once, send a wrong password once. */
-const REFUSALS: ReadonlySet<string> = new Set([
+export const REFUSALS: ReadonlySet<string> = new Set([
   'auth-failed',
   'host-key-unknown',
   'host-key-changed',

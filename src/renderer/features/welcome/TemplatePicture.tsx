@@ -1,3 +1,4 @@
+import type { KnownCluster } from '../../../shared/live/index.js';
 import { TEMPLATE_SHAPES, type TemplateName } from '../../../shared/topology/index.js';
 
 const WIDTH = 132;
@@ -47,12 +48,13 @@ function ServiceMark({ place: [x, y] }: { readonly place: Place }) {
 
 interface ServerProps {
   readonly place: Place;
-  readonly first: boolean;
+  /** Absent: neutral. */
+  readonly colour: string | undefined;
   readonly flag: boolean;
   readonly scale: number;
 }
 
-function Server({ place: [x, y], first, flag, scale }: ServerProps) {
+function Server({ place: [x, y], colour, flag, scale }: ServerProps) {
   return (
     <g transform={`translate(${x} ${y}) scale(${scale})`}>
       <rect
@@ -61,7 +63,7 @@ function Server({ place: [x, y], first, flag, scale }: ServerProps) {
         {...CARD}
         rx="4"
         fill="var(--ry-panel)"
-        stroke={first ? 'var(--ry-accent)' : 'var(--ry-line-strong)'}
+        stroke={colour ?? 'var(--ry-line-strong)'}
         strokeWidth="1.2"
       />
       {[-2.5, 0.5, 3.5].map((dy) => (
@@ -72,7 +74,7 @@ function Server({ place: [x, y], first, flag, scale }: ServerProps) {
           width={12}
           height={1.5}
           rx="0.75"
-          fill={first ? 'var(--ry-accent)' : 'var(--ry-link)'}
+          fill={colour ?? 'var(--ry-link)'}
         />
       ))}
       {flag && <path d="M 9 -8 v -8 l 7 3 l -7 3" stroke="var(--ry-flag)" fill="var(--ry-flag)" />}
@@ -99,7 +101,39 @@ function WanLink({ from, to }: { readonly from: number; readonly to: number }) {
  * text next to it has the same content.
  */
 export function TemplatePicture({ template }: { readonly template: TemplateName }) {
-  const { datacenters, clients = 0, services = false, style } = TEMPLATE_SHAPES[template];
+  return (
+    <Picture
+      {...TEMPLATE_SHAPES[template]}
+      colourOf={(_, server) => (server === 0 ? 'var(--ry-accent)' : undefined)}
+    />
+  );
+}
+
+/** Of datacenters, and of clients. */
+const MOST_DRAWN = 3;
+
+/** Draws a cluster in the same way, with the state of each server if it is watched. */
+export function ClusterPicture({ cluster: { datacenters, glance } }: { readonly cluster: KnownCluster }) {
+  const colourOf = (datacenter: number, server: number): string | undefined => {
+    const name = datacenters[datacenter]?.servers[server] ?? '';
+    if (glance === null) return undefined;
+    if (!glance.alive.includes(name)) return 'var(--ry-bad)';
+    return glance.leaders.includes(name) ? 'var(--ry-leader)' : 'var(--ry-good)';
+  };
+  return (
+    <Picture
+      datacenters={datacenters.slice(0, MOST_DRAWN).map(({ servers }) => Math.min(servers.length, 9))}
+      clients={datacenters.length === 1 ? Math.min(MOST_DRAWN, datacenters[0]?.clients ?? 0) : 0}
+      colourOf={colourOf}
+    />
+  );
+}
+
+interface PictureProps extends Partial<(typeof TEMPLATE_SHAPES)[TemplateName]> {
+  colourOf(datacenter: number, server: number): string | undefined;
+}
+
+function Picture({ datacenters = [], clients = 0, services = false, style, colourOf }: PictureProps) {
   const room = services ? SERVICE_WAY - 5 : 0;
   const scale = datacenters.length > 2 ? 0.62 : 1;
   const width = clients > 0 ? WIDTH - 28 - room : WIDTH;
@@ -141,7 +175,7 @@ export function TemplatePicture({ template }: { readonly template: TemplateName 
           {services && <ServiceMark place={[x, y]} />}
         </g>
       ))}
-      {pools.map((pool) => (
+      {pools.map((pool, datacenter) => (
         <g key={pool[0]?.join()}>
           {pool.flatMap(([x1, y1], i) =>
             pool
@@ -161,7 +195,7 @@ export function TemplatePicture({ template }: { readonly template: TemplateName 
             <Server
               key={place.join()}
               place={place}
-              first={i === 0}
+              colour={colourOf(datacenter, i)}
               flag={i === 0 && style === 'classic'}
               scale={scale}
             />

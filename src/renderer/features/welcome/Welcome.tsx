@@ -1,8 +1,8 @@
-import { ActionIcon, Button, CloseButton } from '@mantine/core';
+import { ActionIcon, Button } from '@mantine/core';
 import { FolderOpen, Import, Laptop, LifeBuoy, Settings } from 'lucide-react';
 import { type ReactNode, useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
-import type { RecentFile, Recoverable } from '../../../shared/ipc/index.js';
+import type { Recoverable } from '../../../shared/ipc/index.js';
 import { TEMPLATES } from '../../../shared/topology/index.js';
 import { openFile, show } from '../../commands/files.js';
 import { tellError } from '../../commands/notify.js';
@@ -11,6 +11,7 @@ import { useUi } from '../../stores/ui.js';
 import { Logo } from '../../ui/parts.js';
 import { TemplatePicture } from './TemplatePicture.js';
 import styles from './welcome.module.css';
+import { Yard } from './Yard.js';
 
 /** Renders the start screen: create, open or try a cluster. */
 export function Welcome() {
@@ -38,6 +39,7 @@ export function Welcome() {
           </ActionIcon>
         </header>
         <Recovery />
+        <Yard />
         <section aria-labelledby="new-cluster">
           <h2 id="new-cluster" className={styles.section}>
             {t('new')}
@@ -58,37 +60,34 @@ export function Welcome() {
             ))}
           </div>
         </section>
-        <div className={styles.lower}>
-          <section aria-labelledby="existing">
-            <h2 id="existing" className={styles.section}>
-              {t('existing')}
-            </h2>
-            <div className={styles.starts}>
-              <Start
-                icon={<FolderOpen size={18} />}
-                title={t('open')}
-                text={t('openText')}
-                onClick={() => void openFile()}
-                testid="open"
-              />
-              <Start
-                icon={<Import size={18} />}
-                title={t('import')}
-                text={t('importText')}
-                onClick={() => openDialog({ kind: 'import' })}
-                testid="import"
-              />
-              <Start
-                icon={<Laptop size={18} />}
-                title={t('range')}
-                text={t('rangeText')}
-                onClick={() => openDialog({ kind: 'range' })}
-                testid="range"
-              />
-            </div>
-          </section>
-          <Recent />
-        </div>
+        <section aria-labelledby="existing">
+          <h2 id="existing" className={styles.section}>
+            {t('existing')}
+          </h2>
+          <div className={styles.starts}>
+            <Start
+              icon={<FolderOpen size={18} />}
+              title={t('open')}
+              text={t('openText')}
+              onClick={() => void openFile()}
+              testid="open"
+            />
+            <Start
+              icon={<Import size={18} />}
+              title={t('import')}
+              text={t('importText')}
+              onClick={() => openDialog({ kind: 'import' })}
+              testid="import"
+            />
+            <Start
+              icon={<Laptop size={18} />}
+              title={t('range')}
+              text={t('rangeText')}
+              onClick={() => openDialog({ kind: 'range' })}
+              testid="range"
+            />
+          </div>
+        </section>
       </div>
     </main>
   );
@@ -118,47 +117,6 @@ function Start({ icon, title, text, testid, onClick }: StartProps) {
         <span className={styles.startText}>{text}</span>
       </span>
     </Button>
-  );
-}
-
-/** Lists recently opened files. */
-export function Recent() {
-  const { t, i18n } = useTranslation('welcome');
-  const [files, setFiles] = useState<readonly RecentFile[]>([]);
-  useEffect(() => {
-    call('document:recent').then(setFiles, tellError);
-  }, []);
-  const forget = (path: string): void => {
-    call('document:forget-recent', { path }).then(setFiles, tellError);
-  };
-  const when = (iso: string): string =>
-    new Date(iso).toLocaleDateString(i18n.language, { dateStyle: 'medium' });
-  return (
-    <section aria-labelledby="recent" className={styles.recentSection}>
-      <h2 id="recent" className={styles.section}>
-        {t('recent')}
-      </h2>
-      {files.length === 0 ? (
-        <p className="muted">{t('noRecent')}</p>
-      ) : (
-        <ul className={styles.recent}>
-          {files.slice(0, 8).map((file) => (
-            <li key={file.path}>
-              <button type="button" className={styles.recentFile} onClick={() => void openFile(file.path)}>
-                <strong>{file.name}</strong>
-                <span className={styles.path}>{file.path}</span>
-              </button>
-              <span className="muted">{when(file.openedAt)}</span>
-              <CloseButton
-                size="sm"
-                aria-label={t('forget', { name: file.name })}
-                onClick={() => forget(file.path)}
-              />
-            </li>
-          ))}
-        </ul>
-      )}
-    </section>
   );
 }
 

@@ -6,7 +6,7 @@ import { inspector } from './inspector.js';
 import { exports, plan } from './plan.js';
 import { consulUi, kv, logs, lookup, services } from './services.js';
 import { topology } from './topology.js';
-import { settings, welcome } from './welcome.js';
+import { settings, welcome, yard } from './welcome.js';
 
 export const en = {
   common,
@@ -25,5 +25,6 @@ export const en = {
   exports,
   welcome,
   settings,
+  yard,
   errors,
 };

@@ -5,9 +5,6 @@ export const welcome = {
   new: 'New cluster',
   newTitle: 'New cluster',
   existing: 'Continue with',
-  recent: 'Recent',
-  noRecent: 'Files that you open or save are listed here.',
-  forget: 'Forget {{name}}',
   open: 'Open a file …',
   openText: 'A .raftyard or .yaml topology',
   import: 'From running hosts …',
@@ -147,4 +144,23 @@ export const settings = {
   aboutText: 'Draws, deploys and watches Consul clusters on Docker hosts.',
   license: 'MIT licence',
   guide: 'User guide',
+};
+
+export const yard = {
+  title: 'Your clusters',
+  watch: 'Watch',
+  watched: '{{name}} is watched in the background, also when the window is closed, until you quit Raftyard.',
+  forget: 'Remove {{name}} from this list',
+  more: '{{number}} more',
+  datacenters: 'Datacenters',
+  servers: 'Servers',
+  clients: 'Clients',
+  leader: 'Leader',
+  version: 'Consul',
+  tolerates: 'Can lose',
+  spare_one: '{{count}} server',
+  spare_other: '{{count}} servers',
+  certificates: 'Certificates',
+  until: 'until {{date}}',
+  snapshot: 'Last snapshot',
 };

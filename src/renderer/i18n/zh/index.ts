@@ -7,7 +7,7 @@ import { inspector } from './inspector.js';
 import { exports, plan } from './plan.js';
 import { consulUi, kv, logs, lookup, services } from './services.js';
 import { topology } from './topology.js';
-import { settings, welcome } from './welcome.js';
+import { settings, welcome, yard } from './welcome.js';
 
 type Catalogue<T> = { readonly [K in keyof T]: T[K] extends string ? string : Catalogue<T[K]> };
 
@@ -28,5 +28,6 @@ export const zh: Catalogue<typeof en> = {
   exports,
   welcome,
   settings,
+  yard,
   errors,
 };

@@ -5,9 +5,6 @@ export const welcome = {
   new: '新建集群',
   newTitle: '新建集群',
   existing: '继续使用',
-  recent: '最近打开',
-  noRecent: '打开或保存过的文件会显示在这里。',
-  forget: '从列表中移除 {{name}}',
   open: '打开文件…',
   openText: '.raftyard 或 .yaml 拓扑文件',
   import: '从运行中的主机导入…',
@@ -134,4 +131,23 @@ export const settings = {
   aboutText: '在 Docker 主机上绘制、启动并监视 Consul 集群。',
   license: 'MIT 许可证',
   guide: '用户指南',
+};
+
+export const yard = {
+  title: '你的集群',
+  watch: '监视',
+  watched: '将在后台监视 {{name}}，关闭窗口后仍会继续，直到退出 Raftyard。',
+  forget: '从列表中移除 {{name}}',
+  more: '另有 {{number}} 项',
+  datacenters: '数据中心',
+  servers: 'Server',
+  clients: 'Client',
+  leader: 'Leader',
+  version: 'Consul',
+  tolerates: '可容忍故障',
+  spare_one: '{{count}} 个 server',
+  spare_other: '{{count}} 个 server',
+  certificates: '证书',
+  until: '有效至 {{date}}',
+  snapshot: '最近的快照',
 };

@@ -84,7 +84,12 @@ export const live: Sentences = [
     'This is the port of Docker’s API without TLS: whoever reaches that is root on the host.',
     '这是 Docker API 未启用 TLS 时的端口：能访问该 API 的人即拥有主机的 root 权限。',
   ],
-  ['no host has a container of {0}', '所有主机上都没有 {0} 的容器'],
   ['resolved:', '已恢复：'],
   ['the command of --on-change failed: {0}', '--on-change 的命令执行失败：{0}'],
+  ['not watched', '未监视'],
+  ['connecting …', '正在连接…'],
+  ['paused on battery', '使用电池，已暂停'],
+  ['paused', '已暂停'],
+  ['cannot be watched', '无法监视'],
+  ['healthy, with warnings', '健康，有警告'],
 ];

@@ -8,6 +8,7 @@ import {
   type DatacenterSeen,
   type InstanceSeen,
   type LiveProblem,
+  type LiveSnapshot,
   type MemberSeen,
   nothingSeen,
   problem,
@@ -24,13 +25,21 @@ import { type AutopilotHealth, type ConsulApi, Unreadable } from '../../consul/c
 import { presentedCertificate, securityOf } from '../../consul/security.js';
 import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
 import { listSnapshots } from '../../store/snapshots/index.js';
-import { toCheck, toMember, toRaft, toWan } from '../sessions/answers.js';
-import { causesOf } from '../sessions/last-log-lines.js';
-import { agentApi, type NodePlace, placesOf, plannedOf, viewOf } from '../sessions/servers.js';
-import { foundBy, signsOf } from '../sessions/warnings.js';
+import { toCheck, toMember, toRaft, toWan } from './answers.js';
+import { causesOf } from './last-log-lines.js';
+import { agentApi, type NodePlace, placesOf, plannedOf, viewOf } from './servers.js';
+import { foundBy, lastSaved, signsOf } from './warnings.js';
 
 /** Returns the cluster's status from every agent, queried over SSH. Unreachable hosts are reported in the status and never throw. */
 export async function status(topology: Topology, context: HostContext): Promise<ClusterStatus> {
+  return statusOf((await lookOnce(topology, context)).snapshot);
+}
+
+/** Asks every agent once, as {@link status} does. `savedAt`: of the latest snapshot on any host that answers, or on this computer. */
+export async function lookOnce(
+  topology: Topology,
+  context: HostContext,
+): Promise<{ readonly snapshot: LiveSnapshot; readonly savedAt: string | undefined }> {
   const planned = plannedOf(topology);
   const nothing = nothingSeen(planned, Date.now());
   return await withHosts(topology.hosts, context, async (connect) => {
@@ -48,17 +57,15 @@ export async function status(topology: Topology, context: HostContext): Promise<
         return lookAt(seen, places, topology, connect);
       }),
     );
+    const [ofHosts, here] = [(await Promise.all(signs)).flat(), await saved];
     const seen: ClusterSeen = {
       ...nothing,
       datacenters: looks.map((look) => look.seen),
       wanViews: looks.flatMap(({ wan }) => wan),
       causes: Object.fromEntries(looks.flatMap(({ causes }) => causes)),
-      found: [
-        ...looks.flatMap(({ unreadable }) => unreadable),
-        ...foundBy(topology, (await Promise.all(signs)).flat(), looks, await saved),
-      ],
+      found: [...looks.flatMap(({ unreadable }) => unreadable), ...foundBy(topology, ofHosts, looks, here)],
     };
-    return statusOf(buildSnapshot(planned, seen, null, Date.now()));
+    return { snapshot: buildSnapshot(planned, seen, null, Date.now()), savedAt: lastSaved(ofHosts, here) };
   });
 }
 

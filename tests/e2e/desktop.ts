@@ -1,14 +1,17 @@
-/** A real keyring, GNOME's, on a message bus of its own: what a desktop has, and a test machine has not. */
+/** A real keyring, GNOME's, and a real notification server, dunst, each on a message bus of its own: what a desktop has, and a test machine has not. */
+
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { inject } from 'vitest';
 import { until } from '../integration/support.js';
+import { ownOf } from '../lane.js';
 import { temporaryFolder } from '../temporary.js';
 
 const run = promisify(execFile);
 
-export interface Keyring {
+export interface Service {
   /** The environment in which the app finds it. */
   readonly env: Readonly<Record<string, string>>;
   close(): Promise<void>;
@@ -34,21 +37,21 @@ function firstWords(child: ChildProcess, what: string): Promise<string> {
   });
 }
 
-/** Whether somebody on the bus keeps secrets. */
-async function owned(bus: string): Promise<boolean> {
+/** Whether somebody on the bus has a name. */
+async function owned(bus: string, name: string): Promise<boolean> {
   const question = ['--dest=org.freedesktop.DBus', '/', 'org.freedesktop.DBus.NameHasOwner'];
   const { stdout } = await run('dbus-send', [
     `--bus=${bus}`,
     '--print-reply=literal',
     ...question,
-    'string:org.freedesktop.secrets',
+    `string:${name}`,
   ]);
   return stdout.includes('true');
 }
 
-/** Starts a bus and a keyring that is open. @throws Error when one of them does not start */
-export async function keyring(): Promise<Keyring> {
-  const folder = temporaryFolder('raftyard-keyring-');
+/** Starts a bus and a daemon that takes a name there. @throws Error when one of them does not start */
+async function service(name: string, program: string, args: readonly string[], input = ''): Promise<Service> {
+  const folder = temporaryFolder('raftyard-desktop-');
   const runtime = join(folder, 'run');
   mkdirSync(runtime, { mode: 0o700 });
   const bus = spawn(
@@ -61,13 +64,19 @@ export async function keyring(): Promise<Keyring> {
     XDG_CURRENT_DESKTOP: 'GNOME',
     XDG_RUNTIME_DIR: runtime,
   };
-  const daemon = spawn('gnome-keyring-daemon', ['--foreground', '--unlock', '--components=secrets'], {
-    env: { ...process.env, ...env, HOME: folder, XDG_DATA_HOME: join(folder, 'data') },
+  const daemon = spawn(program, args, {
+    env: {
+      ...process.env,
+      ...ownOf(inject('window').screens),
+      ...env,
+      HOME: folder,
+      XDG_DATA_HOME: join(folder, 'data'),
+    },
     stdio: ['pipe', 'ignore', 'ignore'],
   });
-  daemon.stdin?.end('the login password of this test');
+  daemon.stdin?.end(input);
   try {
-    await until('the keyring', 60_000, () => owned(env.DBUS_SESSION_BUS_ADDRESS));
+    await until(program, 60_000, () => owned(env.DBUS_SESSION_BUS_ADDRESS, name));
   } catch (error) {
     await end(daemon);
     await end(bus);
@@ -78,6 +87,39 @@ export async function keyring(): Promise<Keyring> {
     close: async () => {
       await end(daemon);
       await end(bus);
+    },
+  };
+}
+
+/** A keyring that is open. */
+export const keyring = (): Promise<Service> =>
+  service(
+    'org.freedesktop.secrets',
+    'gnome-keyring-daemon',
+    ['--foreground', '--unlock', '--components=secrets'],
+    'the login password of this test',
+  );
+
+/** A server that shows notifications until they are clicked or closed. */
+export async function notifications() {
+  const server = await service(
+    'org.freedesktop.Notifications',
+    'dunst',
+    ['-config', '-'],
+    '[urgency_normal]\ntimeout = 0\n',
+  );
+  const control = async (...args: string[]): Promise<string> =>
+    (await run('dunstctl', args, { env: { ...process.env, ...server.env } })).stdout;
+  return {
+    ...server,
+    click: () => control('action'),
+    shown: async () => Number(await control('count', 'displayed')),
+    /** Closes all, and returns the texts of all that there were. */
+    async read(): Promise<string[]> {
+      await control('close-all');
+      return [...(await control('history')).matchAll(/"body"[^}]*?"data"\s*:\s*"([^"]*)"/g)].map(
+        ([, text = '']) => text,
+      );
     },
   };
 }

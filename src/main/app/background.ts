@@ -1,0 +1,127 @@
+/** Connects the watched clusters with the system: tray, notifications, power and network. */
+import { networkInterfaces } from 'node:os';
+import { app, Menu, type NativeImage, Notification, nativeImage, powerMonitor, Tray } from 'electron';
+import { type KnownCluster, stateOf } from '../../shared/live/index.js';
+import { format } from '../../shared/text/index.js';
+import type { Outbox } from '../ipc/gateway.js';
+import { Yard, type YardDeps } from '../ipc/yard.js';
+import { type Notice, Notices } from './notices.js';
+import type { Texts } from './texts.js';
+import { ICON } from './window.js';
+
+/** Neither a change of the network nor one of a document has an event that every system sends. */
+const AGAIN_MS = 30_000;
+const PIXELS = 32;
+const BADGE_RADIUS = 8;
+const RED_BGRA = [38, 38, 220, 255];
+
+interface BackgroundDeps extends Omit<YardDeps, 'onChange' | 'onAlert'> {
+  readonly outbox: Outbox;
+  readonly texts: () => Texts;
+  /** Brings the window to the front, with the problems of a document if one is given. */
+  readonly open: (path?: string) => void;
+}
+
+/** Returns the app's icon; with a red dot for trouble. */
+function trayIcon(trouble: boolean): NativeImage {
+  const size = { width: PIXELS, height: PIXELS };
+  const bitmap = nativeImage.createFromPath(ICON).resize(size).toBitmap();
+  const centre = PIXELS - BADGE_RADIUS - 0.5;
+  for (let at = 0; trouble && at < PIXELS * PIXELS; at += 1)
+    if (Math.hypot((at % PIXELS) - centre, Math.floor(at / PIXELS) - centre) < BADGE_RADIUS)
+      bitmap.set(RED_BGRA, at * 4);
+  return nativeImage.createFromBitmap(bitmap, {
+    ...size,
+    scaleFactor: process.platform === 'darwin' ? 2 : 1,
+  });
+}
+
+/** Returns a function that shows the watched clusters in the tray; there is no icon while none is watched. */
+function trayOf({ texts, open }: BackgroundDeps, notices: Notices): (all: readonly KnownCluster[]) => void {
+  let tray: Tray | undefined;
+  let shown = '';
+  return (all) => {
+    const watched = all.filter(({ watch }) => watch !== 'off');
+    const words = texts();
+    const rows = watched.map((one) => ({
+      id: one.path,
+      label: `${one.name}: ${format(stateOf(one).text, words.language)}`,
+      click: () => open(one.path),
+    }));
+    // A menu that is replaced closes under the pointer.
+    const now = JSON.stringify([rows, notices.muted]);
+    if (now === shown) return;
+    shown = now;
+    if (watched.length === 0) {
+      tray?.destroy();
+      tray = undefined;
+      return;
+    }
+    const icon = trayIcon(watched.some((one) => stateOf(one).tone === 'bad'));
+    tray ??= new Tray(icon).on('click', () => open());
+    tray.setImage(icon);
+    tray.setToolTip(rows.map(({ label }) => label).join('\n'));
+    tray.setContextMenu(
+      Menu.buildFromTemplate([
+        { label: words.showWindow, click: () => open() },
+        { type: 'separator' },
+        ...rows,
+        { type: 'separator' },
+        {
+          label: words.mute,
+          type: 'checkbox',
+          checked: notices.muted,
+          click: ({ checked }) => {
+            notices.muted = checked;
+          },
+        },
+        { label: words.quitApp, click: () => app.quit() },
+      ]),
+    );
+  };
+}
+
+/** Link-local addresses come and go with every container on this computer. */
+const addresses = (): string =>
+  Object.values(networkInterfaces())
+    .flatMap((all = []) => all.flatMap(({ address, scopeid = 0 }) => (scopeid === 0 ? address : [])))
+    .sort()
+    .join();
+
+/** Starts watching what the user has chosen. */
+export function setupBackground(deps: BackgroundDeps): Yard {
+  // Also keeps them from the garbage collector, after which a click does nothing.
+  const latest = new Map<string, Notification>();
+  const notify = ({ path, title, body }: Notice): void => {
+    const notification = new Notification({ title, body }).on('click', () => deps.open(path));
+    latest.get(path)?.close();
+    latest.set(path, notification);
+    notification.show();
+  };
+  const notices = new Notices(notify, () => deps.texts().language);
+  const showInTray = trayOf(deps, notices);
+  const yard = new Yard({
+    ...deps,
+    onChange: (all) => {
+      deps.outbox.send('yard:changed', all);
+      showInTray(all);
+    },
+    onAlert: (cluster, alert) => notices.add(cluster, alert),
+  });
+  const wake = (): void => yard.restart(powerMonitor.isOnBatteryPower() ? 'battery' : null);
+  const sleep = (): void => yard.restart('asleep');
+  powerMonitor.on('suspend', sleep).on('resume', wake);
+  powerMonitor.on('on-battery', () => yard.restart('battery')).on('on-ac', () => yard.restart(null));
+  let network: string | undefined;
+  setInterval(() => {
+    if (!yard.watches) return;
+    const before = network;
+    network = addresses();
+    if (before === undefined || before === network) void yard.refresh();
+    else yard.restart();
+  }, AGAIN_MS);
+  // Windows shows notifications only under the identity of the installed shortcut.
+  if (process.platform === 'win32') app.setAppUserModelId('io.raftyard.app');
+  wake();
+  return yard;
+}

@@ -1,0 +1,85 @@
+/** Decides what notifications say, and when: one for each cluster at a time, with everything that has changed meanwhile. */
+import { cleaned } from '../../shared/clean.js';
+import { type Alert, type KnownCluster, keyOf, type LiveProblem } from '../../shared/live/index.js';
+import { format, type Language, msg, type Text } from '../../shared/text/index.js';
+
+const GAP_MS = 20_000;
+const MUTE_MS = 60 * 60_000;
+const MOST_LINES = 4;
+const MOST_CHARACTERS = 160;
+
+export interface Notice {
+  readonly path: string;
+  readonly title: string;
+  readonly body: string;
+}
+
+const without = (problems: readonly LiveProblem[], others: readonly LiveProblem[]): readonly LiveProblem[] =>
+  problems.filter((one) => !others.some((other) => keyOf(other) === keyOf(one)));
+
+/** What has come and gone before anybody was told is no news. */
+const merged = (first: Alert, next: Alert): Alert => ({
+  healthy: next.healthy,
+  began: [...without(first.began, next.ended), ...without(next.began, first.ended)],
+  ended: [...without(first.ended, next.began), ...without(next.ended, first.began)],
+});
+
+export class Notices {
+  readonly #waiting = new Map<string, { readonly name: string; readonly alert: Alert }>();
+  readonly #resting = new Set<string>();
+  #mute: NodeJS.Timeout | undefined;
+
+  constructor(
+    readonly show: (notice: Notice) => void,
+    readonly language: () => Language,
+  ) {}
+
+  get muted(): boolean {
+    return this.#mute !== undefined;
+  }
+
+  /** Holds notices back for an hour; what is still true then is told. */
+  set muted(on: boolean) {
+    clearTimeout(this.#mute);
+    this.#mute = on
+      ? setTimeout(() => {
+          this.muted = false;
+        }, MUTE_MS)
+      : undefined;
+    this.#flush();
+  }
+
+  add({ path, name }: Pick<KnownCluster, 'path' | 'name'>, alert: Alert): void {
+    const before = this.#waiting.get(path)?.alert;
+    this.#waiting.set(path, { name, alert: before === undefined ? alert : merged(before, alert) });
+    this.#flush();
+  }
+
+  #flush(): void {
+    const say = (text: Text): string => cleaned(format(text, this.language())).slice(0, MOST_CHARACTERS);
+    for (const [path, { name, alert }] of this.#waiting) {
+      if (this.muted || this.#resting.has(path)) continue;
+      this.#waiting.delete(path);
+      const lines = [
+        ...alert.began
+          .toSorted((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'))
+          .map(({ message }) => say(message)),
+        ...alert.ended.map(({ message }) => `${say(msg`resolved:`)} ${say(message)}`),
+      ];
+      if (lines.length === 0) continue;
+      this.#resting.add(path);
+      setTimeout(() => {
+        this.#resting.delete(path);
+        this.#flush();
+      }, GAP_MS);
+      this.show({
+        path,
+        title: `${say(name)}: ${say(alert.healthy ? msg`healthy` : msg`not healthy`)}`,
+        // Notification servers read markup, with links and images, and hosts have written parts of this.
+        body: [...lines.slice(0, MOST_LINES), ...(lines.length > MOST_LINES ? ['…'] : [])]
+          .join('\n')
+          .replaceAll('<', '‹'),
+      });
+    }
+  }
+}

@@ -1,0 +1,134 @@
+/** Every cluster that this computer knows, each with its state if it is watched. */
+import { CloseButton, Switch } from '@mantine/core';
+import { Fragment, useEffect, useState } from 'react';
+import { useTranslation } from 'react-i18next';
+import { type KnownCluster, stateOf } from '../../../shared/live/index.js';
+import { ago } from '../../../shared/snapshots/index.js';
+import { labelKind } from '../../../shared/values/index.js';
+import { openFile } from '../../commands/files.js';
+import { tell, tellError } from '../../commands/notify.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import { call, listen } from '../../lib/ipc.js';
+import { Dot, Label } from '../../ui/parts.js';
+import { ClusterPicture } from './TemplatePicture.js';
+import styles from './welcome.module.css';
+
+export function Yard() {
+  const { t } = useTranslation('yard');
+  const [all, setAll] = useState<readonly KnownCluster[]>([]);
+  useEffect(() => {
+    call('yard:list').then(setAll, tellError);
+    return listen('yard:changed', setAll);
+  }, []);
+  if (all.length === 0) return null;
+  return (
+    <section aria-labelledby="yard">
+      <h2 id="yard" className={styles.section}>
+        {t('title')}
+      </h2>
+      <ul className={styles.yard}>
+        {all.map((cluster) => (
+          <Card key={cluster.path} cluster={cluster} />
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function Card({ cluster }: { readonly cluster: KnownCluster }) {
+  const { t } = useTranslation('yard');
+  const say = useSay();
+  const { path, name, label, watch, glance, error } = cluster;
+  const { tone, text } = stateOf(cluster);
+  const [finding, ...more] = error === null ? (glance?.findings ?? []) : [error];
+  const setWatch = async (on: boolean): Promise<void> => {
+    await call('yard:watch', { path, on });
+    if (on) tell(t('watched', { name }));
+  };
+  return (
+    <li className={styles.cluster} data-label={label && labelKind(label)} data-testid="known-cluster">
+      <div className={styles.line}>
+        <button
+          type="button"
+          className={styles.clusterName}
+          onClick={() => void openFile(path, watch !== 'off')}
+        >
+          {name}
+        </button>
+        <Label label={label} />
+        <span className={styles.state} role="status">
+          <Dot tone={tone} /> {say(text)}
+        </span>
+      </div>
+      {cluster.datacenters.length > 0 && (
+        <div className={styles.line}>
+          <ClusterPicture cluster={cluster} />
+          <Facts cluster={cluster} />
+        </div>
+      )}
+      {finding !== undefined && (
+        <p className={styles.finding} data-tone={tone}>
+          {say(finding)}
+          {more.length > 0 && ` · ${t('more', { number: more.length })}`}
+        </p>
+      )}
+      <div className={styles.line}>
+        <span className={styles.path}>
+          <bdi>{path}</bdi>
+        </span>
+        <Switch
+          size="xs"
+          label={t('watch')}
+          checked={watch !== 'off'}
+          onChange={(event) => void setWatch(event.currentTarget.checked).catch(tellError)}
+        />
+        <CloseButton
+          size="sm"
+          aria-label={t('forget', { name })}
+          title={t('forget', { name })}
+          onClick={() =>
+            void call('document:forget-recent', { path })
+              .then(() => setWatch(false))
+              .catch(tellError)
+          }
+        />
+      </div>
+    </li>
+  );
+}
+
+/** Shows what the agents say; without them, what the document does. */
+function Facts({ cluster: { glance, datacenters } }: { readonly cluster: KnownCluster }) {
+  const { t } = useTranslation('yard');
+  const language = useLanguage();
+  const facts =
+    glance === null
+      ? ([
+          ['datacenters', datacenters.length],
+          ['servers', datacenters.flatMap(({ servers }) => servers).length],
+          ['clients', datacenters.reduce((sum, { clients }) => sum + clients, 0)],
+        ] as const)
+      : ([
+          ['leader', glance.leaders.join(', ') || null],
+          ['version', glance.versions.join(', ') || null],
+          ['tolerates', glance.tolerates === null ? null : t('spare', { count: glance.tolerates })],
+          [
+            'certificates',
+            glance.certificateEnds &&
+              t('until', {
+                date: new Date(glance.certificateEnds).toLocaleDateString(language, { dateStyle: 'medium' }),
+              }),
+          ],
+          ['snapshot', glance.savedAt && ago(glance.savedAt, Date.now(), language)],
+        ] as const);
+  return (
+    <dl className={styles.facts}>
+      {facts.map(([what, value]) => (
+        <Fragment key={what}>
+          <dt className="muted">{t(what)}</dt>
+          <dd>{value ?? '–'}</dd>
+        </Fragment>
+      ))}
+    </dl>
+  );
+}

@@ -1,0 +1,95 @@
+/** A production cluster in daily use, and in the background with a real notification server. */
+import { beforeEach, expect } from 'vitest';
+import { afterEarlierTests } from '../integration/steps.js';
+import { rangeDocument, rootScript } from '../integration/support.js';
+import { notifications } from './desktop.js';
+import { appOnRange } from './fixture.js';
+
+const LONG = { timeout: 120_000, interval: 500 };
+let desktop: Awaited<ReturnType<typeof notifications>>;
+const it = appOnRange(async () => {
+  desktop = await notifications();
+  return {
+    env: desktop.env,
+    args: ['--password-store=basic'],
+    end: desktop.close,
+    user: 'op',
+    change: (text) => `${text.replace(/^name: .*/m, 'name: shop')}label: production\n`,
+  };
+});
+const on = async (host: string, script: string): Promise<string> =>
+  await rootScript(await rangeDocument(), host, script);
+/** Logins of the app on all hosts. */
+const logins = async (): Promise<number> =>
+  (
+    await Promise.all(
+      ['docker01', 'docker02', 'docker03'].map((host) =>
+        on(host, 'cat /proc/[0-9]*/cmdline 2>/dev/null; true'),
+      ),
+    )
+  )
+    .join()
+    .match(/: op \[priv\]/g)?.length ?? 0;
+beforeEach(afterEarlierTests);
+
+it('is raised only after its name is typed', async ({ page, plan, main }) => {
+  await plan.make();
+  await plan.confirmAll();
+  await plan.applyButton.click();
+  const name = page.getByTestId('production-name');
+  await name.fill('shoe');
+  await name.press('Enter');
+  await name.press('Escape');
+  expect(await plan.ended()).toBe('cancelled');
+  expect(await on('docker01', 'docker ps -aq; ls /opt')).toBe('');
+  await plan.applyButton.click();
+  await name.fill('shop');
+  await name.press('Enter');
+  expect(await plan.ended()).toBe('done');
+  await main.healthy();
+});
+
+it('is watched over one connection, and over none on battery or asleep', async ({ app, page }) => {
+  await app.electron.evaluate(({ Tray }) => {
+    const set = Tray.prototype.setContextMenu;
+    // A tray cannot be asked for its menu.
+    Tray.prototype.setContextMenu = function (menu) {
+      process.env['TRAY'] = menu?.items.map(({ label }) => label).join();
+      set.call(this, menu);
+    };
+  });
+  await app.menu('close-document');
+  const card = page.getByTestId('known-cluster');
+  await card.getByText('not watched').waitFor();
+  await card.getByText('Watch', { exact: true }).click();
+  await expect
+    .poll(() => card.textContent(), LONG)
+    .toMatch(/production healthy.*Leadernode\d.*Can lose1 server/);
+  await expect.poll(logins, LONG).toBe(1);
+  for (const [pause, resume] of [
+    ['on-battery', 'on-ac'],
+    ['suspend', 'resume'],
+  ] as const) {
+    await app.electron.evaluate(({ powerMonitor }, event) => powerMonitor.emit(event), pause);
+    await card.getByText('paused').waitFor();
+    await expect.poll(logins, LONG).toBe(0);
+    await app.electron.evaluate(({ powerMonitor }, event) => powerMonitor.emit(event), resume);
+    await card.getByText('Leader').waitFor();
+  }
+});
+
+it('tells of a dead server without a window, and a click opens the problems', async ({ app }) => {
+  // That this Consul is out of support, if it is: once, although the watch began three times.
+  expect((await desktop.read()).length).toBeLessThan(2);
+  await app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
+  await on('docker01', 'docker kill consul01');
+  await expect.poll(desktop.shown, LONG).toBe(1);
+  expect(await app.electron.evaluate(() => process.env['TRAY'])).toContain('shop: not healthy');
+  const [page] = await Promise.all([app.electron.waitForEvent('window'), desktop.click()]);
+  await page
+    .getByTestId(/^problem-/)
+    .filter({ hasText: 'node1' })
+    .first()
+    .waitFor(LONG);
+  expect((await desktop.read()).join()).toContain('node1');
+});

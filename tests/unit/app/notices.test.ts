@@ -1,0 +1,45 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { Notices } from '../../../src/main/app/notices.js';
+import { problem } from '../../../src/shared/live/index.js';
+import { msg } from '../../../src/shared/text/index.js';
+
+let shown: string[];
+let notices: Notices;
+const failed = (node: string) => problem('node-failed', { datacenter: 'dc1', node }, msg`${node}`);
+const tell = (name: string, began: string[], ended: string[] = []): void =>
+  notices.add({ path: name, name }, { healthy: false, began: began.map(failed), ended: ended.map(failed) });
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  shown = [];
+  notices = new Notices(
+    ({ path, body }) => shown.push(`${path} ${body}`),
+    () => 'en',
+  );
+});
+afterEach(() => void vi.useRealTimers());
+
+it('tells the first change of each cluster at once, and the next ones together', () => {
+  tell('shop', []);
+  tell('shop', ['a']);
+  tell('shop', ['b']);
+  tell('bank', ['x']);
+  tell('shop', ['c'], ['a']);
+  expect(shown).toEqual(['shop a', 'bank x']);
+  vi.runAllTimers();
+  expect(shown.slice(2)).toEqual(['shop b\nc\nresolved: a']);
+});
+
+it('tells after a pause only what is still true', () => {
+  notices.muted = true;
+  tell('shop', ['a', 'b']);
+  tell('shop', [], ['a']);
+  expect(shown).toEqual([]);
+  vi.runAllTimers();
+  expect(shown).toEqual(['shop b']);
+});
+
+it('lets no host write markup', () => {
+  tell('shop', ['<a href="https://example.org">mend it</a>']);
+  expect(shown).toEqual([expect.not.stringContaining('<')]);
+});
