@@ -116,6 +116,17 @@ describe('a cluster that is secured by one switch', () => {
     expect((await consulUi.ask('GET', '/v1/kv/from-the-page?raw')).text).toBe('x');
   });
 
+  it('has a key written from the key browser', async ({ page, main, services }) => {
+    await main.show('Services');
+    await services.tab('Key/value');
+    for (const name of ['Read-only', 'from-the-page', 'Edit …'])
+      await page.getByRole('button', { name }).click();
+    await page.getByLabel('Value').fill('with a token');
+    for (const name of ['Show the difference', 'Write 1 change'])
+      await page.getByRole('button', { name }).click();
+    await page.getByTestId('kv-value').getByText('with a token').waitFor();
+  });
+
   it('gets a new management token where one asks for it, and goes on', async ({ page, main, plan }) => {
     const old = await kept('acl-management');
     await main.show('Topology');

@@ -1,4 +1,7 @@
 /** A production cluster in daily use, and in the background with a real notification server. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { beforeEach, expect } from 'vitest';
 import { afterEarlierTests } from '../integration/steps.js';
 import { rangeDocument, rootScript } from '../integration/support.js';
@@ -19,6 +22,7 @@ const it = appOnRange(async () => {
 });
 const on = async (host: string, script: string): Promise<string> =>
   await rootScript(await rangeDocument(), host, script);
+const kv = (command: string): Promise<string> => on('docker01', `docker exec consul01 consul kv ${command}`);
 /** Logins of the app on all hosts. */
 const logins = async (): Promise<number> =>
   (
@@ -49,6 +53,67 @@ it('is raised only after its name is typed', async ({ page, plan, main }) => {
   await main.healthy();
 });
 
+it('has a key edited, overwrites nobody unseen, and takes the edit back', async ({
+  page,
+  main,
+  services,
+}) => {
+  const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  await kv('put -flags=18446744073709551615 app/web/colour red');
+  await main.show('Services');
+  await services.tab('Key/value');
+  await page.getByRole('searchbox').fill('COL');
+  await click('app/web/colour');
+  const unasked =
+    await page.evaluate(`raftyard.invoke('kv:plan', { datacenter: 'dc1', wish: { kind: 'set', key: 'x', text: '', seen: null } })
+    .then(({ value: { id } }) => raftyard.invoke('kv:write', { id }))`);
+  expect(unasked).toMatchObject({ error: { code: 'usage' } });
+  await click('Read-only');
+  await click('Edit …');
+  await page.getByLabel('Value').fill('蓝');
+  await click('Show the difference');
+  await page.getByText('-red').waitFor();
+  await kv('put -flags=18446744073709551615 app/web/colour green');
+  await click('Write 1 change');
+  await click('Compare again');
+  await page.getByText('not as you last saw it').waitFor();
+  expect(await kv('get app/web/colour')).toBe('green');
+  await click('Write 1 change');
+  await page.getByTestId('kv-value').getByText('蓝').waitFor();
+  expect(await kv('get -detailed app/web/colour')).toContain('18446744073709551615');
+  for (const name of ['Your edits', 'Undo …', 'Write 1 change']) await click(name);
+  await page.getByTestId('kv-value').getByText('green').waitFor();
+});
+
+it('imports keys, exports them as Consul does, and names who holds a lock', async ({ app, page, file }) => {
+  const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  const path = join(file.folder, 'keys.json');
+  writeFileSync(
+    path,
+    JSON.stringify(
+      Array.from({ length: 150 }, (_, flags) => ({ key: `many/${flags}`, flags, value: '/wA=' })),
+    ),
+  );
+  await app.answerOpenDialog(path);
+  await app.answerSaveDialog(path);
+  for (const name of ['Import …', 'Write 150 changes', 'Export folder …']) await click(name);
+  await page.getByText('Exported to').waitFor();
+  expect(readFileSync(path, 'utf8').trim()).toBe(await kv('export'));
+  expect(await kv('get -base64 many/149')).toBe('/wA=');
+  for (const name of ['Your edits', 'Undo …', 'Write 150 changes'])
+    await page.getByRole('button', { name }).first().click();
+  await page.getByTestId('production-name').fill('shop');
+  await page.keyboard.press('Enter');
+  await expect.poll(() => kv('get -keys'), LONG).toBe('app/');
+  const { ID } = JSON.parse(
+    await on('docker02', `curl -s -X PUT -d '{"Name":"cron"}' http://127.0.0.1:8500/v1/session/create`),
+  );
+  await kv(`put -acquire -session=${ID} app/lock mine`);
+  await click('Sessions and locks');
+  await page.getByRole('row', { name: /cron node2 .* app\/lock/ }).waitFor();
+  await page.keyboard.press('Escape');
+});
+
 it('is watched over one connection, and over none on battery or asleep', async ({ app, page }) => {
   await app.electron.evaluate(({ Tray }) => {
     const set = Tray.prototype.setContextMenu;
@@ -61,7 +126,7 @@ it('is watched over one connection, and over none on battery or asleep', async (
   await app.menu('close-document');
   const card = page.getByTestId('known-cluster');
   await card.getByText('not watched').waitFor();
-  await card.getByText('Watch', { exact: true }).click();
+  await card.getByRole('switch').click();
   await expect
     .poll(() => card.textContent(), LONG)
     .toMatch(/production healthy.*Leadernode\d.*Can lose1 server/);

@@ -39,6 +39,7 @@ export function systemDialogs(window: () => BrowserWindow, texts: () => Texts): 
       });
       return canceled || filePaths.length === 0 ? null : filePaths;
     },
+    openKeys: () => first({ properties: ['openFile'], filters: [{ name: 'JSON', extensions: ['json'] }] }),
     chooseFolder: () => first({ properties: ['openDirectory', 'createDirectory'] }),
     saveTopology: (defaultPath) => save({ defaultPath, filters: [topologies()] }),
     saveAs: (defaultPath, extension) =>

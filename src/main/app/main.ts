@@ -9,6 +9,7 @@ import { documentHandlers, openDocument } from '../ipc/documents.js';
 import { exportHandlers } from '../ipc/exports.js';
 import { openGateway } from '../ipc/gateway.js';
 import { hostHandlers } from '../ipc/hosts.js';
+import { keyHandlers } from '../ipc/keys.js';
 import { LiveSession } from '../ipc/live.js';
 import { Questions, questionHandlers } from '../ipc/questions.js';
 import { rangeHandlers } from '../ipc/range.js';
@@ -194,6 +195,7 @@ function start(): void {
       ...snapshotHandlers(cluster, tasks),
       ...rangeHandlers(tasks, dialogs),
       ...live.handlers(),
+      ...keyHandlers(cluster, live.watched, dialogs, window),
       ...yard.handlers(),
       ...consulUiHandlers(consulUi),
       ...exportHandlers(dialogs),

@@ -4,6 +4,7 @@ export { imageFolder } from './operations/fetch-image.js';
 export { isOnHost } from './operations/host-snapshots.js';
 export { imageVersions } from './operations/image-versions/index.js';
 export { ClusterOperations } from './operations/index.js';
+export { Keys } from './operations/keys.js';
 export { lookUp } from './operations/lookup.js';
 export { setMaintenance } from './operations/maintenance.js';
 export { agentLogs, containerOperation, readKv, readKvValue } from './operations/node/index.js';

@@ -12,10 +12,11 @@ import { recipientOf, TOKEN_HEADER, type TokenSource, verified } from './authori
 import { type AutopilotApi, autopilotMethods } from './autopilot.js';
 import { execHttp } from './exec-http.js';
 import { type KeyringApi, keyringMethods } from './keyring.js';
+import { type KvApi, kvMethods } from './kv.js';
 import { type LookupApi, lookupMethods } from './lookup.js';
 import { type MembershipApi, membershipMethods } from './membership.js';
 import { type Metrics, metricsAnswer } from './metrics.js';
-import { datacenterQuery, type OtherDatacenter } from './other-datacenter.js';
+import { datacenterQuery, type OtherDatacenter, placeQuery } from './other-datacenter.js';
 import { ABSENT, Absent, LIMITED, refusalOf, Unreadable, unexpectedForm } from './refusals.js';
 import {
   type AutopilotHealth,
@@ -24,8 +25,6 @@ import {
   coordinatesAnswer,
   type HealthCheck,
   instancesAnswer,
-  keysAnswer,
-  kvAnswer,
   leaderAnswer,
   type Member,
   membersAnswer,
@@ -101,18 +100,12 @@ export interface NodeCoordinateAnswer {
   };
 }
 
-export interface KvEntry {
-  readonly base64: string;
-  readonly modifyIndex: number;
-  /** 64-bit integer in decimal digits. */
-  readonly flags: string;
-}
-
 /** All methods throw {@link RaftyardError} `consul-api`, or the errors of the host connection. */
 export interface ConsulApi
   extends AclApi,
     AutopilotApi,
     KeyringApi,
+    KvApi,
     LookupApi,
     MembershipApi,
     ServicesApi,
@@ -161,16 +154,10 @@ export interface ConsulApi
       }[]
     | null
   >;
-  /** Returns the keys below a prefix, up to the next `/`: folders end with `/`. */
-  kvKeys(prefix: string, from?: OtherDatacenter): Promise<string[]>;
-  /** Returns the stored value; null if the key does not exist. */
-  kvRead(key: string, from?: OtherDatacenter): Promise<KvEntry | null>;
   /** Makes the agent reload its configuration. */
   reload(): Promise<void>;
   version(): Promise<string>;
 }
-
-const keyPath = (key: string): string => `/v1/kv/${key.split('/').map(encodeURIComponent).join('/')}`;
 
 /** Connections whose sshd refused TCP forwarding; later requests do not try it again. */
 const BY_EXEC = new WeakSet<HostConnection>();
@@ -178,16 +165,9 @@ const BY_EXEC = new WeakSet<HostConnection>();
 /** Time on top of Consul's own limit, which adds up to a sixteenth (https://developer.hashicorp.com/consul/api-docs/features/blocking). */
 const WAIT_SLACK_MS = 5000;
 
-/** Any server answers for the local datacenter; for another datacenter, its leader does. */
-const placeQuery = (from: OtherDatacenter | undefined): string =>
-  from === undefined ? 'stale' : `dc=${encodeURIComponent(from.datacenter)}`;
-
 function waitQuery(wait: Wait | undefined): string {
   return wait === undefined ? '' : `&index=${wait.index}&wait=${Math.round(wait.waitMs)}ms`;
 }
-
-/** Only 404 means a missing key: denied access is an error. */
-const NOT_FOUND: ReadonlySet<number> = new Set([404]);
 
 /**
  * Creates a client for the agent on this host, reached through the host's loopback. Endpoints:
@@ -287,11 +267,11 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     };
   }
 
-  async function orNull<T>(question: Promise<T>, absent = ABSENT): Promise<T | null> {
+  async function orNull<T>(question: Promise<T>): Promise<T | null> {
     try {
       return await question;
     } catch (error) {
-      if (error instanceof Absent && absent.has(error.status)) return null;
+      if (error instanceof Absent && ABSENT.has(error.status)) return null;
       throw error;
     }
   }
@@ -350,17 +330,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
       indexed(checksAnswer, `/v1/health/state/${state}?${placeQuery(from)}`, wait),
     coordinates: (wait) => orNull(indexed(coordinatesAnswer, '/v1/coordinate/nodes?stale', wait)),
     wanCoordinates: () => orNull(get(wanCoordinatesAnswer, '/v1/coordinate/datacenters?stale')),
-    async kvKeys(prefix, from) {
-      const path = `${keyPath(prefix)}?keys&separator=%2F&${placeQuery(from)}`;
-      return (await orNull(get(keysAnswer, path), NOT_FOUND)) ?? [];
-    },
-    async kvRead(key, from) {
-      const path = `${keyPath(key)}?${placeQuery(from)}`;
-      const [entry] = (await orNull(get(kvAnswer, path), NOT_FOUND)) ?? [];
-      return entry === undefined
-        ? null
-        : { base64: entry.Value ?? '', modifyIndex: entry.ModifyIndex, flags: entry.Flags };
-    },
+    ...kvMethods({ send, get, put, read, refuse }),
     ...aclMethods({ send, get, put, read, refuse }),
     ...autopilotMethods({ send, get, put, read, refuse }, host),
     ...keyringMethods({ send, get, put, read, refuse }, host),

@@ -6,3 +6,7 @@ export interface OtherDatacenter {
 /** Returns the `?dc=` query for a datacenter; empty for the local one. */
 export const datacenterQuery = (place: OtherDatacenter | undefined): string =>
   place === undefined ? '' : `?dc=${encodeURIComponent(place.datacenter)}`;
+
+/** Any server answers for the local datacenter; for another datacenter, its leader does. */
+export const placeQuery = (from: OtherDatacenter | undefined): string =>
+  from === undefined ? 'stale' : `dc=${encodeURIComponent(from.datacenter)}`;

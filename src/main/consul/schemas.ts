@@ -196,17 +196,6 @@ export const check = z
 export const checksAnswer = list(check);
 export type HealthCheck = z.output<typeof checksAnswer>[number];
 
-export const kvAnswer = z
-  .array(
-    z.object({
-      Value: text.nullable(),
-      ModifyIndex: number,
-      /** 64-bit integer, beyond the 53 bits of a JavaScript number. */
-      Flags: integers,
-    }),
-  )
-  .min(1);
-
 export const keysAnswer = z.array(text);
 
 /** Service name → tags of its instances. */

@@ -10,6 +10,8 @@ export interface Dialogs {
   openKit(): Promise<string | null>;
   /** The CA's certificate and key, in one file or two. */
   openCa(): Promise<readonly string[] | null>;
+  /** What `consul kv export` wrote. */
+  openKeys(): Promise<string | null>;
   chooseFolder(): Promise<string | null>;
   saveAs(suggestedName: string, extension: string): Promise<string | null>;
 }

@@ -105,11 +105,14 @@ export class LiveSession {
     this.#topology = null;
   }
 
+  /** Returns the document that is being watched. @throws RaftyardError usage */
+  readonly watched = (): Topology => {
+    if (this.#topology === null) throw new RaftyardError('usage', msg`no cluster is being watched`);
+    return this.#topology;
+  };
+
   handlers() {
-    const now = (): Topology => {
-      if (this.#topology === null) throw new RaftyardError('usage', msg`no cluster is being watched`);
-      return this.#topology;
-    };
+    const now = this.watched;
     return {
       'live:start': async ({ text }) => {
         await this.start(text);
@@ -147,9 +150,10 @@ export class LiveSession {
         this.#streams.get(stream)?.abort();
         return undefined;
       },
-      'kv:list': ({ datacenter, prefix, through }) => {
+      'kv:list': ({ datacenter, prefix, through, search }) => {
         const topology = now();
-        const list = (context: UseCaseContext) => readKv(topology, datacenter, prefix, context, through);
+        const list = (context: UseCaseContext) =>
+          readKv(topology, datacenter, prefix, context, through, search);
         return this.#cluster.ask(topology, list, { unlock: false });
       },
       'kv:value': ({ datacenter, key, through }) => {

@@ -55,6 +55,28 @@ export function useTask(kind: string): Task {
   return { running, note, error, run, cancel };
 }
 
+/** Asks once, and whenever the question changes or `again` is called; neither answer nor error while it waits. */
+export function useAnswer<T>(question: () => Promise<T>): {
+  readonly answer?: T;
+  readonly error?: ErrorEnvelope;
+  again(): void;
+} {
+  const [state, setState] = useState<{ answer?: T; error?: ErrorEnvelope }>({});
+  const turn = useRef(0);
+  const again = useCallback(() => {
+    const own = ++turn.current;
+    setState({});
+    void question()
+      .then(
+        (answer) => ({ answer }),
+        (error: unknown) => ({ error: toEnvelope(error) }),
+      )
+      .then((next) => own === turn.current && setState(next));
+  }, [question]);
+  useEffect(again, [again]);
+  return { ...state, again };
+}
+
 /** Interval between readings: a reading costs the agents more than the live view does. */
 const AGAIN_MS = 3000;
 

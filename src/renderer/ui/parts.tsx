@@ -1,7 +1,7 @@
 /** Small components shared by all views. */
 
 import { ActionIcon, Button, type ButtonProps, Progress } from '@mantine/core';
-import { CircleAlert, CloudOff, FolderOpen, Radio } from 'lucide-react';
+import { CircleAlert, CloudOff, FolderOpen, Lock, LockOpen, Radio } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { ErrorEnvelope } from '../../shared/errors.js';
@@ -212,5 +212,35 @@ export function ChooseKeyFile({ onChoose }: { onChoose(path: string): void }) {
     >
       <FolderOpen size={15} />
     </ActionIcon>
+  );
+}
+
+interface AllowChangesProps {
+  /** null: read-only. */
+  readonly until: string | number | null;
+  readonly testId: string;
+  onAllow(allow: boolean): Promise<void>;
+}
+
+/** Switches a view between read-only and a limited time for changes. */
+export function AllowChanges({ until, testId, onAllow }: AllowChangesProps) {
+  const { t, i18n } = useTranslation('consulUi');
+  const locked = until === null;
+  return (
+    <Button
+      size="compact-sm"
+      variant={locked ? 'default' : 'filled'}
+      color={locked ? 'gray' : 'orange'}
+      leftSection={locked ? <Lock size={13} /> : <LockOpen size={13} />}
+      title={t(locked ? 'changes.allowHint' : 'changes.stopHint')}
+      onClick={() => void onAllow(locked).catch(tellError)}
+      data-testid={testId}
+    >
+      {locked
+        ? t('changes.readOnly')
+        : t('changes.allowed', {
+            time: new Date(until).toLocaleTimeString(i18n.language, { hour: '2-digit', minute: '2-digit' }),
+          })}
+    </Button>
   );
 }

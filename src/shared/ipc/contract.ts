@@ -7,6 +7,7 @@ import { z } from 'zod';
 import type { AutopilotValues } from '../consul/index.js';
 import type { ErrorEnvelope } from '../errors.js';
 import type { KnownCluster } from '../live/glance.js';
+import type { KeyChange, KeyEdit, KeySession } from '../live/keys.js';
 import type { LookupResult } from '../live/lookup.js';
 import type { LiveEvent, LiveSnapshot } from '../live/types.js';
 import type { HostCheck } from '../plan/checks/index.js';
@@ -80,6 +81,9 @@ const bucket = z.strictObject({
 });
 /** A snapshot of a cluster, by its name in a list: never a path. */
 const snapshot = { task, text: documentText, name: name.regex(/^[^/\\]+$/) };
+const prefix = z.string().max(4096);
+/** Consul's largest value, in base64. */
+const value = z.string().max(700_000).nullable();
 const nothing = z.undefined();
 
 /** A channel: request schema and response type. */
@@ -335,7 +339,8 @@ export const channels = {
   'kv:list': ask(
     z.strictObject({
       datacenter: name,
-      prefix: z.string().max(4096),
+      prefix,
+      search: prefix.optional(),
       through: name.optional(),
     }),
   ).answers<KvListing>(),
@@ -346,6 +351,24 @@ export const channels = {
       through: name.optional(),
     }),
   ).answers<KvValue | null>(),
+  /** Returns until when keys may be changed, in milliseconds since the epoch; null: they are read-only. */
+  'kv:allow': ask(z.strictObject({ allow: z.boolean().optional() })).answers<number | null>(),
+  /** Returns what a wish would change. `text: null` deletes; an import asks for its file, and returns null if that is dismissed. */
+  'kv:plan': ask(
+    z.strictObject({
+      datacenter: name,
+      wish: z.discriminatedUnion('kind', [
+        z.strictObject({ kind: z.literal('set'), key: path, text: value, seen: value }),
+        z.strictObject({ kind: z.literal('undo'), edit: task }),
+        z.strictObject({ kind: z.literal('import') }),
+      ]),
+    }),
+  ).answers<{ readonly id: string; readonly changes: readonly KeyChange[] } | null>(),
+  'kv:write': ask(z.strictObject({ id: task })),
+  'kv:edits': ask(z.strictObject({ datacenter: name })).answers<readonly KeyEdit[]>(),
+  'kv:sessions': ask(z.strictObject({ datacenter: name, prefix })).answers<readonly KeySession[]>(),
+  /** Asks for a file, and returns its path; null if dismissed. */
+  'kv:export': ask(z.strictObject({ datacenter: name, prefix })).answers<string | null>(),
 
   'consul-ui:show': ask(
     z.strictObject({
@@ -406,6 +429,8 @@ export interface Events {
   'yard:changed': readonly KnownCluster[];
   'live:snapshot': LiveSnapshot;
   'live:events': readonly LiveEvent[];
+  /** The time for changes to keys is over. */
+  'kv:forbidden': undefined;
   'logs:lines': { readonly stream: string; readonly lines: readonly LogLine[] };
   'logs:ended': { readonly stream: string; readonly error?: ErrorEnvelope };
   'consul-ui:state': ConsulUiState;

@@ -279,4 +279,6 @@ export interface KvValue {
   readonly modifyIndex: number;
   /** Unsigned 64-bit integer, in decimal. */
   readonly flags: string;
+  /** ID of the session that holds its lock. */
+  readonly session?: string;
 }

@@ -5,6 +5,7 @@ export * from './coordinates.js';
 export { diffLive } from './diff.js';
 export * from './flaps.js';
 export * from './glance.js';
+export * from './keys.js';
 export * from './lookup.js';
 export * from './lookup-name.js';
 export * from './lookup-words.js';

@@ -3,7 +3,6 @@ import { createServer, get, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { CHANGES_MS, Changes } from '../../../src/main/app/consul-ui/changes.js';
 import { errorPage } from '../../../src/main/app/consul-ui/error-page.js';
 import {
   answerHeaders,
@@ -15,6 +14,7 @@ import {
 import { ServerPool, serversOf } from '../../../src/main/app/consul-ui/servers.js';
 import { admit, Tunnel, tunnelName } from '../../../src/main/app/consul-ui/tunnel.js';
 import type { HostConnection, HostConnector } from '../../../src/main/host/types.js';
+import { CHANGES_MS, Changes } from '../../../src/main/ipc/changes.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
 import { visit } from '../../visit.js';

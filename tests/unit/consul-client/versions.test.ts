@@ -100,16 +100,17 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     ],
     kvKeys: [(consul) => consul.kvKeys(''), '/v1/kv/', [0]],
     kvRead: [(consul) => consul.kvRead('app/name'), '/v1/kv/app/name', [0, 'ModifyIndex']],
+    kvTree: [(consul) => consul.kvTree('app/name'), '/v1/kv/app/name', [0, 'ModifyIndex']],
     countKeys: [(consul) => consul.countKeys(), '/v1/kv/', [0]],
     aclPolicies: [(consul) => consul.aclPolicies(), '/v1/acl/policies', [0, 'ID']],
     aclTokens: [(consul) => consul.aclTokens(), '/v1/acl/tokens', [0, 'AccessorID']],
     aclSelf: [(consul) => consul.aclSelf(), '/v1/acl/token/self', ['SecretID']],
     aclToken: [(consul) => consul.aclToken('self'), '/v1/acl/token/self', ['AccessorID']],
   };
-/** They change something, or answer with a stream of bytes. */
+/** They change something, or answer with a stream of bytes. Of sessions there is no recording: tests/e2e/yard.test.ts reads real ones. */
 const OTHERS =
   'aclBootstrap aclDeleteToken aclPutPolicy aclPutToken changeKeyring deregisterNode forceLeave join leave reload removePeer ' +
-  'restoreSnapshot setAgentToken setAutopilot setMaintenance snapshot transferLeader';
+  'kvCommit sessions restoreSnapshot setAgentToken setAutopilot setMaintenance snapshot transferLeader';
 
 /** The answer without one of its fields, or with something else in its place. */
 function without(answered: unknown, [...path]: Path, instead?: object): unknown {

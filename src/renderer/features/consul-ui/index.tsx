@@ -1,14 +1,5 @@
 import { ActionIcon, Button, Select } from '@mantine/core';
-import {
-  ArrowLeft,
-  ArrowRight,
-  ExternalLink,
-  House,
-  Lock,
-  LockOpen,
-  PanelsTopLeft,
-  RotateCw,
-} from 'lucide-react';
+import { ArrowLeft, ArrowRight, ExternalLink, House, PanelsTopLeft, RotateCw } from 'lucide-react';
 import { type ReactNode, useCallback, useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
@@ -21,7 +12,7 @@ import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useQuestions } from '../../stores/questions.js';
 import { useUi } from '../../stores/ui.js';
-import { EmptyState, ErrorNote, NotWatching } from '../../ui/parts.js';
+import { AllowChanges, EmptyState, ErrorNote, NotWatching } from '../../ui/parts.js';
 import styles from './consul-ui.module.css';
 
 /**
@@ -29,12 +20,11 @@ import styles from './consul-ui.module.css';
  * SSH; no port is opened for it.
  */
 export function ConsulUiView() {
-  const { t, i18n } = useTranslation('consulUi');
+  const { t } = useTranslation('consulUi');
   const topology = useDocument((state) => state.model.topology);
   const absent = useLive((state) => clusterPresence(state) === 'absent');
   const [node, setNode] = useState<string | null>(null);
   const { place, state, error, retry } = useConsulUi(topology !== undefined && !absent, node);
-  const changesUntil = state?.changesUntil ?? null;
   const servers =
     topology?.datacenters.flatMap((dc) =>
       dc.nodes.filter(({ role }) => role === 'server').map(({ name }) => `${dc.name}/${name}`),
@@ -78,24 +68,11 @@ export function ConsulUiView() {
             ...servers.map((name) => ({ value: name, label: name })),
           ]}
         />
-        <Button
-          size="compact-sm"
-          variant={changesUntil === null ? 'default' : 'filled'}
-          color={changesUntil === null ? 'gray' : 'orange'}
-          leftSection={changesUntil === null ? <Lock size={13} /> : <LockOpen size={13} />}
-          title={t(changesUntil === null ? 'changes.allowHint' : 'changes.stopHint')}
-          onClick={() => call('consul-ui:changes', { allow: changesUntil === null }).catch(tellError)}
-          data-testid="consul-ui-changes"
-        >
-          {changesUntil === null
-            ? t('changes.readOnly')
-            : t('changes.allowed', {
-                time: new Date(changesUntil).toLocaleTimeString(i18n.language, {
-                  hour: '2-digit',
-                  minute: '2-digit',
-                }),
-              })}
-        </Button>
+        <AllowChanges
+          until={state?.changesUntil ?? null}
+          onAllow={(allow) => call('consul-ui:changes', { allow })}
+          testId="consul-ui-changes"
+        />
         <Tool label={t('browser')} onClick={() => call('consul-ui:open-in-browser').catch(tellError)}>
           <ExternalLink size={16} />
         </Tool>

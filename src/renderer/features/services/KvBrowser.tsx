@@ -1,13 +1,19 @@
-import { Anchor, Breadcrumbs, Button, Loader } from '@mantine/core';
+import { Anchor, Breadcrumbs, Button, Group, Loader, TextInput } from '@mantine/core';
+import { useDebouncedValue } from '@mantine/hooks';
 import { Copy, Folder, KeyRound } from 'lucide-react';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
+import { cleaned } from '../../../shared/clean.js';
 import type { KvValue } from '../../../shared/ipc/index.js';
-import { copyText } from '../../commands/notify.js';
-import { EmptyState, ErrorNote } from '../../ui/parts.js';
+import { copyText, tell, tellError } from '../../commands/notify.js';
+import { call, listen } from '../../lib/ipc.js';
+import { AllowChanges, EmptyState, ErrorNote } from '../../ui/parts.js';
 import { PathLine } from './DatacenterBar.js';
+import { type KeyDialog, KeyDialogs } from './KeyDialogs.js';
 import styles from './services.module.css';
 import { crumbs, lastPart, pretty, useKv } from './useKv.js';
+
+const SMALL = { size: 'compact-sm', variant: 'default' } as const;
 
 interface KvBrowserProps {
   readonly datacenter: string;
@@ -15,12 +21,30 @@ interface KvBrowserProps {
   readonly through: string | null;
 }
 
-/** Browses Consul's key/value store as folders. Read-only: values are changed by the applications that own them. */
+/** Browses Consul's key/value store as folders. Read-only until the user allows changes. */
 export function KvBrowser({ datacenter, through }: KvBrowserProps) {
   const { t } = useTranslation('kv');
   const [prefix, setPrefix] = useState('');
   const [key, setKey] = useState<string | null>(null);
-  const { listing, value, error, loading } = useKv({ datacenter, through }, prefix, key);
+  const [typed, setTyped] = useState('');
+  const [search] = useDebouncedValue(typed, 250);
+  const [dialog, setDialog] = useState<KeyDialog | null>(null);
+  const [until, setUntil] = useState<number | null>(null);
+  useEffect(() => {
+    call('kv:allow', {}).then(setUntil, tellError);
+    return listen('kv:forbidden', () => setUntil(null));
+  }, []);
+  const { listing, value, error, loading } = useKv(
+    { datacenter, through, search, paused: dialog !== null },
+    prefix,
+    key,
+  );
+  const allow = (on: boolean): Promise<void> => call('kv:allow', { allow: on }).then(setUntil);
+  const locked = until === null;
+  const save = async (): Promise<void> => {
+    const path = await call('kv:export', { datacenter, prefix });
+    if (path !== null) tell(t('exported', { path }));
+  };
   const go = (next: string): void => {
     setPrefix(next);
     setKey(null);
@@ -28,9 +52,44 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
   return (
     <>
       {listing !== null && <PathLine path={listing.path} />}
+      <Group gap={8} className={styles.bar}>
+        <AllowChanges until={until} onAllow={allow} testId="kv-changes" />
+        <Button {...SMALL} disabled={locked} onClick={() => setDialog({ kind: 'edit', value: null })}>
+          {t('new')}
+        </Button>
+        <Button {...SMALL} disabled={locked} onClick={() => setDialog({ kind: 'import' })}>
+          {t('import')}
+        </Button>
+        <Button {...SMALL} onClick={() => void save().catch(tellError)}>
+          {t('export')}
+        </Button>
+        <Button {...SMALL} ml="auto" onClick={() => setDialog({ kind: 'edits' })}>
+          {t('edits')}
+        </Button>
+        <Button {...SMALL} onClick={() => setDialog({ kind: 'sessions' })}>
+          {t('sessions')}
+        </Button>
+      </Group>
+      {dialog !== null && (
+        <KeyDialogs
+          dialog={dialog}
+          datacenter={datacenter}
+          prefix={prefix}
+          onClose={() => setDialog(null)}
+          lock={locked ? <AllowChanges until={until} onAllow={allow} testId="kv-changes-again" /> : null}
+        />
+      )}
       <div className={styles.split}>
         <div className={styles.side}>
           <div className={styles.filters}>
+            <TextInput
+              type="search"
+              size="xs"
+              aria-label={t('search')}
+              placeholder={t('search')}
+              value={typed}
+              onChange={(event) => setTyped(event.currentTarget.value)}
+            />
             <Breadcrumbs separator="/" separatorMargin={4} className={styles.crumbs}>
               <Anchor component="button" type="button" onClick={() => go('')}>
                 {t('root')}
@@ -56,7 +115,9 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
                     onClick={() => (folder ? go(entry) : setKey(entry))}
                   >
                     <Icon size={14} aria-hidden className="muted" />
-                    <span className={`${styles.rowName} mono`}>{lastPart(entry)}</span>
+                    <span className={`${styles.rowName} mono`}>
+                      {cleaned(search === '' ? lastPart(entry) : entry.slice(prefix.length))}
+                    </span>
                   </button>
                 </li>
               );
@@ -65,21 +126,28 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
             {loading && listing === null && <Loader size="sm" m="md" />}
           </ul>
         </div>
-        {key === null ? (
+        {key === null || (value === null && !loading && error === null) ? (
           <EmptyState
             icon={<KeyRound size={26} />}
             title={listing?.keys.length === 0 ? t('empty') : t('choose')}
-            text={listing?.keys.length === 0 ? t('emptyText') : t('chooseText')}
+            text={listing?.keys.length === 0 ? t(search === '' ? 'emptyText' : 'notFound') : t('chooseText')}
           />
         ) : (
-          <KvValueView name={key} value={value} />
+          <KvValueView name={key} value={value} locked={locked} open={setDialog} />
         )}
       </div>
     </>
   );
 }
 
-function KvValueView({ name, value }: { readonly name: string; readonly value: KvValue | null }) {
+interface ValueProps {
+  readonly name: string;
+  readonly value: KvValue | null;
+  readonly locked: boolean;
+  open(dialog: KeyDialog): void;
+}
+
+function KvValueView({ name, value, locked, open }: ValueProps) {
   const { t } = useTranslation('kv');
   const shown = value === null ? null : (value.text ?? value.base64);
   return (
@@ -93,15 +161,27 @@ function KvValueView({ name, value }: { readonly name: string; readonly value: K
             {t('facts', { bytes: value.bytes, index: value.modifyIndex, flags: value.flags })}
             {value.text === null && ` ${t('binary')}`}
             {value.truncated && ` ${t('cut')}`}
+            {value.session !== undefined && ` · ${t('lockedBy', { session: value.session })}`}
           </p>
-          <Button
-            size="compact-sm"
-            variant="default"
-            leftSection={<Copy size={13} />}
-            onClick={() => copyText(shown, t('copied'))}
-          >
-            {t('copy')}
-          </Button>
+          <Group gap={8}>
+            <Button {...SMALL} leftSection={<Copy size={13} />} onClick={() => copyText(shown, t('copied'))}>
+              {t('copy')}
+            </Button>
+            <Button
+              {...SMALL}
+              disabled={locked || value.text === null || value.truncated}
+              onClick={() => open({ kind: 'edit', value })}
+            >
+              {t('edit')}
+            </Button>
+            <Button
+              {...SMALL}
+              disabled={locked}
+              onClick={() => open({ kind: 'set', key: name, text: null, seen: value.base64 })}
+            >
+              {t('delete')}
+            </Button>
+          </Group>
           <pre className={styles.value} data-testid="kv-value">
             {value.text === null ? value.base64 : pretty(value.text)}
           </pre>

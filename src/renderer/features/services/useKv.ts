@@ -12,25 +12,34 @@ interface Kv {
   readonly loading: boolean;
 }
 
+interface Source {
+  readonly datacenter: string;
+  readonly through: string | null;
+  readonly search: string;
+  /** Nothing is read meanwhile, and everything at once afterwards. */
+  readonly paused: boolean;
+}
+
 /** Returns the content of a folder and the value of the selected key, refreshed while the component is mounted. */
 export function useKv(
-  { datacenter, through }: { readonly datacenter: string; readonly through: string | null },
+  { datacenter, through, search, paused }: Source,
   prefix: string,
   key: string | null,
 ): Kv {
   const [state, setState] = useState<Kv>({ listing: null, value: null, error: null, loading: true });
   useEffect(() => {
+    if (paused) return;
     setState((before) => ({ ...before, value: null, loading: true }));
     const from = { datacenter, ...(through === null ? {} : { through }) };
     return keepReading(
       async () => ({
-        listing: await call('kv:list', { ...from, prefix }),
+        listing: await call('kv:list', { ...from, prefix, search }),
         value: key === null ? null : await call('kv:value', { ...from, key }),
       }),
       (read) => setState({ ...read, error: null, loading: false }),
       (error) => setState((before) => ({ ...before, error, loading: false })),
     );
-  }, [datacenter, through, prefix, key]);
+  }, [datacenter, through, search, paused, prefix, key]);
   return state;
 }
 

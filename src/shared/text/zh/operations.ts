@@ -178,4 +178,12 @@ export const operations: Sentences = [
   ],
   ['{0} has no {1} of this cluster', '{0} 中没有此集群的 {1}'],
   ['Restore the recovery kit of this cluster.', '请用恢复包恢复此集群的密钥。'],
+  ['this is not the JSON that consul kv export writes', '这不是 consul kv export 导出的 JSON'],
+  ['a key has changed since the difference was shown', '显示差异之后，有键发生了变化'],
+  [
+    'Changes that Consul has confirmed: {0} of {1}. Compare again to see what is left.',
+    'Consul 已确认 {1} 项更改中的 {0} 项。请重新比较以查看剩余的更改。',
+  ],
+  ['{0} has more than 32 MiB: use consul kv import', '{0} 超过 32 MiB：请使用 consul kv import'],
+  ['keys are read-only: allow changes first', '键当前为只读：请先允许更改'],
 ];

@@ -1,5 +1,7 @@
 /** Reads a datacenter's keys and values. */
+
 import type { KvListing, KvValue } from '../../../../shared/ipc/types.js';
+import { textOfValue } from '../../../../shared/live/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { HostContext } from '../../../host/with-host.js';
 import { askAgent, otherDatacenter, pathTo, type Whom } from '../../sessions/chosen-agent.js';
@@ -16,6 +18,7 @@ const whom = (datacenter: string, through: string | undefined): Whom =>
  * Returns the keys one level below a prefix, at most 5,000; deeper levels appear as folders that end with `/`. Any server answers, with or
  * without a leader (https://developer.hashicorp.com/consul/api-docs/kv); for a datacenter other than the agent's, its leader does.
  * @param through node whose agent is queried; default: a server of the datacenter
+ * @param search instead, the keys at any depth whose names contain this, in any case
  * @throws RaftyardError usage, consul-api, and connection errors
  */
 export async function readKv(
@@ -24,23 +27,16 @@ export async function readKv(
   prefix: string,
   context: HostContext,
   through?: string,
+  search = '',
 ): Promise<KvListing> {
   return await askAgent(topology, whom(datacenter, through), context, async (asked) => {
-    const [keys, path] = await Promise.all([
-      asked.api.kvKeys(prefix, otherDatacenter(asked, datacenter)),
+    const [all, path] = await Promise.all([
+      asked.api.kvKeys(prefix, otherDatacenter(asked, datacenter), search !== ''),
       pathTo(topology, asked, datacenter),
     ]);
+    const keys = all.filter((key) => key.toLowerCase().includes(search.toLowerCase()));
     return { prefix, keys: keys.slice(0, MOST_KEYS), truncated: keys.length > MOST_KEYS, path };
   });
-}
-
-/** Decodes UTF-8; null if it is invalid. */
-function utf8(bytes: Buffer): string | null {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    return null;
-  }
 }
 
 /**
@@ -64,11 +60,12 @@ export async function readKvValue(
   return {
     key,
     // The cut may split a character, so the whole value is validated.
-    text: truncated ? (utf8(whole) === null ? null : bytes.toString('utf8')) : utf8(bytes),
+    text: textOfValue(entry.base64) === null ? null : bytes.toString('utf8'),
     base64: bytes.toString('base64'),
     bytes: whole.length,
     truncated,
     modifyIndex: entry.modifyIndex,
     flags: entry.flags,
+    ...(entry.session === undefined ? {} : { session: entry.session }),
   };
 }

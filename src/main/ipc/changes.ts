@@ -1,4 +1,4 @@
-/** Temporary permission for the Consul UI to make changes, granted by the user. */
+/** Temporary permission for the Consul UI or the key browser to make changes, granted by the user. */
 
 /** Limited, so that write access ends even if the user forgets about it. */
 export const CHANGES_MS = 15 * 60_000;

@@ -1,0 +1,109 @@
+/** The key/value store, and the sessions that lock its keys: https://developer.hashicorp.com/consul/api-docs/kv */
+import { z } from 'zod';
+import type { KeyChange, KeyContent, KeySession, StoredKey } from '../../shared/live/index.js';
+import type { Asking } from './acl.js';
+import { datacenterQuery, type OtherDatacenter, placeQuery } from './other-datacenter.js';
+import { integers, keysAnswer, parseJson } from './schemas.js';
+
+export interface KvApi {
+  /** Returns the keys below a prefix, up to the next `/`: folders end with `/`. @param deep all keys below it instead */
+  kvKeys(prefix: string, from?: OtherDatacenter, deep?: boolean): Promise<string[]>;
+  /** Returns the stored value; null if the key does not exist. */
+  kvRead(key: string, from?: OtherDatacenter): Promise<StoredKey | null>;
+  /** Returns all keys below a prefix with their values. */
+  kvTree(prefix: string, from?: OtherDatacenter): Promise<ReadonlyMap<string, StoredKey>>;
+  /** Writes all changes or none, from Consul 0.7 on. @returns false if a key is no longer as `before` says */
+  kvCommit(changes: readonly Omit<KeyChange, 'overtaken'>[], from?: OtherDatacenter): Promise<boolean>;
+  sessions(from?: OtherDatacenter): Promise<Omit<KeySession, 'locks'>[]>;
+}
+
+const text = z.string();
+const entriesAnswer = z
+  .array(
+    z
+      .object({
+        Key: text.default(''),
+        Value: text.nullable(),
+        ModifyIndex: z.number(),
+        Flags: integers,
+        Session: text.optional(),
+      })
+      .transform(
+        ({ Key, Value, ModifyIndex: modifyIndex, Flags: flags, Session: session }): [string, StoredKey] => [
+          Key,
+          { base64: Value ?? '', modifyIndex, flags, ...(session ? { session } : {}) },
+        ],
+      ),
+  )
+  .min(1);
+const sessionsAnswer = z
+  .array(z.object({ ID: text, Name: text, Node: text, TTL: text.default('') }))
+  .nullable();
+
+const keyPath = (key: string): string => `/v1/kv/${key.split('/').map(encodeURIComponent).join('/')}`;
+
+/** Flags have 64 bits, beyond the 53 of a JavaScript number. Within a string this does not match: its quotes are escaped. */
+const withBareFlags = (json: string): string => json.replace(/([{,]\s*"flags": ?)"(\d+)"/gi, '$1$2');
+
+/** Returns the client's methods for keys. */
+export function kvMethods({ send, get, read, refuse }: Asking): KvApi {
+  /** Only 404 means that there is none: denied access is an error. */
+  async function listed<T>(schema: z.ZodType<T[]>, path: string): Promise<T[]> {
+    const response = await send('GET', path);
+    if (response.status === 404) return [];
+    return response.status === 200 ? read(schema, path, response) : refuse(path, response);
+  }
+  return {
+    kvKeys: (prefix, from, deep = false) =>
+      listed(keysAnswer, `${keyPath(prefix)}?keys${deep ? '' : '&separator=%2F'}&${placeQuery(from)}`),
+    kvRead: async (key, from) =>
+      (await listed(entriesAnswer, `${keyPath(key)}?${placeQuery(from)}`))[0]?.[1] ?? null,
+    kvTree: async (prefix, from) =>
+      new Map(await listed(entriesAnswer, `${keyPath(prefix)}?recurse&${placeQuery(from)}`)),
+    async kvCommit(changes, from) {
+      const path = `/v1/txn${datacenterQuery(from)}`;
+      const operations = changes.map(({ key, before, after }) => ({
+        KV: {
+          Verb: after === null ? 'delete-cas' : 'cas',
+          Key: key,
+          Index: before?.modifyIndex ?? 0,
+          Value: after?.base64,
+          Flags: after?.flags,
+        },
+      }));
+      const response = await send('PUT', path, withBareFlags(JSON.stringify(operations)), { secret: true });
+      // Denied access is a conflict, too.
+      if (response.status === 409 && response.body.includes('index is stale')) return false;
+      return response.status === 200 || refuse(path, response);
+    },
+    sessions: async (from) =>
+      ((await get(sessionsAnswer, `/v1/session/list?${placeQuery(from)}`)) ?? []).map(
+        ({ ID, Name, Node, TTL }) => ({ id: ID, name: Name, node: Node, ttl: TTL }),
+      ),
+  };
+}
+
+/** Returns keys as `consul kv export` prints them. https://developer.hashicorp.com/consul/commands/kv/export */
+export const exportedKeys = (keys: ReadonlyMap<string, KeyContent>): string =>
+  `${withBareFlags(
+    JSON.stringify(
+      [...keys].map(([key, { flags, base64 }]) => ({ key, flags, value: base64 })),
+      null,
+      '\t',
+    ),
+  )}\n`;
+
+const exportSchema = z.array(
+  z.object({ key: text.regex(/^[^/]/), flags: integers.default('0'), value: z.base64() }),
+);
+
+/** Reads what `consul kv export` prints; null if it is something else. Of two equal keys the later one counts, as for Consul. */
+export function importedKeys(json: string): ReadonlyMap<string, KeyContent> | null {
+  try {
+    return new Map(
+      exportSchema.parse(parseJson(json)).map(({ key, flags, value }) => [key, { flags, base64: value }]),
+    );
+  } catch {
+    return null;
+  }
+}

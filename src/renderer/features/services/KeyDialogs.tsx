@@ -1,0 +1,174 @@
+/** The dialog of the key browser: an editor, earlier edits, sessions; and the difference that every change passes. */
+import { Button, Loader, Modal, Table, Textarea, TextInput } from '@mantine/core';
+import { type ReactNode, useCallback, useState } from 'react';
+import { useTranslation } from 'react-i18next';
+import { cleaned } from '../../../shared/clean.js';
+import type { KvValue } from '../../../shared/ipc/index.js';
+import { useTime } from '../../i18n/index.js';
+import { call } from '../../lib/ipc.js';
+import { useAnswer } from '../../lib/tasks.js';
+import { ErrorNote } from '../../ui/parts.js';
+import { KeyReview, type Wish } from './KeyReview.js';
+
+/** `value: null`: a new key. */
+export type KeyDialog =
+  | Wish
+  | { readonly kind: 'edit'; readonly value: KvValue | null }
+  | { readonly kind: 'edits' }
+  | { readonly kind: 'sessions' };
+
+interface Place {
+  readonly datacenter: string;
+  readonly prefix: string;
+}
+
+interface KeyDialogsProps extends Place {
+  readonly dialog: KeyDialog;
+  /** The button that allows changes; null while they are allowed. */
+  readonly lock: ReactNode;
+  onClose(): void;
+}
+
+export function KeyDialogs({ dialog, lock, onClose, ...place }: KeyDialogsProps) {
+  const { t } = useTranslation('kv');
+  const [next, setNext] = useState<Wish | null>(null);
+  const wish =
+    dialog.kind === 'edit' || dialog.kind === 'edits' || dialog.kind === 'sessions' ? next : dialog;
+  const title =
+    wish !== null
+      ? 'difference'
+      : dialog.kind === 'edits' || dialog.kind === 'sessions'
+        ? dialog.kind
+        : 'key';
+  // Escape must not cost what was typed, nor end this dialog with a question that lies above it.
+  const light = title === 'edits' || title === 'sessions';
+  return (
+    <Modal
+      opened
+      size="xl"
+      onClose={onClose}
+      closeOnClickOutside={light}
+      closeOnEscape={light}
+      title={
+        <strong>
+          {t(title)} · {place.datacenter}
+        </strong>
+      }
+    >
+      <div hidden={wish !== null}>
+        {dialog.kind === 'edit' && <Editor prefix={place.prefix} value={dialog.value} onWish={setNext} />}
+        {dialog.kind === 'edits' && <Edits {...place} onWish={setNext} />}
+        {dialog.kind === 'sessions' && <Sessions {...place} />}
+      </div>
+      {wish !== null && (
+        <KeyReview
+          datacenter={place.datacenter}
+          wish={wish}
+          lock={lock}
+          onBack={next === null ? onClose : () => setNext(null)}
+          onDone={onClose}
+        />
+      )}
+    </Modal>
+  );
+}
+
+function Editor({
+  prefix,
+  value,
+  onWish,
+}: {
+  readonly prefix: string;
+  readonly value: KvValue | null;
+  onWish(wish: Wish): void;
+}) {
+  const { t } = useTranslation('kv');
+  const [key, setKey] = useState(value?.key ?? prefix);
+  const [text, setText] = useState(value?.text ?? '');
+  const mono = { styles: { input: { fontFamily: 'var(--ry-mono)' } }, spellCheck: false };
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault();
+        // A text area knows one kind of line end.
+        onWish({
+          kind: 'set',
+          key,
+          text: value?.text?.includes('\r\n') ? text.replace(/\r?\n/g, '\r\n') : text,
+          seen: value?.base64 ?? null,
+        });
+      }}
+    >
+      <TextInput
+        {...mono}
+        label={t('name')}
+        readOnly={value !== null}
+        data-autofocus={value === null || undefined}
+        value={key}
+        onChange={(event) => setKey(event.currentTarget.value)}
+      />
+      <Textarea
+        {...mono}
+        mt="sm"
+        rows={14}
+        label={t('value')}
+        data-autofocus
+        value={text}
+        onChange={(event) => setText(event.currentTarget.value)}
+      />
+      <div className="dialog-buttons">
+        <Button type="submit" disabled={key.split('/').some((part) => /^\.{0,2}$/.test(part))}>
+          {t('review')}
+        </Button>
+      </div>
+    </form>
+  );
+}
+
+function Edits({ datacenter, onWish }: Place & { onWish(wish: Wish): void }) {
+  const { t } = useTranslation('kv');
+  const time = useTime();
+  const { answer = [] } = useAnswer(useCallback(() => call('kv:edits', { datacenter }), [datacenter]));
+  return (
+    <>
+      <p className="muted">{t('editsText')}</p>
+      <Table
+        data={{
+          body: answer.map(({ id, at, key, count }) => [
+            time(at),
+            count === 1 ? cleaned(key) : t('several', { number: count, key: cleaned(key) }),
+            <Button
+              key={id}
+              size="compact-xs"
+              variant="default"
+              onClick={() => onWish({ kind: 'undo', edit: id })}
+            >
+              {t('undo')}
+            </Button>,
+          ]),
+        }}
+      />
+    </>
+  );
+}
+
+function Sessions({ datacenter, prefix }: Place) {
+  const { t } = useTranslation('kv');
+  const { answer, error } = useAnswer(
+    useCallback(() => call('kv:sessions', { datacenter, prefix }), [datacenter, prefix]),
+  );
+  if (error !== undefined) return <ErrorNote error={error} />;
+  if (answer === undefined) return <Loader size="sm" />;
+  if (answer.length === 0) return <p className="muted">{t('noSessions')}</p>;
+  return (
+    <Table
+      fz="xs"
+      data={{
+        head: [t('name'), t('holder'), 'TTL', t('locks', { prefix }), 'ID'],
+        body: cleaned(answer).map(({ id, name, node, ttl, locks }) =>
+          [name, node, ttl, locks.join(', '), id].map((cell) => cell || '–'),
+        ),
+      }}
+    />
+  );
+}

@@ -1,0 +1,166 @@
+/** Shows what a wish changes, line by line, and writes it. */
+import { Button, Loader, Pagination } from '@mantine/core';
+import { structuredPatch } from 'diff';
+import { type ReactNode, useCallback, useEffect, useMemo, useState } from 'react';
+import { useTranslation } from 'react-i18next';
+import { cleaned } from '../../../shared/clean.js';
+import type { Request, Response } from '../../../shared/ipc/index.js';
+import { type KeyChange, type KeyContent, textOfValue } from '../../../shared/live/index.js';
+import { tell } from '../../commands/notify.js';
+import { call } from '../../lib/ipc.js';
+import { useAnswer, useTask } from '../../lib/tasks.js';
+import { ErrorNote } from '../../ui/parts.js';
+import styles from './services.module.css';
+
+export type Wish = Request<'kv:plan'>['wish'];
+
+const PAGE = 20;
+const MOST_LINES = 500;
+
+interface ReviewProps {
+  /** The button that allows changes; null while they are allowed. */
+  readonly lock: ReactNode;
+  onBack(): void;
+  onDone(): void;
+}
+
+export function KeyReview({
+  datacenter,
+  wish,
+  ...props
+}: ReviewProps & { readonly datacenter: string; readonly wish: Wish }) {
+  const { answer, error, again } = useAnswer(
+    useCallback(() => call('kv:plan', { datacenter, wish }), [datacenter, wish]),
+  );
+  const { onBack } = props;
+  useEffect(() => {
+    if (answer === null) onBack();
+  }, [answer, onBack]);
+  if (error !== undefined)
+    return (
+      <>
+        <ErrorNote error={error} />
+        <Buttons onBack={onBack} again={again} />
+      </>
+    );
+  return answer == null ? <Loader size="sm" /> : <Planned {...props} {...answer} again={again} />;
+}
+
+/** Without another button, offers to compare again. */
+function Buttons({
+  children,
+  onBack,
+  again,
+}: {
+  readonly children?: ReactNode;
+  onBack(): void;
+  again(): void;
+}) {
+  const { t } = useTranslation('kv');
+  return (
+    <div className="dialog-buttons">
+      <Button variant="default" autoFocus onClick={onBack}>
+        {t('back')}
+      </Button>
+      {children || <Button onClick={again}>{t('again')}</Button>}
+    </div>
+  );
+}
+
+function Planned({
+  id,
+  changes,
+  lock,
+  onBack,
+  onDone,
+  again,
+}: ReviewProps & NonNullable<Response<'kv:plan'>> & { again(): void }) {
+  const { t } = useTranslation('kv');
+  const { run, running, error } = useTask('keys');
+  const [page, setPage] = useState(1);
+  const count = changes.length;
+  const write = async (): Promise<void> => {
+    await call('kv:write', { id });
+    tell(t('written', { count }));
+    onDone();
+  };
+  return (
+    <>
+      {count === 0 && <p className="muted">{t('same')}</p>}
+      {changes
+        .toSorted((a, b) => Number(b.overtaken) - Number(a.overtaken))
+        .slice((page - 1) * PAGE, page * PAGE)
+        .map((change) => (
+          <Difference key={change.key} change={change} />
+        ))}
+      {count > PAGE && (
+        <Pagination
+          size="sm"
+          mb="sm"
+          withControls={false}
+          total={Math.ceil(count / PAGE)}
+          value={page}
+          onChange={setPage}
+        />
+      )}
+      {error !== null && <ErrorNote error={error} />}
+      <Buttons onBack={onBack} again={again}>
+        {error === null &&
+          count > 0 &&
+          (lock ?? (
+            <Button
+              color={changes.some(({ after, overtaken }) => after === null || overtaken) ? 'red' : 'raft'}
+              loading={running}
+              onClick={() => void run(write)}
+            >
+              {t('write', { count })}
+            </Button>
+          ))}
+      </Buttons>
+    </>
+  );
+}
+
+/** Returns the lines of a unified difference; null for values that are not text, or differ too much. */
+function linesOf({ before, after }: KeyChange): readonly string[] | null {
+  const textOf = (content: KeyContent | null): string | null =>
+    content === null ? '' : (textOfValue(content.base64)?.concat('\n') ?? null);
+  const [old, next] = [textOf(before), textOf(after)];
+  if (old === null || next === null) return null;
+  const patch = structuredPatch('', '', old, next, '', '', { context: 3, maxEditLength: MOST_LINES });
+  return patch?.hunks.flatMap(({ lines }, index) => (index === 0 ? lines : ['…', ...lines])) ?? null;
+}
+
+function Difference({ change }: { readonly change: KeyChange }) {
+  const { t } = useTranslation('kv');
+  const { key, before, after, overtaken } = change;
+  const lines = useMemo(() => linesOf(change)?.map((text, number) => ({ text, number })), [change]);
+  const [from, to] = [before, after].map((content) =>
+    Math.floor((content?.base64.replace(/=+$/, '').length ?? 0) * 0.75),
+  );
+  return (
+    <section className={styles.instance}>
+      <header>
+        <strong className="mono">{cleaned(key)}</strong>
+        <span className={styles.state}>
+          {t(before === null ? 'created' : after === null ? 'deleted' : 'changed')} ·{' '}
+          {t('sizes', { from, to })}
+          {after !== null &&
+            after.flags !== (before?.flags ?? '0') &&
+            ` · flags ${before?.flags ?? 0} → ${after.flags}`}
+        </span>
+      </header>
+      {overtaken && <p className={styles.caution}>{t('overtaken')}</p>}
+      {before?.session !== undefined && (
+        <p className={styles.caution}>{t('lockedBy', { session: before.session })}</p>
+      )}
+      <pre className={styles.difference}>
+        {lines?.map(({ text, number }) => (
+          <div key={number} data-sign={text[0]}>
+            {text}
+          </div>
+        )) ?? <div className="muted">{t('noLines')}</div>}
+      </pre>
+    </section>
+  );
+}
