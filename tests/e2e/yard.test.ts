@@ -114,6 +114,14 @@ it('imports keys, exports them as Consul does, and names who holds a lock', asyn
   await page.keyboard.press('Escape');
 });
 
+it('has charts of its servers and members', async ({ page, services }) => {
+  await services.tab('Metrics');
+  await expect
+    .poll(() => page.getByTestId('chart-memoryMiB').textContent(), LONG)
+    .toMatch(/(node\d[\d.]+){3}/);
+  await expect.poll(() => page.getByTestId('chart-members').textContent(), LONG).toContain('alive3failed0');
+});
+
 it('is watched over one connection, and over none on battery or asleep', async ({ app, page }) => {
   await app.electron.evaluate(({ Tray }) => {
     const set = Tray.prototype.setContextMenu;

@@ -1,5 +1,7 @@
 /** Schema of an agent's metrics: https://developer.hashicorp.com/consul/api-docs/agent#view-metrics */
+
 import { z } from 'zod';
+import { type NodeFigures, SAMPLE_MS } from '../../shared/live/index.js';
 
 const value = z.union([z.number(), z.string().regex(/^-?\d+$/)]).transform(Number);
 const labels = z
@@ -36,3 +38,20 @@ export const metricsAnswer = z
     samples: sample.Samples,
   }));
 export type Metrics = z.output<typeof metricsAnswer>;
+
+/** Picks what the charts show. Names begin with a prefix that can be configured, and those of gauges may contain the host's name. */
+export function figuresOf({ gauges, counters, samples }: Metrics): NodeFigures {
+  const named = <T extends { readonly name: string }>(all: readonly T[], end: string): T[] =>
+    all.filter(({ name }) => name.endsWith(`.${end}`));
+  const level = (end: string): number | undefined => named(gauges, end).find((one) => one.value > 0)?.value;
+  const timer = (end: string) => named(samples, end).find(({ count }) => count > 0);
+  const commit = timer('raft.commitTime');
+  const bytes = level('runtime.alloc_bytes');
+  return {
+    commitMs: commit && commit.sum / commit.count,
+    lastContactMs: timer('raft.leader.lastContact')?.max,
+    appliedIndex: level('raft.applied_index'),
+    rpcPerS: named(counters, 'rpc.request').reduce((all, { sum }) => all + sum, 0) / (SAMPLE_MS / 1000),
+    memoryMiB: bytes && bytes / 2 ** 20,
+  };
+}

@@ -76,6 +76,7 @@ export class LiveSession {
           void this.#learn((of) => this.#cluster.secrets.forAsking(of));
         }
       },
+      onFigures: (figures) => this.#outbox.send('live:figures', figures),
       onEvents: (events) => this.#outbox.send('live:events', events),
     });
     if (this.#hidden) this.#watch.pause();

@@ -2,7 +2,14 @@
 import { create } from 'zustand';
 import type { ErrorEnvelope } from '../../shared/errors.js';
 import { toEnvelope } from '../../shared/errors.js';
-import { type CheckHistory, type Look, NO_HISTORY, rememberChanges } from '../../shared/live/index.js';
+import {
+  type CheckHistory,
+  type Look,
+  NO_HISTORY,
+  rememberChanges,
+  type Sample,
+  withSamples,
+} from '../../shared/live/index.js';
 import type { LiveEvent } from '../../shared/live/types.js';
 import type { Drift } from '../../shared/plan/index.js';
 import { call, listen } from '../lib/ipc.js';
@@ -13,6 +20,8 @@ interface LiveStore extends Look {
   readonly events: readonly LiveEvent[];
   /** Changes of service checks, bounded. */
   readonly history: CheckHistory;
+  /** Of the last hour. */
+  readonly samples: readonly Sample[];
   readonly error: ErrorEnvelope | null;
   /** What differs from the document, as last looked at; null if that is unknown. */
   readonly drift: Drift | null;
@@ -30,6 +39,7 @@ export const useLive = create<LiveStore>((set, get) => ({
   looked: 'unseen',
   snapshot: null,
   events: [],
+  samples: [],
   history: NO_HISTORY,
   error: null,
   drift: null,
@@ -47,7 +57,15 @@ export const useLive = create<LiveStore>((set, get) => ({
     await call('live:stop');
   },
   clear: () =>
-    set({ looked: 'unseen', snapshot: null, events: [], history: NO_HISTORY, error: null, drift: null }),
+    set({
+      looked: 'unseen',
+      snapshot: null,
+      events: [],
+      samples: [],
+      history: NO_HISTORY,
+      error: null,
+      drift: null,
+    }),
   findDrift: async () => {
     const { snapshot } = get();
     const drift = await call('live:drift').catch(() => null);
@@ -67,6 +85,11 @@ export function listenToLive(): void {
     const { history, snapshot: before, watching } = getState();
     if (!watching) return;
     setState({ snapshot, error: null, history: rememberChanges(history, before, snapshot) });
+  });
+  listen('live:figures', (figures) => {
+    const { samples, snapshot, events, watching } = getState();
+    if (watching && snapshot !== null)
+      setState({ samples: withSamples(samples, new Map(figures), snapshot, events, Date.now()) });
   });
   listen('live:events', (events) => {
     if (!getState().watching) return;

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import type { AutopilotValues } from '../consul/index.js';
 import type { ErrorEnvelope } from '../errors.js';
+import type { NodeFigures } from '../live/figures.js';
 import type { KnownCluster } from '../live/glance.js';
 import type { KeyChange, KeyEdit, KeySession } from '../live/keys.js';
 import type { LookupResult } from '../live/lookup.js';
@@ -428,6 +429,7 @@ export interface Events {
   'question:withdrawn': { readonly id: string };
   'yard:changed': readonly KnownCluster[];
   'live:snapshot': LiveSnapshot;
+  'live:figures': readonly (readonly [node: string, NodeFigures])[];
   'live:events': readonly LiveEvent[];
   /** The time for changes to keys is over. */
   'kv:forbidden': undefined;

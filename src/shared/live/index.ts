@@ -3,6 +3,7 @@
 export * from './alerts.js';
 export * from './coordinates.js';
 export { diffLive } from './diff.js';
+export * from './figures.js';
 export * from './flaps.js';
 export * from './glance.js';
 export * from './keys.js';

@@ -1,6 +1,8 @@
 /** Every reader of the agent's API, on what real agents of every version answered. */
+
 import { describe, expect, it } from 'vitest';
 import { type ConsulApi, consulApi, Unreadable } from '../../../src/main/consul/client.js';
+import { figuresOf } from '../../../src/main/consul/metrics.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import {
   answer,
@@ -380,6 +382,9 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
       readonly Gauges: readonly { readonly Name: string; readonly Value: number }[];
       readonly Samples: readonly { readonly Name: string; readonly Count: number }[];
     };
+    // One recording is of the first moment of an agent.
+    if (sample !== null && Gauges.length > 0)
+      expect(Math.min(...Object.values(figuresOf(sample)).map(Number))).toBeGreaterThan(0);
     expect(sample?.gauges.map(({ name, value }) => [name, value])).toEqual(
       Gauges.map(({ Name, Value }) => [Name, Value]),
     );

@@ -18,6 +18,7 @@ import { containerPoller } from './containers.js';
 import { DatacenterWatch } from './datacenter.js';
 import { HostLink } from './link.js';
 import type { Poller } from './poller.js';
+import { figuresPoller } from './server.js';
 import { signsPoller } from './signs.js';
 import { Snapshots, type WatchHandlers } from './snapshots.js';
 import { wanPoller } from './wan.js';
@@ -52,6 +53,7 @@ class Watch implements ClusterWatch {
   readonly #containers: ReadonlyMap<string, Poller>;
   readonly #wan: Poller;
   readonly #signs: Poller;
+  readonly #figures: Poller | undefined;
   readonly #snapshots: Snapshots;
   #seen: ClusterSeen;
   #epoch: AbortController | null = null;
@@ -113,6 +115,12 @@ class Watch implements ClusterWatch {
       readers,
       update: (found) => this.#replace({ ...this.#seen, found }),
     });
+    this.#figures =
+      handlers.onFigures &&
+      figuresPoller(
+        this.#datacenters.flatMap(({ servers }) => servers),
+        handlers.onFigures,
+      );
     this.#wan = wanPoller({
       readers,
       update: (change) => this.#replace({ ...this.#seen, ...change }),
@@ -160,6 +168,7 @@ class Watch implements ClusterWatch {
         ...this.#datacenters.map((datacenter) => datacenter.run(epoch.signal)),
         ...[...this.#containers.values()].map((poller) => poller.run(epoch.signal)),
         this.#signs.run(epoch.signal),
+        this.#figures?.run(epoch.signal),
         ...(this.topology.datacenters.length > 1 ? [this.#wan.run(epoch.signal)] : []),
       ]);
     })();

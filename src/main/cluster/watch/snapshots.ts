@@ -6,6 +6,7 @@ import {
   isNews,
   type LiveEvent,
   type LiveSnapshot,
+  type NodeFigures,
   type PlannedCluster,
 } from '../../../shared/live/index.js';
 
@@ -20,6 +21,8 @@ export interface WatchHandlers {
   onSnapshot(snapshot: LiveSnapshot): void;
   /** Called before the snapshot that shows the events; never empty. */
   onEvents(events: readonly LiveEvent[]): void;
+  /** Called every ten seconds, with the servers that have a sample; absent: no metrics are read. */
+  onFigures?(figures: readonly (readonly [node: string, NodeFigures])[]): void;
 }
 
 /** Returns whether every datacenter has reported, or has no server that answers. */

@@ -1,5 +1,5 @@
 import { SegmentedControl } from '@mantine/core';
-import { useState } from 'react';
+import { lazy, Suspense, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import {
   clusterPresence,
@@ -16,7 +16,13 @@ import { LookupPanel } from './Lookup.js';
 import { HealthTable, ServiceBrowser } from './ServiceBrowser.js';
 import styles from './services.module.css';
 
-type Tab = 'services' | 'health' | 'kv' | 'raft' | 'look-up';
+/** With its library, which the first screen does not need. */
+const Metrics = lazy(async () => {
+  const { Metrics: component } = await import('./Metrics.js');
+  return { default: component };
+});
+
+type Tab = 'services' | 'health' | 'kv' | 'raft' | 'metrics' | 'look-up';
 
 /** Shows Consul's data: services with their checks, keys, the Raft configuration, and name lookups. */
 export function ServicesView() {
@@ -52,10 +58,13 @@ function Known({ live }: { readonly live: LiveSnapshot }) {
             { value: 'health', label: words('health') },
             { value: 'kv', label: t('kv') },
             { value: 'raft', label: t('raft') },
+            { value: 'metrics', label: t('metrics') },
             { value: 'look-up', label: words('lookUp') },
           ]}
         />
-        {tab !== 'raft' && <DatacenterBar snapshot={live} all={shows} asks={tab === 'look-up'} />}
+        {tab !== 'raft' && tab !== 'metrics' && (
+          <DatacenterBar snapshot={live} all={shows} asks={tab === 'look-up'} />
+        )}
       </div>
       {shows && several && (
         <Paths
@@ -72,6 +81,11 @@ function Known({ live }: { readonly live: LiveSnapshot }) {
         <KvBrowser key={place} datacenter={place} through={several ? (asked?.node ?? null) : null} />
       )}
       {tab === 'raft' && <RaftTable snapshot={live} />}
+      {tab === 'metrics' && (
+        <Suspense>
+          <Metrics snapshot={live} />
+        </Suspense>
+      )}
       {tab === 'look-up' && <LookupPanel snapshot={live} />}
     </div>
   );

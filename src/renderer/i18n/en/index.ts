@@ -4,7 +4,7 @@ import { glossary } from './glossary.js';
 import { hosts } from './hosts.js';
 import { inspector } from './inspector.js';
 import { exports, plan } from './plan.js';
-import { consulUi, kv, logs, lookup, services } from './services.js';
+import { consulUi, kv, logs, lookup, metrics, services } from './services.js';
 import { topology } from './topology.js';
 import { settings, welcome, yard } from './welcome.js';
 
@@ -26,5 +26,6 @@ export const en = {
   welcome,
   settings,
   yard,
+  metrics,
   errors,
 };

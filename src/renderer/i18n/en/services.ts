@@ -1,4 +1,5 @@
 export const services = {
+  metrics: 'Metrics',
   what: 'View',
   services: 'Services',
   kv: 'Key/value',
@@ -168,5 +169,49 @@ export const consulUi = {
     title: 'No server',
     text: 'The Consul UI is shown here once the topology is valid and has a server.',
     go: 'Open the topology',
+  },
+};
+
+export const metrics = {
+  about:
+    'Read every ten seconds while this window is connected and visible, and kept for an hour. A gap means that nothing was read or reported.',
+  servers: 'All servers',
+  elections: 'new leaders',
+  alive: 'alive',
+  failed: 'failed',
+  passing: 'passing',
+  warning: 'warning',
+  critical: 'critical',
+  commitMs: {
+    title: 'Commit time, ms',
+    text: 'How long the leader needs for a write, on average. If it keeps rising, look at the servers’ disks and network.',
+  },
+  lastContactMs: {
+    title: 'Last contact, ms',
+    text: 'The longest that the leader heard nothing of a follower. Worry above 200 ms: late contact leads to elections.',
+  },
+  appliedIndex: {
+    title: 'Applied index',
+    text: 'How far each server has applied the Raft log. Worry if one stays behind the others.',
+  },
+  rpcPerS: {
+    title: 'RPC requests a second',
+    text: 'What other agents ask of each server. A sudden rise is often a program that polls in a loop.',
+  },
+  memoryMiB: {
+    title: 'Memory, MiB',
+    text: 'Consul’s heap, which holds all its data. A sawtooth is normal; worry if its low points keep rising.',
+  },
+  leaderChanges: {
+    title: 'Leader changes',
+    text: 'One follows each stop of the leader. Any others mean overloaded servers or an unsteady network.',
+  },
+  members: {
+    title: 'Members',
+    text: 'As LAN gossip sees them. Members that fail and return suggest that UDP port 8301 is blocked.',
+  },
+  checks: {
+    title: 'Health checks',
+    text: 'Of nodes and services. DNS leaves out an instance with a critical check.',
   },
 };

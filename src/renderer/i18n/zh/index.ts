@@ -5,7 +5,7 @@ import { glossary } from './glossary.js';
 import { hosts } from './hosts.js';
 import { inspector } from './inspector.js';
 import { exports, plan } from './plan.js';
-import { consulUi, kv, logs, lookup, services } from './services.js';
+import { consulUi, kv, logs, lookup, metrics, services } from './services.js';
 import { topology } from './topology.js';
 import { settings, welcome, yard } from './welcome.js';
 
@@ -29,5 +29,6 @@ export const zh: Catalogue<typeof en> = {
   welcome,
   settings,
   yard,
+  metrics,
   errors,
 };

@@ -1,4 +1,5 @@
 export const services = {
+  metrics: '指标',
   what: '查看内容',
   services: '服务',
   kv: '键值',
@@ -160,5 +161,48 @@ export const consulUi = {
     title: '没有可用的 server',
     text: '拓扑有效且包含 server 后，这里会显示 Consul 自带的界面。',
     go: '前往拓扑',
+  },
+};
+
+export const metrics = {
+  about: '窗口已连接且可见时每十秒读取一次，保留一小时。空白表示当时没有读到或没有上报数据。',
+  servers: '全部 server',
+  elections: '新 leader',
+  alive: '存活',
+  failed: '故障',
+  passing: '通过',
+  warning: '警告',
+  critical: '严重',
+  commitMs: {
+    title: '提交耗时（毫秒）',
+    text: 'leader 完成一次写入的平均耗时。如果持续上升，请检查 server 的磁盘和网络。',
+  },
+  lastContactMs: {
+    title: '最近联系（毫秒）',
+    text: 'leader 未收到 follower 消息的最长时间。超过 200 毫秒需要留意：联系延迟会导致选举。',
+  },
+  appliedIndex: {
+    title: '已应用索引',
+    text: '各 server 已应用到的 Raft 日志位置。如果某个 server 持续落后，需要留意。',
+  },
+  rpcPerS: {
+    title: '每秒 RPC 请求数',
+    text: '其他 agent 发给各 server 的请求。突然升高往往是某个程序在循环轮询。',
+  },
+  memoryMiB: {
+    title: '内存（MiB）',
+    text: 'Consul 的堆内存，全部数据都在其中。锯齿状是正常的；低点持续上升则需要留意。',
+  },
+  leaderChanges: {
+    title: 'Leader 变更',
+    text: 'leader 每次停止后会出现一次。其他变更说明 server 过载或网络不稳定。',
+  },
+  members: {
+    title: '成员',
+    text: 'LAN gossip 看到的成员。成员反复故障又恢复，可能是 UDP 端口 8301 被阻断。',
+  },
+  checks: {
+    title: '健康检查',
+    text: '节点和服务的检查。DNS 不会返回检查状态为严重的实例。',
   },
 };

@@ -1,0 +1,185 @@
+/** Charts of the last hour, each with what it means and when to worry. */
+import { SegmentedControl, useComputedColorScheme } from '@mantine/core';
+import { useElementSize } from '@mantine/hooks';
+import { useEffect, useMemo, useState } from 'react';
+import { useTranslation } from 'react-i18next';
+import UPlot from 'uplot';
+import 'uplot/dist/uPlot.min.css';
+import {
+  type Chart,
+  columnsOf,
+  type LiveDatacenter,
+  type LiveSnapshot,
+  OF_DATACENTERS,
+  OF_NODES,
+  type Sample,
+} from '../../../shared/live/index.js';
+import { useLanguage } from '../../i18n/index.js';
+import { useLive } from '../../stores/live.js';
+import styles from './services.module.css';
+
+const HEIGHT = 150;
+const LEAST_S = 120;
+const SERVER_COLOURS = ['accent', 'development', 'flag', 'own', 'link', 'text', 'bad'];
+const STATES = {
+  leaderChanges: [['elections', 'leader']],
+  members: [
+    ['alive', 'good'],
+    ['failed', 'bad'],
+  ],
+  checks: [
+    ['passing', 'good'],
+    ['warning', 'warn'],
+    ['critical', 'bad'],
+  ],
+} as const;
+
+interface Line {
+  readonly name: string;
+  readonly label: string;
+  /** A token of the palette. */
+  readonly colour: string;
+}
+
+export function Metrics({ snapshot }: { readonly snapshot: LiveSnapshot }) {
+  const { t } = useTranslation('metrics');
+  return (
+    <div className={styles.scroll}>
+      {snapshot.datacenters.map((datacenter) => (
+        <Datacenter key={datacenter.name} datacenter={datacenter} />
+      ))}
+      <p className="muted">{t('about')}</p>
+    </div>
+  );
+}
+
+function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: LiveDatacenter }) {
+  const { t } = useTranslation('metrics');
+  const all = useLive((state) => state.samples);
+  const [only, setOnly] = useState('');
+  const samples = useMemo(() => all.filter(({ datacenter }) => datacenter === name), [all, name]);
+  // As one text: snapshots come often, and the charts are drawn anew only for other servers.
+  const servers = nodes
+    .flatMap((node) => (node.role === 'server' && node.inTopology ? node.name : []))
+    .join();
+  const charts = useMemo(() => {
+    const lines = servers
+      .split(',')
+      .map((server, index) => ({ name: server, label: server, colour: SERVER_COLOURS[index] ?? 'muted' }));
+    return [
+      ...OF_NODES.map((chart) => ({
+        chart,
+        lines: lines.filter((line) => only === '' || line.name === only),
+      })),
+      ...OF_DATACENTERS.map((chart) => ({
+        chart,
+        lines: STATES[chart].map(([state, colour]) => ({ name: state, label: t(state), colour })),
+      })),
+    ];
+  }, [servers, only, t]);
+  return (
+    <section className={styles.raft} aria-label={name}>
+      <div className={styles.chartsHead}>
+        <h2>{name}</h2>
+        <SegmentedControl
+          size="xs"
+          aria-label={t('servers')}
+          value={only}
+          onChange={setOnly}
+          data={[{ value: '', label: t('servers') }, ...servers.split(',')]}
+        />
+      </div>
+      <div className={styles.charts}>
+        {charts.map((one) => (
+          <Figure key={one.chart} {...one} samples={samples} />
+        ))}
+      </div>
+    </section>
+  );
+}
+
+function Figure({
+  chart,
+  lines,
+  samples,
+}: {
+  readonly chart: Chart;
+  readonly lines: readonly Line[];
+  readonly samples: readonly Sample[];
+}) {
+  const { t } = useTranslation('metrics');
+  const language = useLanguage();
+  const scheme = useComputedColorScheme();
+  const { ref, width } = useElementSize<HTMLDivElement>();
+  const [place, setPlace] = useState<HTMLElement | null>(null);
+  useEffect(() => {
+    if (place === null || width === 0) return;
+    // A canvas knows no variables of CSS.
+    place.dataset['mantineColorScheme'] = scheme;
+    const token = (name: string): string => getComputedStyle(place).getPropertyValue(`--ry-${name}`);
+    const number = (value: number | null | undefined): string =>
+      value?.toLocaleString(language, { maximumFractionDigits: 1 }) ?? '–';
+    const time = (seconds: number): string =>
+      new Date(seconds * 1000).toLocaleTimeString(language, { timeStyle: 'short', hourCycle: 'h23' });
+    const axis = {
+      stroke: token('muted'),
+      font: `11px ${token('sans')}`,
+      grid: { stroke: token('line'), width: 1 },
+      ticks: { show: false },
+    };
+    const data = columnsOf(
+      samples,
+      chart,
+      lines.map(({ name }) => name),
+    );
+    const end = data[0].at(-1) ?? Date.now() / 1000;
+    const plot = new UPlot(
+      {
+        width,
+        height: HEIGHT,
+        cursor: { y: false, drag: { x: false } },
+        scales: {
+          x: { range: [Math.min(data[0][0] ?? end, end - LEAST_S), end] },
+          y: {
+            range: (_, least, most) =>
+              chart === 'appliedIndex' ? [Math.max(0, least - 2), most + 2] : [0, Math.max(3, most * 1.15)],
+          },
+        },
+        axes: [
+          {
+            ...axis,
+            size: 24,
+            incrs: [60, 120, 300, 600, 1200, 1800],
+            values: (_, ticks) => ticks.map(time),
+          },
+          { ...axis, size: chart === 'appliedIndex' ? 72 : 44, values: (_, ticks) => ticks.map(number) },
+        ],
+        series: [
+          {},
+          ...lines.map(
+            ({ label, colour }, index): UPlot.Series => ({
+              label,
+              stroke: token(colour),
+              width: 1.5,
+              // A value between two gaps has no line.
+              points: { show: true, size: 3, fill: token(colour) },
+              value: (_, value, _series, at) => number(at === null ? data[index + 1]?.at(-1) : value),
+            }),
+          ),
+        ],
+      },
+      data,
+      place,
+    );
+    return () => plot.destroy();
+  }, [place, width, scheme, language, chart, lines, samples]);
+  return (
+    <figure className={styles.chart} data-testid={`chart-${chart}`}>
+      <strong>{t(`${chart}.title`)}</strong>
+      <div ref={ref}>
+        <div ref={setPlace} />
+      </div>
+      <figcaption className="muted">{t(`${chart}.text`)}</figcaption>
+    </figure>
+  );
+}
