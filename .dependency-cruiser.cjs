@@ -104,7 +104,7 @@ module.exports = {
     only('ipc-contract', '^src/shared/ipc/', ['^src/shared/', ...npm('zod')]),
     only('preload', '^src/preload/', ['^src/preload/', '^src/shared/ipc/', ...npm('electron')]),
     only('ipc', '^src/main/ipc/', [
-      '^src/main/(ipc|cluster|range|store|host/(index|types))',
+      '^src/main/(ipc|cluster|range|twin/index|store|host/(index|types))',
       '^src/shared/',
       '^node_modules/',
     ]),

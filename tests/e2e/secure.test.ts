@@ -121,7 +121,7 @@ describe('a cluster that is secured by one switch', () => {
     await services.tab('Key/value');
     for (const name of ['Read-only', 'from-the-page', 'Edit …'])
       await page.getByRole('button', { name }).click();
-    await page.getByLabel('Value').fill('with a token');
+    await page.getByRole('textbox', { name: 'Value' }).fill('with a token');
     for (const name of ['Show the difference', 'Write 1 change'])
       await page.getByRole('button', { name }).click();
     await page.getByTestId('kv-value').getByText('with a token').waitFor();

@@ -70,7 +70,7 @@ it('has a key edited, overwrites nobody unseen, and takes the edit back', async 
   expect(unasked).toMatchObject({ error: { code: 'usage' } });
   await click('Read-only');
   await click('Edit …');
-  await page.getByLabel('Value').fill('蓝');
+  await page.getByRole('textbox', { name: 'Value' }).fill('蓝');
   await click('Show the difference');
   await page.getByText('-red').waitFor();
   await kv('put -flags=18446744073709551615 app/web/colour green');

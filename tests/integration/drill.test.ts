@@ -1,4 +1,5 @@
 /** A snapshot of a secured cluster, restored in a drill; and the network of its practice hosts, which nobody leaves or enters. */
+
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -9,6 +10,7 @@ import { recordOf } from '../../src/main/store/snapshots/index.js';
 import { drill } from '../../src/main/twin/index.js';
 import { type TwinServices, withTwin } from '../../src/main/twin/twin.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
+import { ClusterLife, run } from '../story/cluster-life.js';
 import { temporaryFolder } from '../temporary.js';
 import { givenConsul } from './given.js';
 import { putKey } from './keys.js';
@@ -82,3 +84,29 @@ more.describe('a snapshot of a secured cluster', () => {
     expect(await ranges.rangeStatus('restore-drill')).toBeNull();
   }, 400_000);
 });
+
+more.it(
+  'a change of a secured cluster is rehearsed with its data, and the cluster stays as it is',
+  async () => {
+    const life = new ClusterLife(await rangeDocument(ALL));
+    await bareHosts(life.plain);
+    await life.apply();
+    await run(0, 'snapshot', 'save', life.file, ...life.unlock);
+    const containers = await life.containers();
+    life.write({ raftMultiplier: life.plain.raftMultiplier + 1 });
+    const report = await run(
+      0,
+      'rehearse',
+      life.file,
+      '--yes',
+      ...life.unlock,
+      ...consul.flatMap((file) => ['--consul', file]),
+    );
+    expect(report).toMatch(/lost: 0 of \d{2,}.*were cut once.*newer than the snapshot/s);
+    expect(report).not.toContain('these steps');
+    expect(await life.containers()).toEqual(containers);
+    expect(await ranges.rangeStatus('rehearsal')).toBeNull();
+    expect(await run(0, 'history', life.file)).toContain('The rehearsal ended well');
+  },
+  600_000,
+);

@@ -1,5 +1,6 @@
 /** Cluster operations: the command line and the app call only {@link ClusterOperations}. */
 export { applyPlan } from './apply/index.js';
+export { Journal } from './apply/journal.js';
 export { imageFolder } from './operations/fetch-image.js';
 export { isOnHost } from './operations/host-snapshots.js';
 export { imageVersions } from './operations/image-versions/index.js';
@@ -9,6 +10,7 @@ export { lookUp } from './operations/lookup.js';
 export { setMaintenance } from './operations/maintenance.js';
 export { agentLogs, containerOperation, readKv, readKvValue } from './operations/node/index.js';
 export { readDatacenter } from './operations/read-datacenter.js';
+export { underTraffic } from './operations/traffic.js';
 export type { Caller, PlannedChange } from './operations/types.js';
 export { refuseKept } from './operations/upgrade.js';
 export { type UseCases, useCases } from './operations/use-cases.js';

@@ -1,4 +1,5 @@
 /** Request handlers for preflight, plan, apply, import and images. The renderer refers to plans by ID and never sends steps. */
+
 import { join } from 'node:path';
 import { RaftyardError } from '../../shared/errors.js';
 import type { PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
@@ -13,9 +14,11 @@ import {
   refuseKept,
 } from '../cluster/index.js';
 import { raftyardHome } from '../store/paths.js';
+import { rehearse } from '../twin/index.js';
 import type { Dialogs } from './dialogs.js';
 import type { SomeHandlers } from './gateway.js';
 import { hostOfInput } from './hosts.js';
+import { twinServices } from './range.js';
 import type { Tasks } from './tasks.js';
 import { topologyOf } from './topology-of.js';
 
@@ -66,6 +69,13 @@ export function clusterHandlers(cluster: ClusterOperations, tasks: Tasks, dialog
         refuseKept(way);
         return { way, tasks: await cluster.upgradeTasks(topology, way, { signal }) };
       }),
+    'cluster:rehearse': ({ task, plan: id, consul }) =>
+      tasks.run(task, (signal) =>
+        rehearse(
+          { planned: heldPlan(id), cluster, signal, onProgress: tasks.note(task), ...(consul && { consul }) },
+          twinServices,
+        ),
+      ),
     'cluster:history': ({ task, text }) =>
       tasks.run(task, (signal) => cluster.history(topologyOf(text), signal)),
     'cluster:import': ({ task, hosts, token }) =>
@@ -128,11 +138,23 @@ function oneOf(architectures: readonly string[]): string {
   );
 }
 
-const viewOf = ({ topology, plan, checks, changes, applicable, lastMs, facts }: PlannedChange): PlanView => ({
+const viewOf = ({
+  topology,
+  plan,
+  checks,
+  changes,
+  applicable,
+  lastMs,
+  rehearsal,
+  change,
+  facts,
+}: PlannedChange): PlanView => ({
   plan,
   checks,
   changes,
   applicable,
   ...(lastMs === undefined ? {} : { lastMs }),
+  ...(rehearsal === undefined ? {} : { rehearsal }),
+  rehearsable: change.kind === 'apply',
   looked: presenceOn(facts, topology.id),
 });

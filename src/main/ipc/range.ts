@@ -1,8 +1,15 @@
 /** Request handlers for the practice range: local hosts for trying things out. */
+import { type Caller, ClusterOperations } from '../cluster/index.js';
 import { rangeDown, rangeStatus, rangeTopology, rangeUp } from '../range/index.js';
 import type { Dialogs } from './dialogs.js';
 import type { SomeHandlers } from './gateway.js';
 import type { Tasks } from './tasks.js';
+
+/** What twins are made with. */
+export const twinServices = {
+  cluster: async (caller: Caller) => new ClusterOperations(caller),
+  range: async () => ({ rangeUp, rangeDown, rangeTopology }),
+};
 
 export function rangeHandlers(tasks: Tasks, dialogs: Pick<Dialogs, 'openConsul'>) {
   return {

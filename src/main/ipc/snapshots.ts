@@ -7,11 +7,13 @@ import { msg } from '../../shared/text/index.js';
 import type { Topology } from '../../shared/topology/types.js';
 import { type ClusterOperations, isOnHost } from '../cluster/index.js';
 import { listSnapshots, readSnapshot } from '../store/snapshots/index.js';
+import { drill } from '../twin/index.js';
 import type { SomeHandlers } from './gateway.js';
+import { twinServices } from './range.js';
 import type { Tasks } from './tasks.js';
 import { topologyOf } from './topology-of.js';
 
-export function snapshotHandlers({ snapshots }: ClusterOperations, tasks: Tasks) {
+export function snapshotHandlers({ snapshots, secrets: store }: ClusterOperations, tasks: Tasks) {
   /** The window confirms what was planned, and sends no archive of its own. `place`: where the archive is. */
   let held: {
     readonly topology: Topology;
@@ -50,6 +52,20 @@ export function snapshotHandlers({ snapshots }: ClusterOperations, tasks: Tasks)
       onSnapshot(asked, (topology, place, signal) =>
         snapshots.open(place, topology, signal, (archive) => readSnapshot(archive, signal)),
       ),
+    'snapshots:drill': ({ consul, ...asked }) =>
+      onSnapshot(asked, async (cluster, original, signal) => {
+        const wish = {
+          cluster,
+          original,
+          signal,
+          secrets: await store.forAsking(cluster),
+          onProgress: tasks.note(asked.task),
+          ...(consul && { consul }),
+        };
+        return await snapshots.open(original, cluster, signal, (archive) =>
+          drill({ ...wish, archive }, twinServices),
+        );
+      }),
     'snapshots:delete': (asked) =>
       onSnapshot(
         asked,

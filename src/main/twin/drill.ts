@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../shared/desired/index.js';
 import { RaftyardError } from '../../shared/errors.js';
-import type { SnapshotContent, StoredSnapshot } from '../../shared/snapshots/index.js';
+import type { DrillReport, Returned, SnapshotContent, StoredSnapshot } from '../../shared/snapshots/index.js';
 import { type Message, msg } from '../../shared/text/index.js';
 import type { Topology } from '../../shared/topology/types.js';
 import { upgradeProblem } from '../../shared/versions/index.js';
@@ -12,29 +12,6 @@ import { type Twin, type TwinServices, type TwinWish, withTwin } from './twin.js
 
 const RANGE = 'restore-drill';
 const ID = '5f0d1c9e-7a34-4b7e-9d21-3c8e6a90b1d4';
-
-/** What the archive contains of one kind, and what Consul has of it after the restore. */
-export interface Returned {
-  readonly what: Message;
-  readonly archived: number;
-  readonly restored: number;
-  readonly good: boolean;
-}
-
-export interface DrillReport {
-  readonly archive: string;
-  readonly datacenter: string;
-  /** Version that restored the archive. */
-  readonly consul: string;
-  readonly servers: number;
-  readonly returned: readonly Returned[];
-  /** Names of the services that Consul lists. */
-  readonly services: readonly string[];
-  /** What a drill cannot show of this snapshot. */
-  readonly notDrilled: readonly Message[];
-  /** Whether everything came back. */
-  readonly good: boolean;
-}
 
 export interface DrillWish extends Pick<TwinWish, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
   readonly cluster: Topology;
@@ -86,7 +63,7 @@ export function compare(archived: SnapshotContent, restored: SnapshotContent): r
 }
 
 /** Returns what is in the archive and needs more than the servers to be tried. */
-function leftOut({ services, records, caProvider = 'consul' }: SnapshotContent): readonly Message[] {
+export function leftOut({ services, records, caProvider = 'consul' }: SnapshotContent): readonly Message[] {
   return [
     ...(Object.keys(services).some((name) => name !== 'consul')
       ? [msg`health checks: agents run them beside the services; here they keep the state that they had`]

@@ -1,2 +1,3 @@
 /** Twins of clusters on practice hosts. */
-export { type DrillReport, drill } from './drill.js';
+export { drill } from './drill.js';
+export { rehearse } from './rehearsal.js';

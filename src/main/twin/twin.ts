@@ -1,4 +1,5 @@
 /** A twin of a cluster on practice hosts of this computer that reach nothing else: for what is not tried on the cluster itself. */
+
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { imageFamily } from '../../shared/consul/index.js';
@@ -6,7 +7,7 @@ import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { readTopology } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';
-import type { Caller, ClusterOperations } from '../cluster/index.js';
+import type { Caller, Change, ClusterOperations, ProgressEvent } from '../cluster/index.js';
 import { stopIfAborted } from '../lib/wait.js';
 import type {
   RangeProgress,
@@ -20,6 +21,7 @@ import { withLock } from '../store/file-lock.js';
 import { raftyardHome } from '../store/paths.js';
 import { memoryStore } from '../store/secrets/memory.js';
 import type { SecretStore } from '../store/secrets/types.js';
+import { snapshotFolder } from '../store/snapshots/index.js';
 
 /** Returns the number of servers in a datacenter. */
 export const serversIn = ({ datacenters }: Topology, datacenter: string): number =>
@@ -62,8 +64,20 @@ export interface TwinWish extends Pick<RangeUpOptions, 'consul' | 'consulImages'
   readonly id: string;
   readonly cluster: Topology;
   readonly datacenter: string;
+  /** Default: one for each server. */
+  readonly hosts?: number;
+  /** Images to get if they can be had; default: the cluster's. */
+  readonly images?: readonly string[];
   readonly signal: AbortSignal;
   readonly onProgress: (progress: RangeProgress) => void;
+}
+
+interface TwinRun {
+  /** Default: an apply. */
+  readonly change?: Change;
+  readonly operations?: ClusterOperations;
+  readonly signal?: AbortSignal;
+  readonly onEvent?: (event: ProgressEvent) => void;
 }
 
 export interface Twin {
@@ -71,27 +85,37 @@ export interface Twin {
   /** Version of its Consul; undefined if its image does not say so. */
   readonly version: string | undefined;
   readonly operations: ClusterOperations;
+  /** Returns operations with connections of their own, which the caller closes. */
+  connect(): Promise<ClusterOperations>;
+  /** Returns the image on its hosts that stands for another. */
+  imageFor(wanted: string): string;
   /** Its keys and tokens, which are never written to disk here. */
   readonly secrets: SecretStore;
   /** Folder on this computer that is deleted with the twin. */
   readonly folder: string;
   /** Makes the hosts match a document: at first its own. @throws RaftyardError the first failure */
-  apply(topology?: Topology): Promise<void>;
+  apply(topology?: Topology, run?: TwinRun): Promise<void>;
 }
 
 /** Starts the practice hosts, with the cluster's own version of Consul if this computer can get it. */
 async function hostsFor(
-  { cluster, datacenter, name, consul, consulImages, signal, onProgress }: TwinWish,
+  { cluster, datacenter, name, consul, consulImages, signal, onProgress, ...wish }: TwinWish,
   up: typeof rangeUp,
 ): Promise<RangeStatus> {
-  const hosts = { name, hosts: serversIn(cluster, datacenter), isolated: true, signal, onProgress };
+  const hosts = {
+    name,
+    hosts: wish.hosts ?? serversIn(cluster, datacenter),
+    isolated: true,
+    signal,
+    onProgress,
+  };
   const given = {
     ...(consul === undefined ? {} : { consul }),
     ...(consulImages === undefined ? {} : { consulImages }),
   };
   if (Object.keys(given).length > 0) return await up({ ...hosts, ...given });
   try {
-    return await up({ ...hosts, consulImages: [cluster.image] });
+    return await up({ ...hosts, consulImages: wish.images ?? [cluster.image] });
   } catch (error) {
     if (!(error instanceof RaftyardError) || error.code !== 'image-unavailable') throw error;
     return await up(hosts);
@@ -104,12 +128,22 @@ function imageOf({ images }: RangeStatus, wanted: string): string {
   return images.find((image) => imageFamily(image).version === version) ?? images[0] ?? '';
 }
 
-async function applyTo(operations: ClusterOperations, topology: Topology, signal: AbortSignal) {
-  const summary = await operations.planAndApply(
-    topology,
-    { kind: 'apply', options: {} },
-    { signal, onEvent: () => undefined, review: async () => true },
-  );
+async function applyTo(
+  topology: Topology,
+  {
+    operations,
+    signal,
+    change = { kind: 'apply', options: {} },
+    onEvent = () => undefined,
+  }: TwinRun & Required<Pick<TwinRun, 'operations' | 'signal'>>,
+) {
+  // A lock on these hosts can only be that of a run that was cut off on purpose.
+  const summary = await operations.planAndApply(topology, change, {
+    signal,
+    onEvent,
+    breakLock: true,
+    review: async () => true,
+  });
   stopIfAborted({ signal });
   const [failure] = summary?.failed ?? [];
   if (failure === undefined) return;
@@ -130,22 +164,32 @@ export async function withTwin<T>(
   const { name, id, cluster, datacenter, signal, onProgress } = wish;
   const range = await services.range();
   const secrets = memoryStore();
-  const operations = await services.cluster({
-    // The range knows the keys of its hosts.
-    prompts: { hostKey: async () => false, consent: async () => 'given', secret: async () => null },
-    secrets: { keyring: secrets, vault: '', passphrase: async () => null },
-  });
+  const connect = () =>
+    services.cluster({
+      // The range knows the keys of its hosts.
+      prompts: { hostKey: async () => false, consent: async () => 'given', secret: async () => null },
+      secrets: { keyring: secrets, vault: '', passphrase: async () => null },
+    });
+  const operations = await connect();
   const journal = join(operations.connections.journalDir, `${id}.jsonl`);
   const clear = async (engine: boolean): Promise<void> => {
     await range.rangeDown(name, { engine, onProgress });
     await rm(journal, { force: true });
+    // Saved before an upgrade, with all restored data.
+    await rm(snapshotFolder(id), { recursive: true, force: true });
   };
   const raised = async (): Promise<T> => {
     await clear(false);
     try {
       const hosts = await hostsFor(wish, range.rangeUp);
       const image = imageOf(hosts, cluster.image);
-      const text = range.rangeTopology(name, { id, image, servers: serversIn(cluster, datacenter) });
+      const servers = serversIn(cluster, datacenter);
+      const text = range.rangeTopology(name, {
+        id,
+        image,
+        servers,
+        clients: (wish.hosts ?? servers) - servers,
+      });
       const practice = readTopology(text).topology;
       if (practice === undefined) throw new RaftyardError('internal', msg`the twin has no valid document`);
       const topology = twinOf(cluster, datacenter, practice);
@@ -153,9 +197,11 @@ export async function withTwin<T>(
         topology,
         version: imageFamily(image).version,
         operations,
+        connect,
+        imageFor: (wanted) => imageOf(hosts, wanted),
         secrets,
         folder: dirname(hosts.identity),
-        apply: (document = topology) => applyTo(operations, document, signal),
+        apply: (document = topology, run = {}) => applyTo(document, { operations, signal, ...run }),
       });
     } finally {
       await operations.connections.close();

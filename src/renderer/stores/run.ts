@@ -35,6 +35,7 @@ export interface RunState {
   readonly checks: readonly HostCheck[] | null;
   readonly facts: Facts | null;
   readonly view: PlanView | null;
+  readonly rehearsal?: PlanView['rehearsal'];
   readonly options: PlanOptionsInput;
   /** Keys of the plan's confirmations that the user has given. */
   readonly confirmed: readonly string[];
@@ -122,7 +123,7 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       await during('planning', async (task, text) => {
         set({ summary: null, steps: {}, stepsOf: null, options: kept, confirmed: [] });
         const view = await call('cluster:plan', { task, text, options: chosen });
-        set({ view, checks: view.checks, text });
+        set({ view, checks: view.checks, text, rehearsal: view.rehearsal });
       });
     },
     planDestroy: async (keepData) => {

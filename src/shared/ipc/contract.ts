@@ -15,8 +15,15 @@ import type { HostCheck } from '../plan/checks/index.js';
 import type { Facts } from '../plan/facts.js';
 import type { ClusterWay, Drift, UpgradeTask } from '../plan/index.js';
 import type { History } from '../run/history.js';
+import type { Rehearsal } from '../run/rehearsal.js';
 import type { ApplySummary, ProgressEvent } from '../run/types.js';
-import type { PlannedRestore, Restored, SnapshotContent, StoredSnapshot } from '../snapshots/index.js';
+import type {
+  DrillReport,
+  PlannedRestore,
+  Restored,
+  SnapshotContent,
+  StoredSnapshot,
+} from '../snapshots/index.js';
 import type { Text } from '../text/index.js';
 import type {
   AppInfo,
@@ -85,6 +92,8 @@ const snapshot = { task, text: documentText, name: name.regex(/^[^/\\]+$/) };
 const prefix = z.string().max(4096);
 /** Consul's largest value, in base64. */
 const value = z.string().max(700_000).nullable();
+/** Files with Consul for practice hosts. */
+const consul = z.array(path).max(8).readonly().optional();
 const nothing = z.undefined();
 
 /** A channel: request schema and response type. */
@@ -204,6 +213,7 @@ export const channels = {
     readonly way: ClusterWay;
     readonly tasks: readonly UpgradeTask[];
   }>(),
+  'cluster:rehearse': ask(z.strictObject({ task, plan: name, consul })).answers<Rehearsal>(),
   'cluster:history': ask(z.strictObject({ task, text: documentText })).answers<History>(),
   'cluster:import': ask(
     z.strictObject({
@@ -260,6 +270,7 @@ export const channels = {
     readonly string[]
   >(),
   'snapshots:verify': ask(z.strictObject(snapshot)).answers<SnapshotContent>(),
+  'snapshots:drill': ask(z.strictObject({ ...snapshot, consul })).answers<DrillReport>(),
   'snapshots:delete': ask(z.strictObject(snapshot)),
   /** Verifies that a snapshot can be restored; one on a host is downloaded. Changes nothing on hosts. */
   'snapshots:plan-restore': ask(z.strictObject(snapshot)).answers<PlannedRestore>(),
@@ -285,7 +296,7 @@ export const channels = {
     z.strictObject({
       task,
       hosts: z.number().int().min(1).max(16).optional(),
-      consul: z.array(z.string().min(1).max(4096)).max(8).optional(),
+      consul,
       consulImages: z.array(z.string().min(1).max(512)).max(8).optional(),
     }),
   ).answers<{ readonly text: string }>(),

@@ -1,8 +1,10 @@
 /** IPC types in addition to the domain's own. */
+
 import type { ErrorEnvelope } from '../errors.js';
 import type { Hop, LiveCheck, LiveService, Presence } from '../live/index.js';
 import type { HostCheck } from '../plan/checks/index.js';
 import type { Plan } from '../plan/types.js';
+import type { Rehearsal } from '../run/rehearsal.js';
 import type { Text } from '../text/index.js';
 import type { SshClientName } from '../topology/types.js';
 
@@ -103,6 +105,10 @@ export interface PlanView {
   readonly applicable: boolean;
   /** Duration of the last run of this kind; absent if unknown. */
   readonly lastMs?: number;
+  /** Whether plans of its kind can be tried on a twin. */
+  readonly rehearsable?: boolean;
+  /** The last rehearsal of this very plan. */
+  readonly rehearsal?: Rehearsal;
   /** What the hosts have of the cluster. */
   readonly looked: Presence;
 }

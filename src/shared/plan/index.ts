@@ -8,6 +8,7 @@ export type { PlanOptions } from './host/node.js';
 export { timerFiles } from './host/snapshots.js';
 export { statePath, uploadPath } from './host/steps.js';
 export { planImages } from './images.js';
+export { type Miniature, miniatureOf, stepsBeyond } from './miniature.js';
 export { needsName, outlineOf } from './outline.js';
 export {
   changeCount,

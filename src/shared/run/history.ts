@@ -5,10 +5,13 @@ import type { Plan, StepKind } from '../plan/types.js';
 import type { PastUpgrade } from '../plan/upgrade.js';
 import { english, type Message, msg } from '../text/message.js';
 import { reaches, versionNamed } from '../values/index.js';
+import type { Rehearsal } from './rehearsal.js';
 
 export interface History {
   /** Latest first. */
   readonly runs: readonly PastRun[];
+  /** Those on this computer, latest first; absent if there are none. */
+  readonly rehearsals?: readonly Rehearsal[];
   /** Hosts that could not be asked: runs that only they know are missing. */
   readonly unread: readonly string[];
 }

@@ -1,7 +1,7 @@
 /** What is known of a snapshot of Consul's state, and when one is too old. */
 export { RecordCounter } from './state.js';
 export * from './types.js';
-export { ago, restoredWords, restoreWords } from './words.js';
+export { ago, drillVerdict, restoredWords, restoreWords } from './words.js';
 
 /** One daily snapshot may be missing: a host that was down makes up for it. */
 const TOO_OLD_MS = 48 * 3600_000;

@@ -1,4 +1,5 @@
 /** What the archive itself says, read while its checksums are verified. */
+import type { Message } from '../text/index.js';
 export interface SnapshotContent {
   /** Raft index of the last change in it. */
   readonly index: number;
@@ -108,4 +109,27 @@ export interface BucketAccess {
   readonly sessionToken?: string;
   /** Absent: that in the server's name, else `us-east-1`. */
   readonly region?: string;
+}
+
+/** What the archive contains of one kind, and what Consul has of it after the restore. */
+export interface Returned {
+  readonly what: Message;
+  readonly archived: number;
+  readonly restored: number;
+  readonly good: boolean;
+}
+
+export interface DrillReport {
+  readonly archive: string;
+  readonly datacenter: string;
+  /** Version that restored the archive. */
+  readonly consul: string;
+  readonly servers: number;
+  readonly returned: readonly Returned[];
+  /** Names of the services that Consul lists. */
+  readonly services: readonly string[];
+  /** What a drill cannot show of this snapshot. */
+  readonly notDrilled: readonly Message[];
+  /** Whether everything came back. */
+  readonly good: boolean;
 }

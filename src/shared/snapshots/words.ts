@@ -1,6 +1,6 @@
 /** Ages, and what is said about a restore. */
 import { type Language, type Message, msg } from '../text/index.js';
-import type { PlannedRestore, Restored } from './types.js';
+import type { DrillReport, PlannedRestore, Restored } from './types.js';
 
 const UNITS = [
   ['day', 86_400_000],
@@ -53,4 +53,12 @@ export function restoredWords({ content }: PlannedRestore, { before, found }: Re
       ? []
       : [msg`Consul has ${found.keys} keys; the snapshot has ${keys}.`, msg`Services: ${found.services}`]),
   ];
+}
+
+/** Returns the result of a drill in one sentence. */
+export function drillVerdict({ good, returned }: DrillReport): Message {
+  if (good) return msg`Everything that was compared came back.`;
+  return returned.length === 0
+    ? msg`Raftyard cannot read everything in this snapshot: what came back was not compared.`
+    : msg`Not everything came back.`;
 }

@@ -1,7 +1,9 @@
 /** Shows a plan, asks for confirmation and applies it: common to all commands that change hosts. */
+
 import { RaftyardError } from '../../../shared/errors.js';
 import { didAllBut, NEW_HOLDER } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
+import { verdictOf } from '../../../shared/run/rehearsal.js';
 import { type Message, msg, stepsIn } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { Change, PlannedChange } from '../../cluster/index.js';
@@ -19,11 +21,13 @@ export interface ExecuteOptions {
   readonly verbose?: boolean;
 }
 
-function showPlan(app: App, { plan, lastMs }: PlannedChange, verbose: boolean): void {
+/** Prints a plan, and how its rehearsal ended. */
+export function showPlan(app: App, { plan, lastMs, rehearsal }: PlannedChange, verbose: boolean): void {
   if (!app.json)
     for (const line of planLines(plan, app.style, detailOf(app, verbose), lastMs)) app.out.line(line);
   // With --json, the plan's issues are still shown on standard error, next to the question.
   else for (const line of issueLines(plan.issues, app.errStyle)) app.err.line(line);
+  if (rehearsal !== undefined) app.note(verdictOf(rehearsal));
 }
 
 /** Steps after which an agent starts to listen. An adopted container already listens, so that Raftyard does not expose it. */

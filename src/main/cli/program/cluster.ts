@@ -12,6 +12,8 @@ import {
   ADOPT,
   ARCHIVE,
   BREAK_LOCK,
+  CONSUL,
+  CONSUL_IMAGE,
   EXPOSE,
   FORCE,
   JSON_LINES,
@@ -42,6 +44,18 @@ export function addClusterCommands(program: Command, act: Act): void {
     .option(...JSON_OPTION)
     .action((file: string, options: PlanCommandOptions) =>
       act(options, async (app) => (await import('../commands/plan.js')).plan(app, file, options)),
+    );
+  vaultOptions(program.command('rehearse'))
+    .description(
+      msg`run the plan on a twin of the cluster first; exit code 1 if it does not end well`.template,
+    )
+    .argument('<file>', msg`topology document`.template)
+    .option(...CONSUL)
+    .option(...CONSUL_IMAGE)
+    .option(...YES)
+    .option(...JSON_LINES)
+    .action((file: string, options: object) =>
+      act(options, async (app) => (await import('../commands/twin.js')).rehearsePlan(app, file, options)),
     );
   vaultOptions(program.command('apply'))
     .description(msg`change the hosts to match the document`.template)

@@ -1,9 +1,9 @@
 /** `raftyard snapshot`: snapshots of Consul's state. */
 import type { Command } from 'commander';
 import { msg } from '../../../shared/text/index.js';
-import type { DrillOptions } from '../commands/drill.js';
 import type { RestoreSnapshotOptions } from '../commands/restore.js';
 import type { DeleteOptions, DownloadOptions, SaveOptions, WhereOptions } from '../commands/snapshot.js';
+import type { DrillOptions } from '../commands/twin.js';
 import {
   type Act,
   BREAK_LOCK,
@@ -131,7 +131,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     .option(...YES)
     .option(...JSON_LINES)
     .action((file: string, options: DrillOptions) =>
-      act(options, async (app) => (await import('../commands/drill.js')).drillSnapshot(app, file, options)),
+      act(options, async (app) => (await import('../commands/twin.js')).drillSnapshot(app, file, options)),
     );
   snapshot
     .command('delete')

@@ -1,17 +1,39 @@
 /** The local journal of applies: one JSON line per event, so that an interrupted apply can be reported and continued. */
+
 import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { z } from 'zod';
 import type { RaftyardError } from '../../../shared/errors.js';
 import type { PastRun } from '../../../shared/plan/facts.js';
+import type { Rehearsal } from '../../../shared/run/rehearsal.js';
 import { msg, said } from '../../../shared/text/index.js';
 import { fileError } from '../../store/file-error.js';
-import { parseRuns } from '../state-file.js';
+import { messageSchema, parseRuns } from '../state-file.js';
 import type { Interrupted, ProgressEvent } from '../types.js';
 
 /** About 2 MB: the events of some hundred applies. */
 const MOST_LINES = 10_000;
 /** Starts and ends of runs that outlast the other events. */
 const MOST_RUNS = 1_000;
+
+const rehearsalSchema = z.object({
+  at: z.string(),
+  plan: z.string(),
+  good: z.boolean(),
+  ms: z.number(),
+  traffic: z
+    .object({
+      writePauseMs: z.number(),
+      readPauseMs: z.number(),
+      written: z.number(),
+      lost: z.number().nullable(),
+    })
+    .nullable(),
+  cutIn: messageSchema.nullable(),
+  failure: messageSchema.nullable(),
+  left: z.array(messageSchema),
+  limits: z.array(messageSchema),
+});
 
 interface Entry {
   readonly type?: unknown;
@@ -68,6 +90,17 @@ export class Journal {
     return parseRuns(this.#entries().flatMap(({ type, run }) => (type === 'run' ? [run] : [])));
   }
 
+  rehearsed(report: Rehearsal): void {
+    this.#append({ type: 'rehearsal', ...report });
+  }
+
+  /** Returns the rehearsals on this computer, latest first. */
+  rehearsals(): readonly Rehearsal[] {
+    return this.#entries()
+      .flatMap((entry) => (entry.type === 'rehearsal' && rehearsalSchema.safeParse(entry).data) || [])
+      .reverse();
+  }
+
   /** Returns the last apply if it was interrupted before its summary; else null. */
   interrupted(): Interrupted | null {
     let open: Interrupted | null = null;
@@ -98,12 +131,12 @@ export class Journal {
     });
   }
 
-  /** Removes the older half of a journal that is too long, except for the starts and ends of runs. */
+  /** Removes the older half of a journal that is too long, except for rehearsals, and the starts and ends of runs. */
   #shorten(): void {
     const lines = this.#lines();
     if (lines.length < MOST_LINES) return;
     const half = lines.length / 2;
-    const older = lines.slice(0, half).filter((line) => line.includes('"type":"run"'));
+    const older = lines.slice(0, half).filter((line) => /"type":"(run|rehearsal)"/.test(line));
     const kept = [...older.slice(-MOST_RUNS), ...lines.slice(half)];
     try {
       writeFileSync(`${this.#path}.new`, `${kept.join('\n')}\n`, { mode: 0o600 });

@@ -23,5 +23,11 @@ export async function history(topology: Topology, context: UseCaseContext): Prom
     }),
   );
   context.signal?.throwIfAborted();
-  return { runs: mergedRuns([...onHosts, new Journal(context.journalDir, topology.id).runs()]), unread };
+  const journal = new Journal(context.journalDir, topology.id);
+  const rehearsals = journal.rehearsals();
+  return {
+    runs: mergedRuns([...onHosts, journal.runs()]),
+    unread,
+    ...(rehearsals.length === 0 ? {} : { rehearsals }),
+  };
 }

@@ -389,7 +389,9 @@ export class ClusterOperations {
     const plan = planChange(change, topology, facts, secrets, legacy);
     const changes = changeCount(plan);
     const applicable = stoppers(plan).length === 0;
-    const lastMs = lastDuration(mergedRuns([new Journal(context.journalDir, topology.id).runs()]), plan);
+    const journal = new Journal(context.journalDir, topology.id);
+    const lastMs = lastDuration(mergedRuns([journal.runs()]), plan);
+    const rehearsal = changes === 0 ? undefined : journal.rehearsals().find((one) => one.plan === plan.id);
     return {
       topology,
       change,
@@ -403,6 +405,7 @@ export class ClusterOperations {
       changes,
       applicable,
       ...(lastMs === undefined ? {} : { lastMs }),
+      ...(rehearsal === undefined ? {} : { rehearsal }),
       toAgree: applicable && (changes > 0 || plan.issues.some(({ code }) => code === NEW_HOLDER)),
       imageArchive,
       secrets,

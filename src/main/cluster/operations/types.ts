@@ -1,7 +1,9 @@
 /** Parameters and results of the cluster operations. */
+
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import type { Plan } from '../../../shared/plan/types.js';
+import type { Rehearsal } from '../../../shared/run/rehearsal.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { SecretOptions } from '../secrets/access.js';
 import type { Change, KeptSecrets } from '../secrets/change.js';
@@ -32,6 +34,8 @@ export interface PlannedChange extends Looked {
   readonly applicable: boolean;
   /** Duration of the last run of this kind from this computer; absent if there was none. */
   readonly lastMs?: number;
+  /** The last rehearsal of this very plan. */
+  readonly rehearsal?: Rehearsal;
   /** Whether the plan needs confirmation: it changes hosts, or gives a host the cluster's keys for the first time. */
   readonly toAgree: boolean;
   readonly imageArchive: string | undefined;

@@ -56,6 +56,9 @@ export const recordPath = (archive: string): string => `${archive}.json`;
 export const kitPath = (archive: string): string => `${archive}.kit.json`;
 const storeFolder = (): string => join(raftyardHome(), 'snapshots');
 
+/** Returns where this computer keeps the snapshots of a cluster. @param cluster its ID */
+export const snapshotFolder = (cluster: string): string => join(storeFolder(), cluster);
+
 /** Returns what was recorded with an archive; null for one that Raftyard did not save. @throws RaftyardError io if it is damaged */
 export const recordOf = (archive: string): SnapshotRecord | null =>
   readKept(recordPath(archive), recordSchema);
@@ -148,7 +151,7 @@ export async function keepSnapshot(
 
 /** Returns a cluster's snapshots in the store, newest first. */
 export async function listSnapshots(cluster: string): Promise<readonly StoredSnapshot[]> {
-  const folder = join(storeFolder(), cluster);
+  const folder = snapshotFolder(cluster);
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
     throw fileError(msg`${folder} cannot be read`, error);

@@ -1,6 +1,6 @@
 import { Button, Progress } from '@mantine/core';
 import { ListChecks } from 'lucide-react';
-import { type ReactNode, useEffect, useRef } from 'react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import { changesOn, isAsWanted, nothingPlanned, outlineOf, stoppers } from '../../../shared/plan/index.js';
@@ -9,11 +9,13 @@ import { durationText } from '../../../shared/values/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { useUpgrade } from '../../commands/upgrade.js';
 import { useSay } from '../../i18n/index.js';
+import { call } from '../../lib/ipc.js';
 import { useNow } from '../../lib/now.js';
 import { useDocument } from '../../stores/document.js';
 import { canApply, isCurrent, unconfirmed, useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { EmptyState } from '../../ui/parts.js';
+import { RehearsalReport, TwinDialog } from '../../ui/Twin.js';
 import { Checks } from './Checks.js';
 import { Issues } from './Issues.js';
 import styles from './plan.module.css';
@@ -74,6 +76,9 @@ export function PlanPage() {
         <section aria-label={t('plan')}>
           <PlanHead />
           {summary === null && <Outline view={view} />}
+          {summary === null && run.rehearsal?.plan === view.plan.id && (
+            <RehearsalReport report={run.rehearsal} />
+          )}
           {summary === null && <Issues issues={view.plan.issues} />}
           {(view.changes === 0 || (summary === null && stoppers(view.plan).length > 0)) && (
             <WithoutChanges plan={view.plan} />
@@ -156,6 +161,29 @@ function Looking() {
   );
 }
 
+function Rehearse({ plan }: { readonly plan: string }) {
+  const { t } = useTranslation('plan');
+  const [open, setOpen] = useState(false);
+  return (
+    <>
+      <Button variant="default" onClick={() => setOpen(true)}>
+        {t('rehearse')}
+      </Button>
+      {open && (
+        <TwinDialog
+          kind="rehearsal"
+          onClose={() => setOpen(false)}
+          work={async (wish) => {
+            const rehearsal = await call('cluster:rehearse', { ...wish, plan });
+            useRun.setState({ rehearsal });
+            return <RehearsalReport report={rehearsal} />;
+          }}
+        />
+      )}
+    </>
+  );
+}
+
 function PlanHead() {
   const { t } = useTranslation('plan');
   const say = useSay();
@@ -185,6 +213,7 @@ function PlanHead() {
       {applying && run.startedAt !== null && (
         <span className={styles.time}>{durationText(now - run.startedAt)}</span>
       )}
+      {canApply(run, text) && view.rehearsable === true && <Rehearse plan={view.plan.id} />}
       {canApply(run, text) && (
         <Button
           color={destroy ? 'red' : 'raft'}

@@ -1,4 +1,5 @@
 export const plan = {
+  rehearse: 'Rehearse …',
   plan: 'Plan',
   destroyPlan: 'Plan to destroy',
   checks: 'Host checks',
@@ -154,5 +155,20 @@ export const exports = {
     title: 'The topology has errors',
     text: 'Exports contain the whole cluster, which has to be valid first.',
     show: 'Show the problems',
+  },
+};
+
+export const twin = {
+  start: 'Start',
+  sameConsul: 'that of the cluster, if this computer can get it',
+  hosts:
+    'The twin runs on practice hosts: containers on this computer with extensive privileges, which reach no other machine. They are removed afterwards with everything on them. The first start builds an image, which takes a few minutes.',
+  rehearsal: {
+    title: 'Rehearse this plan',
+    text: 'Raftyard builds a twin of the cluster as it is now, restores the last snapshot there, and runs the plan while a writer and a reader are at work. In the middle it cuts the run off once. Your hosts are not changed.',
+  },
+  drill: {
+    title: 'Restore drill',
+    text: 'Raftyard restores this snapshot in a twin of the cluster, and compares what came back with the archive. Your hosts are not changed.',
   },
 };

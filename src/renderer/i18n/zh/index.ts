@@ -4,7 +4,7 @@ import { findings } from './findings.js';
 import { glossary } from './glossary.js';
 import { hosts } from './hosts.js';
 import { inspector } from './inspector.js';
-import { exports, plan } from './plan.js';
+import { exports, plan, twin } from './plan.js';
 import { consulUi, kv, logs, lookup, metrics, services } from './services.js';
 import { topology } from './topology.js';
 import { settings, welcome, yard } from './welcome.js';
@@ -30,5 +30,6 @@ export const zh: Catalogue<typeof en> = {
   settings,
   yard,
   metrics,
+  twin,
   errors,
 };

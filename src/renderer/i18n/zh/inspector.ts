@@ -34,6 +34,7 @@ export const inspector = {
     upload: '上传最新的快照',
   },
   snapshots: {
+    drill: '演练…',
     title: '快照',
     none: '没有 Consul 状态的快照。',
     latest: '上次保存：{{ago}}。',

@@ -1,4 +1,5 @@
 export const plan = {
+  rehearse: '预演…',
   plan: '计划',
   destroyPlan: '销毁计划',
   checks: '主机检查',
@@ -142,5 +143,20 @@ export const exports = {
     title: '拓扑中有错误',
     text: '导出的是整个集群，因此拓扑必须先通过校验。',
     show: '查看问题',
+  },
+};
+
+export const twin = {
+  start: '开始',
+  sameConsul: '与集群相同的版本（如果本机能够获取）',
+  hosts:
+    '孪生集群运行在练习主机上：它们是本机上拥有很高权限的容器，无法访问其他机器，结束后会连同全部内容一起移除。首次启动需要构建镜像，约需几分钟。',
+  rehearsal: {
+    title: '预演此计划',
+    text: 'Raftyard 会按集群当前的状态创建孪生集群，恢复最近的快照，并在持续读写的同时执行计划，中途还会故意中断一次。你的主机不会被更改。',
+  },
+  drill: {
+    title: '恢复演练',
+    text: 'Raftyard 会在孪生集群中恢复此快照，并将恢复出的内容与归档比较。你的主机不会被更改。',
   },
 };

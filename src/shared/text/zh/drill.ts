@@ -63,4 +63,53 @@ export const drill: Sentences = [
   ['Not everything came back.', '有内容没有恢复。'],
   ['restored in a drill {0}', '{0}在演练中恢复过'],
   ['incomplete in a drill {0}', '{0}在演练中未完全恢复'],
+  [
+    'run the plan on a twin of the cluster first; exit code 1 if it does not end well',
+    '先在孪生集群上执行计划；未顺利结束时退出码为 1',
+  ],
+  ['The rehearsal ended well, after {0}.', '预演顺利结束，用时 {0}。'],
+  ['The rehearsal did not end well.', '预演未能顺利结束。'],
+  ['Longest pause of writes: {0}; of reads: {1}.', '写入最长暂停 {0}，读取最长暂停 {1}。'],
+  ['Consul could not be asked whether writes were lost.', '无法向 Consul 确认是否有写入丢失。'],
+  ['Acknowledged writes that were lost: {0} of {1}.', '{1} 次已确认的写入中丢失了 {0} 次。'],
+  [
+    'All connections were cut once, as “{0}” began; a second run went on from there.',
+    '在“{0}”开始时切断过一次全部连接，第二次运行从该处继续。',
+  ],
+  ['In the end, the twin was as the document says.', '结束时，孪生集群与文档一致。'],
+  ['In the end, this was still to do: {0}', '结束时仍有未完成的步骤：{0}'],
+  [
+    'no twin can be made: on {0}, the agent does not answer or was not started by Raftyard',
+    '无法创建孪生集群：{0} 上的 agent 没有响应，或不是由 Raftyard 启动的',
+  ],
+  [
+    'the real hosts: their disks, networks, firewalls and load, and whether they can get the image',
+    '真实主机：其磁盘、网络、防火墙和负载，以及能否获取镜像',
+  ],
+  ['WAN gossip, and the other datacenters: {0}', 'WAN gossip 和其他数据中心：{0}'],
+  ['the clients on {0}', '{0} 上的 client'],
+  ['services, their checks, and DNS', '服务及其检查，以及 DNS'],
+  [
+    'an upgrade is rehearsed with both versions, and this computer cannot get {0}',
+    '预演升级需要新旧两个版本，而本机无法获取 {0}',
+  ],
+  [
+    'Choose their programs or image archives as files: --consul FILE FILE.',
+    '请以文件形式提供它们的程序或镜像归档：--consul FILE FILE。',
+  ],
+  ['{0}, which this computer cannot get: the twin ran {1}', '{0}（本机无法获取）：孪生集群运行的是 {1}'],
+  ['the cluster’s data: there is no snapshot', '集群的数据：没有快照'],
+  ['the cluster’s data: {0}', '集群的数据：{0}'],
+  ['data that is newer than the snapshot of {0}', '比 {0} 的快照更新的数据'],
+  ['this plan changes nothing that a twin has', '此计划更改的内容在孪生集群中都不存在'],
+  ['these steps of the plan: {0}', '计划中的这些步骤：{0}'],
+  [
+    'the plan without these steps, which only the twin needed: {0}',
+    '不含以下步骤的计划（只有孪生集群需要它们）：{0}',
+  ],
+  [
+    'only a plan of apply that has changes and nothing in its way can be rehearsed',
+    '只有包含更改且未被阻止的应用计划才能预演',
+  ],
+  ['not rehearsed: {0}', '未预演：{0}'],
 ];

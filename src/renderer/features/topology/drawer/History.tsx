@@ -11,6 +11,7 @@ import { useTask } from '../../../lib/tasks.js';
 import { useDocument } from '../../../stores/document.js';
 import { useLive } from '../../../stores/live.js';
 import { Connect, Dot, EmptyState, ErrorNote } from '../../../ui/parts.js';
+import { RehearsalReport } from '../../../ui/Twin.js';
 import styles from './drawer.module.css';
 
 /** Lists who changed the cluster, latest first. Asks hosts only while the user has the cluster watched. */
@@ -49,16 +50,24 @@ function Recorded() {
       </ErrorNote>
     );
   if (found === null) return <p className={styles.waiting}>{t('history.reading')}</p>;
+  const all = [...found.runs, ...(found.rehearsals ?? [])].sort((a, b) => b.at.localeCompare(a.at));
   return (
     <>
       {found.unread.length > 0 && <p className={styles.waiting}>{say(unreadNote(found))}</p>}
-      {found.runs.length === 0 ? (
+      {all.length === 0 ? (
         <EmptyState title={t('history.none')} text={t('history.about')} />
       ) : (
         <ol className={styles.list} data-testid="history">
-          {found.runs.map((past) => (
-            <Row key={past.run} past={past} />
-          ))}
+          {all.map((one) =>
+            'run' in one ? (
+              <Row key={one.run} past={one} />
+            ) : (
+              <li key={one.at} className={styles.event}>
+                <When at={one.at} />
+                <RehearsalReport report={one} />
+              </li>
+            ),
+          )}
         </ol>
       )}
     </>
@@ -68,7 +77,7 @@ function Recorded() {
 const TONES = { done: 'good', partial: 'warn', failed: 'bad', cancelled: 'muted' } as const;
 
 function Row({ past }: { readonly past: PastRun }) {
-  const { t, i18n } = useTranslation('findings');
+  const { t } = useTranslation('findings');
   const say = useSay();
   const { at, who, kind, plan, image, what, titles = what, end } = past;
   const facts = [
@@ -82,18 +91,25 @@ function Row({ past }: { readonly past: PastRun }) {
   ];
   return (
     <li className={styles.event}>
-      <time dateTime={at} className={styles.time}>
-        {new Date(at).toLocaleString(i18n.language, {
-          dateStyle: 'short',
-          timeStyle: 'short',
-          hourCycle: 'h23',
-        })}
-      </time>
+      <When at={at} />
       <Dot tone={end === undefined ? 'warn' : TONES[end.result]} />
       <span className={styles.problemText}>
         <strong>{t(`history.${kind}`)}</strong> {titles.map(say).join(' · ')}
         <span className={styles.cause}>{facts.join(' · ')}</span>
       </span>
     </li>
+  );
+}
+
+function When({ at }: { readonly at: string }) {
+  const { i18n } = useTranslation();
+  return (
+    <time dateTime={at} className={styles.time}>
+      {new Date(at).toLocaleString(i18n.language, {
+        dateStyle: 'short',
+        timeStyle: 'short',
+        hourCycle: 'h23',
+      })}
+    </time>
   );
 }

@@ -1,14 +1,17 @@
 /** Dialogs beside the list of snapshots: one snapshot with what it contains, and copies in a bucket. */
+
 import { Button, Modal, PasswordInput, SimpleGrid, Table, TextInput } from '@mantine/core';
 import { type ChangeEvent, useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
-import type { SnapshotContent } from '../../../../shared/snapshots/index.js';
+import { drillVerdict, type SnapshotContent } from '../../../../shared/snapshots/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import { sizeText } from '../../../../shared/values/index.js';
 import { tell } from '../../../commands/notify.js';
 import { call } from '../../../lib/ipc.js';
 import { type Task, useTask } from '../../../lib/tasks.js';
 import { useDocument } from '../../../stores/document.js';
 import { ErrorNote, TaskProgress } from '../../../ui/parts.js';
+import { TwinDialog, TwinReport } from '../../../ui/Twin.js';
 import styles from './inspector.module.css';
 
 function Outcome({ task: { running, note, error }, title }: { readonly task: Task; readonly title: string }) {
@@ -158,3 +161,28 @@ export function BucketDialog({ latest, onClose }: { readonly latest: string | un
     </Modal>
   );
 }
+
+/** Restores a snapshot on practice hosts, and shows what came back. */
+export const DrillDialog = ({ name, onClose }: { readonly name: string; onClose(): void }) => (
+  <TwinDialog
+    kind="drill"
+    onClose={onClose}
+    work={async (wish) => {
+      const report = await call('snapshots:drill', { ...wish, name, text: useDocument.getState().text });
+      const lines = [
+        msg`Restored with Consul ${report.consul} on practice hosts (servers: ${report.servers}).`,
+        ...report.returned.map(
+          ({ what, restored, archived }) => msg`${what}: ${msg`${restored} of ${archived}`}`,
+        ),
+      ];
+      return (
+        <TwinReport
+          good={report.good}
+          verdict={drillVerdict(report)}
+          lines={lines}
+          limits={report.notDrilled.map((what) => msg`not drilled: ${what}`)}
+        />
+      );
+    }}
+  />
+);

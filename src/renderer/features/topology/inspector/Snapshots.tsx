@@ -15,7 +15,7 @@ import { hasAgents, useLive } from '../../../stores/live.js';
 import styles from './inspector.module.css';
 import { RestoreDialog } from './RestoreDialog.js';
 import { useSetting } from './Section.js';
-import { BucketDialog, SnapshotDialog } from './SnapshotDialogs.js';
+import { BucketDialog, DrillDialog, SnapshotDialog } from './SnapshotDialogs.js';
 
 const MINUTE_MS = 60_000;
 
@@ -56,7 +56,7 @@ export function Snapshots() {
   const [busy, setBusy] = useState(false);
   const [open, setOpen] = useState(false);
   const [dialog, setDialog] = useState<
-    { kind: 'restore' | 'inspect'; name: string } | { kind: 'bucket' } | null
+    { kind: 'restore' | 'inspect' | 'drill'; name: string } | { kind: 'bucket' } | null
   >(null);
   const now = useNow(true, MINUTE_MS, Date.now);
   const [latest] = all;
@@ -151,6 +151,9 @@ export function Snapshots() {
                 >
                   {t('snapshots.inspect')}
                 </Button>
+                <Button variant="subtle" size="compact-xs" onClick={() => setDialog({ kind: 'drill', name })}>
+                  {t('snapshots.drill')}
+                </Button>
                 {host !== undefined && (
                   <Button
                     variant="subtle"
@@ -170,6 +173,7 @@ export function Snapshots() {
       </Collapse>
       {dialog?.kind === 'restore' && <RestoreDialog name={dialog.name} onClose={close} />}
       {dialog?.kind === 'inspect' && <SnapshotDialog name={dialog.name} onClose={close} />}
+      {dialog?.kind === 'drill' && <DrillDialog name={dialog.name} onClose={close} />}
       {dialog?.kind === 'bucket' && <BucketDialog latest={latest?.name} onClose={close} />}
     </div>
   );

@@ -1,14 +1,18 @@
-/** `raftyard snapshot drill FILE` */
+/** What is tried on a twin: `raftyard snapshot drill FILE`, `raftyard rehearse FILE`. */
+
 import { RaftyardError } from '../../../shared/errors.js';
+import { rehearsalLines, verdictOf } from '../../../shared/run/rehearsal.js';
+import { type DrillReport, drillVerdict } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { listSnapshots } from '../../store/snapshots/index.js';
-import { type DrillReport, drill } from '../../twin/index.js';
+import { drill, rehearse } from '../../twin/index.js';
 import type { App } from '../app.js';
 import { loadTopology } from '../documents.js';
 import { EXIT } from '../exit.js';
 import { noteOf } from '../print/progress.js';
 import { table } from '../print/style.js';
 import type { VaultOptions } from '../vault.js';
+import { showPlan } from './execute.js';
 import { agreeToHosts } from './range.js';
 
 export interface DrillOptions extends VaultOptions {
@@ -18,6 +22,13 @@ export interface DrillOptions extends VaultOptions {
   readonly consulImage?: readonly string[];
   readonly yes?: boolean;
 }
+
+const twinOptions = (app: App, { consul, consulImage }: DrillOptions) => ({
+  ...(consul === undefined ? {} : { consul }),
+  ...(consulImage === undefined ? {} : { consulImages: consulImage }),
+  signal: app.signal,
+  onProgress: noteOf(app),
+});
 
 function show(app: App, report: DrillReport): void {
   const { out, style } = app;
@@ -31,13 +42,7 @@ function show(app: App, report: DrillReport): void {
     out.line(row);
   out.line(msg`Services: ${report.services}`);
   for (const what of report.notDrilled) app.note(msg`not drilled: ${what}`);
-  out.line(
-    report.good
-      ? msg`Everything that was compared came back.`
-      : report.returned.length === 0
-        ? msg`Raftyard cannot read everything in this snapshot: what came back was not compared.`
-        : msg`Not everything came back.`,
-  );
+  out.line(drillVerdict(report));
 }
 
 /** Restores a snapshot on practice hosts that are removed afterwards; exit code 1 if not everything came back. */
@@ -61,10 +66,7 @@ export async function drillSnapshot(app: App, file: string, options: DrillOption
         archive,
         original,
         secrets,
-        ...(options.consul === undefined ? {} : { consul: options.consul }),
-        ...(options.consulImage === undefined ? {} : { consulImages: options.consulImage }),
-        signal: app.signal,
-        onProgress: noteOf(app),
+        ...twinOptions(app, options),
       },
       app.services,
     ),
@@ -72,5 +74,37 @@ export async function drillSnapshot(app: App, file: string, options: DrillOption
   app.err.setLive([]);
   if (app.json) app.event({ type: 'drill', ...report });
   else show(app, report);
+  return report.good ? EXIT.good : EXIT.failed;
+}
+
+/** Plans, and runs that plan on practice hosts that are removed afterwards; exit code 1 if it did not end well. */
+export async function rehearsePlan(
+  app: App,
+  file: string,
+  options: Omit<DrillOptions, 'snapshot'>,
+): Promise<number> {
+  app.needAnswer(options.yes, 'rehearse');
+  const cluster = await app.cluster();
+  const planned = await cluster.plan(
+    await loadTopology(file),
+    { kind: 'apply', options: {} },
+    { signal: app.signal },
+  );
+  showPlan(app, planned, false);
+  if (planned.applicable && planned.changes === 0) {
+    if (app.json) app.event({ type: 'rehearsal', report: null });
+    return EXIT.good;
+  }
+  if (planned.applicable && options.yes !== true) await agreeToHosts(app);
+  const report = await rehearse({ planned, cluster, ...twinOptions(app, options) }, app.services);
+  app.err.setLive([]);
+  if (app.json) app.event({ type: 'rehearsal', report });
+  else
+    for (const line of [
+      app.style(report.good ? 'green' : 'red', verdictOf(report)),
+      ...rehearsalLines(report),
+      ...report.limits.map((what) => msg`not rehearsed: ${what}`),
+    ])
+      app.out.line(line);
   return report.good ? EXIT.good : EXIT.failed;
 }

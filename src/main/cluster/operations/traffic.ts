@@ -1,0 +1,70 @@
+/** A writer and a reader at work on a twin. Never for a real cluster: it leaves its keys there, and sends its token to every host. */
+import { randomUUID } from 'node:crypto';
+import type { Traffic } from '../../../shared/run/rehearsal.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { TokenSource } from '../../consul/authorised.js';
+import { type ConsulApi, consulApi } from '../../consul/client.js';
+import { type HostContext, withHosts } from '../../host/with-host.js';
+import { pause, pollUntil } from '../../lib/wait.js';
+
+const EVERY_MS = 50;
+const PATIENCE_MS = 2000;
+const LAST_WORD_MS = 30_000;
+
+/** Runs work while both ask the leader, each through one agent and after a failure through the next. @throws errors of `work`, and of connecting */
+export function underTraffic<T>(
+  { hosts, datacenters }: Topology,
+  context: HostContext,
+  token: TokenSource,
+  work: () => Promise<T>,
+): Promise<[T, Traffic]> {
+  return withHosts(hosts, context, async (connect) => {
+    const agents = await Promise.all(
+      hosts.map(async ({ name }) => consulApi(await connect(name), { token, timeoutMs: PATIENCE_MS })),
+    );
+    const leader = { datacenter: datacenters[0]?.name ?? '' };
+    const folder = `raftyard/rehearsal/${randomUUID()}/`;
+    const acknowledged: string[] = [];
+    let going = true;
+    const longestPause = async (ask: (api: ConsulApi) => Promise<unknown>): Promise<number> => {
+      let [longest, last] = [0, performance.now()];
+      while (going)
+        for (const api of agents)
+          for (let answers = true; going && answers; await pause(EVERY_MS)) {
+            answers = await ask(api).then(
+              () => true,
+              () => false,
+            );
+            longest = Math.max(longest, performance.now() - last);
+            if (answers) last = performance.now();
+          }
+      return Math.round(longest);
+    };
+    const [writePauseMs, readPauseMs, result] = await Promise.all([
+      longestPause(async (api) => {
+        const key = `${folder}${randomUUID()}`;
+        if (await api.kvCommit([{ key, before: null, after: { base64: '', flags: '0' } }]))
+          acknowledged.push(key);
+      }),
+      longestPause((api) => api.kvRead(acknowledged.at(-1) ?? folder, leader)),
+      work().finally(() => {
+        going = false;
+      }),
+    ]);
+    const kept = await pollUntil(
+      { everyMs: 500, withinMs: LAST_WORD_MS, signal: context.signal },
+      () =>
+        Promise.any(agents.map(async (api) => new Set(await api.kvKeys(folder, leader)))).catch(() => null),
+      (keys) => keys !== null,
+    );
+    return [
+      result,
+      {
+        writePauseMs,
+        readPauseMs,
+        written: acknowledged.length,
+        lost: kept && acknowledged.filter((key) => !kept.has(key)).length,
+      },
+    ];
+  });
+}

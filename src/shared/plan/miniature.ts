@@ -1,0 +1,182 @@
+/** A cluster as it is and as a plan leaves it, small enough for practice hosts and without anything that leads elsewhere. Pure. */
+import { carriedOptions, parseAgentCommand } from '../consul/index.js';
+import { CLUSTER_LABEL, desiredNodes, NODE_LABEL } from '../desired/index.js';
+import { sha256Hex } from '../digest.js';
+import { RaftyardError } from '../errors.js';
+import { type Message, msg, named } from '../text/index.js';
+import type { Node, Topology } from '../topology/types.js';
+import type { ContainerFacts, Facts, ReachableFacts } from './facts.js';
+import { CHANGING, type Plan, type Step } from './types.js';
+
+const MOST_HOSTS = 9;
+
+export interface Miniature {
+  readonly datacenter: string;
+  /** null: nothing runs there yet. */
+  readonly before: Topology | null;
+  /** With the hosts of both. */
+  readonly after: Topology;
+  /** How it differs from the cluster. */
+  readonly limits: readonly Message[];
+}
+
+interface Running {
+  readonly node: Node;
+  readonly container: ContainerFacts;
+  readonly host: ReachableFacts;
+}
+
+/** Returns the agents of a datacenter that Raftyard has started, and that answer. */
+const runningIn = ({ id }: Topology, facts: Facts, datacenter: string): Running[] =>
+  Object.values(facts).flatMap((host) => {
+    if (!host.reachable || host.agent?.datacenter !== datacenter) return [];
+    const container = host.containers.find(({ labels, running }) => running && labels[CLUSTER_LABEL] === id);
+    if (container === undefined) return [];
+    const node: Node = {
+      name: container.labels[NODE_LABEL] ?? host.agent.nodeName,
+      host: host.host,
+      role: host.agent.server ? 'server' : 'client',
+      bootstrap: false,
+      container: container.name,
+      agentOptions: carriedOptions(parseAgentCommand(container.command)),
+    };
+    return { node, container, host };
+  });
+
+/** Hosts tell only a digest of their configuration file. Returns the settings that give it; those of the document if none do. */
+function withFileSettings(guess: Topology, { host, node }: Running): Topology {
+  const { disableUpdateCheck: _, ...checking } = guess;
+  const candidates = [checking, { ...checking, disableUpdateCheck: true as const }].flatMap((one) =>
+    Array.from({ length: 10 }, (_none, index) => ({ ...one, raftMultiplier: index + 1 })),
+  );
+  const fits = (candidate: Topology): boolean =>
+    desiredNodes(candidate).some(
+      (desired) =>
+        desired.node === node.name &&
+        desired.files.some(
+          ({ path, content }) =>
+            path.endsWith('/raftyard.json') &&
+            host.workdir.files.some(({ sha256 }) => sha256 === sha256Hex(content)),
+        ),
+    );
+  return [guess, ...candidates].find(fits) ?? guess;
+}
+
+/** Returns the document of what runs, by one of its servers; null if there is none. */
+function present(
+  after: Topology,
+  name: string,
+  running: readonly Running[],
+  { steps }: Plan,
+): Topology | null {
+  // In the middle of an upgrade, the plan is about those that are behind.
+  const servers = running.filter(({ node }) => node.role === 'server');
+  const server = servers.find(({ container }) => container.image !== after.image) ?? servers[0];
+  if (server === undefined) return null;
+  const { image, command, mounts } = server.container;
+  const { gossip, tls, acl } = server.host.agent ?? {};
+  const { autopilot: _, ...untuned } = after;
+  return withFileSettings(
+    {
+      ...(steps.some(({ action }) => action.kind === 'autopilot') ? untuned : after),
+      image,
+      agentOptions: [],
+      api: command.includes('0.0.0.0') ? 'exposed' : 'loopback',
+      bootstrap: mounts.some(({ target }) => target === `${after.workdir}/config`) ? 'robust' : 'classic',
+      data: server.host.volume === undefined ? 'anonymous' : 'volume',
+      secure: {
+        gossip: gossip?.encrypted === true,
+        tls: tls?.configured === true,
+        acl: acl?.enabled === true,
+      },
+      datacenters: [
+        { name, nodes: running.map(({ node }) => ({ ...node, bootstrap: node === servers[0]?.node })) },
+      ],
+    },
+    server,
+  );
+}
+
+/**
+ * Returns the miniature of the first datacenter that a plan changes: all servers, and as many clients as fit, first those that it changes.
+ * @throws RaftyardError blocked if its present state cannot be rebuilt
+ */
+export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Miniature {
+  const changed = new Set(plan.steps.flatMap(({ host, action }) => (CHANGING.has(action.kind) ? host : [])));
+  const {
+    dns,
+    pull: _pull,
+    label: _label,
+    dailySnapshots: _daily,
+    snapshotToken: _token,
+    ...plain
+  } = topology;
+  const { name = '', nodes = [] } =
+    plain.datacenters.find((one) => one.nodes.some(({ host }) => changed.has(host))) ??
+    plain.datacenters[0] ??
+    {};
+  const running = runningIn(topology, facts, name);
+  const unknown = nodes.flatMap(({ host, container }) => {
+    const found = facts[host];
+    const isThere = found?.reachable !== true || found.containers.some((one) => one.name === container);
+    return isThere && !running.some(({ node }) => node.host === host) ? host : [];
+  });
+  if (unknown.length > 0)
+    throw new RaftyardError(
+      'blocked',
+      msg`no twin can be made: on ${named(unknown)}, the agent does not answer or was not started by Raftyard`,
+    );
+  const all = [...nodes, ...running.map(({ node }) => node)];
+  const servers = new Set(all.flatMap(({ role, host }) => (role === 'server' ? host : [])));
+  const ranked = [
+    ...new Set([
+      ...servers,
+      ...all.flatMap(({ host }) => (changed.has(host) ? host : [])),
+      ...all.map(({ host }) => host),
+    ]),
+  ];
+  const kept = new Set(ranked.slice(0, Math.max(MOST_HOSTS, servers.size)));
+  const after: Topology = {
+    ...plain,
+    hosts: plain.hosts.filter((host) => kept.has(host.name)),
+    datacenters: [
+      { name, nodes: nodes.filter(({ host }) => kept.has(host)).map(({ services: _, ...node }) => node) },
+    ],
+  };
+  const others = plain.datacenters.flatMap((one) => (one.name === name ? [] : one.name));
+  return {
+    datacenter: name,
+    after,
+    before: present(
+      after,
+      name,
+      running.filter(({ node }) => kept.has(node.host)),
+      plan,
+    ),
+    limits: [
+      msg`the real hosts: their disks, networks, firewalls and load, and whether they can get the image`,
+      ...(others.length === 0 ? [] : [msg`WAN gossip, and the other datacenters: ${others}`]),
+      ...(kept.size === ranked.length ? [] : [msg`the clients on ${named(ranked.slice(kept.size))}`]),
+      ...(dns === undefined && nodes.every(({ services }) => services === undefined)
+        ? []
+        : [msg`services, their checks, and DNS`]),
+    ],
+  };
+}
+
+/** What depends on the hosts, not on the cluster. */
+const OF_HOSTS = /^(firewall-|image-|docker-chains|directory)/;
+
+/** Returns the changes of a plan on these hosts that another plan does not make. */
+export function stepsBeyond(plan: Plan, other: Plan, hosts: readonly string[]): readonly Step[] {
+  const keyOf = ({ host, action }: Step): string =>
+    `${host} ${action.kind} ${'path' in action ? action.path : ''}`;
+  const made = new Set(other.steps.map(keyOf));
+  return plan.steps.filter(
+    (step) =>
+      CHANGING.has(step.action.kind) &&
+      !OF_HOSTS.test(step.action.kind) &&
+      hosts.includes(step.host) &&
+      !made.has(keyOf(step)),
+  );
+}

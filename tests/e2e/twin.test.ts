@@ -1,0 +1,33 @@
+/** What the window tries on a twin of the cluster. */
+import { beforeEach, expect } from 'vitest';
+import { rangeTopology } from '../../src/main/range/index.js';
+import { afterEarlierTests } from '../integration/steps.js';
+import { range, rangeDocument, rootScript } from '../integration/support.js';
+import { appOnRange } from './fixture.js';
+
+const it = appOnRange(() => ({ change: () => rangeTopology(range.name, { servers: 1 }) }));
+const onServer = async (script: string): Promise<string> =>
+  await rootScript(await rangeDocument(), 'docker01', script);
+const LONG = { timeout: 170_000 };
+beforeEach(afterEarlierTests);
+
+it('rehearses a plan, which keeps the report, and leaves the host alone', async ({ page, plan }) => {
+  await plan.make();
+  for (const name of ['Rehearse …', 'Start']) await page.getByRole('button', { name, exact: true }).click();
+  await page.getByRole('dialog').getByText('The rehearsal ended well').waitFor(LONG);
+  await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
+  expect(await onServer('docker ps -aq; ls /opt')).toBe('');
+  await plan.make();
+  await page.getByTestId('twin-report').getByText('were cut once').waitFor();
+  expect(await plan.apply()).toBe('done');
+});
+
+it('restores a snapshot in a drill', async ({ page, main, inspector }) => {
+  await onServer('docker exec consul01 consul kv put kept yes');
+  await main.show('Topology');
+  await inspector.open('data');
+  await page.getByTestId('save-snapshot').click();
+  await page.getByTestId('list-snapshots').click();
+  for (const name of ['Drill …', 'Start']) await page.getByRole('button', { name, exact: true }).click();
+  await page.getByTestId('twin-report').getByText('keys: 1 of 1').waitFor(LONG);
+});
