@@ -118,7 +118,7 @@ async function take(executable, env, file, theme, language, size) {
   if (await closed.isVisible()) await closed.click();
   await page.getByRole('tab').nth(1).click();
   await shoot(page, 'events');
-  await page.getByRole('tab').nth(2).click();
+  await page.getByRole('tab').last().click();
   await page.locator('.cm-line').first().waitFor();
   await shoot(page, 'yaml');
   for (const view of ['services', 'logs', 'export']) {
@@ -127,6 +127,15 @@ async function take(executable, env, file, theme, language, size) {
     await page.getByTestId(anchor).waitFor({ timeout: WAIT_MS });
     if (view === 'logs') await page.getByTestId(anchor).locator('div').first().waitFor({ timeout: WAIT_MS });
     await shoot(page, view);
+  }
+  await go('services');
+  for (const tab of ['kv', 'metrics']) {
+    await page.locator(`input[value="${tab}"] + label`).click();
+    await page
+      .locator(tab === 'kv' ? '[aria-busy="false"]' : 'figure canvas')
+      .first()
+      .waitFor({ state: 'attached' });
+    await shoot(page, tab);
   }
   await rail.last().click();
   await page.getByRole('dialog').waitFor();
@@ -137,6 +146,11 @@ async function take(executable, env, file, theme, language, size) {
   const ui = await consulUi(app);
   await ui.getByText('consul', { exact: true }).first().waitFor({ timeout: WAIT_MS });
   await pictureOfWindow(app, name('consul-ui'));
+  await page.getByRole('banner').getByRole('button').first().click();
+  await page.getByRole('switch').click();
+  await page.getByTestId('known-cluster').getByText('Leader').waitFor({ timeout: WAIT_MS });
+  await page.getByRole('alert').waitFor({ state: 'detached' });
+  await shoot(page, 'yard');
   await end();
   await must('Taking the cluster away', ...raftyard('destroy', file, '--yes'));
 }

@@ -28,6 +28,6 @@ it('restores a snapshot in a drill', async ({ page, main, inspector }) => {
   await inspector.open('data');
   await page.getByTestId('save-snapshot').click();
   await page.getByTestId('list-snapshots').click();
-  for (const name of ['Drill …', 'Start']) await page.getByRole('button', { name, exact: true }).click();
+  for (const name of ['Drill…', 'Start']) await page.getByRole('button', { name, exact: true }).click();
   await page.getByTestId('twin-report').getByText('keys: 1 of 1').waitFor(LONG);
 });

@@ -46,15 +46,24 @@ function ServiceMark({ place: [x, y] }: { readonly place: Place }) {
   );
 }
 
+/** Tokens of the palette. States differ in more than colour: the leader is filled, and a server that is down is dashed. */
+const LOOKS = {
+  plain: { line: 'line-strong', fill: 'panel', ink: 'link' },
+  first: { line: 'accent', fill: 'panel', ink: 'accent' },
+  leader: { line: 'good', fill: 'good', ink: 'panel' },
+  alive: { line: 'good', fill: 'panel', ink: 'good' },
+  down: { line: 'bad', fill: 'bad-soft', ink: 'bad' },
+};
+
 interface ServerProps {
   readonly place: Place;
-  /** Absent: neutral. */
-  readonly colour: string | undefined;
+  readonly look: keyof typeof LOOKS;
   readonly flag: boolean;
   readonly scale: number;
 }
 
-function Server({ place: [x, y], colour, flag, scale }: ServerProps) {
+function Server({ place: [x, y], look, flag, scale }: ServerProps) {
+  const { line, fill, ink } = LOOKS[look];
   return (
     <g transform={`translate(${x} ${y}) scale(${scale})`}>
       <rect
@@ -62,20 +71,13 @@ function Server({ place: [x, y], colour, flag, scale }: ServerProps) {
         y={-CARD.height / 2}
         {...CARD}
         rx="4"
-        fill="var(--ry-panel)"
-        stroke={colour ?? 'var(--ry-line-strong)'}
+        fill={`var(--ry-${fill})`}
+        stroke={`var(--ry-${line})`}
+        strokeDasharray={look === 'down' ? '3 2' : undefined}
         strokeWidth="1.2"
       />
       {[-2.5, 0.5, 3.5].map((dy) => (
-        <rect
-          key={dy}
-          x={-6}
-          y={dy - 1.2}
-          width={12}
-          height={1.5}
-          rx="0.75"
-          fill={colour ?? 'var(--ry-link)'}
-        />
+        <rect key={dy} x={-6} y={dy - 1.2} width={12} height={1.5} rx="0.75" fill={`var(--ry-${ink})`} />
       ))}
       {flag && <path d="M 9 -8 v -8 l 7 3 l -7 3" stroke="var(--ry-flag)" fill="var(--ry-flag)" />}
     </g>
@@ -102,10 +104,7 @@ function WanLink({ from, to }: { readonly from: number; readonly to: number }) {
  */
 export function TemplatePicture({ template }: { readonly template: TemplateName }) {
   return (
-    <Picture
-      {...TEMPLATE_SHAPES[template]}
-      colourOf={(_, server) => (server === 0 ? 'var(--ry-accent)' : undefined)}
-    />
+    <Picture {...TEMPLATE_SHAPES[template]} lookOf={(_, server) => (server === 0 ? 'first' : 'plain')} />
   );
 }
 
@@ -114,26 +113,26 @@ const MOST_DRAWN = 3;
 
 /** Draws a cluster in the same way, with the state of each server if it is watched. */
 export function ClusterPicture({ cluster: { datacenters, glance } }: { readonly cluster: KnownCluster }) {
-  const colourOf = (datacenter: number, server: number): string | undefined => {
+  const lookOf = (datacenter: number, server: number): ServerProps['look'] => {
     const name = datacenters[datacenter]?.servers[server] ?? '';
-    if (glance === null) return undefined;
-    if (!glance.alive.includes(name)) return 'var(--ry-bad)';
-    return glance.leaders.includes(name) ? 'var(--ry-leader)' : 'var(--ry-good)';
+    if (glance === null) return 'plain';
+    if (!glance.alive.includes(name)) return 'down';
+    return glance.leaders.includes(name) ? 'leader' : 'alive';
   };
   return (
     <Picture
       datacenters={datacenters.slice(0, MOST_DRAWN).map(({ servers }) => Math.min(servers.length, 9))}
       clients={datacenters.length === 1 ? Math.min(MOST_DRAWN, datacenters[0]?.clients ?? 0) : 0}
-      colourOf={colourOf}
+      lookOf={lookOf}
     />
   );
 }
 
 interface PictureProps extends Partial<(typeof TEMPLATE_SHAPES)[TemplateName]> {
-  colourOf(datacenter: number, server: number): string | undefined;
+  lookOf(datacenter: number, server: number): ServerProps['look'];
 }
 
-function Picture({ datacenters = [], clients = 0, services = false, style, colourOf }: PictureProps) {
+function Picture({ datacenters = [], clients = 0, services = false, style, lookOf }: PictureProps) {
   const room = services ? SERVICE_WAY - 5 : 0;
   const scale = datacenters.length > 2 ? 0.62 : 1;
   const width = clients > 0 ? WIDTH - 28 - room : WIDTH;
@@ -195,7 +194,7 @@ function Picture({ datacenters = [], clients = 0, services = false, style, colou
             <Server
               key={place.join()}
               place={place}
-              colour={colourOf(datacenter, i)}
+              look={lookOf(datacenter, i)}
               flag={i === 0 && style === 'classic'}
               scale={scale}
             />

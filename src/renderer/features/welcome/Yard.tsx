@@ -1,5 +1,5 @@
 /** Every cluster that this computer knows, each with its state if it is watched. */
-import { CloseButton, Switch } from '@mantine/core';
+import { Button, CloseButton, Switch } from '@mantine/core';
 import { Fragment, useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import { type KnownCluster, stateOf } from '../../../shared/live/index.js';
@@ -13,6 +13,9 @@ import { Dot, Label } from '../../ui/parts.js';
 import { ClusterPicture } from './TemplatePicture.js';
 import styles from './welcome.module.css';
 
+/** Older ones that are not watched would push the templates out of sight. */
+const LATEST = 4;
+
 export function Yard() {
   const { t } = useTranslation('yard');
   const [all, setAll] = useState<readonly KnownCluster[]>([]);
@@ -20,17 +23,24 @@ export function Yard() {
     call('yard:list').then(setAll, tellError);
     return listen('yard:changed', setAll);
   }, []);
+  const [whole, setWhole] = useState(false);
   if (all.length === 0) return null;
+  const shown = all.filter(({ watch }, index) => whole || index < LATEST || watch !== 'off');
   return (
     <section aria-labelledby="yard">
       <h2 id="yard" className={styles.section}>
         {t('title')}
       </h2>
       <ul className={styles.yard}>
-        {all.map((cluster) => (
+        {shown.map((cluster) => (
           <Card key={cluster.path} cluster={cluster} />
         ))}
       </ul>
+      {shown.length < all.length && (
+        <Button mt={8} size="compact-sm" variant="subtle" onClick={() => setWhole(true)}>
+          {t('more', { number: all.length - shown.length })}
+        </Button>
+      )}
     </section>
   );
 }

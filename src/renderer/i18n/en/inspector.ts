@@ -34,7 +34,7 @@ export const inspector = {
     upload: 'Upload the latest snapshot',
   },
   snapshots: {
-    drill: 'Drill …',
+    drill: 'Drill…',
     title: 'Snapshots',
     none: 'There is no snapshot of Consul’s state.',
     latest: 'Last saved {{ago}}.',
