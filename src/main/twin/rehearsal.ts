@@ -1,4 +1,5 @@
 /** Runs a plan on a twin first, with a writer and a reader at work, and cuts it off once. */
+
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import { imageFamily } from '../../shared/consul/index.js';
@@ -10,6 +11,7 @@ import type { Rehearsal } from '../../shared/run/rehearsal.js';
 import { english, type Message, msg } from '../../shared/text/index.js';
 import { readTopology, serialiseTopology } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';
+import { withoutTag } from '../../shared/values/index.js';
 import {
   type Change,
   type ClusterOperations,
@@ -66,6 +68,8 @@ function standIns(images: readonly string[], twin: Twin): readonly Message[] {
         hint: msg`Choose their programs or image archives as files: --consul FILE FILE.`,
       },
     );
+  const [first = '', second] = images.map(twin.imageFor);
+  if (first === second) return [msg`the change of the image: the twin ran ${first} before and after`];
   return lacking.map(
     (image) => msg`${image}, which this computer cannot get: the twin ran ${twin.imageFor(image)}`,
   );
@@ -166,7 +170,10 @@ async function onTwin(
   if (before !== null) {
     onProgress({ title: msg`Creating the cluster` });
     await twin.apply(before);
-    limits.push(...(await restoreLatest(twin, before, miniature.datacenter, wish)));
+    // A snapshot has all keys and tokens, and a rehearsal is where a doubtful document is tried.
+    if (new Set(images.map(withoutTag)).size > 1)
+      limits.push(msg`the cluster’s data, which an image of another repository does not get`);
+    else limits.push(...(await restoreLatest(twin, before, miniature.datacenter, wish)));
   }
   const change: Change =
     planned.change.kind === 'apply'
@@ -199,10 +206,7 @@ async function onTwin(
       CHANGING.has(action.kind),
     ),
   );
-  const good =
-    ran.failure === null &&
-    left.length === 0 &&
-    (traffic === null || (traffic.lost === 0 && traffic.written > 0));
+  const good = ran.failure === null && left.length === 0 && (traffic === null || traffic.lost === 0);
   return { at: new Date().toISOString(), plan: planned.plan.id, good, ...ran, traffic, left, limits };
 }
 

@@ -122,8 +122,9 @@ async function hostsFor(
   }
 }
 
-/** Returns the image of the cluster's version, else the first one. */
+/** Returns the image itself, else one of its version, else the first one. */
 function imageOf({ images }: RangeStatus, wanted: string): string {
+  if (images.includes(wanted)) return wanted;
   const { version } = imageFamily(wanted);
   return images.find((image) => imageFamily(image).version === version) ?? images[0] ?? '';
 }

@@ -1,14 +1,19 @@
 /** A cluster as it is and as a plan leaves it, small enough for practice hosts and without anything that leads elsewhere. Pure. */
+
 import { carriedOptions, parseAgentCommand } from '../consul/index.js';
 import { CLUSTER_LABEL, desiredNodes, NODE_LABEL } from '../desired/index.js';
 import { sha256Hex } from '../digest.js';
 import { RaftyardError } from '../errors.js';
 import { type Message, msg, named } from '../text/index.js';
-import type { Node, Topology } from '../topology/types.js';
+import type { Datacenter, Node, Topology } from '../topology/types.js';
 import type { ContainerFacts, Facts, ReachableFacts } from './facts.js';
+import { foundOf } from './found.js';
 import { CHANGING, type Plan, type Step } from './types.js';
 
 const MOST_HOSTS = 9;
+
+/** Returns whether an agent option means the same on other hosts. */
+const isPortable = (option: string): boolean => !/^-[\w-]*(bind|join|advertise|cidrs)/.test(option);
 
 export interface Miniature {
   readonly datacenter: string;
@@ -38,28 +43,55 @@ const runningIn = ({ id }: Topology, facts: Facts, datacenter: string): Running[
       role: host.agent.server ? 'server' : 'client',
       bootstrap: false,
       container: container.name,
-      agentOptions: carriedOptions(parseAgentCommand(container.command)),
+      agentOptions: carriedOptions(parseAgentCommand(container.command)).filter(isPortable),
     };
     return { node, container, host };
   });
 
-/** Hosts tell only a digest of their configuration file. Returns the settings that give it; those of the document if none do. */
-function withFileSettings(guess: Topology, { host, node }: Running): Topology {
-  const { disableUpdateCheck: _, ...checking } = guess;
-  const candidates = [checking, { ...checking, disableUpdateCheck: true as const }].flatMap((one) =>
-    Array.from({ length: 10 }, (_none, index) => ({ ...one, raftMultiplier: index + 1 })),
+type FileSettings = Pick<Topology, 'raftMultiplier' | 'disableUpdateCheck' | 'serverRejoinAgeMax'>;
+
+const withSettings = (
+  { disableUpdateCheck: _check, serverRejoinAgeMax: _age, ...topology }: Topology,
+  settings: FileSettings,
+): Topology => ({ ...topology, ...settings });
+
+/** Hosts tell only a digest of their configuration file. Returns the settings that give that of a server; undefined if none do. */
+function fileSettings(
+  topology: Topology,
+  facts: Facts,
+  running: readonly Running[],
+): FileSettings | undefined {
+  const digests = new Set(
+    running.flatMap(({ node, host }) =>
+      node.role === 'server' ? host.workdir.files.map(({ sha256 }) => sha256) : [],
+    ),
   );
-  const fits = (candidate: Topology): boolean =>
-    desiredNodes(candidate).some(
-      (desired) =>
-        desired.node === node.name &&
-        desired.files.some(
-          ({ path, content }) =>
-            path.endsWith('/raftyard.json') &&
-            host.workdir.files.some(({ sha256 }) => sha256 === sha256Hex(content)),
-        ),
+  const { raftMultiplier: likely, serverRejoinAgeMax } = topology;
+  const found = foundOf(topology, facts);
+  return [...new Set([likely, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10])]
+    .flatMap((raftMultiplier): FileSettings[] => [
+      { raftMultiplier, disableUpdateCheck: true },
+      { raftMultiplier },
+    ])
+    .flatMap((one) => (serverRejoinAgeMax === undefined ? one : [{ ...one, serverRejoinAgeMax }, one]))
+    .find((settings) =>
+      desiredNodes(withSettings(topology, settings), found).some(({ files }) =>
+        files.some(({ path, content }) => path.endsWith('/raftyard.json') && digests.has(sha256Hex(content))),
+      ),
     );
-  return [guess, ...candidates].find(fits) ?? guess;
+}
+
+/** Returns the datacenter in which a plan does most to agents: the others may only get new firewall rules and scripts. */
+function busiest({ datacenters }: Topology, facts: Facts, { steps }: Plan) {
+  const weightOf = ({ name, nodes }: Datacenter): number =>
+    steps.reduce((sum, { host, action: { kind } }) => {
+      const found = facts[host];
+      const isThere =
+        nodes.some((node) => node.host === host) ||
+        (found?.reachable === true && found.agent?.datacenter === name);
+      return isThere && CHANGING.has(kind) ? sum + (kind.startsWith('container-') ? steps.length : 1) : sum;
+    }, 0);
+  return datacenters.toSorted((a, b) => weightOf(b) - weightOf(a))[0];
 }
 
 /** Returns the document of what runs, by one of its servers; null if there is none. */
@@ -76,29 +108,26 @@ function present(
   const { image, command, mounts } = server.container;
   const { gossip, tls, acl } = server.host.agent ?? {};
   const { autopilot: _, ...untuned } = after;
-  return withFileSettings(
-    {
-      ...(steps.some(({ action }) => action.kind === 'autopilot') ? untuned : after),
-      image,
-      agentOptions: [],
-      api: command.includes('0.0.0.0') ? 'exposed' : 'loopback',
-      bootstrap: mounts.some(({ target }) => target === `${after.workdir}/config`) ? 'robust' : 'classic',
-      data: server.host.volume === undefined ? 'anonymous' : 'volume',
-      secure: {
-        gossip: gossip?.encrypted === true,
-        tls: tls?.configured === true,
-        acl: acl?.enabled === true,
-      },
-      datacenters: [
-        { name, nodes: running.map(({ node }) => ({ ...node, bootstrap: node === servers[0]?.node })) },
-      ],
+  return {
+    ...(steps.some(({ action }) => action.kind === 'autopilot') ? untuned : after),
+    image,
+    agentOptions: [],
+    api: command.includes('0.0.0.0') ? 'exposed' : 'loopback',
+    bootstrap: mounts.some(({ target }) => target === `${after.workdir}/config`) ? 'robust' : 'classic',
+    data: server.host.volume === undefined ? 'anonymous' : 'volume',
+    secure: {
+      gossip: gossip?.encrypted === true,
+      tls: tls?.configured === true,
+      acl: acl?.enabled === true,
     },
-    server,
-  );
+    datacenters: [
+      { name, nodes: running.map(({ node }) => ({ ...node, bootstrap: node === servers[0]?.node })) },
+    ],
+  };
 }
 
 /**
- * Returns the miniature of the first datacenter that a plan changes: all servers, and as many clients as fit, first those that it changes.
+ * Returns the miniature of the datacenter that a plan changes most: all servers, and as many clients as fit, first those that it changes.
  * @throws RaftyardError blocked if its present state cannot be rebuilt
  */
 export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Miniature {
@@ -111,10 +140,7 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
     snapshotToken: _token,
     ...plain
   } = topology;
-  const { name = '', nodes = [] } =
-    plain.datacenters.find((one) => one.nodes.some(({ host }) => changed.has(host))) ??
-    plain.datacenters[0] ??
-    {};
+  const { name = '', nodes = [] } = busiest(topology, facts, plan) ?? {};
   const running = runningIn(topology, facts, name);
   const unknown = nodes.flatMap(({ host, container }) => {
     const found = facts[host];
@@ -138,23 +164,42 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
   const kept = new Set(ranked.slice(0, Math.max(MOST_HOSTS, servers.size)));
   const after: Topology = {
     ...plain,
+    agentOptions: plain.agentOptions.filter(isPortable),
     hosts: plain.hosts.filter((host) => kept.has(host.name)),
     datacenters: [
-      { name, nodes: nodes.filter(({ host }) => kept.has(host)).map(({ services: _, ...node }) => node) },
+      {
+        name,
+        nodes: nodes
+          .filter(({ host }) => kept.has(host))
+          .map(({ services: _, ...node }) => ({
+            ...node,
+            agentOptions: node.agentOptions.filter(isPortable),
+          })),
+      },
     ],
   };
+  const hasFile = running.length > 0 && plain.bootstrap === 'robust';
+  const settings = hasFile ? fileSettings(topology, facts, running) : undefined;
   const others = plain.datacenters.flatMap((one) => (one.name === name ? [] : one.name));
   return {
     datacenter: name,
     after,
     before: present(
-      after,
+      settings === undefined ? after : withSettings(after, settings),
       name,
       running.filter(({ node }) => kept.has(node.host)),
       plan,
     ),
     limits: [
       msg`the real hosts: their disks, networks, firewalls and load, and whether they can get the image`,
+      ...(hasFile && settings === undefined
+        ? [
+            msg`the present configuration file, which could not be rebuilt: the twin began with the settings of the document`,
+          ]
+        : []),
+      ...([plain, ...nodes].every(({ agentOptions }) => agentOptions.every(isPortable))
+        ? []
+        : [msg`agent options that name addresses`]),
       ...(others.length === 0 ? [] : [msg`WAN gossip, and the other datacenters: ${others}`]),
       ...(kept.size === ranked.length ? [] : [msg`the clients on ${named(ranked.slice(kept.size))}`]),
       ...(dns === undefined && nodes.every(({ services }) => services === undefined)

@@ -7,7 +7,7 @@ export interface Traffic {
   readonly writePauseMs: number;
   readonly readPauseMs: number;
   readonly written: number;
-  /** Acknowledged writes that are gone; null if Consul could not be asked in the end. */
+  /** Acknowledged writes that are gone; null if writing or reading did not work in the end. */
   readonly lost: number | null;
 }
 
@@ -42,7 +42,7 @@ export function rehearsalLines({ traffic, cutIn, failure, left }: Rehearsal): re
       : [
           msg`Longest pause of writes: ${durationText(traffic.writePauseMs)}; of reads: ${durationText(traffic.readPauseMs)}.`,
           traffic.lost === null
-            ? msg`Consul could not be asked whether writes were lost.`
+            ? msg`In the end, Consul did not take both writes and reads.`
             : msg`Acknowledged writes that were lost: ${traffic.lost} of ${traffic.written}.`,
         ]),
     ...(cutIn === null

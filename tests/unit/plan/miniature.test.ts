@@ -31,3 +31,18 @@ it('begins with nothing where nothing runs, and refuses to guess at a host that 
   const { docker02: _, ...others } = factsOf(wanted);
   expect(() => miniatureOf(wanted, others, plan)).toThrow('docker02');
 });
+
+it('is of the datacenter that changes, without options for real addresses', () => {
+  const nodes = wanted.datacenters[0]?.nodes ?? [];
+  const two = (agentOptions: string[]) => ({
+    ...wanted,
+    datacenters: [
+      { name: 'dc1', nodes: nodes.slice(0, 2) },
+      { name: 'south', nodes: nodes.slice(2).map((node) => ({ ...node, agentOptions })) },
+    ],
+  });
+  const [facts, next] = [factsOf(two([])), two(['-bind=192.0.2.13', '-log-level=debug'])];
+  expect(miniatureOf(next, facts, planApply(next, facts)).after.datacenters).toMatchObject([
+    { name: 'south', nodes: [{ agentOptions: ['-log-level=debug'] }] },
+  ]);
+});

@@ -40,6 +40,13 @@ export function underTraffic<T>(
           }
       return Math.round(longest);
     };
+    let writable = false;
+    const waiting = { everyMs: EVERY_MS, withinMs: LAST_WORD_MS, signal: context.signal };
+    const afterNextWrite = async (result: T): Promise<T> => {
+      const { length } = acknowledged;
+      writable = await pollUntil(waiting, async () => acknowledged.length > length, Boolean);
+      return result;
+    };
     const [writePauseMs, readPauseMs, result] = await Promise.all([
       longestPause(async (api) => {
         const key = `${folder}${randomUUID()}`;
@@ -47,15 +54,20 @@ export function underTraffic<T>(
           acknowledged.push(key);
       }),
       longestPause((api) => api.kvRead(acknowledged.at(-1) ?? folder, leader)),
-      work().finally(() => {
-        going = false;
-      }),
+      work()
+        .then(afterNextWrite)
+        .finally(() => {
+          going = false;
+        }),
     ]);
     const kept = await pollUntil(
-      { everyMs: 500, withinMs: LAST_WORD_MS, signal: context.signal },
-      () =>
-        Promise.any(agents.map(async (api) => new Set(await api.kvKeys(folder, leader)))).catch(() => null),
-      (keys) => keys !== null,
+      waiting,
+      // Every agent that answers: they might follow different leaders.
+      async () =>
+        (await Promise.allSettled(agents.map((api) => api.kvKeys(folder, leader)))).flatMap((one) =>
+          one.status === 'fulfilled' ? new Set(one.value) : [],
+        ),
+      (answers) => answers.length > 0,
     );
     return [
       result,
@@ -63,7 +75,10 @@ export function underTraffic<T>(
         writePauseMs,
         readPauseMs,
         written: acknowledged.length,
-        lost: kept && acknowledged.filter((key) => !kept.has(key)).length,
+        lost:
+          writable && kept.length > 0
+            ? acknowledged.filter((key) => !kept.every((keys) => keys.has(key))).length
+            : null,
       },
     ];
   });

@@ -162,7 +162,7 @@ export const twin = {
   start: 'Start',
   sameConsul: 'that of the cluster, if this computer can get it',
   hosts:
-    'The twin runs on practice hosts: containers on this computer with extensive privileges, which reach no other machine. They are removed afterwards with everything on them. The first start builds an image, which takes a few minutes.',
+    'The twin runs on practice hosts: containers on this computer with extensive privileges and no route to other machines. They run the document’s image: use one that you trust. They are removed afterwards with everything on them. The first start builds an image, which takes a few minutes.',
   rehearsal: {
     title: 'Rehearse this plan',
     text: 'Raftyard builds a twin of the cluster as it is now, restores the last snapshot there, and runs the plan while a writer and a reader are at work. In the middle it cuts the run off once. Your hosts are not changed.',

@@ -70,7 +70,6 @@ export const drill: Sentences = [
   ['The rehearsal ended well, after {0}.', '预演顺利结束，用时 {0}。'],
   ['The rehearsal did not end well.', '预演未能顺利结束。'],
   ['Longest pause of writes: {0}; of reads: {1}.', '写入最长暂停 {0}，读取最长暂停 {1}。'],
-  ['Consul could not be asked whether writes were lost.', '无法向 Consul 确认是否有写入丢失。'],
   ['Acknowledged writes that were lost: {0} of {1}.', '{1} 次已确认的写入中丢失了 {0} 次。'],
   [
     'All connections were cut once, as “{0}” began; a second run went on from there.',
@@ -112,4 +111,15 @@ export const drill: Sentences = [
     '只有包含更改且未被阻止的应用计划才能预演',
   ],
   ['not rehearsed: {0}', '未预演：{0}'],
+  ['In the end, Consul did not take both writes and reads.', '结束时，Consul 无法正常读写。'],
+  [
+    'the cluster’s data, which an image of another repository does not get',
+    '集群的数据：不会交给来自其他仓库的镜像',
+  ],
+  ['the change of the image: the twin ran {0} before and after', '镜像的更换：孪生集群前后运行的都是 {0}'],
+  ['agent options that name addresses', '指定地址的 agent 选项'],
+  [
+    'the present configuration file, which could not be rebuilt: the twin began with the settings of the document',
+    '当前的配置文件（无法重建）：孪生集群从文档中的设置开始',
+  ],
 ];
