@@ -53,7 +53,7 @@ export class Keys {
 
   /**
    * Writes planned changes with check-and-set.
-   * @param onWritten called after each transaction: a later one can fail
+   * @param onWritten called after each transaction that Consul may have written, also if its answer was lost
    * @throws RaftyardError conflict if a key has changed since
    */
   async write(changes: readonly KeyChange[], onWritten: (some: readonly KeyChange[]) => void): Promise<void> {
@@ -65,7 +65,11 @@ export class Keys {
         const api = provenAgent(asked.connection, asked, secrets, WRITE_TOKEN);
         try {
           for (const some of inTransactions(changes)) {
-            if (!(await api.kvCommit(some)))
+            const done = await api.kvCommit(some, this.#place).catch((error: unknown) => {
+              onWritten(some);
+              throw error;
+            });
+            if (!done)
               throw new RaftyardError('conflict', msg`a key has changed since the difference was shown`);
             written += some.length;
             onWritten(some);
