@@ -215,7 +215,11 @@ export class SshConnection implements HostConnection {
       : null;
     if (password === null) throw deny(msg`${this.user} cannot use sudo without a password`);
     const way: Elevation = { kind: 'password', password, ...terminal };
-    const proof = await run(['id', '-u'], way);
+    const proof = await run(['id', '-u'], way).catch((error: unknown) => {
+      if (error instanceof RaftyardError && error.code === 'sudo-denied')
+        this.secrets.refuseSudo(this.host, error);
+      throw error;
+    });
     if (proof.stdout.trim() !== '0') throw deny(msg`${this.user} is not allowed to use sudo`);
     return way;
   }

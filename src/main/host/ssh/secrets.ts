@@ -65,6 +65,13 @@ export class Secrets {
     if (this.opened(file) === undefined) this.#opened.push({ file, key });
   }
 
+  /** Later connections get the error instead of the password: wrong attempts lock an account. */
+  refuseSudo(host: Host, error: Error): void {
+    const refused = Promise.reject(error);
+    refused.catch(() => undefined);
+    this.#known.set(`${host.name}/sudo-password`, refused);
+  }
+
   /** Drops a passphrase that was wrong or not given. */
   forgetPassphrase(path: string): void {
     this.#passphrases.delete(path);
