@@ -166,3 +166,18 @@ it('tells of a dead server without a window, and a click opens the problems', as
     .waitFor(LONG);
   expect((await desktop.read()).join()).toContain('node1');
 });
+
+it('ends when it is told to quit, also after a question about unsaved changes', async ({ app }) => {
+  const page = await app.electron.firstWindow();
+  await page.getByRole('combobox', { name: 'Label' }).fill('staging');
+  await page.getByTestId('label').getByText('staging').waitFor();
+  // Requests arrive in order: after this one, the main process knows of the edit.
+  await page.evaluate("raftyard.invoke('app:info')");
+  await app.electron.evaluate((electron) => electron.app.quit());
+  await page.getByTestId('discard').waitFor();
+  await page
+    .getByTestId('discard')
+    .click()
+    .catch(() => undefined);
+  await app.ended();
+});

@@ -28,6 +28,8 @@ interface PageWork {
 }
 
 export class MainWindow implements Outbox {
+  /** The user has asked to quit: a question about unsaved changes interrupts that, and Electron forgets it. */
+  quitting = false;
   readonly #deps: MainWindowDeps;
   #window: BrowserWindow | null = null;
   #work: PageWork | null = null;
@@ -65,6 +67,7 @@ export class MainWindow implements Outbox {
   open(work: PageWork): void {
     if (this.#window !== null) return;
     this.#work = work;
+    this.quitting = false;
     this.#dirty = false;
     const opened = openWindow(this.#deps.states);
     this.#window = opened;
@@ -123,6 +126,7 @@ export class MainWindow implements Outbox {
 
   /** Passes on the user's answer to `app:close-requested`. */
   answerClose(answer: 'close' | 'stay'): void {
+    if (answer === 'stay') this.quitting = false;
     this.#guard?.answer(answer);
   }
 

@@ -40,6 +40,7 @@ import { WindowStateStore } from './window-state.js';
 
 const folder = join(raftyardHome(), 'app');
 const logs = join(raftyardHome(), 'logs');
+const STORED_MS = 3000;
 const redactor = new Redactor();
 const learn = (secret: string): void => redactor.learn(secret);
 
@@ -133,8 +134,11 @@ function setupSystem(
   isLeaving: () => boolean,
   watches: () => boolean,
 ): void {
+  app.on('before-quit', () => {
+    window.quitting = true;
+  });
   app.on('window-all-closed', () => {
-    if (process.platform !== 'darwin' && !watches()) app.quit();
+    if (window.quitting || (process.platform !== 'darwin' && !watches())) app.quit();
   });
   app.on('activate', openWindow);
   app.on('open-file', (event, path) => {
@@ -175,6 +179,8 @@ function start(): void {
   });
   // An unlocked vault may have the token that a watch lacks.
   cluster.secrets.onNews(() => yard.restart());
+  // So may an answer, once it is stored.
+  questions.onAnswer = () => setTimeout(() => yard.restart(), STORED_MS);
   openGateway(
     { ipc: ipcMain, origin: ORIGIN, log: write },
     {

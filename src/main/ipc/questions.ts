@@ -20,6 +20,7 @@ type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 const nameOf = ({ kind, boundTo = '' }: SecretQuestion): string => `${kind} ${boundTo}`;
 
 export class Questions implements ConnectorPrompts {
+  onAnswer: (() => void) | undefined;
   readonly #open = new Map<string, (answer: Answer) => void>();
   readonly #outbox: Outbox;
   readonly #keeper: SecretKeeper;
@@ -36,6 +37,7 @@ export class Questions implements ConnectorPrompts {
 
   answer(id: string, answer: Answer): void {
     this.#open.get(id)?.(answer);
+    if (answer !== null) this.onAnswer?.();
   }
 
   /** Ends every open question without an answer, because its window is closed. */
@@ -90,7 +92,7 @@ export class Questions implements ConnectorPrompts {
     return answer.secret;
   };
 
-  /** Returns prompts that ask nobody and agree to nothing; each secret that the user has had kept is tried once. */
+  /** Returns prompts that ask nobody and agree to nothing; each secret that the user has had kept is tried once for each host. */
   readonly unattended = (): ConnectorPrompts => {
     const tried = new Set<string>();
     return {
@@ -98,8 +100,9 @@ export class Questions implements ConnectorPrompts {
       consent: async () => 'nobody',
       secret: async (question) => {
         const name = nameOf(question);
-        const kept = question.boundTo === undefined || tried.has(name) ? null : this.#keeper.get(name);
-        tried.add(name);
+        const attempt = `${question.host} ${name}`;
+        const kept = question.boundTo === undefined || tried.has(attempt) ? null : this.#keeper.get(name);
+        tried.add(attempt);
         if (kept !== null) this.#onSecret(kept);
         return kept;
       },

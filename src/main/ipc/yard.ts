@@ -10,8 +10,9 @@ import {
   type Glance,
   type KnownCluster,
   type LiveProblem,
+  problem,
 } from '../../shared/live/index.js';
-import type { Text } from '../../shared/text/index.js';
+import { msg, type Text } from '../../shared/text/index.js';
 import type { Topology } from '../../shared/topology/types.js';
 import { type ClusterOperations, messageSchema } from '../cluster/index.js';
 import type { ConnectorPrompts } from '../host/types.js';
@@ -46,6 +47,7 @@ interface Entry {
   text?: string | undefined;
   topology?: Topology | undefined;
   error: Text | null;
+  errorTold?: boolean;
   glance: Glance | null;
   running: AbortController | null;
 }
@@ -142,6 +144,7 @@ export class Yard {
     };
     const onGlance = (glance: Glance): void => {
       entry.glance = glance;
+      entry.errorTold = false;
       this.#tell();
     };
     cluster
@@ -182,6 +185,14 @@ export class Yard {
   }
 
   #tell(): readonly KnownCluster[] {
+    for (const entry of this.#entries) {
+      if (entry.error === null || entry.errorTold === true || !this.#watched.has(entry.path)) continue;
+      entry.errorTold = true;
+      const began = [
+        problem('unreadable', { datacenter: '' }, msg`${msg`cannot be watched`}: ${entry.error}`),
+      ];
+      this.#deps.onAlert(this.#view(entry), { healthy: false, began, ended: [] });
+    }
     const all = this.#entries.map((entry) => this.#view(entry));
     this.#deps.onChange(all);
     return all;

@@ -1,5 +1,7 @@
 /** Decides which problems of a watched cluster are worth telling someone who is not looking. Pure. */
+
 import { groupBy } from '../group-by.js';
+import { LEADERLESS } from './status.js';
 import type { LiveProblem, LiveProblemCode, LiveSnapshot } from './types.js';
 
 /** How long a problem has to last, or to be gone: longer than an election. */
@@ -23,6 +25,7 @@ export const hasError = (problems: readonly LiveProblem[]): boolean =>
 
 /** What a host says of itself. */
 const OF_HOSTS: readonly LiveProblemCode[] = ['clock-apart', 'disk-filling', 'port-open', 'snapshot-old'];
+const OF_LEADERS: readonly LiveProblemCode[] = ['autopilot-unhealthy', 'quorum-at-risk'];
 const SILENT: readonly LiveProblemCode[] = ['node-failed', 'node-unreachable'];
 const BLIND: readonly LiveProblemCode[] = ['stale', 'token-needed'];
 
@@ -32,6 +35,7 @@ const isHidden = ({ code, datacenter }: LiveProblem, now: readonly LiveProblem[]
     (other) =>
       other.datacenter === datacenter &&
       ((BLIND.includes(other.code) && code !== 'stale') ||
+        (LEADERLESS.has(other.code) && OF_LEADERS.includes(code)) ||
         (SILENT.includes(other.code) && OF_HOSTS.includes(code))),
   );
 

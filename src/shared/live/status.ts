@@ -46,7 +46,7 @@ export interface ClusterStatus {
 }
 
 /** Problems of a datacenter without a leader that all its servers follow. */
-const LEADERLESS: ReadonlySet<LiveProblemCode> = new Set([
+export const LEADERLESS: ReadonlySet<LiveProblemCode> = new Set([
   'stale',
   'no-leader',
   'leader-disputed',

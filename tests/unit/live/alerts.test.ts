@@ -51,6 +51,12 @@ describe('alerts', () => {
     expect([18_000, 27_000].map((now) => alerts.next(well, now)?.ended)).toEqual([undefined, problems]);
   });
 
+  it('do not call a risk resolved that has come true', () => {
+    expect(told(...lasting('quorum-at-risk', 'autopilot-unhealthy'), ...lasting('quorum-lost')).at(-1)).toBe(
+      'false +quorum-lost',
+    );
+  });
+
   it('do not call a full disk resolved while its host may be down', () => {
     expect(told(...lasting('disk-filling'), ...lasting('node-failed')).at(-1)).toBe('false +node-failed');
   });

@@ -66,7 +66,9 @@ export class ClusterOperations {
     this.#use = use;
     this.connections = new Connections(caller, use.createConnector);
     this.secrets = new SecretAccess(caller.secrets);
-    this.snapshots = new SnapshotOperations(this.connections, this.secrets, use);
+    this.snapshots = new SnapshotOperations(this.connections, this.secrets, use, (topology) =>
+      this.confirmProduction(topology),
+    );
   }
 
   /** Runs the preflight on the hosts of a topology. @throws RaftyardError cancelled */

@@ -72,6 +72,7 @@ export class SnapshotOperations {
     readonly connections: Connections,
     readonly secrets: SecretAccess,
     readonly use: UseCases,
+    readonly confirmProduction: (topology: Topology) => Promise<void>,
   ) {}
 
   /** Saves a snapshot of a datacenter on this computer. @throws RaftyardError secrets-needed, consul-api, io, cancelled … */
@@ -195,6 +196,7 @@ export class SnapshotOperations {
   async delete(wanted: string, topology: Topology | undefined, signal: AbortSignal): Promise<void> {
     if (!isOnHost(wanted)) return await deleteSnapshot(await findSnapshot(wanted));
     const known = documentOf(wanted, topology);
+    await this.confirmProduction(known);
     await this.connections.use(known, signal, (context) =>
       this.use.deleteHostSnapshot(known, wanted, context),
     );

@@ -185,6 +185,7 @@ export class SecretAccess {
       });
     const seals = [...of].map((id = '') => [sealName(id), opened.seal] as const);
     await store.write({ ...secrets, ...Object.fromEntries(seals) });
+    this.#news();
     return Object.keys(secrets).length;
   }
 

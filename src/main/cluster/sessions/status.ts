@@ -35,11 +35,18 @@ export async function status(topology: Topology, context: HostContext): Promise<
   return statusOf((await lookOnce(topology, context)).snapshot);
 }
 
-/** Asks every agent once, as {@link status} does. `savedAt`: of the latest snapshot on any host that answers, or on this computer. */
+/**
+ * Asks every agent once, as {@link status} does.
+ * @returns `savedAt`: of the latest snapshot on a host that answers, or on this computer; `unchecked`: datacenters whose checks were not read
+ */
 export async function lookOnce(
   topology: Topology,
   context: HostContext,
-): Promise<{ readonly snapshot: LiveSnapshot; readonly savedAt: string | undefined }> {
+): Promise<{
+  readonly snapshot: LiveSnapshot;
+  readonly savedAt: string | undefined;
+  readonly unchecked: readonly string[];
+}> {
   const planned = plannedOf(topology);
   const nothing = nothingSeen(planned, Date.now());
   return await withHosts(topology.hosts, context, async (connect) => {
@@ -65,7 +72,11 @@ export async function lookOnce(
       causes: Object.fromEntries(looks.flatMap(({ causes }) => causes)),
       found: [...looks.flatMap(({ unreadable }) => unreadable), ...foundBy(topology, ofHosts, looks, here)],
     };
-    return { snapshot: buildSnapshot(planned, seen, null, Date.now()), savedAt: lastSaved(ofHosts, here) };
+    return {
+      snapshot: buildSnapshot(planned, seen, null, Date.now()),
+      savedAt: lastSaved(ofHosts, here),
+      unchecked: looks.flatMap((look) => (look.hasChecks ? [] : look.seen.name)),
+    };
   });
 }
 
@@ -97,6 +108,7 @@ async function first<T>(
 /** What the agents of a datacenter say. */
 interface Look {
   readonly seen: DatacenterSeen;
+  readonly hasChecks: boolean;
   readonly wan: readonly WanView[];
   readonly health: AutopilotHealth | null;
   /** Why servers do not answer or know no leader, by node, if their logs say so. */
@@ -160,6 +172,7 @@ async function lookAt(
       instances: await first(tellers, ({ api }) => instancesOn(declared, api)),
       silentClients,
     },
+    hasChecks: checks !== null,
     wan: wan === null ? [] : [wan],
     health,
     causes: lost.map(({ node }, index) => [node.name, causes[index]]),

@@ -10,6 +10,7 @@ import { lookOnce } from '../sessions/status.js';
 import { HostLink, REFUSALS } from './link.js';
 
 const PULSE_MS = 5000;
+const REFUSED_MS = 60 * 60_000;
 /** Between two looks while the pulse stays the same: disks, clocks and certificates change slowly. */
 const LOOK_MS = { healthy: 10 * 60_000, unhealthy: 60_000 };
 /** A look logs in to every host: a check that flaps in a large cluster must not cause one after the other. */
@@ -22,17 +23,18 @@ export interface QuietOptions {
   readonly onGlance?: (glance: Glance) => void;
 }
 
-/** Does not dial a host again that has refused the login: it would ban this computer. */
+/** Leaves a host alone for an hour that has refused the login: it would ban this computer. */
 function withoutRetries(connector: HostConnector): HostConnector {
-  const refused = new Map<string, unknown>();
+  const refused = new Map<string, { readonly error: unknown; readonly at: number }>();
   return {
     close: () => connector.close(),
     connect: async (host, signal) => {
-      if (refused.has(host.name)) throw refused.get(host.name);
+      const before = refused.get(host.name);
+      if (before !== undefined && Date.now() - before.at < REFUSED_MS) throw before.error;
       try {
         return await connector.connect(host, signal);
       } catch (error) {
-        if (REFUSALS.has(toEnvelope(error).code)) refused.set(host.name, error);
+        if (REFUSALS.has(toEnvelope(error).code)) refused.set(host.name, { error, at: Date.now() });
         throw error;
       }
     },
@@ -113,9 +115,13 @@ export async function watchAlerts(
       const hasCause = pulse !== last.pulse || alerts.unsettled;
       if (performance.now() - last.at < (hasCause ? topology.hosts.length * REST_PER_HOST_MS : last.holdsMs))
         continue;
-      const { snapshot, savedAt } = await lookOnce(topology, { connector, signal });
+      const { snapshot: found, savedAt, unchecked } = await lookOnce(topology, { connector, signal });
       // After an interruption hosts appear unreachable.
       stopIfAborted(context);
+      const unrefuted = alerts.told.filter(
+        ({ code, datacenter }) => code === 'check-critical' && unchecked.includes(datacenter),
+      );
+      const snapshot = { ...found, problems: [...found.problems, ...unrefuted] };
       last = {
         pulse,
         at: performance.now(),

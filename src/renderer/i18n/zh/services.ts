@@ -90,7 +90,7 @@ export const kv = {
   deleted: '删除',
   sizes: '{{from}} → {{to}} 字节',
   noLines: '不是文本，或差异太大，无法逐行显示。',
-  overtaken: '此键已不是你上次看到的内容。下面是与其当前值的差异。',
+  overtaken: '此键已不是您上次看到的内容。下面是与其当前值的差异。',
   lockedBy: '已被会话 {{session}} 锁定',
   back: '返回',
   again: '重新比较',

@@ -134,7 +134,7 @@ export const settings = {
 };
 
 export const yard = {
-  title: '你的集群',
+  title: '您的集群',
   watch: '监视',
   watched: '将在后台监视 {{name}}，关闭窗口后仍会继续，直到退出 Raftyard。',
   forget: '从列表中移除 {{name}}',
