@@ -33,9 +33,7 @@ interface LiveStore extends Look {
 }
 
 const MAX_EVENTS = 500;
-
-export const useLive = create<LiveStore>((set, get) => ({
-  watching: false,
+const EMPTY = {
   looked: 'unseen',
   snapshot: null,
   events: [],
@@ -43,6 +41,11 @@ export const useLive = create<LiveStore>((set, get) => ({
   history: NO_HISTORY,
   error: null,
   drift: null,
+} as const;
+
+export const useLive = create<LiveStore>((set, get) => ({
+  watching: false,
+  ...EMPTY,
   start: async (text) => {
     set({ watching: true, error: null, drift: null });
     try {
@@ -56,16 +59,7 @@ export const useLive = create<LiveStore>((set, get) => ({
     set({ watching: false });
     await call('live:stop');
   },
-  clear: () =>
-    set({
-      looked: 'unseen',
-      snapshot: null,
-      events: [],
-      samples: [],
-      history: NO_HISTORY,
-      error: null,
-      drift: null,
-    }),
+  clear: () => set(EMPTY),
   findDrift: async () => {
     const { snapshot } = get();
     const drift = await call('live:drift').catch(() => null);
