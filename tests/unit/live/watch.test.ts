@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { follow, nextIndex } from '../../../src/main/cluster/watch/blocking.js';
 import { containerOf, containerPoller, containerState } from '../../../src/main/cluster/watch/containers.js';
-import { chooseReader } from '../../../src/main/cluster/watch/datacenter.js';
+import { chooseReader, leaderPollMs } from '../../../src/main/cluster/watch/datacenter.js';
 import { HostLink } from '../../../src/main/cluster/watch/link.js';
 import { backoffMs, jitter, Poller } from '../../../src/main/cluster/watch/poller.js';
 import type { Indexed, Wait } from '../../../src/main/consul/client.js';
@@ -151,6 +151,18 @@ describe('the server to read from', () => {
     expect(chooseReader([view('a'), alone], 'b', 10_000)).toBe('b');
     expect(chooseReader([view('a'), alone], 'b', 20_000)).toBe('a');
     expect(chooseReader([view('a', { leader: '' }), alone], 'b', 20_000)).toBe('b');
+  });
+
+  it('is asked in a hurry only while it names a leader that has just fallen silent', () => {
+    const addresses = new Map(['a', 'b', 'c'].map((node, index) => [node, `10.0.0.${index + 1}`]));
+    const silent = { answering: false, answeredAt: 100_000 };
+    const pause = (servers: ServerView[], now = 101_000) => leaderPollMs(servers, 'b', addresses, now);
+    const usual = pause([view('a'), view('b')]);
+    expect(pause([view('a', silent), view('b')])).toBeLessThan(usual / 4);
+    expect(pause([view('a', silent), view('b')], 160_000)).toBe(usual);
+    expect(pause([view('a', silent), view('b', { leader: '' })])).toBe(usual);
+    expect(pause([view('a'), view('b'), view('c', silent)])).toBe(usual);
+    expect(pause([view('a', silent), ...[...'cdefgb'].map((node) => view(node))])).toBeGreaterThan(usual);
   });
 
   it('is a follower sooner than the leader', () => {

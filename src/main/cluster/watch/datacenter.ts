@@ -4,6 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { DatacenterSeen, ServerView } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
+import { addressOf, canonicalAddress } from '../../../shared/values/index.js';
 import { readFrom, type Update } from './reader.js';
 import { ServerWatch, type WatchedServer } from './server.js';
 
@@ -11,6 +12,10 @@ import { ServerWatch, type WatchedServer } from './server.js';
 const QUICK_SERVERS = 5;
 const QUICK_MS = 150;
 const SLOW_MS = 1000;
+/** For a server that is about to notice that its leader is gone. */
+const HURRIED_MS = 25;
+/** Longer than that takes with Consul's default timing. A leader that is silent and still named is cut off from this computer only. */
+const HURRY_FOR_MS = 15_000;
 const DETAILED_SERVERS = 2;
 
 export interface DatacenterHooks {
@@ -44,6 +49,25 @@ export function chooseReader(
   return (follower ?? good[0])?.node ?? null;
 }
 
+/**
+ * Returns the pause before a server is asked for its leader again. A leader that dies falls silent before the others notice: only then are
+ * they asked in a hurry.
+ * @param addresses of the servers, by node
+ * @param now milliseconds since the epoch
+ */
+export function leaderPollMs(
+  servers: readonly ServerView[],
+  node: string,
+  addresses: ReadonlyMap<string, string>,
+  now: number,
+): number {
+  const quick = servers.filter((view) => view.answering === true).slice(0, QUICK_SERVERS);
+  const asked = quick.find((view) => view.node === node);
+  if (asked === undefined) return SLOW_MS;
+  const leader = servers.find((view) => addresses.get(view.node) === addressOf(asked.leader));
+  return leader?.answering === false && now - (leader.answeredAt ?? 0) < HURRY_FOR_MS ? HURRIED_MS : QUICK_MS;
+}
+
 /** Watches the servers of one datacenter, and reads nodes and checks from one of them. */
 export class DatacenterWatch {
   readonly #watches: readonly ServerWatch[];
@@ -55,6 +79,7 @@ export class DatacenterWatch {
     readonly servers: readonly WatchedServer[],
     readonly hooks: DatacenterHooks,
   ) {
+    const addresses = new Map(servers.map(({ node, link }) => [node, canonicalAddress(link.host.advertise)]));
     this.#watches = servers.map((server) => {
       const view = (): ServerView => this.#view(server.node);
       return new ServerWatch(server, {
@@ -68,7 +93,7 @@ export class DatacenterWatch {
             material,
           ),
         asked: (news) => this.#asked(server.node, news),
-        interval: () => (this.#quick(server.node) ? QUICK_MS : SLOW_MS),
+        interval: () => leaderPollMs(hooks.seen().servers, server.node, addresses, Date.now()),
       });
     });
   }
@@ -97,11 +122,6 @@ export class DatacenterWatch {
     const view = this.hooks.seen().servers.find((entry) => entry.node === node);
     if (view === undefined) throw new RaftyardError('internal', msg`no node ${node} in the document`);
     return view;
-  }
-
-  #quick(node: string): boolean {
-    const answering = this.hooks.seen().servers.filter((view) => view.answering === true);
-    return answering.slice(0, QUICK_SERVERS).some((view) => view.node === node);
   }
 
   #asked(node: string, news: boolean): void {
