@@ -15,7 +15,7 @@ files:
   - LICENSE
   - dist/{main/bundled,preload,renderer}/**/*
   - assets/examples/**/*
-  - assets/icons/icon.png
+  - assets/icons/linux/256x256.png
   - assets/range/**/*
   - "!dist/**/*.map"
   - "!dist/**/*.test.*"

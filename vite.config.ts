@@ -12,6 +12,8 @@ export default defineConfig({
     emptyOutDir: true,
     target: 'chrome130',
     chunkSizeWarningLimit: 3000,
+    // The first screen in one file: each request passes through the main process, and the order of its styles is kept.
+    rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'first', tags: ['$initial'] }] } } },
     // Everything is on this computer's disk: a data URL would only widen the content policy.
     assetsInlineLimit: 0,
     // The licences of what is built into the window, in full: they want to go with it.

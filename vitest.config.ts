@@ -32,7 +32,7 @@ export default defineConfig({
           name: 'unit',
           include: ['tests/unit/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts'],
-          setupFiles: ['tests/unit/generated.ts'],
+          setupFiles: ['tests/unit/generated.ts', 'tests/unit/languages.ts'],
           isolate: false,
           // Vitest leaves one core alone, of two as of many.
           maxWorkers: availableParallelism(),

@@ -12,9 +12,11 @@ import { Themed } from './ui/theme.js';
 const root = document.getElementById('root');
 if (root === null) throw new Error('index.html has no #root');
 
-await startApp();
-createRoot(root).render(
-  <Themed>
-    <App />
-  </Themed>,
+// No top-level await: the parts that the start loads import from this one, and would wait for it forever.
+void startApp().then(() =>
+  createRoot(root).render(
+    <Themed>
+      <App />
+    </Themed>,
+  ),
 );

@@ -54,7 +54,7 @@ describe('app.asar', () => {
       'LICENSE',
       'dist/renderer/licences.md',
       'assets/examples/three-servers.raftyard',
-      'assets/icons/icon.png',
+      'assets/icons/linux/256x256.png',
       ...Object.keys(manifest.dependencies).map((name) => `node_modules/${name}/package.json`),
     ];
     expect(wanted.filter((name) => !files.includes(name))).toEqual([]);

@@ -1,5 +1,5 @@
 /** Request handlers for the app itself: settings, menu, updates, external pages. */
-import { app, clipboard, nativeTheme, shell } from 'electron';
+import { app, clipboard, shell } from 'electron';
 import type { SomeHandlers } from '../ipc/gateway.js';
 import type { SettingsStore } from '../store/settings.js';
 import type { MainWindow } from './main-window.js';
@@ -17,6 +17,7 @@ export const PAGES = {
 interface AppHandlerDeps {
   readonly window: MainWindow;
   readonly settings: SettingsStore;
+  readonly applySettings: () => Promise<void>;
   readonly menu: AppMenu;
   readonly updates: Updates;
   /** Whether passwords can be stored for later runs. */
@@ -26,7 +27,15 @@ interface AppHandlerDeps {
 
 const { platform } = process;
 
-export function appHandlers({ window, settings, menu, updates, keepsSecrets, revealLogs }: AppHandlerDeps) {
+export function appHandlers({
+  window,
+  settings,
+  applySettings,
+  menu,
+  updates,
+  keepsSecrets,
+  revealLogs,
+}: AppHandlerDeps) {
   return {
     'app:info': () => ({
       version: app.getVersion(),
@@ -39,7 +48,7 @@ export function appHandlers({ window, settings, menu, updates, keepsSecrets, rev
     }),
     'app:set-settings': async (change) => {
       const now = await settings.change(change);
-      nativeTheme.themeSource = now.theme;
+      await applySettings();
       menu.renew();
       return now;
     },

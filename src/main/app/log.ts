@@ -1,22 +1,32 @@
 /** The app's log file, with secrets redacted. */
 
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { format } from 'node:util';
-import log from 'electron-log/main.js';
+import type { MainLogger } from 'electron-log';
 import type { Redactor } from './redact.js';
 
 const MAX_BYTES = 5 * 1024 * 1024;
 
-/** Logs to `<folder>/raftyard.log`, including the console output of Electron and the app. */
+let open: (() => MainLogger) | undefined;
+let opened: MainLogger | undefined;
+
+/** Logs to `<folder>/raftyard.log`, including errors that nothing has caught. */
 export function setupLog(folder: string, redactor: Redactor): void {
-  log.transports.file.resolvePathFn = () => join(folder, 'raftyard.log');
-  log.transports.file.maxSize = MAX_BYTES;
-  log.transports.console.level = process.env['RAFTYARD_DEBUG'] === '1' ? 'debug' : 'error';
-  log.hooks.push((message) => ({ ...message, data: [redactor.redact(format(...message.data))] }));
-  process.on('uncaughtException', (error) => log.error('uncaught', error));
-  process.on('unhandledRejection', (reason) => log.error('unhandled', reason));
+  // Most starts log nothing. Not `import()`: the line may be the last thing that the process does.
+  open = () => {
+    const log: MainLogger = createRequire(import.meta.url)('electron-log/main');
+    log.transports.file.resolvePathFn = () => join(folder, 'raftyard.log');
+    log.transports.file.maxSize = MAX_BYTES;
+    log.transports.console.level = process.env['RAFTYARD_DEBUG'] === '1' ? 'debug' : 'error';
+    log.hooks.push((message) => ({ ...message, data: [redactor.redact(format(...message.data))] }));
+    return log;
+  };
+  process.on('uncaughtException', (error) => write('error', format('uncaught', error)));
+  process.on('unhandledRejection', (reason) => write('error', format('unhandled', reason)));
 }
 
 export function write(level: 'info' | 'warn' | 'error', text: string): void {
-  log[level](text);
+  opened ??= open?.();
+  opened?.[level](text);
 }

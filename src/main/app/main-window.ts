@@ -104,7 +104,7 @@ export class MainWindow implements Outbox {
     );
   }
 
-  /** Called when the page has drawn its first screen. @returns the document to open, and whether to apply it immediately */
+  /** Called when the page listens to events. @returns the document to open, and whether to apply it immediately */
   async pageReady(): Promise<{ readonly open: OpenedDocument | null; readonly applyAtOnce: boolean }> {
     this.#pageReady = true;
     const path = this.#waiting;

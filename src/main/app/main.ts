@@ -2,37 +2,28 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { app, ipcMain, nativeTheme, protocol, safeStorage, session, shell } from 'electron';
-import { ClusterOperations } from '../cluster/index.js';
-import { clusterHandlers } from '../ipc/cluster.js';
+import { app, ipcMain, Menu, nativeTheme, protocol, session, shell } from 'electron';
+import { loadLanguage } from '../../shared/text/index.js';
 import { documentHandlers, openDocument } from '../ipc/documents.js';
-import { exportHandlers } from '../ipc/exports.js';
-import { openGateway } from '../ipc/gateway.js';
-import { hostHandlers } from '../ipc/hosts.js';
-import { keyHandlers } from '../ipc/keys.js';
-import { LiveSession } from '../ipc/live.js';
+import { openGateway, withRest } from '../ipc/gateway.js';
+import { OnDemand } from '../ipc/on-demand.js';
 import { Questions, questionHandlers } from '../ipc/questions.js';
-import { rangeHandlers } from '../ipc/range.js';
-import { secretHandlers } from '../ipc/secrets.js';
-import { snapshotHandlers } from '../ipc/snapshots.js';
-import { Tasks, taskHandlers } from '../ipc/tasks.js';
+import type { Yard } from '../ipc/yard.js';
 import { DraftStore, LayoutStore } from '../store/drafts.js';
 import { raftyardHome } from '../store/paths.js';
 import { RecentStore } from '../store/recent.js';
-import { KeyringStore } from '../store/secrets/keyring.js';
 import { SettingsStore } from '../store/settings.js';
 import { appHandlers, PAGES } from './app-handlers.js';
 import { parseArguments } from './arguments.js';
 import { setupBackground } from './background.js';
-import { CONSUL_SCHEME, ConsulUi, consulUiHandlers } from './consul-ui/index.js';
 import { systemDialogs } from './dialogs.js';
 import { leaveInOrder } from './leaving.js';
 import { setupLog, write } from './log.js';
 import { MainWindow } from './main-window.js';
 import { AppMenu } from './menu.js';
-import { ORIGIN, SCHEME, servePage } from './page.js';
+import { CONSUL_SCHEME, ORIGIN, SCHEME, servePage } from './page.js';
 import { Redactor } from './redact.js';
-import { hasKeyring, KeyringSecrets } from './secrets.js';
+import { KeyringSecrets } from './secrets.js';
 import { setupSecurity } from './security.js';
 import { textsFor } from './texts.js';
 import { Updates, updateWay } from './updates.js';
@@ -50,9 +41,11 @@ function setupProcess(): void {
   if (!app.commandLine.hasSwitch('user-data-dir')) app.setPath('userData', join(folder, 'electron'));
   setupLog(logs, redactor);
   setupSecurity();
+  // Otherwise Electron builds a default menu first.
+  Menu.setApplicationMenu(null);
   const privileges = { standard: true, secure: true, supportFetchAPI: true, stream: true };
   protocol.registerSchemesAsPrivileged([
-    { scheme: SCHEME, privileges },
+    { scheme: SCHEME, privileges: { ...privileges, codeCache: true } },
     { scheme: CONSUL_SCHEME, privileges: { ...privileges, corsEnabled: true } },
   ]);
 }
@@ -64,8 +57,12 @@ function revealLogs(): void {
 
 function setupSettings() {
   const settings = new SettingsStore(folder);
-  nativeTheme.themeSource = settings.current.theme;
-  return { settings, texts: () => textsFor(settings.current.language, app.getLocale()) };
+  const texts = () => textsFor(settings.current.language, app.getLocale());
+  const applySettings = (): Promise<void> => {
+    nativeTheme.themeSource = settings.current.theme;
+    return loadLanguage(texts().language);
+  };
+  return { settings, texts, applySettings };
 }
 
 type Texts = ReturnType<typeof setupSettings>['texts'];
@@ -90,24 +87,6 @@ function setupWindow(texts: Texts) {
     revealLogs,
   });
   return { window, menu, recent, layouts };
-}
-
-/** Creates the cluster operations, whose questions are shown in the window. */
-function setupCluster(window: MainWindow, settings: SettingsStore) {
-  const secrets = new KeyringSecrets(folder);
-  const questions = new Questions(window, secrets, learn);
-  const cluster = new ClusterOperations({
-    prompts: questions,
-    confirmName: questions.confirmName,
-    sshClient: () => settings.current.sshClient,
-    secrets: {
-      keyring: hasKeyring() ? new KeyringStore(join(folder, 'cluster-secrets.json'), safeStorage) : null,
-      vault: join(raftyardHome(), 'vault.json'),
-      passphrase: questions.passphrase,
-      learn,
-    },
-  });
-  return { cluster, questions, keepsSecrets: secrets.durable };
 }
 
 function setupUpdates(window: MainWindow): Updates {
@@ -156,17 +135,28 @@ function setupSystem(
 
 function start(): void {
   session.defaultSession.protocol.handle(SCHEME, servePage);
-  const { settings, texts } = setupSettings();
+  const { settings, texts, applySettings } = setupSettings();
+  const applied = applySettings();
   const { window, menu, recent, layouts } = setupWindow(texts);
-  const { cluster, questions, keepsSecrets } = setupCluster(window, settings);
-  const tasks = new Tasks(window);
-  const live = new LiveSession(cluster, tasks, window);
-  const consulUi = new ConsulUi({ window: () => window.current, cluster, outbox: window, texts });
+  const secrets = new KeyringSecrets(folder);
+  const questions = new Questions(window, secrets, learn);
   const updates = setupUpdates(window);
   const dialogs = systemDialogs(() => window.current, texts);
-  const yard = setupBackground({
+  let hidden = false;
+  const operations = new OnDemand(async () => {
+    const { setupOperations } = await import('./operations.js');
+    const loaded = setupOperations({ folder, window, settings, questions, dialogs, texts, learn });
+    // An unlocked vault may have the token that a watch lacks.
+    loaded.cluster.secrets.onNews(() => yard.restart());
+    loaded.live.setHidden(hidden);
+    return loaded;
+  });
+  const isRunning = (): boolean => operations.current?.tasks.running === true;
+  const yard: Yard = setupBackground({
     file: join(folder, 'yard.json'),
-    cluster,
+    cluster: {
+      watchUnattended: (...all) => operations.use(({ cluster }) => cluster.watchUnattended(...all)),
+    },
     prompts: questions.unattended,
     recent: () => recent.files.map(({ path }) => path),
     outbox: window,
@@ -177,56 +167,55 @@ function start(): void {
       if (path !== undefined) window.show(path, true);
     },
   });
-  // An unlocked vault may have the token that a watch lacks.
-  cluster.secrets.onNews(() => yard.restart());
-  // So may an answer, once it is stored.
-  questions.onAnswer = () => setTimeout(() => yard.restart(), STORED_MS);
+  // An answer may be what a watch lacks, once it is stored.
+  questions.onAnswer = () => setTimeout(() => yard.askAgain(), STORED_MS);
   openGateway(
     { ipc: ipcMain, origin: ORIGIN, log: write },
-    {
-      ...appHandlers({ window, settings, menu, updates, keepsSecrets, revealLogs }),
-      ...taskHandlers(tasks),
-      ...questionHandlers(questions),
-      ...documentHandlers({
-        dialogs,
-        recent,
-        drafts: new DraftStore(folder),
-        layouts,
-        onState: (state) => window.setDocument(state),
-        onRecent: () => menu.renew(),
-      }),
-      ...hostHandlers(cluster, tasks, questions, dialogs),
-      ...clusterHandlers(cluster, tasks, dialogs),
-      ...secretHandlers(cluster, dialogs),
-      ...snapshotHandlers(cluster, tasks),
-      ...rangeHandlers(tasks, dialogs),
-      ...live.handlers(),
-      ...keyHandlers(cluster, live.watched, dialogs, window),
-      ...yard.handlers(),
-      ...consulUiHandlers(consulUi),
-      ...exportHandlers(dialogs),
-    },
+    withRest(
+      {
+        ...appHandlers({
+          window,
+          settings,
+          applySettings,
+          menu,
+          updates,
+          keepsSecrets: secrets.durable,
+          revealLogs,
+        }),
+        ...questionHandlers(questions),
+        ...documentHandlers({
+          dialogs,
+          recent,
+          drafts: new DraftStore(folder),
+          layouts,
+          onState: (state) => window.setDocument(state),
+          onRecent: () => menu.renew(),
+        }),
+        ...yard.handlers(),
+      },
+      operations,
+    ),
   );
   const openWindow = (): void =>
     window.open({
-      running: () => tasks.running,
-      end: () => {
-        tasks.cancelAll();
-        questions.withdrawAll();
-        consulUi.dispose();
-        void live.end();
+      running: isRunning,
+      end: () => operations.ifWanted(({ endPage }) => endPage()),
+      setHidden: (now) => {
+        hidden = now;
+        operations.current?.live.setHidden(now);
       },
-      setHidden: (hidden) => live.setHidden(hidden),
     });
   menu.renew();
   openWindow();
   const isLeaving = leaveInOrder(app, {
-    isRunning: () => tasks.running,
-    end: () => tasks.end(),
+    isRunning,
+    end: async () => await operations.current?.tasks.end(),
     isOpen: () => window.isOpen,
-    close: () => cluster.connections.close(),
+    close: async () => await operations.current?.cluster.connections.close(),
   });
   setupSystem(window, openWindow, isLeaving, () => yard.watches);
+  // The tray may have been drawn before its language was there.
+  if (yard.watches) void applied.then(() => yard.refresh());
   if (settings.current.lookForUpdates) void updates.check();
 }
 

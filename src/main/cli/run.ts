@@ -1,6 +1,8 @@
 /** Runs one call of `raftyard`, from arguments to exit code. */
+
 import { readFileSync } from 'node:fs';
 import { CommanderError } from 'commander';
+import { loadLanguage } from '../../shared/text/index.js';
 import { App, perform } from './app.js';
 import { EXIT } from './exit.js';
 import { usageError } from './help.js';
@@ -26,6 +28,7 @@ export async function run(argv: readonly string[], io: Io, use: Services = servi
   const json = argv.includes('--json');
   const color = !argv.includes('--no-color');
   const language = languageOf(argv, io.env);
+  await loadLanguage(language);
   const program = buildProgram(
     io,
     styleFor(io.stdout, io.env, language, color),

@@ -22,6 +22,5 @@ export { reading } from './secrets/tokens.js';
 export { datacenterOf } from './sessions/chosen-agent.js';
 export { needManagement } from './sessions/manager.js';
 export { status } from './sessions/status.js';
-export { messageSchema } from './state-file.js';
 export * from './types.js';
 export { type ClusterWatch, watchCluster } from './watch/index.js';

@@ -1,12 +1,13 @@
 /** Reads and writes `<workdir>/.raftyard/state.json` on hosts: what Raftyard created there, and the runs that changed it. */
+
 import { z } from 'zod';
 import type { HostState, PastRun } from '../../shared/plan/facts.js';
 import type { RecordedState } from '../../shared/plan/types.js';
 import { withRun } from '../../shared/run/history.js';
-import type { Message, MessageValue } from '../../shared/text/message.js';
 import { SECURE_PARTS } from '../../shared/topology/index.js';
 import type { HostConnection } from '../host/types.js';
 import { inTime } from '../lib/wait.js';
+import { messageSchema } from '../store/message-schema.js';
 
 const kind = z.enum(['firewalld', 'ufw', 'nftables', 'iptables', 'none']);
 const texts = z.array(z.string());
@@ -56,17 +57,6 @@ const hostState = z.looseObject({
 
 /** Longer texts are no records of Raftyard. */
 const text = z.string().max(1000);
-/** A message as JSON has it. */
-export const messageSchema: z.ZodType<Message> = z.object({
-  template: text,
-  values: z.array(z.lazy(() => value)),
-});
-const value: z.ZodType<MessageValue> = z.union([
-  text,
-  z.number(),
-  messageSchema,
-  z.array(z.lazy(() => value)),
-]);
 const pastRun = z.object({
   run: text,
   at: text,

@@ -1,4 +1,5 @@
 /** The only entry point from the renderer to the main process: checks the sender, validates the request, and serialises errors. */
+
 import { cleaned } from '../../shared/clean.js';
 import { toEnvelope } from '../../shared/errors.js';
 import {
@@ -12,6 +13,7 @@ import {
   type Response,
 } from '../../shared/ipc/index.js';
 import { type Message, msg } from '../../shared/text/index.js';
+import type { OnDemand } from './on-demand.js';
 
 /** The used part of Electron's ipcMain. */
 export interface IpcMainLike {
@@ -57,6 +59,22 @@ const EXACT = /^(?:document|kv|app|menu|logs|export):/;
 /** Returns a value that is safe to display: hosts supply parts of it, and control or bidirectional characters could misrepresent them. */
 export function drawable<T>(channel: string, value: T): T {
   return EXACT.test(channel) ? value : cleaned(value);
+}
+
+/** Returns handlers for all channels: the given ones, and for the others those of a part that their first request loads. */
+export function withRest<First extends SomeHandlers>(
+  first: First,
+  rest: Pick<OnDemand<{ readonly handlers: Omit<Handlers, keyof First> }>, 'use'>,
+): Handlers {
+  const later =
+    <C extends Channel>(channel: C): Handler<C> =>
+    (request) =>
+      rest.use(({ handlers }) => (handlers as Handlers)[channel](request));
+  const all = (Object.keys(channels) as Channel[]).map((channel) => [
+    channel,
+    first[channel] ?? later(channel),
+  ]);
+  return Object.fromEntries(all);
 }
 
 /** Registers the handlers of all channels in the contract. */

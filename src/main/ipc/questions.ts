@@ -93,12 +93,19 @@ export class Questions implements ConnectorPrompts {
   };
 
   /** Returns prompts that ask nobody and agree to nothing; each secret that the user has had kept is tried once for each host. */
-  readonly unattended = (): ConnectorPrompts => {
+  readonly unattended = (onAsked?: () => void): ConnectorPrompts => {
     const tried = new Set<string>();
     return {
-      hostKey: async () => false,
-      consent: async () => 'nobody',
+      hostKey: async () => {
+        onAsked?.();
+        return false;
+      },
+      consent: async () => {
+        onAsked?.();
+        return 'nobody';
+      },
       secret: async (question) => {
+        onAsked?.();
         const name = nameOf(question);
         const attempt = `${question.host} ${name}`;
         const kept = question.boundTo === undefined || tried.has(attempt) ? null : this.#keeper.get(name);

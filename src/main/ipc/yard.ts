@@ -1,4 +1,5 @@
 /** All clusters that this computer knows; watches in the background those that the user has chosen. */
+
 import { setMaxListeners } from 'node:events';
 import { basename } from 'node:path';
 import PQueue from 'p-queue';
@@ -14,10 +15,11 @@ import {
 } from '../../shared/live/index.js';
 import { msg, type Text } from '../../shared/text/index.js';
 import type { Topology } from '../../shared/topology/types.js';
-import { type ClusterOperations, messageSchema } from '../cluster/index.js';
+import type { ClusterOperations } from '../cluster/index.js';
 import type { ConnectorPrompts } from '../host/types.js';
 import { writeFileAtomic } from '../store/atomic.js';
 import { readJson } from '../store/json-file.js';
+import { messageSchema } from '../store/message-schema.js';
 import { readTopologyFile } from '../store/topology-file.js';
 import type { SomeHandlers } from './gateway.js';
 import { topologyOf } from './topology-of.js';
@@ -34,8 +36,8 @@ export interface YardDeps {
   /** Where the choice of watched clusters is kept. */
   readonly file: string;
   readonly cluster: Pick<ClusterOperations, 'watchUnattended'>;
-  /** Returns the prompts for one watch. */
-  readonly prompts: () => ConnectorPrompts;
+  /** Returns the prompts for one watch. @param onAsked called with each of its questions */
+  readonly prompts: (onAsked: () => void) => ConnectorPrompts;
   /** Returns the paths of the documents opened last. */
   readonly recent: () => readonly string[];
   readonly onChange: (clusters: readonly KnownCluster[]) => void;
@@ -48,6 +50,8 @@ interface Entry {
   topology?: Topology | undefined;
   error: Text | null;
   errorTold?: boolean;
+  /** Whether its watch has had a question. */
+  asked?: boolean;
   glance: Glance | null;
   running: AbortController | null;
 }
@@ -92,6 +96,12 @@ export class Yard {
   restart(paused = this.#paused): void {
     this.#paused = paused;
     for (const entry of this.#entries) this.#stop(entry);
+    if (this.watches) void this.refresh();
+  }
+
+  /** Starts those watches anew that have had a question: the user has answered one, which may be the same. */
+  askAgain(): void {
+    for (const entry of this.#entries) if (entry.asked === true) this.#stop(entry);
     if (this.watches) void this.refresh();
   }
 
@@ -147,8 +157,11 @@ export class Yard {
       entry.errorTold = false;
       this.#tell();
     };
+    const onAsked = (): void => {
+      entry.asked = true;
+    };
     cluster
-      .watchUnattended(entry.topology, prompts(), tell, { alerts, onGlance, signal })
+      .watchUnattended(entry.topology, prompts(onAsked), tell, { alerts, onGlance, signal })
       .catch((error: unknown) => {
         if (signal.aborted) return;
         this.#stop(entry);
@@ -160,6 +173,7 @@ export class Yard {
   #stop(entry: Entry): void {
     entry.running?.abort();
     entry.running = null;
+    entry.asked = false;
     entry.glance = null;
     if (entry.topology !== undefined) entry.error = null;
   }

@@ -1,9 +1,10 @@
 /** Registers all listeners for the main process before the first screen renders. */
 
+import { create } from 'zustand';
 import type { Response } from '../../shared/ipc/index.js';
 import { listenToMenu } from '../commands/commands.js';
 import { openFile, show } from '../commands/files.js';
-import { tell } from '../commands/notify.js';
+import { tell, tellError } from '../commands/notify.js';
 import { startDriftPolicy, startLivePolicy } from '../commands/watch.js';
 import { i18next } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
@@ -15,7 +16,15 @@ import { listenToRuns, unconfirmed, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { listenToKeys } from './shortcuts.js';
 
-/** Subscribes to all events of the main process and loads the settings. */
+/** Empty until it is loaded. Not React's `lazy`, which holds back what has arrived for up to 300 ms. */
+export const useWorkspace = create<Partial<typeof import('./Workspace.js')>>(() => ({}));
+
+const loadWorkspace = async (): Promise<void> => useWorkspace.setState(await import('./Workspace.js'));
+
+/** Long enough for the first screen to be painted, too short for a hand to get to it. */
+const FIRST_SCREEN_MS = 250;
+
+/** Subscribes to all events of the main process, and loads the settings and what the first screen shows. */
 export async function startApp(): Promise<void> {
   listenToUpdates();
   listenToQuestions();
@@ -27,11 +36,15 @@ export async function startApp(): Promise<void> {
   startAutosave();
   startLivePolicy();
   startDriftPolicy();
-  await useApp.getState().load();
+  const [start] = await Promise.all([call('app:ready').catch(tellError), useApp.getState().load()]);
+  if (start?.open) {
+    await loadWorkspace();
+    void firstScreen(start);
+  } else setTimeout(loadWorkspace, FIRST_SCREEN_MS);
 }
 
 /** Shows the screen that the window was started with. */
-export async function firstScreen(start: Response<'app:ready'>): Promise<void> {
+async function firstScreen(start: Response<'app:ready'>): Promise<void> {
   if (start.open === null) return;
   show(start.open);
   if (!start.applyAtOnce) return;

@@ -2,9 +2,8 @@
 import i18next from 'i18next';
 import { useCallback } from 'react';
 import { initReactI18next, useTranslation } from 'react-i18next';
-import { format, type Language, type Text } from '../../shared/text/index.js';
+import { format, type Language, loadLanguage, type Text } from '../../shared/text/index.js';
 import { en } from './en/index.js';
-import { zh } from './zh/index.js';
 
 declare module 'i18next' {
   interface CustomTypeOptions {
@@ -13,8 +12,9 @@ declare module 'i18next' {
   }
 }
 
-await i18next.use(initReactI18next).init({
-  resources: { en, zh },
+void i18next.use(initReactI18next).init({
+  resources: { en },
+  initAsync: false,
   lng: 'en',
   fallbackLng: 'en',
   defaultNS: 'common',
@@ -26,6 +26,10 @@ await i18next.use(initReactI18next).init({
 
 /** Changes the language of everything that is on the screen, and of the page itself. */
 export async function changeLanguage(language: Language): Promise<void> {
+  if (language === 'zh') {
+    const [{ zh }] = await Promise.all([import('./zh/index.js'), loadLanguage(language)]);
+    for (const [name, texts] of Object.entries(zh)) i18next.addResourceBundle(language, name, texts);
+  }
   await i18next.changeLanguage(language);
   document.documentElement.lang = language === 'zh' ? 'zh-CN' : 'en';
 }

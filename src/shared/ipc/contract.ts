@@ -123,7 +123,7 @@ export const channels = {
   'app:reveal-logs': ask(nothing),
   /** Opens one of our own pages by name; the renderer cannot pass a URL. */
   'app:open-page': ask(z.enum(['guide', 'issues', 'consul-docs', 'releases'])),
-  /** The renderer has drawn its first screen. Returns what the app was started with: a file, or a demo range to create (`demo`). */
+  /** The renderer listens to events. Returns what the app was started with: a file, or a demo range to create (`demo`). */
   'app:ready': ask(nothing).answers<{
     readonly open: OpenedDocument | null;
     readonly applyAtOnce: boolean;

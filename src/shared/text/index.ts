@@ -1,5 +1,5 @@
 export * from './counts.js';
-export { format, formatAll, type Language } from './format.js';
+export { format, formatAll, type Language, loadLanguage } from './format.js';
 export {
   english,
   isMessage,

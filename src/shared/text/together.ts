@@ -13,12 +13,14 @@ export const patternOf = ({ text, own }: Told): string =>
     typeof value === 'string' && own.includes(value) ? '\u0000' : value,
   );
 
-const inOrder = new Intl.Collator('en', { numeric: true }).compare;
+/** Created at its first use: that takes longer than all else in `raftyard --help`. */
+let collator: Intl.Collator | undefined;
 const MOST_NAMED = 3;
 
 /** Returns names for a message: all of a few, the first and the last of many. */
 export function named(names: readonly string[]): MessageValue {
-  const sorted = [...new Set(names)].sort(inOrder);
+  collator ??= new Intl.Collator('en', { numeric: true });
+  const sorted = [...new Set(names)].sort(collator.compare);
   return sorted.length <= MOST_NAMED ? sorted : `${sorted[0]} … ${sorted.at(-1)}`;
 }
 

@@ -7,7 +7,9 @@ import {
   openGateway,
   type SenderLike,
   type SomeHandlers,
+  withRest,
 } from '../../../src/main/ipc/gateway.js';
+import { OnDemand } from '../../../src/main/ipc/on-demand.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { channels, PREFIX } from '../../../src/shared/ipc/index.js';
 
@@ -142,5 +144,29 @@ describe('what the page gets', () => {
       },
     });
     expect(JSON.stringify(await call('app:info'))).toContain('no host <b>txt');
+  });
+});
+
+describe('handlers that are loaded on demand', () => {
+  it('are loaded once, by their first request, and keep the order of what waits for them', async () => {
+    const happened: string[] = [];
+    const rest = new OnDemand(async () => {
+      await new Promise((done) => setImmediate(done));
+      happened.push('loaded');
+      const handlers: SomeHandlers = {
+        'live:start': () => void happened.push('start'),
+        'live:stop': () => void happened.push('stop'),
+      };
+      return { handlers: handlers as Handlers };
+    });
+    const { call } = gateway(withRest({ 'yard:list': () => [] }, rest));
+    rest.ifWanted(() => happened.push('too early'));
+    expect(await call('yard:list')).toEqual({ ok: true, value: [] });
+    await new Promise((done) => setImmediate(done));
+    expect(rest.current).toBeUndefined();
+    const started = call('live:start', { text: 'x' });
+    rest.ifWanted(() => happened.push('page ended'));
+    await Promise.all([started, call('live:stop')]);
+    expect(happened).toEqual(['loaded', 'start', 'page ended', 'stop']);
   });
 });

@@ -14,6 +14,7 @@ import { Changes } from '../../ipc/changes.js';
 import type { Outbox, SomeHandlers } from '../../ipc/gateway.js';
 import { topologyOf } from '../../ipc/topology-of.js';
 import { write } from '../log.js';
+import { CONSUL_SCHEME } from '../page.js';
 import { denyPermissions } from '../security.js';
 import type { Texts } from '../texts.js';
 import { errorPage } from './error-page.js';
@@ -21,7 +22,6 @@ import { answerHeaders, hasBody, judge, pageHost } from './request.js';
 import { type Server, ServerPool, serversOf } from './servers.js';
 import { Tunnel } from './tunnel.js';
 
-export const CONSUL_SCHEME = 'raftyard-consul';
 /** Documentation links of the UI that may open in the system's browser. */
 const DOCUMENTATION = /^https:\/\/([a-z0-9-]+\.)*(hashicorp\.com|consul\.io)\//;
 

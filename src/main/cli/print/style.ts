@@ -39,8 +39,11 @@ const WIDE =
 /** Combining marks, joiners and variation selectors. */
 const NARROW = /\p{Mn}|\p{Me}|\p{Cf}/u;
 
+const ASCII = /^[ -~]*$/;
+
 /** Returns the number of columns of a text without escape sequences. */
 export function width(text: string): number {
+  if (ASCII.test(text)) return text.length;
   let columns = 0;
   for (const character of text) columns += NARROW.test(character) ? 0 : WIDE.test(character) ? 2 : 1;
   return columns;

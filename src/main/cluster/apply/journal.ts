@@ -8,7 +8,8 @@ import type { PastRun } from '../../../shared/plan/facts.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
 import { msg, said } from '../../../shared/text/index.js';
 import { fileError } from '../../store/file-error.js';
-import { messageSchema, parseRuns } from '../state-file.js';
+import { messageSchema } from '../../store/message-schema.js';
+import { parseRuns } from '../state-file.js';
 import type { Interrupted, ProgressEvent } from '../types.js';
 
 /** About 2 MB: the events of some hundred applies. */

@@ -10,8 +10,6 @@ import { RangeDialog } from './RangeDialog.js';
 import { TemplateDialog } from './TemplateDialog.js';
 import styles from './welcome.module.css';
 
-export { Welcome } from './Welcome.js';
-
 /** Mounts the dialogs for creating, copying and closing documents. */
 export function WelcomeDialogs() {
   const dialog = useUi((state) => state.dialog);

@@ -1,0 +1,79 @@
+/** The part of the app that works with hosts and clusters. It is most of the code, and is loaded at its first use. */
+import { join } from 'node:path';
+import { safeStorage } from 'electron';
+import { ClusterOperations } from '../cluster/index.js';
+import { clusterHandlers } from '../ipc/cluster.js';
+import type { Dialogs } from '../ipc/dialogs.js';
+import { exportHandlers } from '../ipc/exports.js';
+import { hostHandlers } from '../ipc/hosts.js';
+import { keyHandlers } from '../ipc/keys.js';
+import { LiveSession } from '../ipc/live.js';
+import type { Questions } from '../ipc/questions.js';
+import { rangeHandlers } from '../ipc/range.js';
+import { secretHandlers } from '../ipc/secrets.js';
+import { snapshotHandlers } from '../ipc/snapshots.js';
+import { Tasks, taskHandlers } from '../ipc/tasks.js';
+import { raftyardHome } from '../store/paths.js';
+import { KeyringStore } from '../store/secrets/keyring.js';
+import type { SettingsStore } from '../store/settings.js';
+import { ConsulUi, consulUiHandlers } from './consul-ui/index.js';
+import type { MainWindow } from './main-window.js';
+import { hasKeyring } from './secrets.js';
+import type { Texts } from './texts.js';
+
+interface OperationsDeps {
+  readonly folder: string;
+  readonly window: MainWindow;
+  readonly settings: SettingsStore;
+  readonly questions: Questions;
+  readonly dialogs: Dialogs;
+  readonly texts: () => Texts;
+  /** Receives every secret, so that logs can redact it. */
+  readonly learn: (secret: string) => void;
+}
+
+/** Creates the cluster operations, whose questions are shown in the window, and their request handlers. */
+export function setupOperations({
+  folder,
+  window,
+  settings,
+  questions,
+  dialogs,
+  texts,
+  learn,
+}: OperationsDeps) {
+  const cluster = new ClusterOperations({
+    prompts: questions,
+    confirmName: questions.confirmName,
+    sshClient: () => settings.current.sshClient,
+    secrets: {
+      keyring: hasKeyring() ? new KeyringStore(join(folder, 'cluster-secrets.json'), safeStorage) : null,
+      vault: join(raftyardHome(), 'vault.json'),
+      passphrase: questions.passphrase,
+      learn,
+    },
+  });
+  const tasks = new Tasks(window);
+  const live = new LiveSession(cluster, tasks, window);
+  const consulUi = new ConsulUi({ window: () => window.current, cluster, outbox: window, texts });
+  const handlers = {
+    ...taskHandlers(tasks),
+    ...hostHandlers(cluster, tasks, questions, dialogs),
+    ...clusterHandlers(cluster, tasks, dialogs),
+    ...secretHandlers(cluster, dialogs),
+    ...snapshotHandlers(cluster, tasks),
+    ...rangeHandlers(tasks, dialogs),
+    ...live.handlers(),
+    ...keyHandlers(cluster, live.watched, dialogs, window),
+    ...consulUiHandlers(consulUi),
+    ...exportHandlers(dialogs),
+  };
+  /** Ends all work for the page. */
+  const endPage = (): void => {
+    tasks.cancelAll();
+    questions.withdrawAll();
+    consulUi.dispose();
+    void live.end();
+  };
+  return { cluster, tasks, live, handlers, endPage };
+}

@@ -1,0 +1,101 @@
+/** All that the first screen does not need: the views of an open document, and the dialogs. */
+import { FileUp, Layers, ListChecks, PanelsTopLeft, ScrollText, Settings, Share2 } from 'lucide-react';
+import type { ReactNode } from 'react';
+import { useTranslation } from 'react-i18next';
+import { labelKind } from '../../shared/values/index.js';
+import { ConsulUiView } from '../features/consul-ui/index.js';
+import { ExportView } from '../features/export/index.js';
+import { HostDialogs } from '../features/hosts/index.js';
+import { QuestionDialogs } from '../features/hosts/QuestionDialogs.js';
+import { LogsView } from '../features/logs/index.js';
+import { DestroyDialog } from '../features/plan/DestroyDialog.js';
+import { PlanPage } from '../features/plan/index.js';
+import { ServicesView } from '../features/services/index.js';
+import { SettingsDialogs } from '../features/settings/index.js';
+import { TopologyView } from '../features/topology/index.js';
+import { WelcomeDialogs } from '../features/welcome/index.js';
+import { documentLabel, useDocument } from '../stores/document.js';
+import { useUi, VIEWS, type View } from '../stores/ui.js';
+import styles from './App.module.css';
+import { TopBar } from './TopBar.js';
+
+const VIEW: Readonly<Record<View, () => ReactNode>> = {
+  topology: TopologyView,
+  plan: PlanPage,
+  services: ServicesView,
+  'consul-ui': ConsulUiView,
+  logs: LogsView,
+  export: ExportView,
+};
+
+/** Renders the open document with navigation rail, top bar and selected view. */
+export function Workspace() {
+  const { t } = useTranslation();
+  const label = useDocument(documentLabel);
+  const view = useUi((state) => state.view);
+  const View = VIEW[view];
+  return (
+    <div className={styles.shell} data-label={label && labelKind(label)}>
+      <TopBar />
+      <Rail />
+      <main className={styles.main} aria-label={t(`view.${view}`)}>
+        <View />
+      </main>
+    </div>
+  );
+}
+
+/** Mounts all dialogs of the window. Each one renders only while it is the open dialog in stores/ui. */
+export function Dialogs() {
+  return (
+    <>
+      <WelcomeDialogs />
+      <HostDialogs />
+      <DestroyDialog />
+      <SettingsDialogs />
+      <QuestionDialogs />
+    </>
+  );
+}
+
+const ICONS: Readonly<Record<View, typeof Share2>> = {
+  topology: Share2,
+  plan: ListChecks,
+  services: Layers,
+  'consul-ui': PanelsTopLeft,
+  logs: ScrollText,
+  export: FileUp,
+};
+
+/** Renders the navigation between the views of the open cluster. */
+function Rail() {
+  const { t } = useTranslation();
+  const { view, show, openDialog } = useUi();
+  return (
+    <nav className={styles.rail} aria-label="Raftyard">
+      {VIEWS.map((name) => {
+        const Icon = ICONS[name];
+        return (
+          <button
+            key={name}
+            type="button"
+            className={styles.railItem}
+            aria-current={view === name ? 'page' : undefined}
+            onClick={() => show(name)}
+          >
+            <Icon size={20} strokeWidth={1.75} aria-hidden />
+            {t(`view.${name}`)}
+          </button>
+        );
+      })}
+      <button
+        type="button"
+        className={`${styles.railItem} ${styles.railEnd}`}
+        onClick={() => openDialog({ kind: 'settings' })}
+      >
+        <Settings size={20} strokeWidth={1.75} aria-hidden />
+        {t('view.settings')}
+      </button>
+    </nav>
+  );
+}

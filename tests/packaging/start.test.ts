@@ -1,0 +1,34 @@
+/** What the built programs load before they show anything: one static import is enough to undo docs/decisions/0040. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+
+/** Returns the code of a file and of all that it imports statically. */
+function loadedBy(entry: string): string {
+  const files = new Set([entry]);
+  let all = '';
+  for (const file of files) {
+    const code = readFileSync(file, 'utf8');
+    for (const [, name = ''] of code.matchAll(/(?:from|import) ?"(\.\/[^"]+)"/g))
+      files.add(join(dirname(file), name));
+    all += code;
+  }
+  return all;
+}
+
+const page = (): string =>
+  join('dist/renderer', /src="([^"]+)"/.exec(readFileSync('dist/renderer/index.html', 'utf8'))?.[1] ?? '');
+
+test.each([
+  ['command line', 300, () => 'dist/main/bundled/cli.js'],
+  ['main process', 1100, () => 'dist/main/bundled/app.js'],
+  ['page', 1200, page],
+])('the %s begins with less than %i kB of code', (_name, most, entry) => {
+  expect(loadedBy(entry()).length / 1000).toBeLessThan(most);
+});
+
+test('the command line loads Chinese when it is asked for', () => {
+  const help = execFileSync(process.execPath, ['bin/raftyard.js', '--lang', 'zh', '--help']);
+  expect(String(help)).toContain('用法');
+});
