@@ -1,4 +1,5 @@
 /** Converts Consul programs and images given by the user into archives for the practice hosts. */
+
 import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
 import { copyFile, mkdir, readdir, rename, rm } from 'node:fs/promises';
@@ -16,10 +17,10 @@ import { type ConsulArchive, DEBIAN_CONSUL, hashicorpImage } from './consul-imag
 import { consulVersion, inEmptyContainer, tagOf, versionedName } from './consul-version.js';
 import type { GivenFile } from './given-files.js';
 import type { BuildOptions } from './images.js';
-import { cachePath } from './paths.js';
+import { cachePath, homeId } from './paths.js';
 
-/** Prefix of the cached archives of given files. */
-export const GIVEN = 'given-consul-';
+/** Returns how the archives of given Consul begin. Data directories share the cache, and each deletes only its own. */
+export const givenPrefix = (): string => `given-consul-${homeId()}-`;
 
 export interface GivenTo {
   readonly docker: Docker;
@@ -242,7 +243,7 @@ export async function givenArchive(
     .update(`${recipe}\n${await fileDigest(given.file)}`)
     .digest('hex')
     .slice(0, 16);
-  const file = join(cachePath(), `${GIVEN}${key}.tar`);
+  const file = join(cachePath(), `${givenPrefix()}${key}.tar`);
   await mkdir(cachePath(), { recursive: true });
   await withLock(
     `${file}.lock`,
@@ -261,6 +262,8 @@ export async function givenArchive(
 export async function dropGiven(inUse: ReadonlySet<string>): Promise<void> {
   for (const name of await readdir(cachePath()).catch(() => [])) {
     const file = join(cachePath(), name);
-    if (name.startsWith(GIVEN) && name.endsWith('.tar') && !inUse.has(file)) await rm(file, { force: true });
+    // Earlier versions did not name the data directory.
+    const isOwn = name.startsWith(givenPrefix()) || /^given-consul-\w+\./.test(name);
+    if (isOwn && name.endsWith('.tar') && !inUse.has(file)) await rm(file, { force: true });
   }
 }

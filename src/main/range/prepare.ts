@@ -2,7 +2,7 @@
 import type Docker from 'dockerode';
 import { DEFAULT_IMAGE } from '../../shared/versions/index.js';
 import { type ConsulArchive, ensureConsulArchive } from './consul-images.js';
-import { GIVEN, givenArchive } from './given-consul.js';
+import { givenArchive, givenPrefix } from './given-consul.js';
 import type { GivenFile } from './given-files.js';
 import { type BuildOptions, ensureHostImage, registryHas } from './images.js';
 import { pulledArchive } from './pulled-consul.js';
@@ -44,7 +44,7 @@ export async function prepareImages(
     for (const file of chosen.files)
       given.push(await givenArchive({ docker, range, hostImage, debian }, file, options));
     for (const reference of chosen.references)
-      given.push(await pulledArchive({ docker, range, prefix: GIVEN }, reference, options));
+      given.push(await pulledArchive({ docker, range, prefix: givenPrefix() }, reference, options));
   }
   const current = given.length > 0 ? null : await currentConsul(docker, range, options);
   return { hostImage, given, archives: [...given, ...(current === null ? [] : [current]), debian] };
