@@ -41,6 +41,23 @@ export function mergedLeader(
   return candidates[0]?.[0] ?? '';
 }
 
+/**
+ * Returns the servers that lead Raft clusters of their own, as after `-bootstrap` on two of them; empty if there is only one cluster. An old
+ * leader that still names itself is none of them: it is in its successor's Raft configuration.
+ */
+export function rivalLeaders(
+  servers: readonly ServerView[],
+  addressFor: (node: string) => string | undefined,
+): readonly string[] {
+  const leaders = servers.filter(
+    ({ answering, leader, node }) => answering === true && addressOf(leader) === addressFor(node),
+  );
+  const lacks = ({ raft }: ServerView, { leader }: ServerView): boolean =>
+    raft != null && raft.servers.length > 0 && !raft.servers.some(({ address }) => address === leader);
+  const isSplit = leaders.some((one) => leaders.some((other) => one !== other && lacks(one, other)));
+  return isSplit ? leaders.map(({ node }) => node) : [];
+}
+
 /** Returns whether all answering servers name the same leader, or all report none. */
 export const isAgreed = (servers: readonly ServerView[]): boolean =>
   new Set(servers.filter(({ answering }) => answering === true).map(({ leader }) => addressOf(leader)))

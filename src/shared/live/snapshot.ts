@@ -3,7 +3,7 @@ import { groupBy } from '../group-by.js';
 import { addressOf, quorumOf } from '../values/index.js';
 import { lanRtt, wanRtt } from './coordinates.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
-import { mergedLeader, mergedMembers, mergedRaft, reuse } from './merge.js';
+import { mergedLeader, mergedMembers, mergedRaft, reuse, rivalLeaders } from './merge.js';
 import type {
   CheckSeen,
   ClusterSeen,
@@ -47,6 +47,7 @@ interface Sight {
   readonly byName: ReadonlyMap<string, MemberSeen>;
   readonly raft: RaftSeen | null;
   readonly leader: string | null;
+  readonly rivals: readonly string[];
   readonly checks: ReadonlyMap<string, readonly CheckSeen[]>;
   readonly containers: ClusterSeen['containers'];
 }
@@ -77,8 +78,8 @@ function toNode(planned: PlannedNode | null, member: MemberSeen | undefined, sig
     role,
     address,
     status: statusOf(member, sight.members, answering),
-    voter: voterOf(name, address, role, sight.raft),
-    leader: sight.leader === name,
+    voter: sight.rivals.includes(name) || voterOf(name, address, role, sight.raft),
+    leader: sight.leader === name || sight.rivals.includes(name),
     version: member?.version ?? '',
     container: planned === null ? null : (sight.containers[name] ?? null),
     inTopology: planned !== null,
@@ -136,8 +137,12 @@ function toDatacenter(
   const address = mergedLeader(seen.servers, addressFor);
   const resolve = (address: string): string => nameOf(addressOf(address), nodes, members ?? []);
   // While no server answers, the last known leader stays, marked as stale.
-  const leader = address === null ? (previous?.leader ?? null) : address === '' ? null : resolve(address);
+  const named = address === null ? (previous?.leader ?? null) : address === '' ? null : resolve(address);
+  const rivals = rivalLeaders(seen.servers, addressFor);
+  // A second leader has not replaced the first.
+  const leader = rivals.find((node) => node === previous?.leader) ?? named;
   const sight: Sight = {
+    rivals,
     seen,
     members,
     byName: known,
@@ -151,7 +156,7 @@ function toDatacenter(
     ...nodes.map((node) => toNode(node, known.get(node.name), sight)),
     ...others.map((member) => toNode(null, member, sight)).sort(byName),
   ];
-  const voters = all.filter((node) => node.voter === true);
+  const voters = all.filter(({ name, address, role }) => voterOf(name, address, role, raft) === true);
   const isServer = (name: string): boolean =>
     all.some((node) => node.name === name && node.role === 'server');
   const count = raft?.servers.filter((server) => server.voter).length ?? 0;

@@ -33,6 +33,19 @@ describe('the picture', () => {
     expect(snapshot).toMatchObject({ staleSince: null, readingFrom: { dc1: 'node2' }, problems: [] });
   });
 
+  it.each([
+    ['both leaders of two Raft clusters', ['node2'], ['node1', 'node2']],
+    ['one leader while an old one still names itself', NAMES, ['node1']],
+  ])('shows %s', (_case, voters, leaders) => {
+    const seen = inServer(healthy(), 'dc1', 'node2', (view) => ({
+      ...sawLeader(view, leaderAt('node2'), 2000),
+      raft: raft(voters, 0),
+    }));
+    const nodes = snapshotOf(seen).datacenters[0]?.nodes ?? [];
+    expect(nodes.flatMap(({ name, leader, voter }) => (leader && voter ? name : []))).toEqual(leaders);
+    expect(codes(seen)).toContain('leader-disputed');
+  });
+
   it('claims nothing before anything was told', () => {
     const snapshot = snapshotOf(nothingSeen(planned, 500));
     expect(snapshot.staleSince).toBe(new Date(500).toISOString());
