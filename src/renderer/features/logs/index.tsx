@@ -3,6 +3,7 @@ import { Eraser, Pause, Play, ScrollText, Search } from 'lucide-react';
 import { memo, useEffect, useRef, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import { clusterPresence } from '../../../shared/live/index.js';
+import { levelOf, type NumberedLine } from '../../lib/log-lines.js';
 import { matching } from '../../lib/search.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
@@ -10,7 +11,7 @@ import { useUi } from '../../stores/ui.js';
 import { NodeActions } from '../../ui/NodeActions.js';
 import { EmptyState, ErrorNote, NotWatching } from '../../ui/parts.js';
 import styles from './logs.module.css';
-import { levelOf, type NumberedLine, useLogs } from './useLogs.js';
+import { useLogs } from './useLogs.js';
 
 /** Shows an agent's log live, with pause and search. */
 export function LogsView() {

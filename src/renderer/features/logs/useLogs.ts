@@ -1,8 +1,9 @@
-/** Log lines: streaming, search and severity. */
+/** Follows a node's log. */
+
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
-import type { LogLine } from '../../../shared/ipc/index.js';
 import { call, listen, newTask } from '../../lib/ipc.js';
+import { appendLines, type NumberedLine } from '../../lib/log-lines.js';
 
 const TAIL = 500;
 
@@ -64,31 +65,4 @@ export function useLogs(node: string | null): Logs {
   const again = useCallback(() => setRound((n) => n + 1), []);
   const held = stopped === null ? 0 : (all.at(-1)?.number ?? 0) - (stopped.at(-1)?.number ?? 0);
   return { lines: stopped ?? all, paused: stopped !== null, held, ended, error, pause, clear, again };
-}
-
-export interface NumberedLine extends LogLine {
-  readonly number: number;
-}
-
-/** Maximum number of lines kept in the window: hours of a quiet agent, minutes of a failing one. */
-export const MAX_LINES = 20_000;
-
-export function appendLines(before: readonly NumberedLine[], more: readonly LogLine[]): NumberedLine[] {
-  let number = before.at(-1)?.number ?? 0;
-  const added = more.map((line) => {
-    number += 1;
-    return { ...line, number };
-  });
-  return [...before, ...added].slice(-MAX_LINES);
-}
-
-type Level = 'error' | 'warn' | 'info' | 'debug' | 'other';
-
-/** Returns the level of a log line. Consul writes it in brackets after the time: `[WARN]` or `[ERR]`. */
-export function levelOf(text: string): Level {
-  const found = /\[(TRACE|DEBUG|INFO|WARN|ERR|ERROR|FATAL)\]/.exec(text)?.[1];
-  if (found === undefined) return /^==> |error/i.test(text) && /error/i.test(text) ? 'error' : 'other';
-  if (found === 'WARN') return 'warn';
-  if (found === 'INFO') return 'info';
-  return found === 'DEBUG' || found === 'TRACE' ? 'debug' : 'error';
 }

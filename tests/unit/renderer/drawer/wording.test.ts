@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { eventLine } from '../../../../src/renderer/features/topology/drawer/events.js';
 import { findings as en } from '../../../../src/renderer/i18n/en/findings.js';
 import { findings as zh } from '../../../../src/renderer/i18n/zh/findings.js';
+import { eventLine } from '../../../../src/renderer/ui/events.js';
 import type { LiveEvent, LiveEventKind } from '../../../../src/shared/live/index.js';
 
 const event = (kind: LiveEventKind, more: Partial<LiveEvent> = {}): LiveEvent => ({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { appendLines, levelOf, MAX_LINES } from '../../../../src/renderer/features/logs/useLogs.js';
+import { appendLines, levelOf, MAX_LINES } from '../../../../src/renderer/lib/log-lines.js';
 
 const line = (text: string) => ({ stream: 'stdout' as const, at: '', text });
 

@@ -6,7 +6,7 @@ import { useEffect, useMemo, useRef, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { LiveEvent, LiveEventKind } from '../../../../shared/live/index.js';
 import { useLive } from '../../../stores/live.js';
-import { eventLine } from '../drawer/events.js';
+import { eventLine } from '../../../ui/events.js';
 
 interface Sentence {
   readonly id: string;

@@ -2,7 +2,7 @@ import { ActionIcon, Tabs } from '@mantine/core';
 import { ChevronDown, CircleAlert, FileText, LifeBuoy, Radio, TriangleAlert } from 'lucide-react';
 import { lazy, Suspense } from 'react';
 import { Trans, useTranslation } from 'react-i18next';
-import type { LiveEvent, LiveProblem } from '../../../../shared/live/index.js';
+import type { LiveProblem } from '../../../../shared/live/index.js';
 import { english } from '../../../../shared/text/index.js';
 import type { Finding } from '../../../../shared/topology/index.js';
 import { useSay, useTime } from '../../../i18n/index.js';
@@ -10,9 +10,10 @@ import { useDocument } from '../../../stores/document.js';
 import { useLive } from '../../../stores/live.js';
 import { useRun } from '../../../stores/run.js';
 import { type DrawerTab, useUi } from '../../../stores/ui.js';
+import { EventText, eventLine } from '../../../ui/events.js';
 import { Connect, Dot, EmptyState } from '../../../ui/parts.js';
 import styles from './drawer.module.css';
-import { entriesOf, eventLine, type Milestone, useMilestones } from './events.js';
+import { entriesOf, type Milestone, useMilestones } from './events.js';
 import { History } from './History.js';
 import { inOrder, nodeNamed, pathWords } from './problems.js';
 
@@ -218,12 +219,6 @@ function Events() {
 }
 
 const components = { b: <strong /> };
-
-function EventText({ event }: { readonly event: LiveEvent }) {
-  const { t } = useTranslation('findings');
-  const { at: _at, kind: _kind, ...values } = event;
-  return <Trans t={t} i18nKey={`event.${eventLine(event).key}`} values={values} components={components} />;
-}
 
 function MilestoneText({ milestone: { key, values } }: { readonly milestone: Milestone }) {
   const { t } = useTranslation('findings');
