@@ -98,6 +98,7 @@ module.exports = {
       '^src/main/(cluster|range)/(index|types)',
       '^src/shared/',
     ]),
+    only('lab', '^src/shared/lab/', ['^src/shared/(lab/|topology/types|errors)', ground]),
     only('run', '^src/shared/run/', ['^src/shared/(run|plan|live)/', '^src/shared/errors', ground]),
     only('live', '^src/shared/live/', ['^src/shared/live/', ground]),
     only('snapshots', '^src/shared/snapshots/', ['^src/shared/snapshots/', ground]),
@@ -128,7 +129,7 @@ module.exports = {
     },
     {
       name: 'features-apart',
-      comment: 'what two features show lies in ui; the export shows the picture of the topology',
+      comment: 'what two features show lies in ui; the export and the lab show the picture of the topology',
       severity: 'error',
       from: { path: '^src/renderer/features/([^/]+)/' },
       to: {

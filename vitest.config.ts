@@ -13,7 +13,7 @@ const RETRIES = 1;
 const LANES = Number(process.env['RAFTYARD_TEST_LANES'] ?? '1');
 
 /** Vitest begins with the largest files. These are small and take more than a minute: at the end, one lane would work alone. */
-const LONG = /\/(hosts|interrupted|leaderless|lying-host|secure-wan)\.test\.ts$/;
+const LONG = /\/(firewall|interrupted|lab|leaderless|lying-host|twin|yard)\.test\.ts$/;
 
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

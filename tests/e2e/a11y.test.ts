@@ -1,34 +1,13 @@
 /** Every screen in both themes: no serious finding of axe. */
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import type { Page } from 'playwright';
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RunningApp } from './app.js';
+import { findings } from './axe.js';
 import { CanvasPage } from './pages/canvas.js';
 import { MainPage } from './pages/main.js';
 import { SettingsDialog } from './pages/settings.js';
 
-interface AxeFinding {
-  readonly id: string;
-  readonly impact: string | null;
-  readonly nodes: readonly { readonly html: string; readonly failureSummary?: string }[];
-}
-
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const example = new URL('../../assets/examples/three-servers.raftyard', import.meta.url).pathname;
-
-/** Serious and critical findings, each with the element, so that a failure says where. */
-async function findings(page: Page): Promise<string[]> {
-  // Evaluated, not added as a script element, which the content policy would refuse.
-  await page.evaluate(axe);
-  const found = await page.evaluate(async () => {
-    const { axe: engine } = window as unknown as { axe: { run(): Promise<{ violations: AxeFinding[] }> } };
-    return (await engine.run()).violations;
-  });
-  return found
-    .filter(({ impact }) => impact === 'serious' || impact === 'critical')
-    .map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html.slice(0, 160)).join(' | ')}`);
-}
 
 describe.each(['light', 'dark'] as const)('in the %s theme', (theme) => {
   let app: RunningApp;

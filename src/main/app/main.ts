@@ -1,6 +1,6 @@
 /** Entry point of the app: sets up each part in turn. */
 
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { app, ipcMain, Menu, nativeTheme, protocol, session, shell } from 'electron';
 import { loadLanguage } from '../../shared/text/index.js';
@@ -133,6 +133,16 @@ function setupSystem(
   });
 }
 
+/** Removes what a killed rehearsal, drill or lab has left; each leaves its lock too. */
+async function tidy(): Promise<void> {
+  try {
+    if (readdirSync(raftyardHome()).some((name) => name.endsWith('.lock')))
+      await (await import('../ipc/range.js')).tidy();
+  } catch (error) {
+    write('error', String(error));
+  }
+}
+
 function start(): void {
   session.defaultSession.protocol.handle(SCHEME, servePage);
   const { settings, texts, applySettings } = setupSettings();
@@ -216,11 +226,13 @@ function start(): void {
   setupSystem(window, openWindow, isLeaving, () => yard.watches);
   // The tray may have been drawn before its language was there.
   if (yard.watches) void applied.then(() => yard.refresh());
+  void tidy();
   if (settings.current.lookForUpdates) void updates.check();
 }
 
 setupProcess();
+if (process.argv.includes('--tidy')) void tidy().then(() => app.exit());
 // A second instance passes its file to the first one and quits.
-if (app.requestSingleInstanceLock())
+else if (app.requestSingleInstanceLock())
   app.whenReady().then(start, (error: unknown) => write('error', String(error)));
 else app.quit();

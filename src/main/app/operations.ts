@@ -1,4 +1,5 @@
 /** The part of the app that works with hosts and clusters. It is most of the code, and is loaded at its first use. */
+
 import { join } from 'node:path';
 import { safeStorage } from 'electron';
 import { ClusterOperations } from '../cluster/index.js';
@@ -7,6 +8,7 @@ import type { Dialogs } from '../ipc/dialogs.js';
 import { exportHandlers } from '../ipc/exports.js';
 import { hostHandlers } from '../ipc/hosts.js';
 import { keyHandlers } from '../ipc/keys.js';
+import { LabSession } from '../ipc/lab.js';
 import { LiveSession } from '../ipc/live.js';
 import type { Questions } from '../ipc/questions.js';
 import { rangeHandlers } from '../ipc/range.js';
@@ -63,6 +65,7 @@ export function setupOperations({
     ...secretHandlers(cluster, dialogs),
     ...snapshotHandlers(cluster, tasks),
     ...rangeHandlers(tasks, dialogs),
+    ...new LabSession(tasks, window).handlers(),
     ...live.handlers(),
     ...keyHandlers(cluster, live.watched, dialogs, window),
     ...consulUiHandlers(consulUi),

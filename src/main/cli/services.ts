@@ -10,11 +10,14 @@ export interface RangeServices {
 }
 
 export interface Services {
+  /** Program and arguments that remove the twins of a killed process. */
+  readonly tidyCommand?: readonly string[];
   cluster(caller: Caller): Promise<ClusterOperations>;
   range(): Promise<RangeServices>;
 }
 
 export const services: Services = {
+  tidyCommand: [process.execPath, process.argv[1] ?? '', 'range', 'tidy'],
   cluster: async (caller) => new (await import('../cluster/index.js')).ClusterOperations(caller),
   range: () => import('../range/index.js'),
 };

@@ -23,4 +23,4 @@ export { datacenterOf } from './sessions/chosen-agent.js';
 export { needManagement } from './sessions/manager.js';
 export { status } from './sessions/status.js';
 export * from './types.js';
-export { type ClusterWatch, watchCluster } from './watch/index.js';
+export { type ClusterWatch, type WatchHandlers, watchCluster } from './watch/index.js';

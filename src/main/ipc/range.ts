@@ -1,15 +1,33 @@
 /** Request handlers for the practice range: local hosts for trying things out. */
+
+import { fileURLToPath } from 'node:url';
 import { type Caller, ClusterOperations } from '../cluster/index.js';
 import { rangeDown, rangeStatus, rangeTopology, rangeUp } from '../range/index.js';
+import { removeLeftovers } from '../twin/index.js';
 import type { Dialogs } from './dialogs.js';
 import type { SomeHandlers } from './gateway.js';
 import type { Tasks } from './tasks.js';
 
+/** An AppImage is unmounted when its process ends. Its variables are also inherited by other programs. */
+const { APPIMAGE, APPDIR } = process.env;
+const program = APPIMAGE && APPDIR && process.execPath.startsWith(APPDIR) ? APPIMAGE : process.execPath;
+
 /** What twins are made with. */
 export const twinServices = {
+  // It opens no page, and the display may have ended with the app. Only an app that is not packaged needs its folder.
+  tidyCommand: [
+    program,
+    fileURLToPath(new URL('../../..', import.meta.url)),
+    '--tidy',
+    '--no-sandbox',
+    '--ozone-platform=headless',
+  ],
   cluster: async (caller: Caller) => new ClusterOperations(caller),
   range: async () => ({ rangeUp, rangeDown, rangeTopology }),
 };
+
+/** Removes the twins of processes that were killed. */
+export const tidy = (): Promise<unknown> => removeLeftovers(rangeDown);
 
 export function rangeHandlers(tasks: Tasks, dialogs: Pick<Dialogs, 'openConsul'>) {
   return {

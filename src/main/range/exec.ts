@@ -19,6 +19,7 @@ export async function inside(
   container: Docker.Container,
   argv: readonly string[],
   stdin?: string | Readable,
+  signal?: AbortSignal,
 ): Promise<InsideResult> {
   const exec = await container.exec({
     Cmd: [...argv],
@@ -27,7 +28,7 @@ export async function inside(
     AttachStderr: true,
   });
   const stream = await exec.start({ hijack: true, stdin: stdin !== undefined });
-  const reading = outputOf(stream, {});
+  const reading = outputOf(stream, { signal });
   // Thrown below, after the program has received its input.
   reading.catch(() => undefined);
   if (typeof stdin === 'string') stream.end(stdin);

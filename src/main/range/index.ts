@@ -1,4 +1,7 @@
 /** The practice range: throw-away hosts on the local Docker Engine. */
+
+export { type HostTerminal, type RangeConsole, rangeConsole } from './console.js';
+export { assetPath } from './paths.js';
 export { rangeDown, rangeStatus, rangeUp } from './range.js';
 export { rangeNames } from './state.js';
 export { type RangeTopologyOptions, rangeTopology } from './topology.js';

@@ -1,4 +1,5 @@
 /** Restores a snapshot into a twin of the cluster, and compares what Consul has then with what the archive contains. */
+
 import { join } from 'node:path';
 import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../shared/desired/index.js';
 import { RaftyardError } from '../../shared/errors.js';
@@ -8,10 +9,8 @@ import type { Topology } from '../../shared/topology/types.js';
 import { upgradeProblem } from '../../shared/versions/index.js';
 import { type ClusterSecrets, clusterPrefix, datacenterOf, needManagement } from '../cluster/index.js';
 import { readSnapshot, recordDrill, recordOf } from '../store/snapshots/index.js';
+import { TWINS } from './leftovers.js';
 import { type Twin, type TwinServices, type TwinWish, withTwin } from './twin.js';
-
-const RANGE = 'restore-drill';
-const ID = '5f0d1c9e-7a34-4b7e-9d21-3c8e6a90b1d4';
 
 export interface DrillWish extends Pick<TwinWish, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
   readonly cluster: Topology;
@@ -115,7 +114,7 @@ export async function drill(wish: DrillWish, services: TwinServices): Promise<Dr
   const record = recordOf(archive);
   const datacenter = datacenterOf(cluster, record?.datacenter);
   const token = cluster.secure.acl ? needManagement(cluster, secrets).value(MANAGEMENT_TOKEN) : undefined;
-  const report = await withTwin({ ...wish, name: RANGE, id: ID, datacenter }, services, async (twin) => {
+  const report = await withTwin({ ...wish, ...TWINS.drill, datacenter }, services, async (twin) => {
     const { version = '' } = twin;
     const problem = record === null || record.consul === '' ? null : upgradeProblem(record.consul, version);
     if (problem !== null)

@@ -23,10 +23,10 @@ import {
 } from '../cluster/index.js';
 import { stopIfAborted } from '../lib/wait.js';
 import { leftOut } from './drill.js';
+import { TWINS } from './leftovers.js';
 import { type Twin, type TwinServices, type TwinWish, withTwin } from './twin.js';
 
-const RANGE = 'rehearsal';
-const ID = '9b6f3a52-0c1d-4e87-a4f5-6d2e8c7b1a30';
+const ID = TWINS.rehearsal.id;
 const APPLY: Change = { kind: 'apply', options: {} };
 
 export interface RehearsalWish extends Pick<TwinWish, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
@@ -226,7 +226,7 @@ export async function rehearse(wish: RehearsalWish, services: TwinServices): Pro
   const { before, after, datacenter } = miniature;
   const images = [...new Set([(before ?? after).image, after.image])];
   const report = await withTwin(
-    { ...wish, name: RANGE, id: ID, cluster: after, datacenter, hosts: after.hosts.length, images },
+    { ...wish, ...TWINS.rehearsal, cluster: after, datacenter, hosts: after.hosts.length, images },
     services,
     (twin) => onTwin(twin, miniature, images, wish),
   );

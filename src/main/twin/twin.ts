@@ -1,7 +1,6 @@
 /** A twin of a cluster on practice hosts of this computer that reach nothing else: for what is not tried on the cluster itself. */
 
-import { rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { imageFamily } from '../../shared/consul/index.js';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
@@ -18,10 +17,9 @@ import type {
   rangeUp,
 } from '../range/index.js';
 import { withLock } from '../store/file-lock.js';
-import { raftyardHome } from '../store/paths.js';
 import { memoryStore } from '../store/secrets/memory.js';
 import type { SecretStore } from '../store/secrets/types.js';
-import { snapshotFolder } from '../store/snapshots/index.js';
+import { afterKill, forgetTwin, twinLock } from './leftovers.js';
 
 /** Returns the number of servers in a datacenter. */
 export const serversIn = ({ datacenters }: Topology, datacenter: string): number =>
@@ -49,6 +47,8 @@ export function twinOf({ secure }: Topology, datacenter: string, practice: Topol
 
 /** What a twin is made with. */
 export interface TwinServices {
+  /** Program and arguments that remove what this process leaves if it is killed. */
+  readonly tidyCommand?: readonly string[];
   cluster(caller: Caller): Promise<ClusterOperations>;
   range(): Promise<{
     readonly rangeUp: typeof rangeUp;
@@ -62,7 +62,8 @@ export interface TwinWish extends Pick<RangeUpOptions, 'consul' | 'consulImages'
   readonly name: string;
   /** Always the same for a purpose: the twin's journal on this computer is then replaced, not added to. */
   readonly id: string;
-  readonly cluster: Topology;
+  /** Absent: three plain servers with the range's own Consul. */
+  readonly cluster?: Topology;
   readonly datacenter: string;
   /** Default: one for each server. */
   readonly hosts?: number;
@@ -97,6 +98,9 @@ export interface Twin {
   apply(topology?: Topology, run?: TwinRun): Promise<void>;
 }
 
+const serversOf = (cluster: Topology | undefined, datacenter: string): number =>
+  cluster === undefined ? 3 : serversIn(cluster, datacenter);
+
 /** Starts the practice hosts, with the cluster's own version of Consul if this computer can get it. */
 async function hostsFor(
   { cluster, datacenter, name, consul, consulImages, signal, onProgress, ...wish }: TwinWish,
@@ -104,7 +108,7 @@ async function hostsFor(
 ): Promise<RangeStatus> {
   const hosts = {
     name,
-    hosts: wish.hosts ?? serversIn(cluster, datacenter),
+    hosts: wish.hosts ?? serversOf(cluster, datacenter),
     isolated: true,
     signal,
     onProgress,
@@ -113,7 +117,7 @@ async function hostsFor(
     ...(consul === undefined ? {} : { consul }),
     ...(consulImages === undefined ? {} : { consulImages }),
   };
-  if (Object.keys(given).length > 0) return await up({ ...hosts, ...given });
+  if (cluster === undefined || Object.keys(given).length > 0) return await up({ ...hosts, ...given });
   try {
     return await up({ ...hosts, consulImages: wish.images ?? [cluster.image] });
   } catch (error) {
@@ -172,19 +176,17 @@ export async function withTwin<T>(
       secrets: { keyring: secrets, vault: '', passphrase: async () => null },
     });
   const operations = await connect();
-  const journal = join(operations.connections.journalDir, `${id}.jsonl`);
   const clear = async (engine: boolean): Promise<void> => {
     await range.rangeDown(name, { engine, onProgress });
-    await rm(journal, { force: true });
-    // Saved before an upgrade, with all restored data.
-    await rm(snapshotFolder(id), { recursive: true, force: true });
+    await forgetTwin(id);
   };
   const raised = async (): Promise<T> => {
     await clear(false);
+    const dismiss = services.tidyCommand && afterKill(services.tidyCommand);
     try {
       const hosts = await hostsFor(wish, range.rangeUp);
-      const image = imageOf(hosts, cluster.image);
-      const servers = serversIn(cluster, datacenter);
+      const image = imageOf(hosts, cluster?.image ?? hosts.images[0] ?? '');
+      const servers = serversOf(cluster, datacenter);
       const text = range.rangeTopology(name, {
         id,
         image,
@@ -193,7 +195,7 @@ export async function withTwin<T>(
       });
       const practice = readTopology(text).topology;
       if (practice === undefined) throw new RaftyardError('internal', msg`the twin has no valid document`);
-      const topology = twinOf(cluster, datacenter, practice);
+      const topology = cluster === undefined ? practice : twinOf(cluster, datacenter, practice);
       return await use({
         topology,
         version: imageFamily(image).version,
@@ -206,8 +208,8 @@ export async function withTwin<T>(
       });
     } finally {
       await operations.connections.close();
-      await clear(true);
+      await clear(true).finally(dismiss);
     }
   };
-  return await withLock(join(raftyardHome(), `${name}.lock`), raised, { signal, timeoutMs: 0 });
+  return await withLock(twinLock(name), raised, { signal, timeoutMs: 0 });
 }

@@ -1,24 +1,36 @@
 import { Notification, useMantineColorScheme } from '@mantine/core';
-import { useEffect } from 'react';
+import { lazy, Suspense, useEffect } from 'react';
 import { useTranslation } from 'react-i18next';
 import { dismissToast, useToasts } from '../commands/notify.js';
 import { Welcome } from '../features/welcome/Welcome.js';
 import { useSay } from '../i18n/index.js';
 import { useApp } from '../stores/app.js';
 import { useDocument } from '../stores/document.js';
+import { useUi } from '../stores/ui.js';
 import styles from './App.module.css';
 import { useWorkspace } from './start.js';
 
-/** Renders the window: the welcome screen, or the open document. */
+const LabView = lazy(() => import('../features/lab/index.js'));
+
+/** Renders the window: the welcome screen, the lab, or the open document. */
 export function App() {
   const theme = useApp((state) => state.info?.settings.theme ?? 'system');
   const { setColorScheme } = useMantineColorScheme();
   const open = useDocument((state) => state.key !== null);
+  const lab = useUi((state) => state.lab);
   const { Workspace, Dialogs } = useWorkspace();
   useEffect(() => setColorScheme(theme === 'system' ? 'auto' : theme), [theme, setColorScheme]);
   return (
     <>
-      {open && Workspace ? <Workspace /> : <Welcome />}
+      {open && Workspace ? (
+        <Workspace />
+      ) : lab ? (
+        <Suspense>
+          <LabView />
+        </Suspense>
+      ) : (
+        <Welcome />
+      )}
       {Dialogs && <Dialogs />}
       <Toasts />
     </>

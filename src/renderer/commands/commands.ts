@@ -79,7 +79,9 @@ export function listenToMenu(): void {
   listen('document:open-requested', showRequested);
   listen('app:close-requested', ({ running }) => {
     const close = () => void call('app:close', 'close');
-    if (isDirty(useDocument.getState()) || running) ui().openDialog({ kind: 'unsaved', next: close });
+    // The hosts of the lab count as a task, and hold nothing to lose.
+    if (isDirty(useDocument.getState()) || (running && !ui().lab))
+      ui().openDialog({ kind: 'unsaved', next: close });
     else close();
   });
   useDocument.subscribe((state) => {

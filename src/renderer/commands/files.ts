@@ -15,7 +15,7 @@ export function show(document: OpenedDocument): void {
   useLive.getState().clear();
   useRun.getState().reset();
   useDocument.getState().open(document);
-  useUi.setState({ view: 'topology', selection: [], dialog: null });
+  useUi.setState({ view: 'topology', selection: [], dialog: null, lab: false });
   askAboutCopy(document.copyOf);
   if (document.connect === true) showProblems();
 }

@@ -27,6 +27,8 @@ export type Dialog =
 
 interface UiStore {
   readonly view: View;
+  /** The lab is shown instead of the first screen. */
+  readonly lab: boolean;
   /** Empty: the inspector shows the cluster itself. */
   readonly selection: readonly Selected[];
   readonly drawer: DrawerTab;
@@ -53,6 +55,7 @@ interface UiStore {
 
 export const useUi = create<UiStore>((set, get) => ({
   view: 'topology',
+  lab: false,
   selection: [],
   drawer: 'problems',
   drawerOpen: true,

@@ -11,6 +11,33 @@ import { useTask } from '../lib/tasks.js';
 import { Dot, ErrorNote, TaskProgress } from './parts.js';
 import styles from './parts.module.css';
 
+interface ConsulChoiceProps {
+  readonly consul: readonly string[] | undefined;
+  /** Names the Consul that runs if no file is chosen. */
+  readonly otherwise: string;
+  readonly disabled?: boolean;
+  onChoose(paths: readonly string[] | undefined): void;
+}
+
+/** Says which Consul the practice hosts get, and offers to choose files. */
+export function ConsulChoice({ consul, otherwise, disabled = false, onChoose }: ConsulChoiceProps) {
+  const { t } = useTranslation('welcome');
+  const files = consul?.map((path) => path.split(/[\\/]/).at(-1)).join(', ');
+  return (
+    <p>
+      {t('rangeConsul', { name: files ?? otherwise })}{' '}
+      <Button
+        size="compact-xs"
+        variant="default"
+        disabled={disabled}
+        onClick={() => void call('range:choose-consul').then((chosen) => onChoose(chosen?.paths), tellError)}
+      >
+        {t('rangeChooseConsul')}
+      </Button>
+    </p>
+  );
+}
+
 interface TwinDialogProps {
   readonly kind: 'rehearsal' | 'drill';
   /** Returns the report. */
@@ -26,7 +53,6 @@ export function TwinDialog({ kind, work, onClose }: TwinDialogProps) {
   const [report, setReport] = useState<ReactNode>(null);
   // The menu can replace the view beneath it.
   useEffect(() => cancel, [cancel]);
-  const files = consul?.map((path) => path.split(/[\\/]/).at(-1)).join(', ');
   return (
     <Modal
       opened
@@ -41,19 +67,7 @@ export function TwinDialog({ kind, work, onClose }: TwinDialogProps) {
         <div className={styles.twin}>
           <p>{t(`${kind}.text`)}</p>
           <p className="muted">{t('hosts')}</p>
-          <p>
-            {t('welcome:rangeConsul', { name: files ?? t('sameConsul') })}{' '}
-            <Button
-              size="compact-xs"
-              variant="default"
-              disabled={running}
-              onClick={() =>
-                void call('range:choose-consul').then((chosen) => setConsul(chosen?.paths), tellError)
-              }
-            >
-              {t('welcome:rangeChooseConsul')}
-            </Button>
-          </p>
+          <ConsulChoice consul={consul} otherwise={t('sameConsul')} disabled={running} onChoose={setConsul} />
           <div role="status">
             {running && <TaskProgress note={note} title={t('welcome:rangeStarting')} />}
           </div>

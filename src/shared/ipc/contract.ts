@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import type { AutopilotValues } from '../consul/index.js';
 import type { ErrorEnvelope } from '../errors.js';
+import { LAB_PARTS, type LabSetup } from '../lab/types.js';
 import type { NodeFigures } from '../live/figures.js';
 import type { KnownCluster } from '../live/glance.js';
 import type { KeyChange, KeyEdit, KeySession } from '../live/keys.js';
@@ -32,6 +33,7 @@ import type {
   HostTest,
   KvListing,
   KvValue,
+  LabNews,
   LogLine,
   MenuCommand,
   OpenedDocument,
@@ -94,6 +96,7 @@ const prefix = z.string().max(4096);
 const value = z.string().max(700_000).nullable();
 /** Files with Consul for practice hosts. */
 const consul = z.array(path).max(8).readonly().optional();
+const cells = z.number().int().min(1).max(2000);
 const nothing = z.undefined();
 
 /** A channel: request schema and response type. */
@@ -302,6 +305,24 @@ export const channels = {
   ).answers<{ readonly text: string }>(),
   'range:down': ask(z.strictObject({ task })).answers<{ readonly removed: boolean }>(),
 
+  /** Starts the hosts of the lab, and keeps them until the task is cancelled. */
+  'lab:visit': ask(z.strictObject({ task, consul: consul.unwrap().exactOptional() })),
+  /** Ends the experiment before it. `round` names the news of this one. */
+  'lab:set-up': ask(z.strictObject({ experiment: name, round: task })).answers<LabSetup>(),
+  /** Returns whether every step showed what it claims. */
+  'lab:run': ask(z.strictObject({ part: z.enum(LAB_PARTS) })).answers<boolean>(),
+  'lab:open-terminal': ask(z.strictObject({ terminal: task, host: name })),
+  'lab:input': ask(
+    z.strictObject({
+      terminal: task,
+      keys: z
+        .string()
+        .max(1 << 20)
+        .optional(),
+      size: z.strictObject({ columns: cells, rows: cells }).optional(),
+    }),
+  ),
+
   /** One watch per window; a second one replaces the first. */
   'live:start': ask(z.strictObject({ text: documentText })),
   'live:stop': ask(nothing),
@@ -439,6 +460,10 @@ export interface Events {
   /** The question was answered elsewhere, or its connection is closed. */
   'question:withdrawn': { readonly id: string };
   'yard:changed': readonly KnownCluster[];
+  'lab:opened': { readonly task: string };
+  'lab:news': LabNews & { readonly round: string };
+  /** null when the shell has ended. Text would lose its control characters on the way to the window. */
+  'lab:output': { readonly terminal: string; readonly base64: string | null };
   'live:snapshot': LiveSnapshot;
   'live:figures': readonly (readonly [node: string, NodeFigures])[];
   'live:events': readonly LiveEvent[];

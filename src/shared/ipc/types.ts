@@ -1,7 +1,9 @@
 /** IPC types in addition to the domain's own. */
 
 import type { ErrorEnvelope } from '../errors.js';
+import type { StepResult } from '../lab/types.js';
 import type { Hop, LiveCheck, LiveService, Presence } from '../live/index.js';
+import type { LiveEvent, LiveSnapshot } from '../live/types.js';
 import type { HostCheck } from '../plan/checks/index.js';
 import type { Plan } from '../plan/types.js';
 import type { Rehearsal } from '../run/rehearsal.js';
@@ -287,4 +289,12 @@ export interface KvValue {
   readonly flags: string;
   /** ID of the session that holds its lock. */
   readonly session?: string;
+}
+
+/** What happens during an experiment of the lab. */
+export interface LabNews {
+  readonly snapshot?: LiveSnapshot;
+  readonly events?: readonly LiveEvent[];
+  readonly line?: LogLine & { readonly node: string };
+  readonly step?: StepResult;
 }

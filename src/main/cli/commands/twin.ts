@@ -5,7 +5,7 @@ import { rehearsalLines, verdictOf } from '../../../shared/run/rehearsal.js';
 import { type DrillReport, drillVerdict } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { listSnapshots } from '../../store/snapshots/index.js';
-import { drill, rehearse } from '../../twin/index.js';
+import { drill, rehearse, removeLeftovers } from '../../twin/index.js';
 import type { App } from '../app.js';
 import { loadTopology } from '../documents.js';
 import { EXIT } from '../exit.js';
@@ -23,7 +23,8 @@ export interface DrillOptions extends VaultOptions {
   readonly yes?: boolean;
 }
 
-const twinOptions = (app: App, { consul, consulImage }: DrillOptions) => ({
+/** Returns what a command asks of its practice hosts. */
+export const twinOptions = (app: App, { consul, consulImage }: DrillOptions) => ({
   ...(consul === undefined ? {} : { consul }),
   ...(consulImage === undefined ? {} : { consulImages: consulImage }),
   signal: app.signal,
@@ -107,4 +108,13 @@ export async function rehearsePlan(
     ])
       app.out.line(line);
   return report.good ? EXIT.good : EXIT.failed;
+}
+
+/** `raftyard range tidy` */
+export async function tidy(app: App): Promise<number> {
+  const removed = await removeLeftovers((await app.services.range()).rangeDown);
+  if (app.json) app.result({ removed });
+  else if (removed.length === 0) app.out.line(msg`No practice hosts were left behind.`);
+  else for (const name of removed) app.out.line(msg`The practice range ${name} is removed.`);
+  return EXIT.good;
 }

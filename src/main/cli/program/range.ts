@@ -1,15 +1,33 @@
-/** `raftyard range`: practice hosts. */
+/** `raftyard range` and `raftyard lab`: practice hosts. */
+
 import { type Command, Option } from 'commander';
 import { msg } from '../../../shared/text/index.js';
+import type { LabOptions } from '../commands/lab.js';
 import type { RangeOptions, RangeTopologyCommandOptions, RangeUpCommandOptions } from '../commands/range.js';
 import { type Act, CONSUL, CONSUL_IMAGE, FORCE, JSON_LINES, JSON_OPTION, whole, YES } from './options.js';
 
 const NAME = () => new Option('--name <name>', msg`name of the range`.template).default('default');
 
+function addLabCommand(program: Command, act: Act): void {
+  program
+    .command('lab')
+    .description(msg`learn Consul by breaking a cluster on practice hosts`.template)
+    .argument('[experiments...]', msg`names of experiments; none: list them`.template)
+    .option('--by-hand', msg`show the commands and how to log in, instead of running them`.template)
+    .option(...CONSUL)
+    .option(...CONSUL_IMAGE)
+    .option(...YES)
+    .option(...JSON_LINES)
+    .action((names: string[], options: LabOptions) =>
+      act(options, async (app) => (await import('../commands/lab.js')).lab(app, names, options)),
+    );
+}
+
 /** Adds the commands to the program. */
 export function addRangeCommands(program: Command, act: Act): void {
   const choice = (flags: string, about: string, ...values: string[]): Option =>
     new Option(flags, about).choices(values);
+  addLabCommand(program, act);
   const range = program
     .command('range')
     .description(msg`practice hosts: disposable containers on this computer`.template);
@@ -50,6 +68,13 @@ export function addRangeCommands(program: Command, act: Act): void {
     .option(...JSON_LINES)
     .action((options: RangeOptions) =>
       act(options, async (app) => (await import('../commands/range.js')).rangeDown(app, options)),
+    );
+  range
+    .command('tidy')
+    .description(msg`remove what a killed rehearsal, drill or lab left behind`.template)
+    .option(...JSON_OPTION)
+    .action((options: object) =>
+      act(options, async (app) => (await import('../commands/twin.js')).tidy(app)),
     );
   range
     .command('topology')

@@ -1,8 +1,6 @@
 /** The operations on snapshots of Consul's state, wherever they are. */
 
-import { createReadStream, readFileSync, rmSync } from 'node:fs';
-import { mkdtemp } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { createReadStream, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
 import type {
@@ -28,6 +26,7 @@ import {
   recordOf,
   type SnapshotKeys,
 } from '../../store/snapshots/index.js';
+import { inFolder } from '../../store/snapshots/temporary.js';
 import type { SecretAccess } from '../secrets/access.js';
 import type { Connections } from '../sessions/connections.js';
 import { type FoundSnapshots, isOnHost } from './host-snapshots.js';
@@ -39,20 +38,6 @@ import type { UseCases } from './use-cases.js';
 function documentOf(wanted: string, topology: Topology | undefined): Topology {
   if (topology !== undefined) return topology;
   throw new RaftyardError('usage', msg`${wanted} is on a host: name its document with --of FILE`);
-}
-
-/** Calls `use` with a folder for this user only, which is deleted afterwards. */
-async function inFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
-  const folder = await mkdtemp(join(tmpdir(), 'raftyard-snapshot-'));
-  const clear = (): void => rmSync(folder, { recursive: true, force: true });
-  // A second Ctrl-C ends the process at once; an archive has all keys and tokens.
-  process.once('exit', clear);
-  try {
-    return await use(folder);
-  } finally {
-    process.off('exit', clear);
-    clear();
-  }
 }
 
 /** Returns the record of a cluster's archive, whose values become the name of a file. @throws RaftyardError usage for any other archive */

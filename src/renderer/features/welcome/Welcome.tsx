@@ -1,5 +1,5 @@
 import { ActionIcon, Button } from '@mantine/core';
-import { FolderOpen, Import, Laptop, LifeBuoy, Settings } from 'lucide-react';
+import { FlaskConical, FolderOpen, Import, Laptop, LifeBuoy, Settings } from 'lucide-react';
 import { type ReactNode, useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { Recoverable } from '../../../shared/ipc/index.js';
@@ -15,7 +15,7 @@ import { Yard } from './Yard.js';
 
 /** Renders the start screen: create, open or try a cluster. */
 export function Welcome() {
-  const { t } = useTranslation('welcome');
+  const { t } = useTranslation(['welcome', 'lab']);
   const { openDialog } = useUi();
   return (
     <main className={styles.page}>
@@ -85,6 +85,13 @@ export function Welcome() {
               text={t('rangeText')}
               onClick={() => openDialog({ kind: 'range' })}
               testid="range"
+            />
+            <Start
+              icon={<FlaskConical size={18} />}
+              title={t('lab:enter')}
+              text={t('lab:enterText')}
+              onClick={() => useUi.setState({ lab: true })}
+              testid="lab"
             />
           </div>
         </section>

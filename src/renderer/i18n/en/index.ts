@@ -6,7 +6,7 @@ import { inspector } from './inspector.js';
 import { exports, plan, twin } from './plan.js';
 import { consulUi, kv, logs, lookup, metrics, services } from './services.js';
 import { topology } from './topology.js';
-import { settings, welcome, yard } from './welcome.js';
+import { lab, settings, welcome, yard } from './welcome.js';
 
 export const en = {
   common,
@@ -28,5 +28,6 @@ export const en = {
   yard,
   metrics,
   twin,
+  lab,
   errors,
 };

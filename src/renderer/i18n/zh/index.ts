@@ -7,7 +7,7 @@ import { inspector } from './inspector.js';
 import { exports, plan, twin } from './plan.js';
 import { consulUi, kv, logs, lookup, metrics, services } from './services.js';
 import { topology } from './topology.js';
-import { settings, welcome, yard } from './welcome.js';
+import { lab, settings, welcome, yard } from './welcome.js';
 
 type Catalogue<T> = { readonly [K in keyof T]: T[K] extends string ? string : Catalogue<T[K]> };
 
@@ -31,5 +31,6 @@ export const zh: Catalogue<typeof en> = {
   yard,
   metrics,
   twin,
+  lab,
   errors,
 };

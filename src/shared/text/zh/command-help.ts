@@ -232,4 +232,11 @@ export const commandHelp: Sentences = [
     'name of a cluster with the label production: stop its agents, open ports or destroy without asking for it',
     '带 production 标签的集群的名称：停止 agent、开放端口或销毁时不再询问名称',
   ],
+  [
+    'remove what a killed rehearsal, drill or lab left behind',
+    '清除被强行终止的预演、演练或实验室遗留的内容',
+  ],
+  ['learn Consul by breaking a cluster on practice hosts', '在练习主机上故意破坏集群，从中学习 Consul'],
+  ['names of experiments; none: list them', '实验名称；不指定则列出全部'],
+  ['show the commands and how to log in, instead of running them', '只显示命令和登录方式，不自动运行'],
 ];

@@ -1,4 +1,5 @@
 /** Every message of src/shared and src/main in Chinese, by its English template. */
+
 import { checks } from './checks.js';
 import { commandHelp } from './command-help.js';
 import { commandLine } from './command-line.js';
@@ -8,6 +9,8 @@ import { drift } from './drift.js';
 import { drill } from './drill.js';
 import { hosts } from './hosts.js';
 import { importing } from './import.js';
+import { lab } from './lab.js';
+import { labFaults } from './lab-faults.js';
 import { live } from './live.js';
 import { logCauses } from './log-causes.js';
 import { operations } from './operations.js';
@@ -48,4 +51,6 @@ export const zh: Sentences = [
   ...commandLine,
   ...commandHelp,
   ...range,
+  ...labFaults,
+  ...lab,
 ];

@@ -176,4 +176,7 @@ export const range: Sentences = [
     'Give a file that `docker save` wrote elsewhere, or a consul program: raftyard range up --consul FILE',
     '请提供在别处用 `docker save` 写出的文件，或 consul 程序：raftyard range up --consul FILE',
   ],
+  ['{0} is not a practice host', '{0} 不是练习主机'],
+  ['cannot start a shell', '无法启动 shell'],
+  ['No practice hosts were left behind.', '没有遗留的练习主机。'],
 ];

@@ -23,15 +23,13 @@ async function isAdopted(connection: HostConnection, topology: Topology, node: N
   return state?.adopted === true && state.clusterId === topology.id && state.node === node.name;
 }
 
-/**
- * Returns the node's container if Raftyard created it (it has our labels) or adopted it (recorded on its host).
- * @throws RaftyardError conflict if it is missing or not this cluster's; docker-*
- */
-export async function ownContainer(
-  connection: HostConnection,
-  topology: Topology,
-  node: Node,
-): Promise<{ readonly container: Docker.Container; readonly info: Docker.ContainerInspectInfo }> {
+interface Found {
+  readonly container: Docker.Container;
+  readonly info: Docker.ContainerInspectInfo;
+}
+
+/** Returns the container with the node's container name, whoever made it. @throws RaftyardError conflict if it is missing; docker-* */
+export async function namedContainer(connection: HostConnection, node: Node): Promise<Found> {
   const docker = await connection.docker();
   const container = docker.getContainer(node.container);
   const host = connection.host.name;
@@ -45,16 +43,29 @@ export async function ownContainer(
       hint: msg`Apply the topology to create it.`,
     });
   }
-  const labels = info.Config.Labels ?? {};
+  return { container: docker.getContainer(info.Id), info };
+}
+
+/**
+ * Returns the node's container if Raftyard created it (it has our labels) or adopted it (recorded on its host).
+ * @throws RaftyardError conflict if it is missing or not this cluster's; docker-*
+ */
+export async function ownContainer(
+  connection: HostConnection,
+  topology: Topology,
+  node: Node,
+): Promise<Found> {
+  const found = await namedContainer(connection, node);
+  const labels = found.info.Config.Labels ?? {};
   const ours = labels[CLUSTER_LABEL] === topology.id && labels[NODE_LABEL] === node.name;
   if (!ours && !(await isAdopted(connection, topology, node)))
     throw new RaftyardError(
       'conflict',
       msg`the container ${node.container} does not belong to this cluster`,
       {
-        host,
+        host: connection.host.name,
         hint: msg`Adopt it with a plan first, or give the node another container name.`,
       },
     );
-  return { container: docker.getContainer(info.Id), info };
+  return found;
 }

@@ -11,7 +11,7 @@ import { chunksOf } from '../../../host/docker/stream.js';
 import type { HostConnection } from '../../../host/types.js';
 import { type HostContext, withHost } from '../../../host/with-host.js';
 import { pause } from '../../../lib/wait.js';
-import { ownContainer, placeOf } from './container.js';
+import { namedContainer, ownContainer, placeOf } from './container.js';
 import { LogSplitter } from './lines.js';
 
 export interface LogOptions {
@@ -19,6 +19,8 @@ export interface LogOptions {
   readonly tail: number;
   /** Continue until the signal aborts, across container restarts and lost connections. */
   readonly follow: boolean;
+  /** A person makes and removes the container: read whichever has the node's container name, and wait while there is none. */
+  readonly byHand?: boolean;
   readonly signal?: AbortSignal;
   readonly onLine: (line: LogLine) => void;
 }
@@ -89,7 +91,9 @@ export async function agentLogs(
   for (let failures = 0; !stopped(); ) {
     try {
       await withHost(place.host, context, async (connection) => {
-        const { container, info } = await ownContainer(connection, topology, place.node);
+        const { container, info } = await (options.byHand === true
+          ? namedContainer(connection, place.node)
+          : ownContainer(connection, topology, place.node));
         if (failures > 0 && options.follow && !info.State.Running) return;
         await reading.read(connection, container, info.Config.Tty);
       });
@@ -100,7 +104,7 @@ export async function agentLogs(
     } catch (error) {
       if (stopped()) return;
       const again = error instanceof RaftyardError && (error.retryable || error.code === 'docker-failed');
-      if (!options.follow || !again) throw error;
+      if (!options.follow || !(again || options.byHand === true)) throw error;
       failures += 1;
       await quietly(Math.min(LONGEST_RETRY_MS, RETRY_MS * 2 ** Math.min(failures, 6)));
     }

@@ -1,0 +1,69 @@
+/** Removes twins, also those of a process that was killed. */
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { toEnvelope } from '../../shared/errors.js';
+import type { rangeDown } from '../range/index.js';
+import { withLock } from '../store/file-lock.js';
+import { raftyardHome } from '../store/paths.js';
+import { snapshotFolder } from '../store/snapshots/index.js';
+import { removeOrphanedFolders } from '../store/snapshots/temporary.js';
+
+/** Name of the practice range and ID of the cluster, for each purpose. */
+export const TWINS = {
+  drill: { name: 'restore-drill', id: '5f0d1c9e-7a34-4b7e-9d21-3c8e6a90b1d4' },
+  rehearsal: { name: 'rehearsal', id: '9b6f3a52-0c1d-4e87-a4f5-6d2e8c7b1a30' },
+  lab: { name: 'learning-lab', id: '3c7e1b64-52a9-4d0f-8b36-e1f49a07c5d2' },
+} as const;
+
+/** The lock that a process holds as long as it has a twin. */
+export const twinLock = (name: string): string => join(raftyardHome(), `${name}.lock`);
+
+/** Removes what this computer has recorded of a twin's cluster. */
+export async function forgetTwin(id: string): Promise<void> {
+  await rm(join(raftyardHome(), 'journal', `${id}.jsonl`), { force: true });
+  // Saved before an upgrade, with all restored data.
+  await rm(snapshotFolder(id), { recursive: true, force: true });
+}
+
+/**
+ * Has a command run if this process ends before the returned function is called. A shell of its own session waits for a line: the end of the
+ * pipe without one is the only notice of a kill. Without a shell, as on Windows, nothing is run.
+ */
+export function afterKill(command: readonly string[]): () => void {
+  const guard = spawn('/bin/sh', ['-c', 'read -r line || exec "$@"', 'raftyard-guard', ...command], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  guard.on('error', () => undefined).unref();
+  guard.stdin.on('error', () => undefined);
+  return () => void guard.stdin.end('\n');
+}
+
+/** A process closes its pipes shortly before it counts as ended. */
+const DYING_MS = 3000;
+
+/**
+ * Removes the twins of processes that have ended, and their temporary copies of snapshots. Twins in use stay.
+ * @returns the names of their ranges
+ * @throws errors of the practice range
+ */
+export async function removeLeftovers(down: typeof rangeDown): Promise<readonly string[]> {
+  const removed: string[] = [];
+  try {
+    for (const { name, id } of Object.values(TWINS)) {
+      if (!existsSync(twinLock(name))) continue;
+      const remove = async (): Promise<void> => {
+        await forgetTwin(id);
+        if (await down(name)) removed.push(name);
+      };
+      await withLock(twinLock(name), remove, { timeoutMs: DYING_MS }).catch((error: unknown) => {
+        if (toEnvelope(error).code !== 'lock-held') throw error;
+      });
+    }
+  } finally {
+    await removeOrphanedFolders();
+  }
+  return removed;
+}

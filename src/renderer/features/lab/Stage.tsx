@@ -1,0 +1,137 @@
+/** The cluster of an experiment as it is now: its picture, its timeline beside its logs, and terminals on its hosts. */
+import { Loader, Tabs, useComputedColorScheme } from '@mantine/core';
+import { SquareTerminal } from 'lucide-react';
+import { memo, type ReactNode, useEffect, useMemo, useRef, useState } from 'react';
+import { useTranslation } from 'react-i18next';
+import { readModel } from '../../../shared/topology/index.js';
+import { useTime } from '../../i18n/index.js';
+import { levelOf } from '../../lib/log-lines.js';
+import { EventText, eventLine } from '../../ui/events.js';
+import { Dot, EmptyState, ErrorNote } from '../../ui/parts.js';
+import { pictureOf } from '../topology/picture/index.js';
+import styles from './lab.module.css';
+import { TIMELINE, useLab } from './store.js';
+import { HostTerminal } from './Terminal.js';
+
+export function Stage() {
+  const { t } = useTranslation('lab');
+  const setup = useLab((state) => state.setup);
+  const error = useLab((state) => state.error);
+  const tab = useLab((state) => state.tab);
+  // Terminals outlast the set-up of the next experiment.
+  const [hosts, setHosts] = useState<readonly string[]>([]);
+  if (setup !== null && hosts.length === 0) setHosts(setup.agents.map(({ host }) => host).sort());
+  return (
+    <div className={styles.stage}>
+      <div className={styles.picture}>
+        {error !== null ? (
+          <ErrorNote error={error} />
+        ) : setup === null ? (
+          <EmptyState icon={<Loader size={24} />} title={t('settingUp')} />
+        ) : (
+          <Picture text={setup.text} />
+        )}
+      </div>
+      <Tabs
+        value={tab}
+        onChange={(value) => useLab.setState({ tab: value ?? TIMELINE })}
+        className={styles.tabs}
+        keepMountedMode="display-none"
+      >
+        <Tabs.List>
+          <Tabs.Tab value={TIMELINE}>{t('timelineAndLogs')}</Tabs.Tab>
+          {hosts.map((host) => (
+            <Tabs.Tab key={host} value={host} leftSection={<SquareTerminal size={14} aria-hidden />}>
+              {host}
+            </Tabs.Tab>
+          ))}
+        </Tabs.List>
+        <Tabs.Panel value={TIMELINE} className={styles.feeds}>
+          <Timeline />
+          <Logs />
+        </Tabs.Panel>
+        {hosts.map((host) => (
+          <Tabs.Panel key={host} value={host} className={styles.terminal}>
+            <HostTerminal host={host} />
+          </Tabs.Panel>
+        ))}
+      </Tabs>
+    </div>
+  );
+}
+
+function Picture({ text }: { readonly text: string }) {
+  const { t } = useTranslation('lab');
+  const snapshot = useLab((state) => state.snapshot);
+  const dark = useComputedColorScheme() === 'dark';
+  const model = useMemo(() => readModel(text), [text]);
+  const svg = pictureOf(model, {}, snapshot, dark);
+  const frame = useRef<HTMLElement>(null);
+  // As an image it would lack the window's fonts, and its text could not be read aloud.
+  useEffect(() => {
+    frame.current?.replaceChildren(new DOMParser().parseFromString(svg, 'image/svg+xml').documentElement);
+  }, [svg]);
+  return <figure ref={frame} aria-label={t('picture')} data-testid="lab-picture" />;
+}
+
+/** A list that grows at its end, and stays there unless the person scrolls up. */
+function Feed({
+  title,
+  empty,
+  children,
+}: {
+  readonly title: string;
+  readonly empty: string;
+  readonly children: readonly ReactNode[];
+}) {
+  return (
+    <section className={styles.feed} aria-label={title}>
+      <h3>{title}</h3>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, also by keyboard */}
+      <div tabIndex={0}>{children.length === 0 ? <p className="muted">{empty}</p> : <ol>{children}</ol>}</div>
+    </section>
+  );
+}
+
+function Timeline() {
+  const { t } = useTranslation('lab');
+  const time = useTime();
+  const events = useLab((state) => state.events);
+  return (
+    <Feed title={t('timeline')} empty={t('noEvents')}>
+      {events.map((event) => (
+        <li key={JSON.stringify(event)} className={styles.event}>
+          <time dateTime={event.at}>{time(event.at)}</time>
+          <Dot tone={eventLine(event).tone} size={8} />
+          <span>
+            <EventText event={event} />
+          </span>
+        </li>
+      ))}
+    </Feed>
+  );
+}
+
+const Line = memo(function Line({ at, node, text }: Readonly<Record<'at' | 'node' | 'text', string>>) {
+  const time = useTime();
+  // Consul's own time is UTC; the timeline beside it has this computer's.
+  return (
+    <li className={styles.line} data-level={levelOf(text)}>
+      <time dateTime={at}>{at && time(at)}</time> <b>{node}</b> {text.replace(/^\s*\d{4}-\S+ /, '')}
+    </li>
+  );
+});
+
+function Logs() {
+  const { t } = useTranslation('lab');
+  const lines = useLab((state) => state.lines);
+  return (
+    <Feed title={t('logs')} empty={t('noLines')}>
+      {[...lines]
+        .sort((a, b) => a.at.localeCompare(b.at))
+        .map(({ number, at, node, text }) => (
+          <Line key={number} at={at} node={node} text={text} />
+        ))}
+    </Feed>
+  );
+}

@@ -1,0 +1,95 @@
+/** A root shell on a host of the lab. */
+import { FitAddon } from '@xterm/addon-fit';
+import { Terminal } from '@xterm/xterm';
+import '@xterm/xterm/css/xterm.css';
+import { useEffect, useRef, useState } from 'react';
+import { useTranslation } from 'react-i18next';
+import { tellError } from '../../commands/notify.js';
+import { i18next } from '../../i18n/index.js';
+import { call, listen, newTask } from '../../lib/ipc.js';
+import { cssNonce } from '../../ui/theme.js';
+import { useLab } from './store.js';
+
+/** Shows a shell in an element, until the returned function is called. */
+function attach(host: string, element: HTMLElement): () => void {
+  const { color, backgroundColor, fontFamily } = getComputedStyle(element);
+  const screen = new Terminal({
+    fontFamily,
+    fontSize: 12,
+    theme: { foreground: color, background: backgroundColor },
+  });
+  const fit = new FitAddon();
+  screen.loadAddon(fit);
+  screen.open(element);
+  // xterm.js has no option for a nonce, so the page has refused its styles. They are checked again when they are inserted.
+  for (const style of element.querySelectorAll('style'))
+    style.parentNode?.append(Object.assign(style, { nonce: cssNonce }));
+  let terminal: string | null = null;
+  let opened: Promise<unknown> = Promise.resolve();
+  const send = (input: { keys: string } | { size: { columns: number; rows: number } }): void =>
+    void opened.then(() => terminal !== null && call('lab:input', { terminal, ...input })).catch(tellError);
+  const resize = (): void => {
+    if (element.clientWidth > 0) fit.fit();
+    send({ size: { columns: screen.cols, rows: screen.rows } });
+  };
+  const ended = (): void => {
+    terminal = null;
+    screen.writeln(`\r\n${i18next.t('lab:shellEnded')}`);
+  };
+  const connect = (): void => {
+    terminal = newTask('terminal');
+    opened = call('lab:open-terminal', { terminal, host }).catch((error: unknown) => {
+      tellError(error);
+      ended();
+    });
+    resize();
+  };
+  // Only at a prompt does a paste wait for Enter.
+  const type = (): void => {
+    const { tab, typing } = useLab.getState();
+    if (tab !== host || typing === null || !screen.modes.bracketedPasteMode) return;
+    useLab.setState({ typing: null });
+    screen.paste(typing);
+    requestAnimationFrame(() => screen.focus());
+  };
+  screen.onData((keys) => (terminal === null ? connect() : send({ keys })));
+  // Left to the window: leaving by keyboard, pasting, and copying a selection.
+  screen.attachCustomKeyEventHandler(
+    ({ key, shiftKey, ctrlKey }) =>
+      !((key === 'Tab' && shiftKey) || (ctrlKey && (key === 'v' || (key === 'c' && screen.hasSelection())))),
+  );
+  const sizes = new ResizeObserver(resize);
+  sizes.observe(element);
+  const stops = [
+    useLab.subscribe(type),
+    listen('lab:output', (output) => {
+      if (output.terminal !== terminal) return;
+      if (output.base64 === null) ended();
+      else
+        screen.write(
+          Uint8Array.from(atob(output.base64), (byte) => byte.charCodeAt(0)),
+          type,
+        );
+    }),
+  ];
+  connect();
+  return () => {
+    for (const stop of stops) stop();
+    sizes.disconnect();
+    screen.dispose();
+  };
+}
+
+/** Starts its shell when its tab is first shown. */
+export function HostTerminal({ host }: { readonly host: string }) {
+  const { t } = useTranslation('lab');
+  const element = useRef<HTMLElement>(null);
+  const shown = useLab((state) => state.tab === host);
+  const [wanted, setWanted] = useState(false);
+  if (shown && !wanted) setWanted(true);
+  useEffect(
+    () => (wanted && element.current !== null ? attach(host, element.current) : undefined),
+    [wanted, host],
+  );
+  return <section ref={element} aria-label={t('terminal', { host })} data-testid={`terminal-${host}`} />;
+}

@@ -1,0 +1,151 @@
+/** The lab: experiments, the lesson of one, and the cluster that it breaks. */
+import { Button, Select } from '@mantine/core';
+import { ArrowLeft, Check, FlaskConical, RotateCcw } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import { useTranslation } from 'react-i18next';
+import { EXPERIMENTS } from '../../../shared/lab/index.js';
+import { useSay } from '../../i18n/index.js';
+import { call, listen } from '../../lib/ipc.js';
+import { type Task, useTask } from '../../lib/tasks.js';
+import { useUi } from '../../stores/ui.js';
+import { EmptyState, ErrorNote, TaskProgress } from '../../ui/parts.js';
+import { ConsulChoice } from '../../ui/Twin.js';
+import { Lesson } from './Lesson.js';
+import styles from './lab.module.css';
+import { Stage } from './Stage.js';
+import { begin, closeLab, followLab, useLab } from './store.js';
+
+const back = (): void => useUi.setState({ lab: false });
+
+export default function LabView() {
+  const { t } = useTranslation('lab');
+  const say = useSay();
+  const visit = useTask('lab');
+  const [leaving, setLeaving] = useState(false);
+  const name = useLab((state) => state.name);
+  const open = useLab((state) => state.open);
+  const image = useLab((state) => state.setup?.image);
+  const { cancel, running, error } = visit;
+  useEffect(followLab, []);
+  // A document that is opened replaces this view.
+  useEffect(
+    () => () => {
+      closeLab();
+      cancel();
+    },
+    [cancel],
+  );
+  useEffect(() => {
+    if (!leaving || running) return;
+    if (error === null) back();
+    else setLeaving(false);
+  }, [leaving, running, error]);
+  const leave = (): void => {
+    setLeaving(true);
+    closeLab();
+    cancel();
+  };
+  return (
+    <div className={styles.lab} data-testid="lab">
+      <header className={styles.bar}>
+        <Button
+          variant="default"
+          leftSection={<ArrowLeft size={15} aria-hidden />}
+          loading={leaving}
+          onClick={running ? leave : back}
+          data-testid="lab-leave"
+        >
+          {t(running ? 'leave' : 'back')}
+        </Button>
+        <h1>{t('title')}</h1>
+        <Select
+          className={styles.choice}
+          aria-label={t('experiments')}
+          value={name}
+          allowDeselect={false}
+          maxDropdownHeight={480}
+          data={[...EXPERIMENTS].map(([value, { title }]) => ({ value, label: say(title) }))}
+          onChange={(value) => value !== null && begin(value)}
+        />
+        <code className={styles.image}>{image}</code>
+        <Button
+          variant="default"
+          leftSection={<RotateCcw size={15} aria-hidden />}
+          disabled={!open}
+          onClick={() => begin()}
+        >
+          {t('again')}
+        </Button>
+      </header>
+      <Contents />
+      <main className={styles.main}>
+        <Lesson key={name} />
+        {open ? <Stage /> : <Entrance visit={visit} leaving={leaving} />}
+      </main>
+    </div>
+  );
+}
+
+function Contents() {
+  const { t } = useTranslation('lab');
+  const say = useSay();
+  const shown = useLab((state) => state.name);
+  const done = useLab((state) => state.done);
+  return (
+    <nav className={styles.contents} aria-label={t('experiments')}>
+      {[...EXPERIMENTS].map(([name, { title }], index) => (
+        <button
+          key={name}
+          type="button"
+          aria-current={name === shown ? 'page' : undefined}
+          onClick={() => name !== shown && begin(name)}
+          data-testid={`experiment-${name}`}
+        >
+          <span className={styles.mark} data-state={done.includes(name) ? 'seen' : undefined}>
+            {done.includes(name) ? <Check size={13} role="img" aria-label={t('state.seen')} /> : index}
+          </span>
+          {say(title)}
+        </button>
+      ))}
+    </nav>
+  );
+}
+
+/** Says what the hosts of the lab are before it starts them. */
+function Entrance({ visit, leaving }: { readonly visit: Task; readonly leaving: boolean }) {
+  const { t } = useTranslation(['lab', 'welcome']);
+  const [consul, setConsul] = useState<readonly string[]>();
+  const enter = (task: string): Promise<undefined> => {
+    const stop = listen('lab:opened', (opened) => {
+      if (opened.task !== task) return;
+      useLab.setState({ open: true });
+      begin();
+    });
+    return call('lab:visit', { task, ...(consul && { consul }) }).finally(() => {
+      stop();
+      closeLab();
+    });
+  };
+  return (
+    <EmptyState icon={<FlaskConical size={26} />} title={t('hosts')} text={t('hostsText')}>
+      <div className={styles.entrance}>
+        {visit.running ? (
+          <div role="status">
+            <TaskProgress
+              note={leaving ? null : visit.note}
+              title={t(leaving ? 'removing' : 'welcome:rangeStarting')}
+            />
+          </div>
+        ) : (
+          <>
+            <ConsulChoice consul={consul} otherwise={t('welcome:rangeOwnConsul')} onChoose={setConsul} />
+            {visit.error !== null && <ErrorNote error={visit.error} />}
+            <Button onClick={() => void visit.run(enter)} data-testid="lab-start">
+              {t('start')}
+            </Button>
+          </>
+        )}
+      </div>
+    </EmptyState>
+  );
+}

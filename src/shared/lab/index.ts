@@ -1,0 +1,41 @@
+/** The experiments of the lab. */
+import { RaftyardError } from '../errors.js';
+import { msg } from '../text/index.js';
+import { cutWan, fullDisk, gossipKey, partition, slowNetwork } from './faults.js';
+import { bootstrapTwice, killLeader, killMajority, snapshot, staleRead } from './raft.js';
+import { failingCheck, sessionLock } from './services.js';
+import { tutorial } from './tutorial.js';
+import type { Experiment } from './types.js';
+
+export { API, whole } from './steps.js';
+export * from './types.js';
+
+/** By name, in the order in which they build on each other. */
+export const EXPERIMENTS: ReadonlyMap<string, Experiment> = new Map(
+  Object.entries({
+    tutorial,
+    'kill-leader': killLeader,
+    'kill-majority': killMajority,
+    partition,
+    'slow-network': slowNetwork,
+    'full-disk': fullDisk,
+    'gossip-key': gossipKey,
+    'bootstrap-twice': bootstrapTwice,
+    'stale-read': staleRead,
+    'failing-check': failingCheck,
+    'session-lock': sessionLock,
+    'cut-wan': cutWan,
+    snapshot,
+  }),
+);
+
+/** Returns an experiment. @throws RaftyardError usage if there is none of this name */
+export function experimentNamed(name: string): Experiment {
+  const found = EXPERIMENTS.get(name);
+  if (found !== undefined) return found;
+  throw new RaftyardError('usage', msg`the lab has no experiment ${name}`, {
+    hint: msg`It has: ${[...EXPERIMENTS.keys()]}`,
+  });
+}
+
+export const DIFFERS = msg`The host did not answer as this step says. A change by hand, a busy computer or another version of Consul can cause that. Start the experiment again.`;

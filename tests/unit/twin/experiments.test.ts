@@ -1,0 +1,38 @@
+import { spawnSync } from 'node:child_process';
+import { describe, expect, it } from 'vitest';
+import { EXPERIMENTS, experimentNamed } from '../../../src/shared/lab/index.js';
+
+const agent = (n: number) => ({
+  node: `node${n}`,
+  host: `docker0${n}`,
+  container: `consul0${n}`,
+  address: `198.18.0.1${n}`,
+});
+const NO_ANSWERS = [
+  '',
+  'Error response from daemon: Container 1f2e is not running',
+  'bash: line 1: curl: command not found',
+];
+
+describe.each([...EXPERIMENTS])('%s', (_name, { steps, about, answers, right }) => {
+  const all = Object.values(steps([agent(2), agent(1), agent(3)], 'hashicorp/consul:1.8.7')).flat();
+
+  it('is told in three sentences, and has a right answer', () => {
+    expect(about.template.split('. ')).toHaveLength(3);
+    expect(answers[right]).toBeDefined();
+  });
+
+  it('has commands that bash reads, and no claim that a command without an answer would prove', () => {
+    expect(
+      spawnSync('bash', ['-n'], { input: all.map(({ command }) => command).join('\n'), encoding: 'utf8' })
+        .stderr,
+    ).toBe('');
+    expect(
+      all.filter(({ shows, until }) => NO_ANSWERS.some((output) => (shows ?? until)?.test(output))),
+    ).toEqual([]);
+  });
+});
+
+it('refuses a name that it does not have', () => {
+  expect(() => experimentNamed('constructor')).toThrow('no experiment constructor');
+});

@@ -1,0 +1,26 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, expect, it, vi } from 'vitest';
+import { snapshotFolder } from '../../../src/main/store/snapshots/index.js';
+import { inFolder } from '../../../src/main/store/snapshots/temporary.js';
+import { removeLeftovers, TWINS, twinLock } from '../../../src/main/twin/leftovers.js';
+import { temporaryFolder } from '../../temporary.js';
+
+afterEach(() => vi.unstubAllEnvs());
+
+it('removes the hosts, snapshots and decrypted copies of an ended process, and nothing else', async () => {
+  const [home, temporary] = [temporaryFolder('raftyard-home-'), temporaryFolder('raftyard-tmp-')];
+  vi.stubEnv('RAFTYARD_HOME', home);
+  vi.stubEnv('TMPDIR', temporary);
+  const { pid } = spawnSync('true');
+  const { name, id } = TWINS.rehearsal;
+  writeFileSync(twinLock(name), `${pid} 1\n`);
+  for (const folder of [snapshotFolder(id), join(temporary, `raftyard-snapshot-${pid}-abcdef`)])
+    mkdirSync(folder, { recursive: true });
+  await inFolder(async (inUse) => {
+    expect(await removeLeftovers(async () => true)).toEqual([name]);
+    expect(readdirSync(temporary).map((entry) => join(temporary, entry))).toEqual([inUse]);
+  });
+  expect([snapshotFolder(id), twinLock(name)].filter(existsSync)).toEqual([]);
+});
