@@ -4,7 +4,7 @@
  * The results are committed, so that packaging needs no renderer. Needs rsvg-convert (Debian: librsvg2-bin).
  *
  * icon.svg, document.svg: drawn on 1024 pixels; *-small.svg: on the grid of 16, for sizes where thin
- * parts would blur. Made are: linux/<n>x<n>.png, icon.png, icon.ico, icon.icns, document.ico, document.icns.
+ * parts would blur. Made are: linux/<n>x<n>.png, icon.ico, icon.icns, document.ico, document.icns.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -75,7 +75,6 @@ await main(async () => {
   await systemPackages({ 'rsvg-convert': 'librsvg2-bin' }, 'The icons');
   mkdirSync(join(folder, 'linux'), { recursive: true });
   for (const size of LINUX) writeFileSync(join(folder, 'linux', `${size}x${size}.png`), png('icon', size));
-  writeFileSync(join(folder, 'icon.png'), png('icon', 1024));
   for (const name of ['icon', 'document']) {
     const windows = WINDOWS.map((size) => ({ size, data: png(name, size) }));
     const mac = MAC.map(([type, size]) => ({ type, data: png(name, size, { room: name === 'icon' }) }));

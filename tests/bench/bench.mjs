@@ -1,9 +1,7 @@
 #!/usr/bin/env node
 /**
- * npm run bench [-- --rounds N] [--only raising|rolling] [--consul FILE] [--keep]: how long Raftyard takes to look, apply and destroy beside Ansible and plain
- * Docker, time to quorum of four ways side by side, and how soon a live view shows a killed leader (raising);
- * what writers and readers notice of a rolling change (rolling); on a practice range
- * of its own.
+ * npm run bench [-- --rounds N] [--only PART] [--consul FILE] [--keep]: runs the PARTS below, each figure beside its comparison, on a
+ * practice range of its own.
  * Five rounds or more write docs/benchmarks.md and docs/rolling-changes.md. Exit code 1 when a target is missed.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,17 +11,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { heading, main, root, Stop } from '../../scripts/lib/run.mjs';
 import { setUp, systemPackages } from '../../scripts/lib/setup.mjs';
+import { backgroundPart } from './lib/background.mjs';
 import { Hosts, output } from './lib/hosts.mjs';
-import { measureLive } from './lib/live.mjs';
-import { judge, median, page, spread } from './lib/report.mjs';
-import { measureStarts } from './lib/starts.mjs';
+import { leaderPart } from './lib/live.mjs';
+import { judge, median, page, spread, withSections } from './lib/report.mjs';
+import { startPart } from './lib/starts.mjs';
 import { ansible, apply, floor, scripts, seedScript } from './lib/ways.mjs';
 
 /** Another name where two runs share a computer. */
 const RANGE = process.env.RAFTYARD_BENCH_RANGE ?? 'bench';
 const MINIMUM = 5;
-/** Enough for a 95th percentile that is not the worst of a handful. */
-const KILLS = 20;
 
 function options() {
   try {
@@ -36,12 +33,12 @@ function options() {
       },
     });
     if (!/^[1-9]\d{0,2}$/.test(values.rounds)) throw new Error('--rounds is a whole number from 1');
-    if (![undefined, 'raising', 'rolling'].includes(values.only))
-      throw new Error('--only is raising or rolling');
+    if (![undefined, ...Object.keys(PARTS)].includes(values.only))
+      throw new Error(`--only is one of ${Object.keys(PARTS).join(', ')}`);
     return { ...values, rounds: Number(values.rounds), keep: values.keep === true };
   } catch (error) {
     throw new Stop(
-      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only raising|rolling] [--consul FILE] [--keep]`,
+      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--consul FILE] [--keep]`,
     );
   }
 }
@@ -126,8 +123,9 @@ async function compare(hosts, folder, rounds, rangeTopology) {
   return { rounds, results, versions };
 }
 
-/** Each part returns its targets, and its page of docs with the new text. */
+/** Each part returns its targets, its page of docs, its sections of that page, and perhaps pictures by their path in docs. */
 const PARTS = {
+  start: (_hostsOf, folder, rounds) => startPart(folder, rounds),
   async raising(hostsOf, folder, rounds, rangeTopology) {
     const hosts = await hostsOf(3);
     heading('Raftyard’s own time');
@@ -136,18 +134,21 @@ const PARTS = {
     writeFileSync(document, rangeTopology(RANGE, { firewall: 'open', image: modern }));
     // Only now: it needs npm’s packages, which the set-up installs.
     const { measureSpeed } = await import('./lib/speed.mjs');
-    const speed = {
-      starts: await measureStarts(),
-      ...(await measureSpeed(hosts, folder, rounds, { document, image: modern })),
-    };
+    const speed = await measureSpeed(hosts, folder, rounds, { document, image: modern });
     const run = await compare(hosts, folder, rounds, rangeTopology);
-    hosts.close();
-    heading(`The leader is killed, ${KILLS} times`);
-    const live = (await measureLive(KILLS, hosts.range, folder)).map(({ delay }) => delay);
     heading('Medians');
     for (const { title, quorum } of Object.values(run.results))
       console.log(`${(median(quorum) / 1000).toFixed(2).padStart(6)} s  (${spread(quorum)})  ${title}`);
-    return { verdicts: judge(run.results, live, speed), file: 'benchmarks.md', text: page(run, live, speed) };
+    return { verdicts: judge(run.results, speed), file: 'benchmarks.md', text: page(run, speed) };
+  },
+  leader: async (hostsOf, _folder, rounds, rangeTopology) =>
+    leaderPart(await hostsOf(3), rangeTopology(RANGE, { firewall: 'leave' }), rounds),
+  background: async (hostsOf, _folder, rounds, rangeTopology) =>
+    backgroundPart(await hostsOf(3), rangeTopology(RANGE, { firewall: 'leave' }), rounds),
+  async hosts(hostsOf, _folder, rounds) {
+    const { hostsPart } = await import('./lib/growth.mjs');
+    const hosts = await hostsOf(3);
+    return await hostsPart(hosts, modernImage(hosts), rounds);
   },
   async rolling(hostsOf, folder, rounds, rangeTopology) {
     const { CLIENTS, judgeRolling, measureRolling, rollingSection } = await import('./lib/rolling.mjs');
@@ -156,11 +157,7 @@ const PARTS = {
     const measured = await measureRolling(hosts, folder, rounds, (clients) =>
       rangeTopology(RANGE, { firewall: 'leave', clients }),
     );
-    const file = 'rolling-changes.md';
-    const others = readFileSync(join(root, 'docs', file), 'utf8')
-      .split(/\n(?=## )/)
-      .filter((section) => !section.startsWith(`## Consul ${measured.consul}\n`));
-    return { verdicts: judgeRolling(measured), file, text: [...others, rollingSection(measured)].join('\n') };
+    return { verdicts: judgeRolling(measured), file: 'rolling-changes.md', text: rollingSection(measured) };
   },
 };
 
@@ -173,6 +170,7 @@ await main(async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raftyard-bench-'));
   let hosts;
   const hostsOf = async (count) => {
+    hosts?.close();
     const range = await rangeUp({
       name: RANGE,
       hosts: count,
@@ -186,14 +184,16 @@ await main(async () => {
   try {
     let missed = false;
     for (const part of only === undefined ? Object.values(PARTS) : [PARTS[only]]) {
-      const { verdicts, file, text } = await part(hostsOf, folder, rounds, rangeTopology);
+      const { verdicts, file, text, pictures = {} } = await part(hostsOf, folder, rounds, rangeTopology);
       for (const { what, ratio, target, met } of verdicts)
         console.log(`${String(ratio).padStart(6)}    ${what}: ${target}, ${met ? 'met' : 'MISSED'}`);
       missed ||= verdicts.some(({ met }) => !met);
       if (rounds >= MINIMUM) {
-        writeFileSync(join(root, 'docs', file), text);
+        const path = join(root, 'docs', file);
+        writeFileSync(path, withSections(readFileSync(path, 'utf8'), text));
+        for (const [name, svg] of Object.entries(pictures)) writeFileSync(join(root, 'docs', name), svg);
         console.log(`\nWrote docs/${file}.`);
-      } else console.log(`\nFewer than ${MINIMUM} rounds: docs/${file} is left as it is.`);
+      } else console.log(`\n${text}\nFewer than ${MINIMUM} rounds: docs/${file} is left as it is.`);
     }
     return missed ? 1 : 0;
   } finally {

@@ -125,6 +125,8 @@ describe.runIf(process.platform === 'linux')('an AppImage', () => {
     served.clear();
     const settings = await launch(appImage());
     await settings.updates.getByText('Could not check for updates').waitFor();
+    // The log is opened by its first line.
+    expect(readFileSync(join(folder, 'home', 'logs', 'raftyard.log'), 'utf8')).toContain('update: ');
     await settings.close();
     await settings.page.getByTestId('template-three').waitFor();
   });

@@ -1,18 +1,18 @@
-/** The leader is killed again and again: how long until a live view shows it, beside an observer of Consul itself. */
+/** The leader is killed again and again: how long until the app's window shows it, beside an observer of Consul itself. */
 import { spawn } from 'node:child_process';
 import { Agent, get } from 'node:http';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
-import { Hosts } from './hosts.mjs';
+import { homeFor, withCluster } from './cluster.mjs';
+import { electron, painted } from './electron.mjs';
+import { section, within } from './report.mjs';
 
 const POLL_MS = 20;
-export const TARGET_MS = 300;
+const TARGET_MS = 100;
 const GIVE_UP_MS = 90_000;
-const now = () => performance.now();
-
-const load = (...path) => import(join(root, 'dist', ...path));
+/** The clock that bench and page share. */
+const { now } = Date;
 
 function freePort() {
   return new Promise((resolve, reject) => {
@@ -96,9 +96,9 @@ class Observer {
 
 async function waitFor(what, condition) {
   const until = now() + GIVE_UP_MS;
-  while (!condition()) {
+  while (!(await condition())) {
     if (now() > until) throw new Stop(`Not within ${GIVE_UP_MS / 1000} s: ${what}.`);
-    await sleep(20);
+    await sleep(200);
   }
 }
 
@@ -108,26 +108,52 @@ const whole = (snapshot) =>
     (dc) => dc.leader !== null && dc.nodes.every((node) => node.status === 'alive' && node.voter),
   );
 
-async function round({ hosts, watch, shown, observer }) {
-  await waitFor('a whole cluster', () => whole(watch.current()));
+/** Runs in the page: connects, and keeps the latest snapshot. */
+function connect() {
+  window.raftyard.on('live:snapshot', (snapshot) => {
+    window.latest = snapshot;
+  });
+  document.querySelector('[data-testid=health] + button').click();
+}
+
+/** Runs in the page: returns when it was told that the leader is gone, and when it had painted that node without its crown. */
+function dethroned(old) {
+  const crown = document.querySelector('.react-flow__node .lucide-crown');
+  return new Promise((done) => {
+    const stop = window.raftyard.on('live:snapshot', async ({ datacenters }) => {
+      if (datacenters[0].leader === old) return;
+      stop();
+      const told = Date.now();
+      do await new Promise(requestAnimationFrame);
+      while (crown.isConnected);
+      setTimeout(() => done({ told, shown: Date.now() }));
+    });
+  });
+}
+
+async function round(hosts, inPage, observer) {
+  const latest = () => inPage(() => window.latest);
+  await waitFor('a whole cluster', async () => whole(await latest()));
   await waitFor('observers that agree', () => {
     const said = [...observer.said.values()].map((view) => view.leader);
     return said.length === hosts.list.length && said[0] && new Set(said).size === 1;
   });
   await sleep(1000 + Math.random() * 500); // the kill meets the polls at any moment
-  const [datacenter] = watch.current().datacenters;
+  const [datacenter] = (await latest()).datacenters;
   const old = datacenter.nodes.find((node) => node.leader);
   const host = hosts.list.find((entry) => entry.address === old.address);
   const address = observer.said.get(host.name).leader;
-  shown.length = 0;
-  const killed = now();
-  const kill = hosts.ssh(host, 'docker kill $(docker ps -q)', { shared: true });
-  const [changed] = await Promise.all([observer.firstChange(address, host.name), kill]);
-  const seen = () => shown.find((entry) => entry.leader !== old.name);
-  const next = () => shown.find((entry) => entry.leader !== null && entry.leader !== old.name);
-  await waitFor('the change on the screen', () => seen() !== undefined);
-  await waitFor('a new leader', () => next() !== undefined);
-  const result = { delay: seen().at - changed, noticed: changed - killed, elected: next().at - killed };
+  const [{ told, shown }, changed] = await Promise.all([
+    inPage(dethroned, old.name),
+    observer.firstChange(address, host.name),
+    hosts.ssh(host, 'docker kill $(docker ps -q)', { shared: true }),
+  ]);
+  await waitFor(
+    'a new leader',
+    async () => ![null, old.name].includes((await latest()).datacenters[0].leader),
+  );
+  const result = { told: told - changed, shown: shown - changed };
+  console.log(`in the page after ${result.told} ms, painted after ${result.shown} ms`);
   await hosts.ssh(host, 'docker start $(docker ps -aq)', { shared: true });
   return result;
 }
@@ -137,76 +163,48 @@ export const percentile = (values, part) => {
   return sorted[Math.min(sorted.length - 1, Math.ceil(sorted.length * part) - 1)];
 };
 
-/**
- * Raises a cluster on the range, watches it, and kills its leader.
- * @returns {Promise<{ delay: number, noticed: number, elected: number }[]>} milliseconds, one a round
- */
-export async function measureLive(rounds, range, folder) {
-  const [
-    { watchCluster },
-    { applyPlan, preflight },
-    { createConnector },
-    { rangeTopology },
-    plans,
-    documents,
-  ] = await Promise.all([
-    load('main', 'cluster', 'watch', 'index.js'),
-    load('main', 'cluster', 'index.js'),
-    load('main', 'host', 'index.js'),
-    load('main', 'range', 'index.js'),
-    load('shared', 'plan', 'index.js'),
-    load('shared', 'topology', 'index.js'),
-  ]);
-  const hosts = new Hosts(range, folder);
+async function killLeaders(hosts, inPage, kills) {
+  await inPage(painted, '.react-flow__node');
+  await inPage(connect);
   const observer = new Observer();
-  const image = range.images.find((name) => name.startsWith('hashicorp/consul'));
-  const { topology } = documents.readTopology(rangeTopology(range.name, { image, firewall: 'leave' }));
-  const connector = createConnector({
-    prompts: { hostKey: async () => false, secret: async () => null },
-    hosts: topology.hosts,
-    trustStore: join(folder, 'trusted'),
-    knownHosts: [],
-  });
-  const shown = [];
-  let watch;
   const results = [];
   try {
-    await hosts.open();
-    await hosts.bare();
-    const context = { connector, journalDir: join(folder, 'journal'), holder: 'bench' };
-    const plan = plans.planApply(topology, await preflight(topology, context), {});
-    const summary = await applyPlan(topology, plan, context, {});
-    if (summary.result !== 'done')
-      throw new Stop(`The cluster did not come up: ${JSON.stringify(summary.failed)}`);
-    watch = watchCluster(
-      topology,
-      { connector },
-      {
-        onSnapshot: (snapshot) => shown.push({ at: now(), leader: snapshot.datacenters[0].leader }),
-        onEvents: () => undefined,
-      },
-    );
     await observer.open(hosts);
-    const cpu = process.cpuUsage();
-    const began = now();
-    for (let number = 1; number <= rounds; number++) {
-      const result = await round({ hosts, watch, shown, observer });
-      results.push(result);
-      const { delay, noticed, elected } = result;
-      console.log(
-        `${String(number).padStart(3)}  on the screen ${delay.toFixed(0).padStart(4)} ms after the first survivor noticed ` +
-          `(${noticed.toFixed(0)} ms after the kill; new leader shown after ${elected.toFixed(0)} ms)`,
-      );
-    }
-    const used = process.cpuUsage(cpu);
-    const share = ((used.user + used.system) / 1000 / (now() - began)) * 100;
-    console.log(`\nprocessor: ${share.toFixed(1)} % of one core, the bench's own observer included`);
+    while (results.length < kills) results.push(await round(hosts, inPage, observer));
     return results;
   } finally {
-    await watch?.close();
     await observer.stop();
-    await connector.close();
-    await hosts.bare().catch(() => undefined);
-    hosts.close();
   }
+}
+
+/** The part `leader` of the bench. @param text a document of three servers on the hosts */
+export async function leaderPart(hosts, text, rounds) {
+  const { version, withApp } = await electron();
+  // Five rounds are enough for a 95th percentile that is not the worst.
+  const kills = 4 * rounds;
+  let consul;
+  const results = await withCluster(hosts, text, async (document) => {
+    consul = await hosts.consulVersion();
+    return await withApp([root, document], homeFor(hosts, 'leader'), ({ inPage }) =>
+      killLeaders(hosts, inPage, kills),
+    );
+  });
+  const at = (what, part) =>
+    percentile(
+      results.map((result) => result[what]),
+      part,
+    );
+  const cells = (what) => [0.5, 0.95, 1].map((part) => at(what, part)).join(' | ');
+  const verdicts = [
+    within('killed leader on the screen, 95th percentile', at('shown', 0.95), TARGET_MS, 'ms'),
+  ];
+  const body = `The leader's container is killed ${kills} times (Consul ${consul}) while the app shows the cluster (Electron ${version}). An observer asks each
+server for /v1/status/leader every ${POLL_MS} ms on SSH connections of its own. The clock starts at the last answer in which the first
+survivor to notice still named the leader. A leader whose machine vanishes without refusing connections is not measured.
+
+| until | median, ms | 95th percentile, ms | worst, ms |
+|---|---|---|---|
+| the page has the snapshot | ${cells('told')} |
+| **it has painted the node without its crown** | ${cells('shown')} |`;
+  return section('leader', 'A killed leader on the screen', verdicts, body);
 }

@@ -1,9 +1,7 @@
 /** Medians, spread, ratios, and the page that shows them. */
 import { readFileSync } from 'node:fs';
 import { cpus, release, totalmem } from 'node:os';
-import { percentile, TARGET_MS } from './live.mjs';
 import { PHASES } from './phases.mjs';
-import { STARTS } from './starts.mjs';
 
 export function median(values) {
   const sorted = [...values].sort((a, b) => a - b);
@@ -25,34 +23,34 @@ export const atMost = (what, over, under, most) => ({
   met: over / under <= most,
 });
 
+/** A value and the most that it may be. */
+export const within = (what, value, most, unit, digits = 0) => ({
+  what,
+  ratio: `${value.toFixed(digits)} ${unit}`,
+  target: `at most ${most} ${unit}`,
+  met: value <= most,
+});
+
 /** The most memory of a look at any number of addresses, in MiB. */
 const MOST_MIB = 200;
 
 /** The targets of Raftyard's own time. */
-function judgeSpeed({ looks, lives, starts }) {
+function judgeSpeed({ looks, lives }) {
   const of = (what) => median(lives.map((life) => life[what]));
   const peak = Math.max(...looks.flatMap((row) => row.peak));
   return [
     ...looks.map(({ size, look, ansible }) =>
       atMost(`look and plan of ${size} addresses ÷ Ansible’s setup`, median(look), median(ansible), 1),
     ),
-    {
-      what: 'most memory of a look',
-      ratio: `${peak.toFixed(0)} MiB`,
-      target: `at most ${MOST_MIB} MiB`,
-      met: peak <= MOST_MIB,
-    },
+    within('most memory of a look', peak, MOST_MIB, 'MiB'),
     atMost('`apply` until exit ÷ `docker run` over fresh ssh', of('apply'), of('floor'), 2.5),
     atMost('`apply` again ÷ `plan`', of('again'), of('plan'), 1.2),
     atMost('`destroy` ÷ (`docker stop` + look)', of('destroy'), of('stop') + of('plan'), 1.5),
-    atMost('`--version` ÷ an empty program', median(starts.version), median(starts.node), 1.5),
-    atMost('`--help` ÷ an empty program', median(starts.help), median(starts.node), 1.5),
-    atMost('`validate` ÷ its libraries alone', median(starts.validate), median(starts.libraries), 1.5),
   ];
 }
 
 /** The targets, judged by medians of one run. */
-export function judge({ scripts, ansible, floor, apply }, live, speed) {
+export function judge({ scripts, ansible, floor, apply }, speed) {
   const [a, b, c, d] = [scripts, ansible, floor, apply].map((way) => median(way.quorum));
   return [
     ...judgeSpeed(speed),
@@ -69,12 +67,6 @@ export function judge({ scripts, ansible, floor, apply }, live, speed) {
       met: a / d >= 3,
     },
     { what: 'Ansible playbook ÷ Raftyard', ratio: (b / d).toFixed(2), target: 'at least 5', met: b / d >= 5 },
-    {
-      what: 'killed leader on the screen, 95th percentile',
-      ratio: `${percentile(live, 0.95).toFixed(0)} ms`,
-      target: `at most ${TARGET_MS} ms`,
-      met: percentile(live, 0.95) <= TARGET_MS,
-    },
   ];
 }
 
@@ -109,17 +101,44 @@ export const goals = (verdicts) =>
     ),
   ].join('\n');
 
-/** docs/benchmarks.md. Holds no host name and no path of the machine. */
-export function page({ rounds, results, versions }, live, speed) {
+/** The table of looks beside Ansible. */
+export const looksTable = (looks) =>
+  [
+    '| addresses | look and plan, median, s | spread, s | Ansible, median, s | spread, s | memory, MiB |',
+    '|---|---|---|---|---|---|',
+    ...looks.map(
+      ({ size, look, ansible, peak }) =>
+        `| ${size} | ${s(median(look))} | ${spread(look)} | ${s(median(ansible))} | ${spread(ansible)} | ${Math.max(...peak).toFixed(0)} |`,
+    ),
+  ].join('\n');
+
+/** What a part returns that has a section of docs/benchmarks.md to itself. */
+export const section = (part, title, verdicts, body) => ({
+  verdicts,
+  file: 'benchmarks.md',
+  text: `## ${title}
+
+\`npm run bench -- --only ${part}\` on ${new Date().toISOString().slice(0, 10)}: ${machine()}.
+
+${goals(verdicts)}
+
+${body}
+`,
+});
+
+/** Returns a page whose sections are replaced by those of the text with the same heading; new ones follow at its end. */
+export function withSections(page, text) {
+  const all = [page, text].flatMap((one) => one.split(/\n(?=## )/));
+  return [...new Map(all.map((one) => [one.split('\n', 1)[0], one])).values()].join('\n');
+}
+
+/** The first sections of docs/benchmarks.md. Holds no host name and no path of the machine. */
+export function page({ rounds, results, versions }, speed) {
   const rows = Object.values(results).map(
     ({ title, quorum, whole }) =>
       `| ${title} | ${s(median(quorum))} | ${spread(quorum)} | ${quorum.map(s).join(', ')} | ${s(median(whole))} |`,
   );
   const own = results.apply.own;
-  const looks = speed.looks.map(
-    ({ size, look, ansible, peak }) =>
-      `| ${size} | ${s(median(look))} | ${spread(look)} | ${s(median(ansible))} | ${spread(ansible)} | ${Math.max(...peak).toFixed(0)} |`,
-  );
   const lives = Object.entries(LIFE).map(([what, title]) => {
     const times = speed.lives.map((life) => life[what]);
     return `| ${title} | ${s(median(times))} | ${spread(times)} | ${times.map(s).join(', ')} |`;
@@ -128,9 +147,6 @@ export function page({ rounds, results, versions }, live, speed) {
     const times = speed.phases.map((each) => each[name]);
     return `| ${title} | ${s(median(times))} | ${spread(times)} |`;
   });
-  const starts = Object.entries(STARTS).map(
-    ([name, { title }]) => `| ${title} | ${s(median(speed.starts[name]))} | ${spread(speed.starts[name])} |`,
-  );
   return `# Benchmarks
 
 Written by \`npm run bench\` on ${new Date().toISOString().slice(0, 10)}; run it to get the numbers of your machine.
@@ -141,9 +157,9 @@ Written by \`npm run bench\` on ${new Date().toISOString().slice(0, 10)}; run it
 
 ## Goals
 
-${goals(judge(results, live, speed))}
+${goals(judge(results, speed))}
 
-What a change of a running cluster costs its users: [rolling-changes.md](rolling-changes.md).
+The later sections have goals of their own. What a change of a running cluster costs its users: [rolling-changes.md](rolling-changes.md).
 
 ## Raftyard's own time
 
@@ -151,9 +167,7 @@ Whole commands, from their start to their end. The look: \`raftyard plan\` of th
 hosts, beside \`ansible -m setup -f 50\` of the same (pipelining on); both log in anew each time, as root with the same
 key, and both ran once before the clock. Memory is the most that the process had.
 
-| addresses | look and plan, median, s | spread, s | Ansible, median, s | spread, s | memory, MiB |
-|---|---|---|---|---|---|
-${looks.join('\n')}
+${looksTable(speed.looks)}
 
 The life of a cluster of three servers, firewalld running: for the floor the ports are open before the clock starts,
 Raftyard opens them itself.
@@ -168,12 +182,6 @@ different things at a time, so that the sum may be more than the whole.
 | what | median, s | spread, s |
 |---|---|---|
 ${phases.join('\n')}
-
-Starts of the command line, each from its start to its end, in turn, ${speed.starts.node.length} times:
-
-| what | median, s | spread, s |
-|---|---|---|
-${starts.join('\n')}
 
 ## Time to quorum
 
@@ -191,12 +199,6 @@ ${rows.join('\n')}
 The last column counts from the start of the command: for Raftyard that includes looking at the hosts (preflight) and
 planning. Raftyard's own clock (\`quorumMs\` of its summary, from before the first create request) had a median of
 ${s(median(own))} s, spread ${spread(own)} s.
-
-## A killed leader on the screen
-
-After the rounds, ${live.length} times: the leader's container is killed; the clock runs from the moment when the first surviving
-server's /v1/status/leader no longer names it (asked every 20 ms on SSH connections of the observer's own) until the
-live view says so. Median ${percentile(live, 0.5).toFixed(0)} ms, 95th percentile ${percentile(live, 0.95).toFixed(0)} ms, worst ${Math.max(...live).toFixed(0)} ms.
 
 ## What the ways do
 

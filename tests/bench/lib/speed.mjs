@@ -12,6 +12,9 @@ import { ansibleIn, floor } from './ways.mjs';
 const SIZES = [3, 16, 64];
 /** Last part of the first address that the bench adds to a host. */
 const FIRST = 120;
+/** As many addresses as fit into the range's network; further hosts have the same ones with a second port of sshd. */
+const ADDRESSES = 128;
+const SECOND_PORT = 2222;
 const PORTS = ['8300/tcp', '8301/tcp', '8301/udp', '8302/tcp', '8302/udp'];
 
 /** Milliseconds that the work takes. */
@@ -25,9 +28,12 @@ async function timed(work) {
 function places(hosts, count) {
   const net = hosts.list[0].address.split('.').slice(0, 3).join('.');
   return Array.from({ length: count }, (_, index) => {
-    const host = hosts.list[index % hosts.list.length];
-    const own = index < hosts.list.length;
-    return { name: `at${index + 1}`, host, own, address: own ? host.address : `${net}.${FIRST + index}` };
+    const at = index % ADDRESSES;
+    const host = hosts.list[at % hosts.list.length];
+    const address = at < hosts.list.length ? host.address : `${net}.${FIRST + at}`;
+    // RFC 2544 sets 198.18.0.0/15 aside for benchmarks.
+    const [port, advertise] = index < ADDRESSES ? [22, address] : [SECOND_PORT, `198.18.0.${at + 1}`];
+    return { name: `at${index + 1}`, host, address, port, advertise };
   });
 }
 
@@ -38,9 +44,10 @@ const SSHD = '/etc/ssh/sshd_config.d/raftyard-bench.conf';
 async function addAddresses(hosts, all) {
   for (const host of hosts.list) {
     const lines = all
-      .filter((place) => place.host === host && !place.own)
-      .map(({ address }) => `ip addr replace ${address}/24 dev eth0\n`);
-    const wide = `echo 'MaxStartups 200' > ${SSHD} && systemctl reload ssh\n`;
+      .filter((place) => place.host === host && place.advertise !== host.address)
+      .map(({ advertise }) => `ip addr replace ${advertise}/24 dev eth0\n`);
+    const wide = `systemctl start firewalld && firewall-cmd -q --add-port=${SECOND_PORT}/tcp
+printf 'MaxStartups 200\\nPort 22\\nPort ${SECOND_PORT}\\n' > ${SSHD} && systemctl reload ssh`;
     await hosts.ssh(host, lines.join('') + wide, { shared: true });
   }
 }
@@ -74,13 +81,13 @@ function documentOf(hosts, all, image) {
         })),
       },
     ],
-    hosts: all.map(({ name, host, address }) => ({
+    hosts: all.map(({ name, host, address, port, advertise }) => ({
       name,
       address,
-      advertise: address,
+      advertise,
       ssh: {
         user: 'root',
-        port: 22,
+        port,
         identity: hosts.range.identity,
         agent: false,
         hostKeys: [host.hostKey],
@@ -103,14 +110,19 @@ function factsByAnsible(hosts, all, folder) {
   const place = join(folder, `facts-${all.length}`);
   mkdirSync(place);
   const known = join(place, 'known_hosts');
-  writeFileSync(known, all.map(({ address, host }) => `${address} ${host.hostKey}\n`).join(''));
+  writeFileSync(
+    known,
+    all.map(({ address, host }) => `${address},[${address}]:${SECOND_PORT} ${host.hostKey}\n`).join(''),
+  );
   // Long enough for the steps of one run, and gone before what is measured next.
   const ssh = `-o ControlMaster=auto -o ControlPersist=10s -o BatchMode=yes -o StrictHostKeyChecking=yes -o UserKnownHostsFile=${known} -i ${hosts.range.identity}`;
   writeFileSync(
     join(place, 'ansible.cfg'),
     `[defaults]\nforks = 50\ncallbacks_enabled =\n[ssh_connection]\npipelining = True\nssh_args = ${ssh}\n`,
   );
-  const lines = all.map(({ name, address }) => `${name} ansible_host=${address} ansible_user=root`);
+  const lines = all.map(
+    ({ name, address, port }) => `${name} ansible_host=${address} ansible_port=${port} ansible_user=root`,
+  );
   writeFileSync(
     join(place, 'hosts.ini'),
     `${lines.join('\n')}\n[all:vars]\nansible_python_interpreter=/usr/bin/python3\n`,
@@ -122,22 +134,24 @@ function factsByAnsible(hosts, all, folder) {
   };
 }
 
-/** Looks at 3, 16 and 64 addresses, beside Ansible. @returns a row for each, milliseconds and MiB */
-async function measureLook(hosts, folder, rounds, image) {
-  const all = places(hosts, Math.max(...SIZES));
+/** Looks at each number of addresses, beside Ansible. @returns a row for each, milliseconds and MiB */
+export async function measureLook(hosts, folder, image, sizes, roundsAt) {
+  const all = places(hosts, Math.max(...sizes));
   await addAddresses(hosts, all);
   const rows = [];
-  for (const size of SIZES) {
+  for (const size of sizes) {
     const some = all.slice(0, size);
     const document = join(folder, `look-${size}.raftyard`);
     writeFileSync(document, documentOf(hosts, some, image));
     const facts = factsByAnsible(hosts, some, folder);
     const row = { size, look: [], ansible: [], peak: [] };
     const look = async () => row.peak.push(await raftyard(folder, ['plan', document, '--json']));
-    // Once each before the clock runs: files are in memory, keys known.
-    await raftyard(folder, ['plan', document, '--json']);
-    await facts();
-    for (let round = 0; round < rounds; round++) {
+    // Once each before the clock runs: files are in memory.
+    if (rows.length === 0) {
+      await raftyard(folder, ['plan', document, '--json']);
+      await facts();
+    }
+    for (let round = 0; round < roundsAt(size); round++) {
       const turns = [
         async () => row.look.push(await timed(look)),
         async () => row.ansible.push(await timed(facts)),
@@ -200,7 +214,7 @@ async function life(hosts, document, start, folder) {
  * @returns {Promise<{ looks: object[], lives: object[], phases: object[] }>} milliseconds, and MiB of memory; `phases` of each apply
  */
 export async function measureSpeed(hosts, folder, rounds, { document, image }) {
-  const looks = await measureLook(hosts, folder, rounds, image);
+  const looks = await measureLook(hosts, folder, image, SIZES, () => rounds);
   await walled(hosts, false);
   const start = await floor(hosts, document, { shared: false });
   const lives = [];

@@ -1,14 +1,20 @@
-/** Starts of the command line, each beside the least that a program of its kind needs, in turn. */
+/** Starts of the command line and of the window, each beside the least that a program of its kind needs, in turn. */
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { root } from '../../../scripts/lib/run.mjs';
+import { electron, painted } from './electron.mjs';
 import { output } from './hosts.mjs';
+import { atMost, median, s, section, spread, within } from './report.mjs';
 
-const TIMES = 15;
+/** Chromium writes its code cache over the first starts. */
+const UNCACHED = 3;
+/** Until what follows the first screen is loaded. */
+const SETTLE_MS = 1000;
 const raftyard = join(root, 'bin', 'raftyard.js');
 const example = join(root, 'assets', 'examples', 'three-servers.raftyard');
 
 /** What is started, with its arguments for Node. */
-export const STARTS = {
+const STARTS = {
   node: { title: 'Node with an empty program', args: ['-e', '0'] },
   version: { title: '**`raftyard --version`**', args: [raftyard, '--version'] },
   help: { title: '**`raftyard --help`**', args: [raftyard, '--help'] },
@@ -20,14 +26,82 @@ export const STARTS = {
 };
 
 /** @returns {Promise<Record<keyof STARTS, number[]>>} milliseconds from the start of each to its end */
-export async function measureStarts() {
+async function measureCommands(count) {
+  // Reading extra certificates takes Node longer than its whole start, which would flatter every ratio.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
   const times = Object.fromEntries(Object.keys(STARTS).map((name) => [name, []]));
   // The first round warms the file system's cache.
-  for (let round = 0; round <= TIMES; round++)
+  for (let round = 0; round <= count; round++)
     for (const [name, { args }] of Object.entries(STARTS)) {
       const began = performance.now();
-      await output(process.execPath, args);
+      await output(process.execPath, args, { env });
       if (round > 0) times[name].push(performance.now() - began);
     }
   return times;
+}
+
+const WINDOWS = {
+  bare: {
+    title: 'a bare Electron window',
+    args: [join(root, 'tests', 'bench', 'lib', 'bare-window.mjs')],
+    shows: 'main button',
+  },
+  welcome: { title: '**Raftyard, first screen**', args: [root], shows: 'main button' },
+  document: {
+    title: '**Raftyard with a document** of three servers',
+    args: [root, example],
+    shows: '.react-flow__node',
+  },
+};
+
+/** @returns for each window the milliseconds of its very first start and of those that count, and their memory */
+async function measureWindows(withApp, folder, count) {
+  const results = Object.fromEntries(Object.keys(WINDOWS).map((name) => [name, { times: [], mb: [] }]));
+  for (let round = 0; round < UNCACHED + count; round++)
+    for (const [name, { args, shows }] of Object.entries(WINDOWS))
+      await withApp(args, join(folder, `start-${name}`), async ({ began, inPage, usage }) => {
+        const time = (await inPage(painted, shows)) - began;
+        await sleep(SETTLE_MS);
+        results[name].first ??= time;
+        if (round < UNCACHED) return;
+        results[name].times.push(time);
+        results[name].mb.push((await usage()).mb);
+      });
+  return results;
+}
+
+/** The part `start` of the bench. */
+export async function startPart(folder, rounds) {
+  const count = 3 * rounds;
+  const commands = await measureCommands(count);
+  const { version, withApp } = await electron();
+  const windows = await measureWindows(withApp, folder, count);
+  const { bare, welcome } = windows;
+  const verdicts = [
+    atMost('`--version` ÷ an empty program', median(commands.version), median(commands.node), 1.5),
+    atMost('`--help` ÷ an empty program', median(commands.help), median(commands.node), 1.5),
+    atMost('`validate` ÷ its libraries alone', median(commands.validate), median(commands.libraries), 1.5),
+    atMost('first screen ÷ a bare window', median(welcome.times), median(bare.times), 1.5),
+    within('memory over a bare window', median(welcome.mb) - median(bare.mb), 80, 'MB'),
+  ];
+  const commandRows = Object.entries(commands).map(
+    ([name, times]) => `| ${STARTS[name].title} | ${median(times).toFixed(0)} | ${spread(times)} |`,
+  );
+  const windowRows = Object.entries(windows).map(
+    ([name, { times, first, mb }]) =>
+      `| ${WINDOWS[name].title} | ${s(median(times))} | ${spread(times)} | ${s(first)} | ${median(mb).toFixed(0)} |`,
+  );
+  const body = `Commands from their start to their end, in turn, ${count} times, without \`NODE_EXTRA_CA_CERTS\`:
+
+| what | median, ms | spread, s |
+|---|---|---|
+${commandRows.join('\n')}
+
+Windows from the start of the process until they are shown and have painted their buttons or nodes: Electron ${version}, not packaged, in
+turn, ${count} times after ${UNCACHED} starts that fill the code cache. Memory is the proportional set size of all processes a second later.
+
+| what | median, s | spread, s | very first start, s | memory, MB |
+|---|---|---|---|---|
+${windowRows.join('\n')}`;
+  return section('start', 'Starts', verdicts, body);
 }

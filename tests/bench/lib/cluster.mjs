@@ -1,0 +1,25 @@
+/** A running cluster for the app to look at. */
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { apply } from './ways.mjs';
+
+/** Raises a document on bare hosts for as long as a piece of work takes, which gets its path. */
+export async function withCluster(hosts, text, work) {
+  const document = join(hosts.folder, 'running.raftyard');
+  writeFileSync(document, text);
+  await hosts.bare();
+  try {
+    await apply(document)();
+    return await work(document);
+  } finally {
+    await hosts.bare();
+  }
+}
+
+/** Returns a new home folder for the app, which knows the keys of the hosts. */
+export function homeFor(hosts, name) {
+  const home = join(hosts.folder, name);
+  mkdirSync(join(home, 'app'), { recursive: true });
+  copyFileSync(hosts.knownHosts, join(home, 'known_hosts'));
+  return home;
+}

@@ -1,0 +1,40 @@
+/** How the cost of a look grows with the hosts, beside Ansible. */
+import { plot } from '../plot.mjs';
+import { atMost, looksTable, median, section } from './report.mjs';
+import { measureLook } from './speed.mjs';
+
+const SIZES = [1, 4, 16, 64, 256];
+/** A round of more hosts takes long, and evens out by itself. */
+const REPEATED = 4;
+const PICTURE = 'images/growth-by-hosts.svg';
+
+/** The part `hosts` of the bench. */
+export async function hostsPart(hosts, image, rounds) {
+  await hosts.bare();
+  const rows = await measureLook(hosts, hosts.folder, image, SIZES, (size) =>
+    size <= REPEATED ? rounds : 1,
+  );
+  const most = rows.at(-1);
+  const verdicts = [
+    atMost(
+      `look and plan of ${most.size} addresses ÷ Ansible’s setup`,
+      median(most.look),
+      median(most.ansible),
+      1,
+    ),
+  ];
+  const line = (name, what) => ({ name, points: rows.map((row) => [row.size, median(row[what]) / 1000]) });
+  const title = 'Time to look at all hosts';
+  const series = [line('raftyard plan', 'look'), line('ansible -m setup', 'ansible')];
+  const body = `\`raftyard plan\` beside \`ansible -m setup -f 50\`, as above: ${rounds} rounds up to ${REPEATED} hosts, one of each larger number. **The hosts are addresses and
+SSH ports that three practice hosts share.** Each has a login and a look of its own, but this machine does the work of all of them, which
+real hosts do side by side, and there is no network between them. Nothing is applied.
+
+${looksTable(rows)}
+
+![${title}](${PICTURE})`;
+  const pictures = {
+    [PICTURE]: plot({ title, x: 'hosts (addresses on three practice hosts)', y: 'seconds', series }),
+  };
+  return { ...section('hosts', 'From 1 to 256 hosts', verdicts, body), pictures };
+}
