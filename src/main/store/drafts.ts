@@ -11,7 +11,8 @@ import { isTopologyFile, readTopologyFile } from './topology-file.js';
 
 /** Returns the cluster's id in lower case; null if the document has none. */
 export function clusterIdOf(text: string): string | null {
-  const id: unknown = readModel(text).value['id'];
+  // The window parses the document. Here the line that Raftyard writes is enough; any other spelling takes the parser.
+  const id: unknown = /^id: ([0-9a-f-]{36})$/m.exec(text)?.[1] ?? readModel(text).value['id'];
   return typeof id === 'string' && /^[0-9a-f-]{36}$/i.test(id) ? id.toLowerCase() : null;
 }
 

@@ -3,7 +3,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
-import { MAX_TEXT } from '../../shared/topology/index.js';
+import { MAX_TEXT } from '../../shared/values/index.js';
 import { writeFileAtomic } from './atomic.js';
 import { fileError } from './file-error.js';
 

@@ -6,6 +6,7 @@
 import { create } from 'zustand';
 import type { Layout, OpenedDocument, Position } from '../../shared/ipc/index.js';
 import { type DocumentModel, readModel, writtenAt } from '../../shared/topology/index.js';
+import { MAX_TEXT } from '../../shared/values/index.js';
 import { newTask } from '../lib/ipc.js';
 
 interface Snapshot {
@@ -46,6 +47,8 @@ interface DocumentActions {
 
 const EMPTY: DocumentModel = readModel('');
 const LIMIT = 200;
+/** Characters that the undo history holds: the largest document has 16 steps. */
+const HISTORY = 16 * MAX_TEXT;
 const MERGE_MS = 1200;
 let lastMerge: { readonly word: string; readonly at: number } | null = null;
 
@@ -96,11 +99,12 @@ export const useDocument = create<DocumentState & DocumentActions>((set, get) =>
         now - lastMerge.at < MERGE_MS &&
         state.past.length > 0;
       lastMerge = merge === undefined ? null : { word: merge, at: now };
+      const steps = Math.min(LIMIT, Math.ceil(HISTORY / state.text.length));
       const before: Snapshot = { text: state.text, layout: state.layout };
       return {
         ...withText(state, text),
         layout,
-        past: joined ? state.past : [...state.past.slice(-LIMIT), before],
+        past: joined ? state.past : [...state.past, before].slice(-steps),
         future: [],
       };
     }),

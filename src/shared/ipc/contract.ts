@@ -26,6 +26,7 @@ import type {
   StoredSnapshot,
 } from '../snapshots/index.js';
 import type { Text } from '../text/index.js';
+import { MAX_TEXT } from '../values/limits.js';
 import type {
   AppInfo,
   ConsulUiState,
@@ -45,8 +46,7 @@ import type {
   UpdateState,
 } from './types.js';
 
-/** Maximum length of a document (shared/topology), in characters. */
-const documentText = z.string().max(512 * 1024);
+const documentText = z.string().max(MAX_TEXT);
 const path = z.string().min(1).max(4096);
 const name = z.string().min(1).max(255);
 /** Chosen by the renderer; identifies a running task for progress and cancellation. */

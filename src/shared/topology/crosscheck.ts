@@ -1,4 +1,5 @@
 /** Validation across fields: duplicates, references, bootstrap flags, addresses. */
+import { groupBy } from '../group-by.js';
 import { type Message, msg } from '../text/message.js';
 import {
   canonicalAddress,
@@ -98,14 +99,20 @@ function checkPlaces(report: Report, nodes: readonly DraftNode[]): void {
   );
 }
 
+/** A suggestion compares a name with that of every host: among thousands, only the first unknown names get one. */
+const MOST_COMPARED = 20_000;
+
 function checkReferences(report: Report, hosts: readonly DraftHost[], nodes: readonly DraftNode[]): void {
   const names = new Set(hosts.flatMap((h) => h.name ?? []));
   const used = new Set<string>();
+  let compared = 0;
   const refer = (name: string | undefined, path: Path, sentence: (name: string) => Message) => {
     if (name === undefined) return;
     used.add(name);
     if (names.has(name)) return;
-    report.add('unknown-host', path, () => didYouMean(sentence(show(name)), name, names));
+    compared += names.size;
+    const candidates = compared <= MOST_COMPARED ? names : [];
+    report.add('unknown-host', path, () => didYouMean(sentence(show(name)), name, candidates));
   };
   for (const node of nodes)
     refer(node.host, [...node.path, 'host'], (name) => msg`the host "${name}" is not listed under hosts`);
@@ -137,11 +144,11 @@ function checkJumpCycles(report: Report, hosts: readonly DraftHost[]): void {
     host.jump.flatMap((name) => (name === undefined || name === host.name ? [] : (byName.get(name) ?? [])));
   // Kahn's algorithm: hosts whose jump hosts are all reachable are reachable; the remaining ones depend on a cycle.
   const waiting = new Map<DraftHost, number>();
-  const dependants = new Map<DraftHost, DraftHost[]>();
+  const dependants = new Map<DraftHost, DraftHost[]>(hosts.map((host) => [host, []]));
   for (const host of byName.values()) {
     const jumps = next(host);
     waiting.set(host, jumps.length);
-    for (const jump of jumps) dependants.set(jump, [...(dependants.get(jump) ?? []), host]);
+    for (const jump of jumps) dependants.get(jump)?.push(host);
   }
   const ready = [...waiting].filter(([, n]) => n === 0).map(([host]) => host);
   for (let host = ready.pop(); host !== undefined; host = ready.pop()) {
@@ -304,6 +311,13 @@ function checkWanAddresses(
     address === undefined || !isIpAddress(address) || isLoopback(address)
       ? undefined
       : canonicalAddress(address);
+  if (members.every((host) => host.advertiseWan === undefined)) return;
+  const owners = groupBy(
+    members.flatMap((host) =>
+      [host.advertiseWan, advertised(host)].map((address) => ({ name: host.name, address })),
+    ),
+    ({ address }) => canonical(address) ?? '',
+  );
   for (const host of members) {
     const { advertiseWan, name } = host;
     if (advertiseWan === undefined) continue;
@@ -313,12 +327,7 @@ function checkWanAddresses(
       report.add('advertise-loopback', path, message);
     }
     const own = canonical(advertiseWan);
-    const other = members.find(
-      (entry) =>
-        own !== undefined &&
-        entry.name !== name &&
-        [entry.advertiseWan, advertised(entry)].some((address) => canonical(address) === own),
-    );
+    const other = own === undefined ? undefined : owners.get(own)?.find((entry) => entry.name !== name);
     if (other !== undefined) {
       const message = msg`${named(other.name, msg`another host`)} advertises the same address`;
       report.add('duplicate-advertise', path, message);

@@ -1,5 +1,5 @@
 /** Edits a document written by a user: comments, order and, if possible, every other byte are kept. */
-import { type Document, isCollection, isMap, isScalar, isSeq, parseDocument, Scalar, visit } from 'yaml';
+import { type Document, isCollection, isMap, isScalar, isSeq, parseDocument, Scalar } from 'yaml';
 import { RaftyardError } from '../errors.js';
 import { type Message, msg } from '../text/message.js';
 import { type Draft, draftOf } from './draft.js';
@@ -21,11 +21,14 @@ const isPlain = (value: DocumentValue): value is DocumentScalar => typeof value 
 
 /** An open document. Works on text only, without file access. */
 export class TopologyDocument {
-  #text: string;
+  /** The text as it was opened. */
+  readonly #text: string;
   /** The parsed text with all changes so far. */
   #document: Document | undefined;
-  /** Whether the text was printed anew: positions in the parsed document then mean nothing. */
-  #printed = false;
+  /** Scalars to replace in the text, by their offset in it. */
+  readonly #splices = new Map<number, { readonly end: number; readonly written: string }>();
+  /** Whether a change is more than such a replacement: the document is then printed anew. */
+  #reshaped = false;
 
   private constructor(text: string) {
     this.#text = text;
@@ -38,7 +41,7 @@ export class TopologyDocument {
 
   /** Returns the current topology with all findings. */
   read(): ReadResult {
-    return readTopology(this.#text);
+    return readTopology(this.toString());
   }
 
   /** Datacenters, nodes and hosts as they are now. @throws RaftyardError `invalid-topology` when the text is not readable YAML */
@@ -51,8 +54,15 @@ export class TopologyDocument {
     return writtenAt(valuesOf(this.#parse()), path);
   }
 
+  /** Returns the text with all changes. @throws RaftyardError `invalid-topology` when an alias has lost its anchor */
   toString(): string {
-    return this.#text;
+    if (this.#reshaped) return this.#print();
+    let [text, from] = ['', 0];
+    for (const [start, { end, written }] of [...this.#splices].sort(([a], [b]) => a - b)) {
+      text += this.#text.slice(from, start) + written;
+      from = end;
+    }
+    return text + this.#text.slice(from);
   }
 
   /**
@@ -64,7 +74,7 @@ export class TopologyDocument {
   set(path: DocumentPath, value: DocumentValue): void {
     const document = this.#parse();
     if (isPlain(value) && this.#splice(document, path, value)) return;
-    this.#edit(document, path, () => {
+    this.#edit(path, () => {
       const before = document.getIn(path, true);
       if (isPlain(value) && isScalar(before)) {
         before.value = value;
@@ -86,11 +96,7 @@ export class TopologyDocument {
    */
   delete(path: DocumentPath): boolean {
     const document = this.#parse();
-    let removed = false;
-    this.#edit(document, path, () => {
-      removed = document.deleteIn(path);
-    });
-    return removed;
+    return this.#edit(path, () => document.deleteIn(path));
   }
 
   /**
@@ -105,7 +111,7 @@ export class TopologyDocument {
       this.set(path, [value]);
       return;
     }
-    this.#edit(document, path, () => {
+    this.#edit(path, () => {
       if (!isSeq(list)) throw notEditable(msg`there is no list at ${path.join('.')}`);
       const at = Math.min(Math.max(0, Math.trunc(index)), list.items.length);
       const node = document.createNode(value, { aliasDuplicateObjects: false });
@@ -136,29 +142,32 @@ export class TopologyDocument {
     return this.#document;
   }
 
-  #edit(document: Document, path: DocumentPath, change: () => void): void {
+  /** `change` returns false if it changed nothing; it throws before it changes anything. */
+  #edit(path: DocumentPath, change: () => unknown): boolean {
     if (path.length === 0) throw notEditable(msg`the whole document cannot be replaced`);
     try {
-      change();
-      this.#print(document);
+      const changed = change() !== false;
+      this.#reshaped ||= changed;
+      return changed;
     } catch (error) {
-      // The text is as before; the parsed document may be changed in part.
-      [this.#document, this.#printed] = [undefined, false];
       if (error instanceof RaftyardError) throw error;
       throw notEditable(msg`there is nothing at ${path.join('.')} that can be changed`, error);
     }
   }
 
-  #print(document: Document): void {
-    const printed = document.toString(PRINT_OPTIONS);
-    this.#printed = true;
-    this.#text = /\r\n/.test(this.#text) ? printed.replace(/\n/g, '\r\n') : printed;
+  #print(): string {
+    try {
+      const printed = this.#parse().toString(PRINT_OPTIONS);
+      return this.#text.includes('\r\n') ? printed.replace(/\n/g, '\r\n') : printed;
+    } catch (error) {
+      throw notEditable(msg`it cannot be read`, error);
+    }
   }
 
   /** Replaces one value in the text itself; returns false if that is not safe. */
   #splice(document: Document, path: DocumentPath, value: DocumentScalar): boolean {
     const node = document.getIn(path, true);
-    if (this.#printed || !isScalar(node) || !node.range || node.anchor || node.tag) return false;
+    if (this.#reshaped || !isScalar(node) || !node.range || node.anchor || node.tag) return false;
     if (
       node.type !== Scalar.PLAIN &&
       node.type !== Scalar.QUOTE_DOUBLE &&
@@ -175,28 +184,16 @@ export class TopologyDocument {
       const alone = parseDocument(`[${written}]`, PARSE_OPTIONS);
       const scalar = alone.get(0, true);
       if (alone.errors.length > 0 || !isScalar(scalar) || scalar.value !== value) continue;
-      this.#text = this.#text.slice(0, start) + written + this.#text.slice(end);
+      this.#splices.set(start, { end, written });
       Object.assign(node, { value, source: scalar.source, type: scalar.type, format: scalar.format });
-      shift(document, end, written.length - old.length);
       return true;
     }
     return false;
   }
 }
 
-/** Moves the positions of scalars from an offset on by a number of characters. */
-function shift(document: Document, from: number, by: number): void {
-  visit(document, {
-    Scalar(_key, { range }) {
-      range?.forEach((offset, index) => {
-        if (offset >= from) range[index] = offset + by;
-      });
-    },
-  });
-}
-
 /**
- * Returns a text with changes, however many, for which it is parsed at most once.
+ * Returns a text with changes, however many, for which it is parsed and printed at most once.
  *
  * @throws RaftyardError `invalid-topology` when the text is not readable YAML
  */

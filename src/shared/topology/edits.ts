@@ -40,14 +40,18 @@ export interface HostFields {
 
 const pathOf = ({ datacenter, node }: NodeRef): DocumentPath => ['datacenters', datacenter, 'nodes', node];
 
-/** Returns the first free name among `<stem>1`, `<stem>2` … (zero-padded to `digits`: `<stem>01`). */
-export function freeName(stem: string, taken: Iterable<string | undefined>, digits = 1): string {
+/** Yields the free names among `<stem>1`, `<stem>2` … (zero-padded to `digits`: `<stem>01`). */
+function* freeNames(stem: string, taken: Iterable<string | undefined>, digits = 1): Generator<string, never> {
   const used = new Set(taken);
   for (let n = 1; ; n++) {
     const name = `${stem}${String(n).padStart(digits, '0')}`;
-    if (!used.has(name)) return name;
+    if (!used.has(name)) yield name;
   }
 }
+
+/** Returns the first free name among `<stem>1`, `<stem>2` … (zero-padded to `digits`: `<stem>01`). */
+export const freeName = (stem: string, taken: Iterable<string | undefined>, digits = 1): string =>
+  freeNames(stem, taken, digits).next().value;
 
 const nodesOf = (draft: Draft): DraftNode[] => draft.datacenters.flatMap((dc) => [...dc.nodes]);
 
@@ -68,10 +72,6 @@ function nodeAt(draft: Draft, ref: NodeRef): DraftNode {
   if (found === undefined) throw new RaftyardError('usage', msg`the document has no such node`);
   return found;
 }
-
-/** Returns an unused container name in the tutorial's style: consul01, consul02 … */
-const freeContainer = (draft: Draft): string =>
-  freeName('consul', [...nodesOf(draft).map((n) => n.container)], 2);
 
 function flag(document: TopologyDocument, ref: NodeRef): void {
   for (const [node, other] of datacenterAt(document.draft, ref.datacenter).nodes.entries()) {
@@ -96,29 +96,45 @@ function insertDatacenter(document: TopologyDocument, name?: string): number {
   return datacenters.length;
 }
 
-function insertNode(document: TopologyDocument, given: NewNode): { ref: NodeRef; name: string } {
+/** An index behind the last entry of any list. */
+const END = Number.POSITIVE_INFINITY;
+
+/** Returns a function that adds a node; the document is read once, however often it is called. */
+function nodeAdder(document: TopologyDocument): (given: NewNode) => { ref: NodeRef; name: string } {
   if (document.draft.datacenters.length === 0) insertDatacenter(document);
   const { draft } = document;
-  const datacenter = given.datacenter ?? 0;
-  const target = datacenterAt(draft, datacenter);
-  let host = given.host ?? freeHosts(draft)[0];
-  if (host === undefined) {
-    host = freeName('docker', namesOf(draft.hosts), 2);
-    document.insert(['hosts'], draft.hosts.length, { name: host, address: '' });
-  }
-  const name = given.name ?? freeName(given.role === 'server' ? 'node' : 'client', namesOf(nodesOf(draft)));
-  const servers = target.nodes.filter((n) => n.role === 'server');
-  const bootstrap = given.role === 'server' && (given.bootstrap === true || servers.length === 0);
-  const ref = { datacenter, node: target.nodes.length };
-  document.insert([...target.path, 'nodes'], ref.node, {
-    name,
-    host,
-    role: given.role,
-    ...(bootstrap ? { bootstrap: true } : {}),
-    container: freeContainer(draft),
-  });
-  if (bootstrap && servers.length > 0) flag(document, ref);
-  return { ref, name };
+  const nodes = nodesOf(draft);
+  const idle = freeHosts(draft);
+  const free = {
+    server: freeNames('node', namesOf(nodes)),
+    client: freeNames('client', namesOf(nodes)),
+    host: freeNames('docker', namesOf(draft.hosts), 2),
+    container: freeNames(
+      'consul',
+      nodes.map((n) => n.container),
+      2,
+    ),
+  };
+  const roles = draft.datacenters.map((dc) => dc.nodes.map((n) => n.role));
+  return ({ datacenter = 0, role, name = free[role].next().value, host = idle.shift(), ...given }) => {
+    const { path } = datacenterAt(draft, datacenter);
+    const on = host ?? free.host.next().value;
+    if (host === undefined) document.insert(['hosts'], END, { name: on, address: '' });
+    const there = roles[datacenter] ?? [];
+    const first = !there.includes('server');
+    const bootstrap = role === 'server' && (given.bootstrap === true || first);
+    const ref = { datacenter, node: there.length };
+    there.push(role);
+    document.insert([...path, 'nodes'], END, {
+      name,
+      host: on,
+      role,
+      ...(bootstrap ? { bootstrap: true } : {}),
+      container: free.container.next().value,
+    });
+    if (bootstrap && !first) flag(document, ref);
+    return { ref, name };
+  };
 }
 
 function deleteNodes(document: TopologyDocument, refs: readonly NodeRef[]): void {
@@ -138,7 +154,7 @@ function deleteNodes(document: TopologyDocument, refs: readonly NodeRef[]): void
  */
 export function addNode(text: string, given: NewNode): { text: string; ref: NodeRef; name: string } {
   const document = TopologyDocument.open(text);
-  return { ...insertNode(document, given), text: document.toString() };
+  return { ...nodeAdder(document)(given), text: document.toString() };
 }
 
 /** Removes nodes; their hosts stay. If a datacenter loses its bootstrap server, its first remaining server gets the flag. */
@@ -149,45 +165,56 @@ export const removeNodes = (text: string, refs: readonly NodeRef[]): string =>
 export const setBootstrap = (text: string, ref: NodeRef): string =>
   edit(text, (document) => flag(document, ref));
 
-/** Changes a node's role; clients lose the bootstrap flag. */
-export function setRole(text: string, ref: NodeRef, role: Role): string {
+/** Changes the role of nodes; clients lose the bootstrap flag. */
+export function setRole(text: string, refs: readonly NodeRef[], role: Role): string {
   return edit(text, (document) => {
-    const { bootstrap, path } = nodeAt(document.draft, ref);
-    document.set([...path, 'role'], role);
-    if (role === 'client') document.delete([...path, 'bootstrap']);
-    if (bootstrap || role === 'server') flagFirstServer(document, ref.datacenter);
+    const { draft } = document;
+    const unsure = new Set<number>();
+    for (const ref of refs) {
+      const { bootstrap, path } = nodeAt(draft, ref);
+      document.set([...path, 'role'], role);
+      if (role === 'client') document.delete([...path, 'bootstrap']);
+      if (bootstrap || role === 'server') unsure.add(ref.datacenter);
+    }
+    for (const datacenter of unsure) flagFirstServer(document, datacenter);
   });
 }
 
-/** Moves a node to the end of another datacenter. Returns its new position. */
-export function moveNode(text: string, ref: NodeRef, datacenter: number): { text: string; ref: NodeRef } {
-  if (ref.datacenter === datacenter) return { text, ref };
+/** Moves nodes to the end of a datacenter, unless they are in it. Returns the new positions of those that moved, in the given order. */
+export function moveNodes(
+  text: string,
+  refs: readonly NodeRef[],
+  datacenter: number,
+): { text: string; refs: NodeRef[] } {
+  const going = refs.filter((ref) => ref.datacenter !== datacenter);
+  if (going.length === 0) return { text, refs: [] };
   const document = TopologyDocument.open(text);
-  const { draft } = document;
-  const node = datacenterAt(draft, datacenter).nodes.length;
-  const value = document.get(nodeAt(draft, ref).path);
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new RaftyardError('invalid-topology', msg`the node is not a mapping and cannot be moved`);
+  const [{ draft }, written] = [document, document.get([])];
+  const first = datacenterAt(draft, datacenter).nodes.length;
+  for (const ref of going) {
+    const value = writtenAt(written, nodeAt(draft, ref).path);
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+      throw new RaftyardError('invalid-topology', msg`the node is not a mapping and cannot be moved`);
+    }
+    const { bootstrap: _flag, ...rest } = value as Record<string, DocumentValue>;
+    document.insert(['datacenters', datacenter, 'nodes'], END, rest);
   }
-  const { bootstrap: _flag, ...rest } = value as Record<string, DocumentValue>;
-  document.insert(['datacenters', datacenter, 'nodes'], node, rest);
-  deleteNodes(document, [ref]);
+  deleteNodes(document, going);
   flagFirstServer(document, datacenter);
-  return { text: document.toString(), ref: { datacenter, node } };
+  return { text: document.toString(), refs: going.map((_, i) => ({ datacenter, node: first + i })) };
 }
 
 /** Returns the value at a path as written; undefined if there is none. */
 export const valueAt = (text: string, path: DocumentPath): unknown => writtenAt(readSource(text).value, path);
 
-/** Copies nodes onto free hosts (or new entries) in the same datacenter, without the bootstrap flag. */
-export function duplicateNodes(text: string, refs: readonly NodeRef[]): { text: string; refs: NodeRef[] } {
+/** Adds several nodes as {@link addNode} does, on free hosts or new entries. */
+export function addNodes(
+  text: string,
+  nodes: readonly Pick<NewNode, 'datacenter' | 'role'>[],
+): { text: string; refs: NodeRef[] } {
   const document = TopologyDocument.open(text);
-  const { draft } = document;
-  const made = refs.map((ref) => {
-    const role = nodeAt(draft, ref).role === 'client' ? 'client' : 'server';
-    return insertNode(document, { datacenter: ref.datacenter, role }).ref;
-  });
-  return { text: document.toString(), refs: made };
+  const refs = nodes.map(nodeAdder(document)).map(({ ref }) => ref);
+  return { text: document.toString(), refs };
 }
 
 /** Adds an empty datacenter, by default named dc1, dc2 … */

@@ -29,7 +29,6 @@ export { serialiseTopology } from './serialise.js';
 export * from './service-edits.js';
 export * from './services-draft.js';
 export { CHECK_KINDS, type CheckKind, kindOf } from './services-shape.js';
-export { MAX_TEXT } from './source.js';
 export * from './templates.js';
 export { suggest } from './text.js';
 export * from './types.js';

@@ -1,9 +1,11 @@
 /** Parses a text into a topology, with all findings. */
+
 import { msg } from '../text/message.js';
-import { isIpAddress } from '../values/index.js';
+import { isIpAddress, MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
 import { crossCheck } from './crosscheck.js';
 import { checkDns, dnsFrom } from './dns.js';
 import { type Draft, defaultContainer, draftOf } from './draft.js';
+import { fields, list } from './lenient.js';
 import { checkPull, pullFrom } from './pull.js';
 import type { Report } from './report.js';
 import { checkRisks, checkSecure } from './risks.js';
@@ -149,9 +151,25 @@ function refuseVersion(value: unknown, report: Report): boolean {
  */
 export const readTopology = (text: string): ReadResult => checkSource(readSource(text));
 
+function isOversized(value: unknown): boolean {
+  const sizes = list(fields(value)['datacenters']).map(
+    (datacenter) => list(fields(datacenter)['nodes']).length,
+  );
+  return sizes.length > MAX_DATACENTERS || sizes.reduce((sum, size) => sum + size, 0) > MAX_HOSTS;
+}
+
 /** Validates an already parsed text; findings are added to its report. */
 export function checkSource({ value, report, readable }: Source): ReadResult {
   if (!readable || refuseVersion(value, report)) return { findings: report.findings() };
+  if (isOversized(value)) {
+    report.add(
+      'too-many',
+      ['datacenters'],
+      msg`a topology has at most ${MAX_DATACENTERS} datacenters and ${MAX_HOSTS} nodes`,
+      { at: 'key' },
+    );
+    return { findings: report.findings() };
+  }
   const written = checkShape(value, report);
   const draft = draftOf(value);
   crossCheck(draft, report);
@@ -166,7 +184,7 @@ export function checkSource({ value, report, readable }: Source): ReadResult {
 }
 
 export interface DocumentModel {
-  /** False if the text is not a readable YAML mapping: the other parts are then empty. */
+  /** False if the text is not a readable YAML mapping, or has too many datacenters or nodes: the other parts are then empty. */
   readonly readable: boolean;
   /** Values as written, without defaults; for forms. */
   readonly value: Readonly<Record<string, unknown>>;
@@ -183,6 +201,8 @@ export function readModel(text: string): DocumentModel {
   const { value, readable } = source;
   const { topology, findings } = checkSource(source);
   const mapping = typeof value === 'object' && value !== null && !Array.isArray(value);
+  // An editor must not try to draw it.
+  if (isOversized(value)) return { readable: false, value: {}, draft: draftOf(undefined), findings };
   return {
     readable: readable && mapping,
     value: mapping ? (value as Record<string, unknown>) : {},

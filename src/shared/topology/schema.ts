@@ -1,6 +1,8 @@
 /** Schema of a document as written: zod defines the fields, fields.ts validates their values. */
+
 import { z } from 'zod';
 import { isMessage, type Message, msg } from '../text/message.js';
+import { MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
 import { MAX_UPSTREAM, searchDomain, upstreamAddress } from './dns.js';
 import * as rule from './fields.js';
 import { writtenAt } from './lenient.js';
@@ -48,7 +50,7 @@ const node = z.strictObject({
 
 const datacenter = z.strictObject({
   name: text(rule.datacenterName),
-  nodes: z.array(node).min(1).max(1000),
+  nodes: z.array(node).min(1).max(MAX_HOSTS),
 });
 
 const secure = z.strictObject({
@@ -104,8 +106,8 @@ export const documentSchema = z.strictObject({
   dailySnapshots: z.int().min(1).max(366).optional(),
   snapshotDays: z.int().min(1).max(3660).optional(),
   snapshotToken: z.boolean().optional(),
-  datacenters: z.array(datacenter).min(1).max(64),
-  hosts: z.array(host).min(1).max(1000),
+  datacenters: z.array(datacenter).min(1).max(MAX_DATACENTERS),
+  hosts: z.array(host).min(1).max(MAX_HOSTS),
 });
 
 /** A document as written, with a valid schema but without defaults. */

@@ -1,4 +1,5 @@
 /** Parses YAML text into plain values, with the position of each. Malicious text results in findings, never in an exception. */
+
 import {
   Composer,
   Document,
@@ -7,21 +8,22 @@ import {
   isPair,
   isScalar,
   isSeq,
+  Lexer,
   LineCounter,
   Parser,
   type YAMLError,
   YAMLParseError,
 } from 'yaml';
 import { type Message, msg } from '../text/message.js';
+import { MAX_HOSTS, MAX_TEXT } from '../values/index.js';
 import { type Path, type Place, Report } from './report.js';
 import { hasControlCharacters, show, tooMany } from './text.js';
 
-/** Maximum length of a document, in UTF-16 code units: enough for about a thousand hosts with pinned keys. */
-export const MAX_TEXT = 512 * 1024;
+/** Time and memory grow with the number of tokens, not of characters. A node with its host and a pinned key has about 70. */
+const MAX_TOKENS = 1_000_000;
 /** Number of syntax errors after which parsing stops: each costs time, and more are not useful. */
 const MAX_SYNTAX_ERRORS = 100;
 const MAX_DEPTH = 12;
-const MAX_ITEMS = 2000;
 
 export interface Source {
   /** Shared by all readers of the same text: change only a clone. */
@@ -75,6 +77,8 @@ interface Parsed {
   readonly text: string;
   readonly document: Document;
   readonly lines: LineCounter;
+  /** Whether parsing stopped at the limit of tokens. */
+  readonly cut: boolean;
 }
 
 /** An edit begins with the text that the editor has read last: it is not parsed a second time. */
@@ -84,11 +88,20 @@ let latest: Parsed | undefined;
 function parse(text: string): Parsed {
   const lines = new LineCounter();
   let errors = 0;
+  let count = 0;
   function* tokens() {
-    for (const token of new Parser(lines.addNewLine).parse(text)) {
-      if (token.type === 'error' && ++errors > MAX_SYNTAX_ERRORS) return;
-      yield token;
+    const parser = new Parser(lines.addNewLine);
+    lines.addNewLine(0);
+    for (const lexeme of new Lexer().lex(text)) {
+      // Each escape sequence can be an error of its own.
+      count += lexeme.startsWith('"') ? lexeme.split('\\').length : 1;
+      if (count > MAX_TOKENS) return;
+      for (const token of parser.next(lexeme)) {
+        if (token.type === 'error' && ++errors > MAX_SYNTAX_ERRORS) return;
+        yield token;
+      }
     }
+    yield* parser.end();
   }
   let first: Document | undefined;
   for (const document of new Composer(PARSE_OPTIONS).compose(tokens(), true, text.length)) {
@@ -99,7 +112,7 @@ function parse(text: string): Parsed {
       break;
     }
   }
-  return { text, document: first ?? new Document(null, PARSE_OPTIONS), lines };
+  return { text, document: first ?? new Document(null, PARSE_OPTIONS), lines, cut: count > MAX_TOKENS };
 }
 
 /** Parses a text; YAML features that a topology does not need are reported as findings. */
@@ -109,14 +122,20 @@ export function readSource(text: string): Source {
     report.add(code, [], message, { place: { line: 1, column: 1 } });
     return { document: undefined, value: undefined, report, readable: false };
   };
-  if (text.length > MAX_TEXT) return fail('too-large', msg`the document is larger than 512 KiB`);
+  if (text.length > MAX_TEXT) return fail('too-large', msg`the document is larger than 4 MiB`);
   if (nestsTooDeep(text)) return fail('too-deep', TOO_DEEP);
+  // The parser creates an Error for each fault; their stacks would be most of what a hostile text costs.
+  const stack: unknown = Reflect.get(Error, 'stackTraceLimit');
+  Reflect.set(Error, 'stackTraceLimit', 0);
   try {
     if (latest?.text !== text) latest = parse(text);
   } catch {
     return fail('too-deep', TOO_DEEP);
+  } finally {
+    Reflect.set(Error, 'stackTraceLimit', stack);
   }
-  const { document, lines } = latest;
+  const { document, lines, cut } = latest;
+  if (cut) return fail('too-large', msg`the document has too many keys and values`);
   const placeOf = (offset: number): Place => {
     const { line, col } = lines.linePos(offset);
     return { line: Math.max(1, line), column: Math.max(1, col) };
@@ -200,9 +219,9 @@ class Reader {
     }
     if (isMap(node)) return this.#map(node.items, path, depth, place);
     if (isSeq(node)) {
-      if (node.items.length > MAX_ITEMS) this.#tooMany(path, place);
+      if (node.items.length > MAX_HOSTS) this.#tooMany(path, place);
       return node.items
-        .slice(0, MAX_ITEMS)
+        .slice(0, MAX_HOSTS)
         .map((item, i) => this.read(item, [...path, i], depth + 1) ?? null);
     }
     if (!isScalar(node)) return undefined;
@@ -216,14 +235,14 @@ class Reader {
   }
 
   #tooMany(path: Path, place: Place | undefined): void {
-    this.report.add('too-many', path, tooMany(MAX_ITEMS), { place });
+    this.report.add('too-many', path, tooMany(MAX_HOSTS), { place });
   }
 
   #map(items: readonly unknown[], path: Path, depth: number, place: Place | undefined): object {
-    if (items.length > MAX_ITEMS) this.#tooMany(path, place);
+    if (items.length > MAX_HOSTS) this.#tooMany(path, place);
     const result: Record<string, unknown> = {};
     const seen = new Set<string>();
-    for (const pair of items.slice(0, MAX_ITEMS)) {
+    for (const pair of items.slice(0, MAX_HOSTS)) {
       if (!isPair(pair)) continue;
       const at = { place: this.#place(pair.key) ?? place };
       // An edit adds keys as plain strings.

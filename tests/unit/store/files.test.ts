@@ -55,7 +55,7 @@ describe('a topology file', () => {
     const home = folder();
     const at = (name: string): string => join(home, name);
     writeFileSync(at('notes.txt'), GOOD);
-    writeFileSync(at('large.yaml'), Buffer.alloc(5_000_000, 'x'));
+    writeFileSync(at('large.yaml'), Buffer.alloc(17_000_000, 'x'));
     writeFileSync(at('huge.yaml'), '');
     truncateSync(at('huge.yaml'), 100_000_000);
     writeFileSync(at('wide.yaml'), Buffer.from(`\ufeff${GOOD}`, 'utf16le'));

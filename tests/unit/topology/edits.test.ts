@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Parser } from 'yaml';
+import { Document, Lexer } from 'yaml';
 import {
   addDatacenter,
   addHosts,
   addNode,
+  addNodes,
   assignHost,
-  duplicateNodes,
   freeHosts,
-  moveNode,
+  moveNodes,
   readModel,
   removeHost,
   removeNodes,
@@ -45,14 +45,22 @@ describe('edits', () => {
   it('keep one bootstrap flag in a datacenter, whoever goes or changes', () => {
     expect(flags(setBootstrap(three, { datacenter: 0, node: 2 }))).toEqual([[false, false, true]]);
     expect(flags(removeNodes(three, [{ datacenter: 0, node: 0 }]))).toEqual([[true, false]]);
-    expect(flags(setRole(three, { datacenter: 0, node: 0 }, 'client'))).toEqual([[false, true, false]]);
+    expect(flags(setRole(three, [{ datacenter: 0, node: 0 }], 'client'))).toEqual([[false, true, false]]);
   });
 
   it('move a node to another datacenter', () => {
     const two = addDatacenter(three);
-    const moved = moveNode(two.text, { datacenter: 0, node: 0 }, 1);
+    const moved = moveNodes(two.text, [{ datacenter: 0, node: 0 }], 1);
     expect(names(moved.text)).toEqual([['node2', 'node3'], ['node1']]);
     expect(flags(moved.text)).toEqual([[true, false], [true]]);
+  });
+
+  it('change several nodes at once, in their order', () => {
+    const refs = [0, 1].map((node) => ({ datacenter: 0, node }));
+    const moved = moveNodes(addDatacenter(three).text, refs, 1);
+    expect(names(moved.text)).toEqual([['node3'], ['node1', 'node2']]);
+    expect(moved.refs).toEqual(refs.map((ref) => ({ ...ref, datacenter: 1 })));
+    expect(flags(setRole(three, refs, 'client'))).toEqual([[false, false, true]]);
   });
 
   it('rename a host with all that refers to it, and a node without its container', () => {
@@ -73,10 +81,7 @@ describe('edits', () => {
   it('copy nodes onto free hosts first', () => {
     const text = addHosts(three, [{ name: 'docker09', address: '192.0.2.9' }]);
     expect(freeHosts(draft(text))).toEqual(['docker09']);
-    const copied = duplicateNodes(text, [
-      { datacenter: 0, node: 0 },
-      { datacenter: 0, node: 1 },
-    ]);
+    const copied = addNodes(text, [{ role: 'server' }, { role: 'server' }]);
     expect(draft(copied.text).datacenters[0]?.nodes.map((n) => n.host)).toEqual([
       'docker01',
       'docker02',
@@ -112,9 +117,13 @@ describe('edits', () => {
             else if (kind === 'dc') text = addDatacenter(text).text;
             else if (ref === undefined) continue;
             else if (kind === 'remove') text = removeNodes(text, [ref]);
-            else if (kind === 'move') text = moveNode(text, ref, datacenter).text;
-            else if (kind === 'copy') text = duplicateNodes(text, [ref]).text;
-            else if (kind === 'role') text = setRole(text, ref, b % 2 === 0 ? 'client' : 'server');
+            else if (kind === 'move') text = moveNodes(text, [ref], datacenter).text;
+            else if (kind === 'copy')
+              text = addNodes(text, [
+                { datacenter, role: 'server' },
+                { datacenter, role: 'server' },
+              ]).text;
+            else if (kind === 'role') text = setRole(text, [ref], b % 2 === 0 ? 'client' : 'server');
             else if (d.datacenters[ref.datacenter]?.nodes[ref.node]?.role === 'server')
               text = setBootstrap(text, ref);
           }
@@ -135,24 +144,31 @@ describe('edits', () => {
 });
 
 describe('an edit of the text that was read last', () => {
-  const first = { datacenter: 0, node: 0 };
+  const both = [0, 1].map((node) => ({ datacenter: 0, node }));
   const two = addDatacenter(three).text;
   it.each<[string, (text: string) => string]>([
     ['a value', (text) => setField(text, ['name'], 'other')],
     ['a new host name', (text) => renameHost(text, 0, 'a-much-longer-name')],
     ['a new bootstrap server', (text) => addNode(text, { role: 'server', bootstrap: true }).text],
-    ['copies', (text) => duplicateNodes(text, [first, first]).text],
-    ['a move', (text) => moveNode(text, first, 1).text],
+    ['copies', (text) => addNodes(text, [{ role: 'server' }, { role: 'client' }]).text],
+    ['a move', (text) => moveNodes(text, both, 1).text],
+    ['a role of several nodes', (text) => setRole(text, both, 'client')],
     ['a host less', (text) => removeHost(text, 0)],
-  ])('parses the document once, and leaves the former text as it was read: %s', (_what, change) => {
-    const before = readModel(two);
-    const parse = vi.spyOn(Parser.prototype, 'parse');
-    onTestFinished(() => parse.mockRestore());
-    const text = change(two);
-    expect(readModel(two)).toEqual(before);
-    expect(readModel(text).value).not.toEqual(before.value);
-    expect(parse.mock.calls.filter(([source]) => source.includes('datacenters'))).toEqual([[text]]);
-  });
+  ])(
+    'parses and prints the document once, and leaves the former text as it was read: %s',
+    (_what, change) => {
+      const before = readModel(two);
+      const parse = vi.spyOn(Lexer.prototype, 'lex');
+      const print = vi.spyOn(Document.prototype, 'toString');
+      onTestFinished(() => print.mockRestore());
+      onTestFinished(() => parse.mockRestore());
+      const text = change(two);
+      expect(readModel(two)).toEqual(before);
+      expect(readModel(text).value).not.toEqual(before.value);
+      expect(parse.mock.calls.filter(([source]) => source.includes('datacenters'))).toEqual([[text]]);
+      expect(print.mock.calls.length).toBeLessThanOrEqual(1);
+    },
+  );
 
   it('changes no other byte where it replaces several values', () => {
     const text = 'hosts: [{name:   a}]  # kept\ndatacenters: [{nodes: [{host: "a"},  {host: a}]}]\n';

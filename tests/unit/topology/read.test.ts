@@ -108,7 +108,7 @@ describe('YAML', () => {
     [`${GOOD}workdir: ${'['.repeat(20)}${']'.repeat(20)}\n`, 'too-deep'],
     ['['.repeat(100_000), 'too-deep'],
     ['- '.repeat(100_000), 'too-deep'],
-    ['x'.repeat(600_000), 'too-large'],
+    ['x'.repeat(4 * 1024 * 1024 + 1), 'too-large'],
   ])('%j gives %s', (text, code) => {
     const result = readTopology(text);
     expect(result.findings.map((f) => f.code)).toContain(code);

@@ -34,7 +34,7 @@ export const document: Sentences = [
     'YAML aliases (*name) are not allowed in a topology; write out the value',
     '拓扑中不能使用 YAML 别名（*name）；请直接写出值',
   ],
-  ['the document is larger than 512 KiB', '文档超过 512 KiB'],
+  ['the document is larger than 4 MiB', '文档超过 4 MiB'],
   ['the document is nested too deeply', '文档嵌套层次过深'],
   ['a key must be a plain word', '键必须是普通的单词'],
   ['"{0}" is given twice', '“{0}” 出现了两次'],
@@ -318,4 +318,6 @@ export const document: Sentences = [
     '"{0}" is not a valid label: use words of letters and digits',
     '“{0}”不是有效的标签：请使用由文字和数字组成的词',
   ],
+  ['the document has too many keys and values', '文档中的键和值过多'],
+  ['a topology has at most {0} datacenters and {1} nodes', '一个拓扑最多有 {0} 个数据中心和 {1} 个节点'],
 ];

@@ -32,7 +32,7 @@ function insert(node: Parameters<typeof addNode>[1], at: Position | undefined): 
   const area = currentAreas()[added.ref.datacenter];
   const kept = at === undefined || area === undefined ? {} : pinned([area]);
   doc().change({ text: added.text, layout: { ...doc().layout, ...kept } });
-  if (at !== undefined) place(added.ref, centred(at));
+  if (at !== undefined) place([added.ref], [centred(at)]);
   goTo(added.ref, at === undefined);
 }
 

@@ -3,7 +3,7 @@ import { useReactFlow } from '@xyflow/react';
 import { useEffect } from 'react';
 import type { Layout } from '../../../../shared/ipc/index.js';
 import {
-  addNode,
+  addNodes,
   type NodeRef,
   removeDatacenter,
   removeHost,
@@ -14,7 +14,7 @@ import { attempt } from '../../../commands/notify.js';
 import { useDocument } from '../../../stores/document.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import { settle } from './arrange.js';
-import { addToLayout, type Copied, currentAreas, doc, idOf, useCanvas } from './state.js';
+import { addToLayout, type Copied, currentAreas, doc, idOf, selectNodes, useCanvas } from './state.js';
 import { useFit } from './viewport.js';
 
 const MS = 180;
@@ -54,6 +54,8 @@ export function useCanvasCommands(): void {
 const ui = () => useUi.getState();
 /** Offset of a copy from its original. */
 const ASIDE = 24;
+/** More copies than this find no room next to their originals. */
+const MOST_ASIDE = 24;
 
 export const nodeRefs = (selection: readonly Selected[]): NodeRef[] =>
   selection.flatMap((item) =>
@@ -62,11 +64,11 @@ export const nodeRefs = (selection: readonly Selected[]): NodeRef[] =>
 
 function copies(): Copied[] {
   const { draft } = doc().model;
-  const cards = currentAreas().flatMap((area) => area.nodes);
+  const cards = currentAreas().map((area) => new Map(area.nodes.map((card) => [card.ref.node, card])));
   return nodeRefs(ui().selection).flatMap(({ datacenter, node }): Copied[] => {
     const found = draft.datacenters[datacenter]?.nodes[node];
     if (found === undefined) return [];
-    const card = cards.find(({ ref }) => ref.datacenter === datacenter && ref.node === node);
+    const card = cards[datacenter]?.get(node);
     const at = card === undefined ? undefined : { x: card.x, y: card.y };
     return [{ datacenter, role: found.role === 'client' ? 'client' : 'server', at }];
   });
@@ -82,25 +84,23 @@ function insertCopies(copied: readonly Copied[]): void {
   if (copied.length === 0) return;
   attempt(() => {
     const last = Math.max(0, doc().model.draft.datacenters.length - 1);
-    let { text } = doc();
-    const made: { ref: NodeRef; from: Copied }[] = [];
-    for (const from of copied) {
-      const added = addNode(text, { datacenter: Math.min(from.datacenter, last), role: from.role });
-      text = added.text;
-      made.push({ ref: added.ref, from });
-    }
+    const { text, refs } = addNodes(
+      doc().text,
+      copied.map(({ datacenter, role }) => ({ datacenter: Math.min(datacenter, last), role })),
+    );
     doc().change({ text });
-    standAside(made);
-    ui().select(made.map(({ ref }) => ({ kind: 'node', ...ref })));
+    if (refs.length <= MOST_ASIDE) standAside(refs, copied);
+    selectNodes(refs);
   });
 }
 
 /** If cards were placed by hand, places copies next to their originals; otherwise the automatic layout applies. */
-function standAside(made: readonly { readonly ref: NodeRef; readonly from: Copied }[]): void {
-  for (const { ref, from } of made) {
+function standAside(refs: readonly NodeRef[], copied: readonly Copied[]): void {
+  for (const [i, ref] of refs.entries()) {
+    const from = copied[i];
     const id = idOf(ref);
     const area = currentAreas()[ref.datacenter];
-    if (id === undefined || area === undefined || from.at === undefined) continue;
+    if (id === undefined || area === undefined || from?.at === undefined) continue;
     if (!area.nodes.some((node) => doc().layout[node.id] !== undefined)) continue;
     const placed: Layout = settle(area, { [id]: { x: from.at.x + ASIDE, y: from.at.y + ASIDE } });
     addToLayout(placed);

@@ -1,8 +1,7 @@
 /** Drag and drop from palette, inventory and cards onto the canvas, and moving cards and datacenters on it. */
 import type { Layout, Position } from '../../../../shared/ipc/index.js';
-import { moveNode, type NodeRef } from '../../../../shared/topology/index.js';
+import { moveNodes, type NodeRef } from '../../../../shared/topology/index.js';
 import { attempt } from '../../../commands/notify.js';
-import { type Selected, useUi } from '../../../stores/ui.js';
 import {
   areaAt,
   areaNear,
@@ -13,7 +12,7 @@ import {
   settle,
   snap,
 } from './arrange.js';
-import { addToLayout, currentAreas, doc, idOf, place, useCanvas } from './state.js';
+import { addToLayout, currentAreas, doc, place, selectNodes, useCanvas } from './state.js';
 
 export type Dragged =
   | { readonly kind: 'palette'; readonly item: PaletteItem }
@@ -75,8 +74,7 @@ export function areaTarget(
 }
 
 interface Leaving {
-  readonly node: PlacedNode;
-  readonly to: number;
+  readonly ref: NodeRef;
   /** Canvas coordinates. */
   readonly at: Position;
 }
@@ -89,16 +87,15 @@ interface Moves {
 /**
  * Separates moves within a datacenter from moves to another one. Pure.
  *
- * @param target id of the area that receives all dropped cards; null: each card stays in its own
+ * @param to the area that receives all dropped cards; undefined: each card stays in its own
  */
 function sortMoves(
   areas: readonly PlacedArea[],
   moved: ReadonlyMap<string, Position>,
-  target: string | null,
+  to: PlacedArea | undefined,
 ): Moves {
   const layout: Record<string, Position> = {};
   const leaving: Leaving[] = [];
-  const to = areas.find((area) => area.id === target);
   for (const area of areas) {
     const own = moved.get(area.id);
     if (own !== undefined && (own.x !== area.x || own.y !== area.y))
@@ -108,24 +105,11 @@ function sortMoves(
       const at = moved.get(node.id);
       if (at === undefined || (at.x === node.x && at.y === node.y)) continue;
       if (to === undefined || to === area) mine[node.id] = at;
-      else leaving.push({ node, to: to.index, at: { x: area.x + at.x, y: area.y + at.y } });
+      else leaving.push({ ref: node.ref, at: { x: area.x + at.x, y: area.y + at.y } });
     }
     if (Object.keys(mine).length > 0) Object.assign(layout, settle(area, mine));
   }
   return { layout, leaving };
-}
-
-/** Moves nodes to other datacenters, in descending order, so that the indexes of the rest do not shift. */
-function moveAll(text: string, leaving: readonly { ref: NodeRef; to: number }[]): string {
-  const order = [...leaving].sort((a, b) => b.ref.datacenter - a.ref.datacenter || b.ref.node - a.ref.node);
-  return order.reduce((now, { ref, to }) => moveNode(now, ref, to).text, text);
-}
-
-/** Finds a moved node by name: the last match, because moved nodes are appended. */
-function refOf(name: string | undefined, datacenter: number): NodeRef | undefined {
-  const nodes = doc().model.draft.datacenters[datacenter]?.nodes ?? [];
-  const node = nodes.findLastIndex((entry) => entry.name === name);
-  return node < 0 ? undefined : { datacenter, node };
 }
 
 /**
@@ -141,40 +125,32 @@ export function commitMoves(
 ): void {
   attempt(() => {
     const areas = currentAreas();
-    const { layout, leaving } = sortMoves(areas, moved, target);
-    if (leaving.length === 0) {
+    const to = areas.find((area) => area.id === target);
+    const { layout, leaving } = sortMoves(areas, moved, to);
+    if (to === undefined || leaving.length === 0) {
       if (Object.keys(layout).length > 0) doc().change({ layout: { ...doc().layout, ...layout } }, merge);
       return;
     }
-    const text = moveAll(
+    const { text, refs } = moveNodes(
       doc().text,
-      leaving.map(({ node, to }) => ({ ref: node.ref, to })),
+      leaving.map(({ ref }) => ref),
+      to.index,
     );
     doc().change({ text, layout: { ...doc().layout, ...pinned(areas), ...layout } });
-    const selected: Selected[] = [];
-    for (const { node, to, at } of leaving) {
-      const ref = refOf(node.draft.name, to);
-      if (ref === undefined) continue;
-      place(ref, at);
-      selected.push({ kind: 'node', ...ref });
-    }
-    useUi.getState().select(selected);
+    place(
+      refs,
+      leaving.map(({ at }) => at),
+    );
+    selectNodes(refs);
   });
 }
 
 /** Moves the selected nodes to free positions in another datacenter. */
 export function moveTo(refs: readonly NodeRef[], datacenter: number): void {
   attempt(() => {
-    const { draft } = doc().model;
-    const going = refs.filter((ref) => ref.datacenter !== datacenter);
-    const names = going.map((ref) => draft.datacenters[ref.datacenter]?.nodes[ref.node]?.name);
-    const text = moveAll(
-      doc().text,
-      going.map((ref) => ({ ref, to: datacenter })),
-    );
-    doc().change({ text });
+    const moved = moveNodes(doc().text, refs, datacenter);
+    doc().change({ text: moved.text });
     addToLayout({});
-    const found = names.flatMap((name) => refOf(name, datacenter) ?? []);
-    useUi.getState().select(found.filter(idOf).map((ref) => ({ kind: 'node', ...ref })));
+    selectNodes(moved.refs);
   });
 }

@@ -77,13 +77,20 @@ export function addToLayout(places: Layout): void {
   useDocument.setState({ layout: prunedLayout(model.draft, { ...layout, ...places }) });
 }
 
-/** Moves a node's card to a canvas position within the undo step of the preceding edit. */
-export function place(ref: NodeRef, at: Position): void {
-  const id = idOf(ref);
-  const area = currentAreas()[ref.datacenter];
-  if (id === undefined || area === undefined) return;
-  addToLayout(settle(area, { [id]: { x: at.x - area.x, y: at.y - area.y } }));
+/** Moves the cards of nodes of one datacenter to canvas positions, within the undo step of the preceding edit. */
+export function place(refs: readonly NodeRef[], positions: readonly Position[]): void {
+  const area = currentAreas().find(({ index }) => index === refs[0]?.datacenter);
+  if (area === undefined) return;
+  const wanted = new Map(refs.map(({ node }, i) => [node, positions[i]]));
+  const moved = area.nodes.flatMap(({ id, ref }) => {
+    const at = wanted.get(ref.node);
+    return at === undefined ? [] : [[id, { x: at.x - area.x, y: at.y - area.y }] as const];
+  });
+  addToLayout(settle(area, Object.fromEntries(moved)));
 }
+
+export const selectNodes = (refs: readonly NodeRef[]): void =>
+  useUi.getState().select(refs.map((ref) => ({ kind: 'node', ...ref })));
 
 /**
  * Returns pairs of old and new ids of areas and cards, in document order; null if nothing was renamed, i.e. the structure differs or only

@@ -63,7 +63,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
           { value: 'server', label: t('roles.server') },
           { value: 'client', label: t('roles.client') },
         ]}
-        onChoose={(role) => change((text) => setRole(text, at, role === 'client' ? 'client' : 'server'))}
+        onChoose={(role) => change((text) => setRole(text, [at], role === 'client' ? 'client' : 'server'))}
       />
       <SwitchField
         path={path('bootstrap')}

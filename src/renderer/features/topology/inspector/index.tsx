@@ -85,8 +85,7 @@ function SeveralPanel({ selection }: { readonly selection: readonly Selected[] }
     ...(count('datacenter') === 0 ? [] : [t('several.datacenters', { count: count('datacenter') })]),
     ...(count('host') === 0 ? [] : [t('cluster.hosts', { count: count('host') })]),
   ];
-  const makeAll = (role: Role): void =>
-    change((text) => nodes.reduce((now, ref) => setRole(now, ref, role), text));
+  const makeAll = (role: Role): void => change((text) => setRole(text, nodes, role));
   return (
     <Panel title={t('several.title', { count: selection.length })}>
       <p style={{ margin: 0 }}>{counts.join(' · ')}</p>

@@ -1,0 +1,7 @@
+/** The size of a document. Decision 0039 has what the largest and the most hostile ones cost. */
+
+/** Maximum length of a document, in UTF-16 code units. */
+export const MAX_TEXT = 4 * 1024 * 1024;
+/** Maximum number of hosts and, since each runs one at most, of nodes. No list or mapping is longer. */
+export const MAX_HOSTS = 10_000;
+export const MAX_DATACENTERS = 64;
