@@ -69,6 +69,8 @@ export function isPrivateAddress(text: string): boolean {
  * `FD00:0::11` → `fd00::11`, `Host.Example.` → `host.example`
  */
 export function canonicalAddress(text: string): string {
+  // An IPv4 address has one spelling only.
+  if (/^[\d.]*\d$/.test(text)) return text;
   const address = parse(text);
   if (address === undefined) return text.toLowerCase().replace(/\.$/, '');
   return 'toRFC5952String' in address ? address.toRFC5952String() : address.toString();
@@ -83,7 +85,8 @@ export const sameAddress = (a: string, b: string): boolean => canonicalAddress(a
  * `172.28.5.1/16` → `172.28.0.0/16`
  */
 export function ipv4Network(text: string): string | undefined {
-  if (!ipaddr.IPv4.isValidCIDRFourPartDecimal(text)) return undefined;
+  // The library finds out by an exception, and a plan asks for each pair of hosts.
+  if (!text.includes('/') || !ipaddr.IPv4.isValidCIDRFourPartDecimal(text)) return undefined;
   const [, bits] = ipaddr.IPv4.parseCIDR(text);
   return `${ipaddr.IPv4.networkAddressFromCIDR(text)}/${bits}`;
 }

@@ -116,7 +116,8 @@ export function firewallNeed({ node, facts, all, adopted, membership }: HostInpu
     `raftyard-${node.clusterId.slice(0, 8)}`,
     firewall.chains,
   );
-  const unwanted = recorded.filter((rule) => !wanted.includes(rule));
+  const needed = new Set(wanted);
+  const unwanted = recorded.filter((rule) => !needed.has(rule));
   const kept = keptSources(node, all, membership);
   // With `leave`, the firewall keeps what the cluster needs, and what was created for another firewall.
   const closes = (rule: string): boolean =>
@@ -132,7 +133,8 @@ export function firewallNeed({ node, facts, all, adopted, membership }: HostInpu
     (rule) => !permanent(rule) || !(enable || hasRule(kind, firewall.runtime, rule)),
   );
   // An existing rule that is not recorded belongs to the host's owner: destroy will not remove it.
-  const ours = wanted.filter((rule) => recorded.includes(rule) || missing.includes(rule));
+  const own = new Set([...recorded, ...missing]);
+  const ours = wanted.filter((rule) => own.has(rule));
   const left = unwanted.filter((rule) => isOpen(firewall, rule) !== false);
   if (adopted) return { ...none, enable };
   return { missing, disable: false, enable, ours: [...ours, ...left], stale };
