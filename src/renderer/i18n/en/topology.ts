@@ -1,5 +1,7 @@
 export const topology = {
   canvas: 'Topology',
+  crowdHelp:
+    'This datacenter has too many nodes to list here. Tab goes from each node to the next, and Find goes to one by its name.',
   cardHelp:
     'Arrow keys move the card, Delete removes it, F2 or Enter edits it, the menu key shows more actions.',
   palette: 'Palette and hosts',

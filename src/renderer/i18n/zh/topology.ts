@@ -1,5 +1,6 @@
 export const topology = {
   canvas: '拓扑',
+  crowdHelp: '此数据中心的节点过多，无法在此全部列出。您可以按 Tab 逐个浏览，或按名称查找。',
   cardHelp: '方向键移动卡片，Delete 删除，F2 或回车编辑，菜单键显示更多操作。',
   palette: '组件与主机',
   dragToCanvas: '拖到画布',

@@ -33,14 +33,16 @@ import { ContextMenu, type MenuPlace } from './ContextMenu.js';
 import { areaSummary } from './card-text.js';
 import { useCanvasCommands } from './commands.js';
 import { areaTarget, draggedBy, endDrag, targetOf } from './drag.js';
-import { MINIMAP } from './fit.js';
+import { leastZoom, MINIMAP } from './fit.js';
 import type { AreaNode, FlowNode, LinkEdge as LinkEdgeType } from './flow.js';
 import { arc, type Box, GRID, straight } from './geometry.js';
 import { labelOf } from './links.js';
 import { NodeCard } from './NodeCard.js';
+import { PaintedCards, Painting } from './Painting.js';
 import { Search } from './Search.js';
 import { Announcer, useAriaLabels } from './screen-reader.js';
 import { currentAreas, useCanvas, useFollowDocument } from './state.js';
+import { useDetail } from './useDetail.js';
 import { editNode, selectedBy, useFlowNodes, useGraph } from './useFlow.js';
 import { rememberViewport, useCanvasView, viewportOf } from './viewport.js';
 
@@ -63,6 +65,7 @@ export function Canvas() {
   const graph = useGraph();
   const { nodes, onNodesChange } = useFlowNodes(graph.nodes);
   const edges = useMemo(() => [...graph.edges], [graph.edges]);
+  const { crowded, elements, painted, handlers } = useDetail(nodes, graph.edges);
   const [menu, setMenu] = useState<MenuPlace | null>(null);
   const flow = useReactFlow<FlowNode>();
   const key = useDocument((state) => state.key);
@@ -110,56 +113,63 @@ export function Canvas() {
       onDragOver={onDragOver}
       onDragLeave={() => setTarget(null)}
       onKeyDown={onKeyDown}
+      {...handlers}
       data-testid="canvas"
     >
-      <ReactFlow<FlowNode>
-        nodes={nodes}
-        edges={edges}
-        nodeTypes={NODE_TYPES}
-        edgeTypes={EDGE_TYPES}
-        onNodesChange={onNodesChange}
-        onNodeDrag={(event, _, dragged) => onDragOfNodes(event, dragged)}
-        onNodeDragStop={() => setTarget(null)}
-        onSelectionDrag={onDragOfNodes}
-        onSelectionDragStop={() => setTarget(null)}
-        onNodeDoubleClick={(_, node) => editNode(node)}
-        onNodeContextMenu={openMenu}
-        onSelectionContextMenu={(event, selected) => openMenu(event, selected[0] ?? null)}
-        onPaneContextMenu={(event) => openMenu(event, null)}
-        onPaneClick={() => select([])}
-        onMoveStart={(event) => {
-          if (event !== null) useCanvas.setState({ moved: true });
-        }}
-        onMoveEnd={(_, viewport) => rememberViewport(key, viewport)}
-        fitView={before === null}
-        fitViewOptions={FIT}
-        {...(before === null ? {} : { defaultViewport: before })}
-        snapToGrid
-        snapGrid={SNAP}
-        nodeDragThreshold={2}
-        minZoom={0.15}
-        maxZoom={2}
-        deleteKeyCode={null}
-        multiSelectionKeyCode={MULTI}
-        selectionKeyCode="Shift"
-        edgesFocusable={false}
-        elevateNodesOnSelect={false}
-        ariaLabelConfig={spoken}
-      >
-        <Background variant={BackgroundVariant.Dots} gap={24} size={1.4} color="var(--ry-dots)" />
-        <MiniMap<FlowNode>
-          pannable
-          zoomable
-          className={styles.minimap}
-          style={OVERVIEW}
-          nodeColor={colourOf}
-          nodeStrokeColor={strokeOf}
-          maskColor="transparent"
-          maskStrokeColor="var(--ry-accent)"
-          maskStrokeWidth={2}
-          bgColor="var(--ry-panel)"
-        />
-      </ReactFlow>
+      <PaintedCards value={painted}>
+        <ReactFlow<FlowNode>
+          nodes={elements}
+          edges={edges}
+          nodeTypes={NODE_TYPES}
+          edgeTypes={EDGE_TYPES}
+          onNodesChange={onNodesChange}
+          onNodeDrag={(event, _, dragged) => onDragOfNodes(event, dragged)}
+          onNodeDragStop={() => setTarget(null)}
+          onSelectionDrag={onDragOfNodes}
+          onSelectionDragStop={() => setTarget(null)}
+          onNodeDoubleClick={(_, node) => editNode(node)}
+          onNodeContextMenu={openMenu}
+          onSelectionContextMenu={(event, selected) => openMenu(event, selected[0] ?? null)}
+          onPaneContextMenu={(event) => openMenu(event, null)}
+          onPaneClick={() => select([])}
+          onMoveStart={(event) => {
+            if (event !== null) useCanvas.setState({ moved: true });
+          }}
+          onMoveEnd={(_, viewport) => rememberViewport(key, viewport)}
+          fitView={before === null && !crowded}
+          fitViewOptions={FIT}
+          {...(before === null ? {} : { defaultViewport: before })}
+          snapToGrid
+          snapGrid={SNAP}
+          nodeDragThreshold={2}
+          minZoom={leastZoom(graph.areas)}
+          maxZoom={2}
+          deleteKeyCode={null}
+          multiSelectionKeyCode={MULTI}
+          selectionKeyCode="Shift"
+          edgesFocusable={false}
+          elevateNodesOnSelect={false}
+          ariaLabelConfig={spoken}
+        >
+          {/* The dots are drawn anew in each frame, and areas cover most of them. */}
+          {!crowded && (
+            <Background variant={BackgroundVariant.Dots} gap={24} size={1.4} color="var(--ry-dots)" />
+          )}
+          <MiniMap<FlowNode>
+            pannable
+            zoomable
+            className={styles.minimap}
+            style={OVERVIEW}
+            nodeColor={colourOf}
+            nodeStrokeColor={strokeOf}
+            nodeStrokeWidth={0.75}
+            maskColor="transparent"
+            maskStrokeColor="var(--ry-accent)"
+            maskStrokeWidth={2}
+            bgColor="var(--ry-panel)"
+          />
+        </ReactFlow>
+      </PaintedCards>
       <CanvasControls />
       <Search />
       <Announcer />
@@ -199,7 +209,7 @@ function CanvasControls() {
 }
 
 /** Renders a datacenter; its outline also represents the gossip pool. */
-function Area({ id, data, selected }: NodeProps<AreaNode>) {
+function Area({ id, data, selected, positionAbsoluteX, positionAbsoluteY }: NodeProps<AreaNode>) {
   const { t } = useTranslation('topology');
   const toggle = useCanvas((state) => state.toggle);
   const target = useCanvas((state) => state.target === id);
@@ -237,6 +247,7 @@ function Area({ id, data, selected }: NodeProps<AreaNode>) {
           </button>
         )}
       </div>
+      <Painting area={id} x={positionAbsoluteX} y={positionAbsoluteY} />
       {data.servers + data.clients === 0 && <p className={styles.areaEmpty}>{t('dropHere')}</p>}
       {data.pooled && <p className={styles.areaNote}>{t('pooled', { count: data.servers })}</p>}
     </div>

@@ -82,19 +82,27 @@ function placeArea(
     return { id: own, ref: { datacenter: index, node }, draft, ...size, given: layout[own] };
   });
   // If some cards were placed by hand, the others are placed in the free space between them.
-  const taken: Box[] = drawn.flatMap(({ given, width, height }) =>
+  const byHand: Box[] = drawn.flatMap(({ given, width, height }) =>
     given === undefined ? [] : [{ ...given, width, height }],
   );
-  const byHand = taken.length > 0;
-  const nodes = drawn.map(({ given, ...node }): PlacedNode => {
-    if (given !== undefined) return { ...node, ...given };
+  const wanted = drawn.map(({ given, ...node }) => {
     const slot = automatic.get(node.draft) ?? { x: 0, y: 0 };
-    const wanted = { ...node, x: snap(slot.x + PAD), y: snap(slot.y + HEADER) };
-    const place = byHand ? freeSpot(wanted, taken, CARD_GAP, { x: PAD, y: HEADER }) : wanted;
-    const { width, height } = node;
-    const box = { x: snap(place.x), y: snap(place.y), width, height };
-    if (byHand) taken.push(box);
-    return { ...node, ...box };
+    const placed = { ...node, ...(given ?? { x: snap(slot.x + PAD), y: snap(slot.y + HEADER) }) };
+    const gap = node.height === COMPACT.height ? GRID : CARD_GAP;
+    return {
+      placed,
+      gap,
+      displaced: given === undefined && byHand.some((other) => overlaps(placed, other, gap)),
+    };
+  });
+  // Slots do not overlap each other: only a card whose slot is taken searches.
+  const taken: Box[] = wanted.flatMap(({ placed, displaced }) => (displaced ? [] : placed));
+  const nodes = wanted.map(({ placed, gap, displaced }): PlacedNode => {
+    if (!displaced) return placed;
+    const spot = freeSpot(placed, taken, gap, { x: PAD, y: HEADER });
+    const moved = { ...placed, x: snap(spot.x), y: snap(spot.y) };
+    taken.push(moved);
+    return moved;
   });
   const shown = collapsed ? nodes.filter((node) => node.draft.role !== 'client') : nodes;
   const right = Math.max(0, ...shown.map((node) => node.x + node.width));
@@ -169,11 +177,11 @@ export function cardAt(areas: readonly PlacedArea[], at: Position): PlacedNode |
  * positions; a single card dropped onto another one is placed beside it.
  */
 export function settle(area: PlacedArea, moved: Readonly<Record<string, Position>>): Layout {
+  const others = area.nodes.filter((other) => moved[other.id] === undefined);
   const alone = Object.keys(moved).length === 1;
   const nodes = area.nodes.map((node) => {
     const to = moved[node.id];
     if (to === undefined) return { id: node.id, x: node.x, y: node.y };
-    const others = area.nodes.filter((other) => moved[other.id] === undefined);
     const box = { x: snap(to.x), y: snap(to.y), width: node.width, height: node.height };
     const covers = alone && others.some((other) => overlaps(box, other));
     return { id: node.id, ...(covers ? freeSpot(box, others, CARD_GAP) : to) };

@@ -26,13 +26,8 @@ export interface Names {
   area(data: AreaData): string;
 }
 
-export function flowNodes(
-  areas: readonly PlacedArea[],
-  view: View,
-  selection: readonly Selected[],
-  names: Names,
-): FlowNode[] {
-  const selected = new Set(selection.map(keyOf));
+/** Returns each area followed by its cards, none of them selected. */
+export function flowNodes(areas: readonly PlacedArea[], view: View): FlowNode[] {
   return areas.flatMap((area): FlowNode[] => {
     const ghosts = ghostsOf(area, view);
     const data = areaDataOf(area, view);
@@ -45,8 +40,7 @@ export function flowNodes(
         width: area.width,
         height: heightWith(area, ghosts),
         zIndex: -1,
-        selected: selected.has(`datacenter/${area.index}`),
-        ariaLabel: names.area(data),
+        selected: false,
       },
       ...area.nodes.map((node): CardNode => {
         const card = cardOf(node, area, view);
@@ -58,8 +52,7 @@ export function flowNodes(
           data: card,
           width: node.width,
           height: node.height,
-          selected: selected.has(`node/${node.ref.datacenter}/${node.ref.node}`),
-          ariaLabel: names.card(card),
+          selected: false,
         };
       }),
       ...ghosts.map(
@@ -72,12 +65,21 @@ export function flowNodes(
           ...CARD,
           draggable: false,
           selectable: false,
-          ariaLabel: names.card(ghost.data),
         }),
       ),
     ];
   });
 }
+
+/** Returns the nodes with a selection marked; the others keep their identity. */
+export function withSelection(nodes: readonly FlowNode[], selection: readonly Selected[]): FlowNode[] {
+  const selected = new Set(selection.map(keyOf));
+  return nodes.map((node) => (selected.has(keyOf(itemOf(node))) ? { ...node, selected: true } : node));
+}
+
+/** Returns what a node stands for in the document. */
+export const itemOf = ({ data }: FlowNode): Selected =>
+  data.kind === 'area' ? { kind: 'datacenter', datacenter: data.index } : { kind: 'node', ...data.ref };
 
 const keyOf = (item: Selected): string =>
   item.kind === 'node'
@@ -109,22 +111,21 @@ export function keep<T extends { readonly id: string }>(
 }
 
 /**
- * Returns the nodes for React Flow: the derived nodes with its measurements and, while dragging, the current position. Unchanged nodes keep
+ * Returns the nodes for React Flow: the derived nodes with, while dragging, the current position. Unchanged nodes keep
  * their identity.
  */
 export function follow(before: readonly FlowNode[], derived: readonly FlowNode[]): FlowNode[] {
   const old = new Map(before.map((node) => [node.id, node]));
   return derived.map((node): FlowNode => {
     const known = old.get(node.id);
-    if (known === undefined) return node;
+    if (known === undefined || known === node) return node;
     const held = known.dragging === true;
-    const { measured, dragging, position, ...rest } = known;
+    const { dragging, position, ...rest } = known;
     const { position: wanted, ...other } = node;
     const unmoved = held || (position.x === wanted.x && position.y === wanted.y);
     if (unmoved && dragging !== false && sameDrawn(rest, other)) return known;
     return {
       ...node,
-      ...(measured === undefined ? {} : { measured }),
       ...(held ? { position, dragging: true } : {}),
     } as FlowNode;
   });

@@ -27,10 +27,18 @@ const RINGS = 24;
  * `from`: top left limit of the result.
  */
 export function freeSpot(wanted: Box, others: readonly Box[], gap: number, from?: Point): Point {
-  const free = (box: Box): boolean => !others.some((other) => overlaps(box, other, gap));
-  if (free(wanted)) return { x: wanted.x, y: wanted.y };
   const onGrid = (size: number): number => Math.ceil((size + gap) / 4 / GRID) * GRID;
   const step = { x: onGrid(wanted.width), y: onGrid(wanted.height) };
+  const [wide, high] = [RINGS * step.x, RINGS * step.y];
+  const reach = {
+    x: wanted.x - wide,
+    y: wanted.y - high,
+    width: wanted.width + 2 * wide,
+    height: wanted.height + 2 * high,
+  };
+  const around = others.filter((other) => overlaps(reach, other, gap));
+  const free = (box: Box): boolean => !around.some((other) => overlaps(box, other, gap));
+  if (free(wanted)) return { x: wanted.x, y: wanted.y };
   for (let ring = 1; ring <= RINGS; ring++) {
     const found = ringAround(ring)
       .map(([i, j]): Box => ({ ...wanted, x: wanted.x + i * step.x, y: wanted.y + j * step.y }))

@@ -1,4 +1,5 @@
 /** Combines the document, live data and running steps into the data of cards and areas. Pure. */
+import { groupBy } from '../../../../shared/group-by.js';
 import {
   isMaintenanceCheck,
   type LiveDatacenter,
@@ -99,6 +100,27 @@ const staleIn = (view: View, area: PlacedArea): boolean =>
 const HEALTH = ['none', 'passing', 'warning', 'critical'] as const;
 type ServicesHealth = (typeof HEALTH)[number];
 
+/** Returns a function that finds items by a key in what is indexed once: each card looks for its own among thousands. */
+function indexed<S extends object, T>(index: (source: S) => ReadonlyMap<string, readonly T[]>) {
+  const known = new WeakMap<S, ReadonlyMap<string, readonly T[]>>();
+  return (source: S | undefined, key: string | undefined): readonly T[] => {
+    if (source === undefined || key === undefined) return [];
+    if (!known.has(source)) known.set(source, index(source));
+    return known.get(source)?.get(key) ?? [];
+  };
+}
+
+const hostsNamed = indexed((hosts: View['hosts']) => groupBy(hosts, ({ name }) => name ?? ''));
+const membersNamed = indexed((nodes: readonly LiveNode[]) => groupBy(nodes, ({ name }) => name));
+const instancesOn = indexed((services: NonNullable<View['snapshot']>['services']) =>
+  groupBy(
+    services
+      .filter(({ name }) => name !== 'consul')
+      .flatMap(({ datacenter, instances }) => instances.map((instance) => ({ ...instance, datacenter }))),
+    ({ datacenter, node }) => `${datacenter}/${node}`,
+  ),
+);
+
 /** Returns the services of a node without Consul's own. */
 function servicesOf(
   view: View,
@@ -106,9 +128,7 @@ function servicesOf(
   node: string | undefined,
   declared: readonly DraftService[],
 ): Pick<CardData, 'services' | 'servicesHealth'> {
-  const live = (view.snapshot?.services ?? [])
-    .filter((service) => service.datacenter === datacenter && service.name !== 'consul')
-    .flatMap(({ instances }) => instances.filter((instance) => instance.node === node));
+  const live = instancesOn(view.snapshot?.services, `${datacenter}/${node}`);
   const ids = new Set([...declared.map(({ id }) => id ?? ''), ...live.map(({ id }) => id)]);
   // Maintenance mode is intentional and does not count as unhealthy.
   const states = live.flatMap(({ checks }) =>
@@ -124,8 +144,8 @@ function servicesOf(
 /** Returns the data of a node's card. */
 export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData {
   const { draft } = node;
-  const host = view.hosts.find((entry) => entry.name !== undefined && entry.name === draft.host);
-  const live = liveOf(view, area)?.nodes.find((entry) => entry.name === draft.name);
+  const [host] = hostsNamed(view.hosts, draft.host);
+  const [live] = membersNamed(liveOf(view, area)?.nodes, draft.name);
   const server = draft.role === 'server';
   return {
     kind: 'card',

@@ -16,6 +16,8 @@ export const MOST_LINKED = 7;
 /** Card size plus gap is a multiple of the grid, so that snapped columns stay even. */
 const GAP = { x: 68, y: 76 };
 const CLOSE = { x: 28, y: 28 };
+/** A wide area opens at its left edge, and its servers have to be in that view. */
+const MOST_INDENT = 400;
 
 /**
  * Positions of up to `MOST_LINKED` servers, in half columns and rows: the bootstrap server on top, the others on the corners of a convex
@@ -87,9 +89,13 @@ const right = (places: readonly Position[], size: Size): number =>
 /** With three servers, up to four clients are placed in two columns below the lower two, which keeps the links short. */
 const inServersColumns = (clients: number, servers: number): boolean => servers === 3 && clients <= 4;
 
+/** As many columns as rows; hundreds of clients get half as many, which is the shape of the window. */
+const compactColumns = (count: number): number =>
+  Math.ceil(Math.max(4, Math.min(12, Math.sqrt(count)), Math.sqrt(count / 2)));
+
 /** Returns the positions of the clients, in rows below the servers. */
 function clientPlaces(count: number, servers: number): Position[] {
-  if (isCompact(count)) return grid(count, Math.max(4, Math.ceil(Math.sqrt(count))), COMPACT, { x: 8, y: 8 });
+  if (isCompact(count)) return grid(count, compactColumns(count), COMPACT, { x: 8, y: 8 });
   if (inServersColumns(count, servers)) return grid(count, 2, CARD, { x: GAP.x, y: 28 });
   // Wider than high, like the window.
   return grid(count, count > 4 ? 4 : 2, CARD, CLOSE);
@@ -113,7 +119,7 @@ export function slots(nodes: readonly DraftNode[]): Map<DraftNode, Position> {
   const result = new Map<DraftNode, Position>();
   for (const [i, node] of servers.entries()) {
     const { x, y } = above[i] ?? { x: 0, y: 0 };
-    result.set(node, { x: x + aboveBy, y });
+    result.set(node, { x: x + Math.min(aboveBy, MOST_INDENT), y });
   }
   for (const [i, node] of clients.entries()) {
     const { x, y } = below[i] ?? { x: 0, y: 0 };

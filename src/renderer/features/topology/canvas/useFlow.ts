@@ -2,16 +2,23 @@
 
 import { applyNodeChanges, type NodeChange } from '@xyflow/react';
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { reuse } from '../../../../shared/live/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useLive } from '../../../stores/live.js';
 import { useRun } from '../../../stores/run.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import { arrange, type PlacedArea } from './arrange.js';
-import { spokenNames } from './card-text.js';
 import { commitMoves } from './drag.js';
-import { type FlowNode, flowEdges, flowNodes, follow, keep, type LinkEdge } from './flow.js';
+import {
+  type FlowNode,
+  flowEdges,
+  flowNodes,
+  follow,
+  itemOf,
+  keep,
+  type LinkEdge,
+  withSelection,
+} from './flow.js';
 import { type Activity, activitiesOf, errorsByNode, type View } from './graph.js';
 import { useCanvas } from './state.js';
 
@@ -23,7 +30,6 @@ interface Graph {
 
 /** Returns the diagram of the document with live data and running steps; unchanged parts keep their identity. */
 export function useGraph(): Graph {
-  const { t } = useTranslation('topology');
   const model = useDocument((state) => state.shown);
   const layout = useDocument((state) => state.layout);
   const snapshot = useLive((state) => state.snapshot);
@@ -37,17 +43,16 @@ export function useGraph(): Graph {
     () => ({ bootstrap: model.draft.bootstrap, hosts: model.draft.hosts, snapshot, looked, doing, errors }),
     [model, snapshot, looked, doing, errors],
   );
-  const names = useMemo(() => spokenNames(t), [t]);
-  const nodes = useKept(
-    useMemo(() => flowNodes(areas, view, selection, names), [areas, view, selection, names]),
-  );
+  const drawn = useKept(useMemo(() => flowNodes(areas, view), [areas, view]));
+  const nodes = useMemo(() => withSelection(drawn, selection), [drawn, selection]);
   const edges = useKept(useMemo(() => flowEdges(areas, view), [areas, view]));
   return { nodes, edges, areas };
 }
 
-function useKept<T extends { readonly id: string }>(made: readonly T[]): readonly T[] {
+/** Returns a list in which items that equal those of the last render keep their identity. */
+export function useKept<T extends { readonly id: string }>(made: readonly T[]): readonly T[] {
   const before = useRef<readonly T[]>([]);
-  before.current = keep(before.current, made);
+  before.current = useMemo(() => keep(before.current, made), [made]);
   return before.current;
 }
 
@@ -92,6 +97,8 @@ export function useFlowNodes(derived: readonly FlowNode[]): FlowNodes {
   }, [derived, show]);
   const onNodesChange = useCallback(
     (changes: NodeChange<FlowNode>[]) => {
+      // Nodes have their size from the layout: an element that appears is no reason to go through thousands of them.
+      if (changes.every((change) => change.type === 'dimensions')) return;
       const held = new Set(latest.current.filter((node) => node.dragging === true).map((node) => node.id));
       const next = applyNodeChanges(changes, latest.current).map(lifted);
       show(next);
@@ -101,7 +108,8 @@ export function useFlowNodes(derived: readonly FlowNode[]): FlowNodes {
       );
       if (ended.length === 0) return;
       const byKeys = !ended.some((id) => held.has(id));
-      const moved = next.filter((node) => ended.includes(node.id));
+      const ids = new Set(ended);
+      const moved = next.filter((node) => ids.has(node.id));
       const places = new Map(moved.map((node) => [node.id, node.position]));
       if (byKeys) commitMoves(places, null, 'arrows');
       else commitMoves(places, useCanvas.getState().target);
@@ -115,11 +123,9 @@ export function useFlowNodes(derived: readonly FlowNode[]): FlowNodes {
 
 /** Returns the selected items. Ghosts are not part of the document and cannot be selected. */
 export function selectedBy(nodes: readonly FlowNode[]): Selected[] {
-  return nodes.flatMap((node): Selected[] => {
-    if (node.selected !== true) return [];
-    if (node.data.kind === 'area') return [{ kind: 'datacenter', datacenter: node.data.index }];
-    return node.data.ghost ? [] : [{ kind: 'node', ...node.data.ref }];
-  });
+  return nodes
+    .filter(({ selected, data }) => selected === true && !(data.kind === 'card' && data.ghost))
+    .map(itemOf);
 }
 
 /** Focuses the inspector's name field for a card or an area. */

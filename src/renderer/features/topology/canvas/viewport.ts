@@ -1,4 +1,5 @@
 /** Controls the visible part of the canvas. */
+
 import { useNodesInitialized, useReactFlow, useStore, useStoreApi, type Viewport } from '@xyflow/react';
 import { useCallback, useEffect, useRef } from 'react';
 import { useDocument } from '../../../stores/document.js';
@@ -7,6 +8,7 @@ import { isNarrow } from '../panels.js';
 import { beginningAt, boundsOf, fitPadding, READABLE, zoomOf } from './fit.js';
 import type { FlowNode } from './flow.js';
 import type { AreaData } from './graph.js';
+import { isCompact } from './layout.js';
 import { forgetCrowns } from './NodeCard.js';
 import { useCanvas } from './state.js';
 
@@ -121,7 +123,9 @@ export function useFit(): (options?: FitOptions) => boolean {
         .map(({ id, position, width: w, height: h }) => ({ id, ...position, width: w ?? 0, height: h ?? 0 }));
       const pane = { width, height };
       const padding = fitPadding(boxes, pane, MAX_ZOOM, overlay());
-      const compact = nodes.some((node) => node.type === 'card' && node.data.compact);
+      const compact = nodes.some(
+        ({ data }) => data.kind === 'area' && isCompact(data.clients - data.hiddenClients),
+      );
       const first = boxes.find(({ id }) => id === area) ?? boxes[0];
       if (
         readable &&
@@ -138,7 +142,6 @@ export function useFit(): (options?: FitOptions) => boolean {
       void flow.fitView({
         padding: { top: `${top}px`, right: `${right}px`, bottom: `${bottom}px`, left: `${left}px` },
         maxZoom: MAX_ZOOM,
-        minZoom: 0.15,
         duration: ms,
       });
       return true;

@@ -7,7 +7,6 @@ import { commandLine } from '../../../../shared/shell/index.js';
 import {
   assignHost,
   type DocumentPath,
-  type Draft,
   type NodeRef,
   renameNode,
   setBootstrap,
@@ -117,13 +116,8 @@ interface HostOfNodeProps {
   readonly path: DocumentPath;
 }
 
-/** Returns the name of another node that runs on the same host; undefined if there is none. */
-function otherOn(draft: Draft, host: string, at: NodeRef): string | undefined {
-  for (const [d, datacenter] of draft.datacenters.entries())
-    for (const [n, node] of datacenter.nodes.entries())
-      if (node.host === host && (d !== at.datacenter || n !== at.node)) return node.name ?? '';
-  return undefined;
-}
+/** Among more hosts than this, those that cannot be chosen are not listed. */
+const MOST_LISTED = 100;
 
 /** Edits where a node runs: the host, its SSH address, and the address that Consul advertises. */
 function HostOfNode({ at, host, path }: HostOfNodeProps) {
@@ -131,18 +125,22 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
   const { draft, value } = useDocument((state) => state.shown);
   const select = useUi((state) => state.select);
   const index = draft.hosts.findIndex((entry) => entry.name === host);
+  const running = new Map(
+    draft.datacenters.flatMap(({ nodes }) => nodes.map((node) => [node.host, node.name ?? ''])),
+  );
   const choices = draft.hosts.flatMap((entry, i): Choice[] => {
     if (entry.name === undefined || entry.name === '') return [];
-    const other = otherOn(draft, entry.name, at);
+    const other = entry.name === host ? undefined : running.get(entry.name);
+    if (other !== undefined && draft.hosts.length > MOST_LISTED) return [];
     const user = asText(writtenAt(value, ['hosts', i, 'ssh', 'user'])) || 'root';
     const address = entry.address ?? '';
     const label =
-      other !== undefined && entry.name !== host
+      other !== undefined
         ? t('node.hostUsed', { host: entry.name, node: other })
         : address === ''
           ? entry.name
           : `${entry.name} · ${user}@${address}`;
-    return [{ value: entry.name, label, disabled: other !== undefined && entry.name !== host }];
+    return [{ value: entry.name, label, disabled: other !== undefined }];
   });
   const unknown = index < 0 && host !== '';
   const address = draft.hosts[index]?.address ?? '';

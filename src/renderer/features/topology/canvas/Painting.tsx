@@ -1,0 +1,148 @@
+/** The painted cards of an area, as tiles that move with it: panning paints only the tiles that come into view. */
+import { useStore } from '@xyflow/react';
+import {
+  createContext,
+  memo,
+  useContext,
+  useEffect,
+  useLayoutEffect,
+  useMemo,
+  useRef,
+  useState,
+} from 'react';
+import { useTranslation } from 'react-i18next';
+import { shallow } from 'zustand/shallow';
+import styles from '../topology.module.css';
+import { FAR, TILE, type Tile, tilesOf } from './detail.js';
+import type { CardNode } from './flow.js';
+import type { Point } from './geometry.js';
+import { currentPaints, type Paints, paintCards } from './paint.js';
+
+/** The cards to paint, by the id of their area. */
+export const PaintedCards = createContext<ReadonlyMap<string, readonly CardNode[]>>(new Map());
+
+/** Renders the painted cards of the area at a canvas position, if it has any. */
+export function Painting({ area, ...at }: { readonly area: string } & Point) {
+  const { t } = useTranslation('topology');
+  const cards = useContext(PaintedCards).get(area);
+  if (cards === undefined) return null;
+  return (
+    <>
+      <p className="visually-hidden">{t('crowdHelp')}</p>
+      <Tiles cards={cards} {...at} />
+    </>
+  );
+}
+
+/** Rings of tiles around the view that are painted while it rests, so that the next pan finds them ready. */
+const AHEAD = 2;
+
+const isIn = (
+  { x, y }: Tile,
+  view: Record<'left' | 'right' | 'top' | 'bottom', number>,
+  rings: number,
+): boolean =>
+  x >= view.left - rings && x <= view.right + rings && y >= view.top - rings && y <= view.bottom + rings;
+
+function Tiles({ cards, x, y }: { readonly cards: readonly CardNode[] } & Point) {
+  const { paints, density } = useScreen();
+  const { zoom, exact } = usePaintedZoom();
+  const scale = zoom * density;
+  const tiles = useMemo(() => tilesOf(cards, scale), [cards, scale]);
+  const seen = useStore(({ transform: [left, top, now], width, height }) => {
+    const tile = (pixels: number, from: number): number => Math.floor(((pixels / now - from) * scale) / TILE);
+    return {
+      scale,
+      left: tile(-left, x),
+      right: tile(width - left, x),
+      top: tile(-top, y),
+      bottom: tile(height - top, y),
+    };
+  }, shallow);
+  const [rested, setRested] = useState({ ...seen, scale: 0 });
+  useEffect(() => {
+    const timer = setTimeout(() => setRested(seen), 2 * REST_MS);
+    return () => clearTimeout(timer);
+  }, [seen]);
+  // Tiles that begin between two pixels of the screen show seams.
+  const snapped = useStore(({ transform: [left, top, now] }) =>
+    [left + x * now, top + y * now]
+      .map((at) => `${(Math.round(at * density) - at * density).toFixed(3)}px`)
+      .join(),
+  );
+  return (
+    <div
+      className={styles.painting}
+      style={{ transform: `scale(${1 / scale}) translate(${snapped})` }}
+      data-exact={exact}
+      aria-hidden
+    >
+      {tiles
+        .filter((tile) => isIn(tile, seen, 0) || (rested.scale === scale && isIn(tile, rested, AHEAD)))
+        .map((tile) => (
+          <div key={tile.id} style={{ visibility: isIn(tile, seen, 0) ? 'visible' : 'hidden' }}>
+            <TileCanvas {...tile} scale={scale} far={zoom < FAR} paints={paints} />
+          </div>
+        ))}
+    </div>
+  );
+}
+
+interface TileProps extends Tile {
+  readonly scale: number;
+  readonly far: boolean;
+  readonly paints: Paints;
+}
+
+/** Unchanged cards keep their identity, so a change of one node paints only its tile. */
+const TileCanvas = memo(
+  function TileCanvas({ x, y, cards, scale, far, paints }: TileProps) {
+    const canvas = useRef<HTMLCanvasElement>(null);
+    useLayoutEffect(() => {
+      // Kept in main memory: a tile is painted once, and survives a reset of the graphics card.
+      const pen = canvas.current?.getContext('2d', { willReadFrequently: true }) ?? null;
+      if (pen === null) return;
+      pen.reset();
+      pen.setTransform(scale, 0, 0, scale, -x * TILE, -y * TILE);
+      paintCards(pen, cards, paints, far);
+    });
+    return <canvas ref={canvas} width={TILE} height={TILE} style={{ left: x * TILE, top: y * TILE }} />;
+  },
+  ({ cards: a, ...one }, { cards: b, ...other }) => shallow(one, other) && shallow(a, b),
+);
+
+const REST_MS = 120;
+const MOST_STRETCH = 1.5;
+
+/** Returns the zoom to paint for, and whether it is that of the view: while that changes, tiles are stretched. */
+function usePaintedZoom(): { readonly zoom: number; readonly exact: boolean } {
+  const now = useStore((state) => state.transform[2]);
+  const [zoom, setZoom] = useState(now);
+  if (Math.max(now / zoom, zoom / now) > MOST_STRETCH) setZoom(now);
+  useEffect(() => {
+    const timer = setTimeout(() => setZoom(now), REST_MS);
+    return () => clearTimeout(timer);
+  }, [now]);
+  return { zoom, exact: zoom === now };
+}
+
+const currentScreen = () => ({ paints: currentPaints(), density: window.devicePixelRatio });
+
+/** Follows what elements follow by themselves: the theme, fonts that arrive, and the pixel density. */
+function useScreen(): ReturnType<typeof currentScreen> {
+  const [screen, setScreen] = useState(currentScreen);
+  useLayoutEffect(() => {
+    const renew = (): void => setScreen(currentScreen());
+    const theme = new MutationObserver(renew);
+    const density = window.matchMedia(`(resolution: ${screen.density}dppx)`);
+    theme.observe(document.documentElement, { attributeFilter: ['data-mantine-color-scheme'] });
+    density.addEventListener('change', renew);
+    document.fonts.addEventListener('loadingdone', renew);
+    return () => {
+      theme.disconnect();
+      density.removeEventListener('change', renew);
+      document.fonts.removeEventListener('loadingdone', renew);
+    };
+  }, [screen.density]);
+  return screen;
+}

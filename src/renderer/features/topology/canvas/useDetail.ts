@@ -1,0 +1,113 @@
+/** Follows pointer, focus and view, so that a painted card has an element by the time someone acts on it. */
+import { useReactFlow, useStore, useStoreApi } from '@xyflow/react';
+import { type FocusEvent, type MouseEvent, useEffect, useMemo, useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
+import { useTranslation } from 'react-i18next';
+import { groupBy } from '../../../../shared/group-by.js';
+import { useUi } from '../../../stores/ui.js';
+import { spokenNames } from './card-text.js';
+import { cardsIn, elementsOf, FAR, isCrowded, paintedIds } from './detail.js';
+import type { CardNode, FlowNode, LinkEdge } from './flow.js';
+import type { Box } from './geometry.js';
+import { useCanvas } from './state.js';
+import { selectedBy, useKept } from './useFlow.js';
+
+const REST_MS = 150;
+
+/** Converts a box of the pane to one of the canvas. */
+const onCanvas = (box: Box, [x, y, zoom]: readonly [number, number, number]): Box => ({
+  x: (box.x - x) / zoom,
+  y: (box.y - y) / zoom,
+  width: box.width / zoom,
+  height: box.height / zoom,
+});
+
+/** Returns the part of the canvas at which the view came to rest; null from afar, and unless `wanted`. */
+function useNear(wanted: boolean): Box | null {
+  const store = useStoreApi();
+  const [near, setNear] = useState<Box | null>(null);
+  useEffect(() => {
+    if (!wanted) return;
+    const look = (): void => {
+      const { width, height, transform } = store.getState();
+      setNear(transform[2] < FAR ? null : onCanvas({ x: 0, y: 0, width, height }, transform));
+    };
+    let timer = setTimeout(look, REST_MS);
+    const end = store.subscribe((now, before) => {
+      if (now.transform === before.transform && now.width === before.width && now.height === before.height)
+        return;
+      clearTimeout(timer);
+      timer = setTimeout(look, REST_MS);
+    });
+    return () => {
+      end();
+      clearTimeout(timer);
+    };
+  }, [store, wanted]);
+  return near;
+}
+
+/** Adds the painted cards to what a dragged frame selects: React Flow knows only the elements. */
+function useFrameSelection(nodes: readonly FlowNode[]): void {
+  const store = useStoreApi();
+  const latest = useRef(nodes);
+  latest.current = nodes;
+  useEffect(
+    () =>
+      store.subscribe((now, { userSelectionRect: frame, userSelectionActive }) => {
+        if (
+          frame === null ||
+          now.userSelectionRect !== null ||
+          !userSelectionActive ||
+          !isCrowded(latest.current)
+        )
+          return;
+        const framed = cardsIn(latest.current, onCanvas(frame, now.transform), true);
+        const areas = latest.current.filter((node) => node.type === 'area');
+        useUi
+          .getState()
+          .select(selectedBy([...areas, ...framed.map((card) => ({ ...card, selected: true }))]));
+      }),
+    [store],
+  );
+}
+
+/** Returns the nodes for React Flow, the cards to paint by area, and the handlers for the element around both. */
+export function useDetail(nodes: readonly FlowNode[], edges: readonly LinkEdge[]) {
+  const { t } = useTranslation('topology');
+  const flow = useReactFlow();
+  const crowded = isCrowded(nodes);
+  const [pointed, setPointed] = useState<string | null>(null);
+  const [focused, setFocused] = useState<string | null>(null);
+  const target = useCanvas((state) => (crowded ? state.target : null));
+  const far = useStore((state) => crowded && state.transform[2] < FAR);
+  const near = useNear(crowded);
+  useFrameSelection(nodes);
+  const ids = useMemo(() => paintedIds(nodes, edges, near), [nodes, edges, near]);
+  const kept = useKept(
+    useMemo(
+      () => elementsOf(nodes, ids, { pointed, focused, target, far }, spokenNames(t)),
+      [nodes, ids, pointed, focused, target, far, t],
+    ),
+  );
+  const elements = useMemo(() => [...kept], [kept]);
+  const painted = useMemo(() => {
+    const cards = nodes.filter((node): node is CardNode => ids.has(node.id));
+    // Dragged cards are painted last, above the others.
+    cards.sort((a, b) => (a.zIndex ?? 0) - (b.zIndex ?? 0));
+    return groupBy(cards, (card) => card.parentId ?? '');
+  }, [nodes, ids]);
+  const point = (event: MouseEvent): void => {
+    // A finger does not hover: it points when it touches.
+    if (!crowded || (event.buttons !== 0 && event.type !== 'pointerdown')) return;
+    const at = flow.screenToFlowPosition({ x: event.clientX, y: event.clientY }, { snapToGrid: false });
+    const id = cardsIn(nodes, { ...at, width: 0, height: 0 }).at(-1)?.id ?? null;
+    // The click may be the very next event.
+    if (id !== pointed) flushSync(() => setPointed(id));
+  };
+  const onFocus = ({ target: element }: FocusEvent): void => {
+    const id = element.closest('.react-flow__node')?.getAttribute('data-id');
+    if (crowded && id !== undefined) setFocused(id);
+  };
+  return { crowded, elements, painted, handlers: { onPointerMove: point, onPointerDown: point, onFocus } };
+}
