@@ -51,6 +51,13 @@ async function fetched(names: readonly string[]): Promise<string[]> {
   return readdirSync(folder).map((name) => join(folder, name));
 }
 
+/** Unpacks packages on this computer, without installing them; returns the folder of their programs. */
+export async function unpacked(...names: string[]): Promise<string> {
+  const folder = temporaryFolder('raftyard-unpacked-');
+  for (const file of await fetched(names)) await run('dpkg-deb', ['-x', file, folder]);
+  return join(folder, 'usr/bin');
+}
+
 /**
  * Installs packages on a host; no question is asked. Dependencies are not fetched: name those that are needed to run, and
  * leave those for manual pages out.

@@ -79,6 +79,17 @@ export const SELF = {
   httpAddresses: field(words, debug('HTTPAddrs')),
   clientAddress: field(text, [{ since: EVER, until: DEBUG_SINCE, at: 'Config.ClientAddr' }]),
 
+  /** How long metrics are kept for Prometheus: 1.8.7 has the first of these keys, 1.10 the second. */
+  prometheusRetention: field(
+    z.union([
+      z.object({ PrometheusRetentionTime: text }).transform((found) => found.PrometheusRetentionTime),
+      z
+        .object({ PrometheusOpts: z.object({ Expiration: text }) })
+        .transform((found) => found.PrometheusOpts.Expiration),
+    ]),
+    [{ since: '1.8.0', at: 'DebugConfig.Telemetry' }],
+  ),
+
   lastContact: field(text, stats('raft.last_contact')),
   lastIndex: field(index, stats('raft.last_log_index')),
   appliedIndex: field(index, stats('raft.applied_index')),

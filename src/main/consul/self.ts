@@ -90,6 +90,8 @@ export const setupAnswer = selfBase.transform((answer, context) => {
     /** Number of servers that it waited for before the first election; 1 with `-bootstrap`, 0 if it joined others. */
     expect: read(SELF.bootstrap) === true ? 1 : (read(SELF.bootstrapExpect) ?? 0),
     dataDir: read(SELF.dataDir) ?? '',
+    /** Whether it serves metrics in the format of Prometheus. */
+    prometheus: (read(SELF.prometheusRetention) ?? '0s') !== '0s',
     serverPort: read(SELF.serverPort) ?? 0,
     gossipPort: read(SELF.gossipPort) ?? 0,
     /** Where its HTTP API listens; empty if it is off, or on a Unix socket only. */

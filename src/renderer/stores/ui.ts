@@ -1,5 +1,7 @@
 /** UI state of the window: view, selection, panels, the open dialog. */
+
 import { create } from 'zustand';
+import type { ExportFormat } from '../../shared/export/types.js';
 import type { TemplateName } from '../../shared/topology/index.js';
 
 export const VIEWS = ['topology', 'plan', 'services', 'consul-ui', 'logs', 'export'] as const;
@@ -41,7 +43,9 @@ interface UiStore {
   readonly yamlTarget: { readonly line: number; readonly column: number } | null;
   /** Inspector field to focus, e.g. `hosts.0.address`; a new object for each request. */
   readonly focusField: { readonly path: string } | null;
+  readonly exportFormat: ExportFormat | 'png' | 'svg';
   show(view: View): void;
+  showExport(format: UiStore['exportFormat']): void;
   select(selection: readonly Selected[]): void;
   openDrawer(tab: DrawerTab): void;
   toggleDrawer(tab?: DrawerTab): void;
@@ -64,7 +68,9 @@ export const useUi = create<UiStore>((set, get) => ({
   dialog: null,
   yamlTarget: null,
   focusField: null,
+  exportFormat: 'scripts',
   show: (view) => set({ view }),
+  showExport: (exportFormat) => set({ view: 'export', exportFormat }),
   select: (selection) => set({ selection }),
   openDrawer: (drawer) => set({ drawer, drawerOpen: true }),
   toggleDrawer: (tab) => {

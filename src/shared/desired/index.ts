@@ -1,4 +1,5 @@
 /** Computes the desired state of every host from the topology. */
+
 import { agentArguments, type ImageFamily, imageFamily, portsFor } from '../consul/index.js';
 import { digestOf } from '../digest.js';
 import { RaftyardError } from '../errors.js';
@@ -15,6 +16,7 @@ import { startScript } from './script.js';
 import { hasSecrets, secretDirectory, secretFileOf } from './secrets.js';
 import { checkConsent, DOCKER_SOCKET, desiredServices, needsDockerSocket } from './services.js';
 import { desiredSnapshots } from './snapshots.js';
+import { telemetryOptions, telemetrySettings } from './telemetry.js';
 import { HTTPS_PORT, type TlsAgent, tlsAgents } from './tls.js';
 import type { DesiredContainer, DesiredFile, DesiredMount, DesiredNode } from './types.js';
 
@@ -27,6 +29,7 @@ export { mountText } from './mounts.js';
 export * from './secrets.js';
 export * from './services.js';
 export * from './snapshots.js';
+export * from './telemetry.js';
 export * from './tls.js';
 export type * from './types.js';
 
@@ -93,6 +96,7 @@ function configuration(context: Context, node: Node): string {
     ...(family.readsPerformance && hasWanAddresses(topology) ? { translate_wan_addrs: true } : {}),
     ...(topology.disableUpdateCheck === true ? { disable_update_check: true } : {}),
     ...rejoinAge(topology, node, family),
+    ...telemetrySettings(topology, family.version),
     ...checkConsent(node),
     ...agentDns(topology, family, hostOf(context, node), found).settings,
   };
@@ -214,6 +218,7 @@ function desiredContainer(
       options: [
         ...updateCheck(topology),
         ...rejoinAgeOption(topology, node, family),
+        ...telemetryOptions(topology, family.version),
         ...dns.options,
         ...topology.agentOptions,
         ...node.agentOptions,

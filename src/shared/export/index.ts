@@ -1,9 +1,11 @@
 /** Exports a topology as files. Pure, from the same desired state as the plan. */
+
 import type { Topology } from '../topology/types.js';
 import { ansibleFiles } from './ansible/index.js';
 import { composeFiles } from './compose.js';
 import { configFiles } from './config/index.js';
 import { type ExportInput, exportInput } from './nodes.js';
+import { prometheusFiles } from './prometheus/index.js';
 import { scriptFiles } from './scripts.js';
 import type { ExportedFile, ExportFormat, ExportOptions } from './types.js';
 
@@ -14,6 +16,7 @@ const WRITERS: { readonly [F in ExportFormat]: (input: ExportInput) => ExportedF
   compose: composeFiles,
   ansible: ansibleFiles,
   config: configFiles,
+  prometheus: prometheusFiles,
 };
 
 /**

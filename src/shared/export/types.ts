@@ -2,7 +2,7 @@
 import type { BootstrapStyle } from '../topology/types.js';
 
 /** All formats, in the order in which to offer them to users. */
-export const EXPORT_FORMATS = ['scripts', 'compose', 'ansible', 'config'] as const;
+export const EXPORT_FORMATS = ['scripts', 'compose', 'ansible', 'config', 'prometheus'] as const;
 export type ExportFormat = (typeof EXPORT_FORMATS)[number];
 
 export interface ExportedFile {

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import type { AutopilotValues } from '../consul/index.js';
 import type { ErrorEnvelope } from '../errors.js';
+import { EXPORT_FORMATS } from '../export/types.js';
 import { LAB_PARTS, type LabSetup } from '../lab/types.js';
 import type { NodeFigures } from '../live/figures.js';
 import type { KnownCluster } from '../live/glance.js';
@@ -421,7 +422,7 @@ export const channels = {
   'export:save': ask(
     z.strictObject({
       text: documentText,
-      format: z.enum(['scripts', 'compose', 'ansible', 'config']),
+      format: z.enum(EXPORT_FORMATS),
       style: z.enum(['robust', 'classic']).optional(),
       zip: z.boolean(),
     }),

@@ -1,6 +1,8 @@
 /** Plan issues caused by choices in the document. Pure. */
+
 import { imageFamily, listensOn, takesOption } from '../consul/index.js';
 import { HTTPS_PORT } from '../desired/index.js';
+import { hasPrometheus } from '../desired/telemetry.js';
 import type { DesiredNode } from '../desired/types.js';
 import { english, type Message, msg } from '../text/index.js';
 import type { Host, Topology } from '../topology/types.js';
@@ -71,6 +73,13 @@ export function documentIssues(
     );
   for (const issue of [...sharedMachines(topology), ...optionIssues(topology, nodes)]) builder.issue(issue);
   unsentAge(nodes, topology.serverRejoinAgeMax, builder);
+  const tooOld = topology.prometheus && nodes.find(({ version }) => !hasPrometheus(version))?.version;
+  if (tooOld !== undefined)
+    builder.issue({
+      severity: 'warning',
+      code: 'prometheus-version',
+      message: msg`prometheus is not used: Consul ${tooOld} does not support it and would not start with it`,
+    });
 }
 
 /** Returns blockers for adopted agents that share a machine: they would also share the working directory and its record. */

@@ -1,7 +1,7 @@
 /** A cluster as it is and as a plan leaves it, small enough for practice hosts and without anything that leads elsewhere. Pure. */
 
 import { carriedOptions, parseAgentCommand } from '../consul/index.js';
-import { CLUSTER_LABEL, desiredNodes, NODE_LABEL } from '../desired/index.js';
+import { CLUSTER_LABEL, desiredNodes, NODE_LABEL, TELEMETRY_OPTION } from '../desired/index.js';
 import { sha256Hex } from '../digest.js';
 import { RaftyardError } from '../errors.js';
 import { type Message, msg, named } from '../text/index.js';
@@ -48,10 +48,13 @@ const runningIn = ({ id }: Topology, facts: Facts, datacenter: string): Running[
     return { node, container, host };
   });
 
-type FileSettings = Pick<Topology, 'raftMultiplier' | 'disableUpdateCheck' | 'serverRejoinAgeMax'>;
+type FileSettings = Pick<
+  Topology,
+  'raftMultiplier' | 'disableUpdateCheck' | 'serverRejoinAgeMax' | 'prometheus'
+>;
 
 const withSettings = (
-  { disableUpdateCheck: _check, serverRejoinAgeMax: _age, ...topology }: Topology,
+  { disableUpdateCheck: _check, serverRejoinAgeMax: _age, prometheus: _prometheus, ...topology }: Topology,
   settings: FileSettings,
 ): Topology => ({ ...topology, ...settings });
 
@@ -74,6 +77,7 @@ function fileSettings(
       { raftMultiplier },
     ])
     .flatMap((one) => (serverRejoinAgeMax === undefined ? one : [{ ...one, serverRejoinAgeMax }, one]))
+    .flatMap((one): FileSettings[] => [one, { ...one, prometheus: true }])
     .find((settings) =>
       desiredNodes(withSettings(topology, settings), found).some(({ files }) =>
         files.some(({ path, content }) => path.endsWith('/raftyard.json') && digests.has(sha256Hex(content))),
@@ -107,13 +111,16 @@ function present(
   if (server === undefined) return null;
   const { image, command, mounts } = server.container;
   const { gossip, tls, acl } = server.host.agent ?? {};
-  const { autopilot: _, ...untuned } = after;
+  const { prometheus, ...rest } = after;
+  const { autopilot: _, ...untuned } = rest;
+  const robust = mounts.some(({ target }) => target === `${after.workdir}/config`);
   return {
-    ...(steps.some(({ action }) => action.kind === 'autopilot') ? untuned : after),
+    ...(steps.some(({ action }) => action.kind === 'autopilot') ? untuned : rest),
+    ...((robust ? prometheus : command.includes(TELEMETRY_OPTION)) ? { prometheus: true } : {}),
     image,
     agentOptions: [],
     api: command.includes('0.0.0.0') ? 'exposed' : 'loopback',
-    bootstrap: mounts.some(({ target }) => target === `${after.workdir}/config`) ? 'robust' : 'classic',
+    bootstrap: robust ? 'robust' : 'classic',
     data: server.host.volume === undefined ? 'anonymous' : 'volume',
     secure: {
       gossip: gossip?.encrypted === true,

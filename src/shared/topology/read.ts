@@ -92,6 +92,7 @@ function topologyFrom(written: WrittenDocument): Topology {
     raftMultiplier: written.raftMultiplier ?? 1,
     agentOptions: written.agentOptions ?? [],
     ...(written.scriptChecks === true ? { scriptChecks: true as const } : {}),
+    ...(written.prometheus === true ? { prometheus: true as const } : {}),
     ...(written.disableUpdateCheck === true ? { disableUpdateCheck: true as const } : {}),
     ...(written.serverRejoinAgeMax === undefined ? {} : { serverRejoinAgeMax: written.serverRejoinAgeMax }),
     ...(written.clientsAtOnce === undefined ? {} : { clientsAtOnce: atOnceFrom(written.clientsAtOnce) }),

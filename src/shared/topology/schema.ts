@@ -99,6 +99,7 @@ export const documentSchema = z.strictObject({
   raftMultiplier: z.int().min(1).max(10).optional(),
   agentOptions,
   scriptChecks: z.boolean().optional(),
+  prometheus: z.boolean().optional(),
   disableUpdateCheck: z.boolean().optional(),
   serverRejoinAgeMax: text(rule.rejoinAge, 16).optional(),
   clientsAtOnce: z.union([z.int().min(1).max(999), text(rule.atOnce, 16)]).optional(),

@@ -78,6 +78,7 @@ export function serialiseTopology(topology: Topology): string {
       ...unless(topology.raftMultiplier === 1, 'raftMultiplier', topology.raftMultiplier),
       ...unless(topology.agentOptions.length === 0, 'agentOptions', topology.agentOptions),
       ...unless(topology.scriptChecks !== true, 'scriptChecks', true),
+      ...unless(topology.prometheus !== true, 'prometheus', true),
       ...unless(topology.disableUpdateCheck !== true, 'disableUpdateCheck', true),
       ...unless(topology.serverRejoinAgeMax === undefined, 'serverRejoinAgeMax', topology.serverRejoinAgeMax),
       ...unless(topology.clientsAtOnce === undefined, 'clientsAtOnce', topology.clientsAtOnce),

@@ -80,6 +80,8 @@ export interface Topology {
   readonly agentOptions: readonly string[];
   /** Allows checks that run commands (`script`, `docker`); absent: they are rejected. */
   readonly scriptChecks?: true;
+  /** Agents also serve their metrics in the format of Prometheus, on their HTTP API. */
+  readonly prometheus?: true;
   /** Agents do not ask HashiCorp's server for new versions and known faults; absent: they do, Consul's default. */
   readonly disableUpdateCheck?: true;
   /** Maximum downtime after which a server may still start, in whole hours: `720h`; absent: Consul's default, 168 h. */

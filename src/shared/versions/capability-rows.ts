@@ -93,6 +93,7 @@ const KEYS: readonly Capability[] = [
       note: 'before it, only together with checks that the HTTP API registers',
     }),
   ),
+  ...rows('key', '1.1.0', 'telemetry.prometheus_retention_time'),
   ...rows('key', '1.4.0', 'acl'),
   ...rows('key', '1.5.0', 'auto_encrypt'),
   // https://github.com/hashicorp/consul/pull/6654, which was backported to 1.6.

@@ -149,6 +149,14 @@ describe('the document', () => {
     expect(found.errors).toEqual(['another node is already named "debian"']);
   });
 
+  it.each([0, 2, 3])('has prometheus if agents serve it, and names the others: %i do', async (count) => {
+    const found = await read(
+      three((n) => ({ name: 'consul', command: ['agent'], agent: server(n, { prometheus: n <= count }) })),
+    );
+    expect(found.topology?.prometheus === true).toBe(count > 0);
+    expect(found.notes.includes('until they are re-created: c3')).toBe(count === 2);
+  });
+
   it('has the datacenters that the agents are in', async () => {
     const found = await read(
       three((n) => ({

@@ -34,6 +34,7 @@ export interface MadeAgent {
   readonly http?: string;
   /** Its API speaks HTTPS only. */
   readonly https?: boolean;
+  readonly prometheus?: boolean;
 }
 
 export interface MadeContainer {
@@ -147,6 +148,7 @@ function selfOf(agent: MadeAgent): string {
     DataDir: dataDir,
     HTTPAddrs: [agent.proxied === true ? 'unix:///run/consul.sock' : `tcp://${httpOf(agent)}`],
     HTTPPort: port,
+    ...(agent.prometheus === true ? { Telemetry: { PrometheusOpts: { Expiration: '1m0s' } } } : {}),
   });
   Object.assign(said.Member, { Name: name, Addr: advertise });
   return JSON.stringify(said);

@@ -163,6 +163,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
   it('says how it was set up', async () => {
     const usual = { dataDir: expect.stringContaining('/data'), serverPort: 8300, gossipPort: 8301 };
     expect(await consul.setup()).toEqual({
+      prometheus: false,
       ...usual,
       advertise: '127.0.0.1',
       advertiseWan: '127.0.0.1',

@@ -15,7 +15,7 @@ import { arbitraryTopology } from '../topology/arbitrary.js';
 const ADDRESSES = [1, 2, 3, 4, 5].map((last) => `192.0.2.${last}`);
 
 /** As a README tells it; a playbook reloads by itself. */
-const SERVICES_FILE: Readonly<Record<ExportFormat, RegExp>> = {
+const SERVICES_FILE: Readonly<Record<Exclude<ExportFormat, 'prometheus'>, RegExp>> = {
   scripts: /`web`.*`\/opt\/consul\/config\/services\.json`.*docker exec consul05 consul reload/s,
   compose: /install -m 0644 config\/services\.json .*docker exec consul05 consul reload/s,
   config: /`web`.*`\/opt\/consul\/consul\.json`.*\nconsul reload/s,
@@ -72,33 +72,48 @@ describe.each(EXPORT_FORMATS)('exportTopology as %s', (format) => {
     expect(places).toEqual([...places].sort((a, b) => a - b));
     expect(places[0]).toBeGreaterThan(0);
   });
-
-  it('says where services are, how the agent hears of a change, and how names come and go', () => {
-    const { topology } = readTopology(
-      fromTemplate('services', { name: 'a', addresses: ADDRESSES, secure: false }),
-    );
-    if (topology === undefined) throw new Error('the template is not valid');
-    const files = exportTopology(topology, format);
-    const text = (path: string): string => files.find((file) => file.path === path)?.content ?? '';
-    const readme = text(format === 'ansible' ? 'README.md' : 'docker05/README.md');
-    expect(readme).toMatch(SERVICES_FILE[format]);
-    expect(readme).toContain('consul-dns.sh --undo');
-    expect(readme).toMatch(/iptables .*-i docker0 .*--dport 53/);
-    // A server has names, and no services.
-    if (format !== 'ansible') {
-      expect(text('docker01/README.md')).toContain('consul-dns.sh --undo');
-      expect(text('docker01/README.md')).not.toContain('consul reload');
-    }
-  });
-
-  it('says that services are not in it where each is registered with a token', () => {
-    const { topology } = readTopology(fromTemplate('services', { name: 'a', addresses: ADDRESSES }));
-    if (topology === undefined) throw new Error('the template is not valid');
-    const files = exportTopology(topology, format);
-    expect(files[0]?.content).toContain('The services are in none of these files');
-    expect(files.some(({ content }) => content.includes('"web"'))).toBe(false);
-  });
 });
+
+describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
+  'agents exported as %s',
+  (format) => {
+    it.each(['robust', 'classic'] as const)(
+      'serve metrics for Prometheus if the document says so: %s',
+      (style) => {
+        const all = (topology: Topology): string =>
+          JSON.stringify(exportTopology(topology, format, { style }));
+        expect(all({ ...modernTopology(), prometheus: true })).toContain('prometheus_retention_time');
+        expect(all(modernTopology())).not.toContain('telemetry');
+      },
+    );
+
+    it('says where services are, how the agent hears of a change, and how names come and go', () => {
+      const { topology } = readTopology(
+        fromTemplate('services', { name: 'a', addresses: ADDRESSES, secure: false }),
+      );
+      if (topology === undefined) throw new Error('the template is not valid');
+      const files = exportTopology(topology, format);
+      const text = (path: string): string => files.find((file) => file.path === path)?.content ?? '';
+      const readme = text(format === 'ansible' ? 'README.md' : 'docker05/README.md');
+      expect(readme).toMatch(SERVICES_FILE[format]);
+      expect(readme).toContain('consul-dns.sh --undo');
+      expect(readme).toMatch(/iptables .*-i docker0 .*--dport 53/);
+      // A server has names, and no services.
+      if (format !== 'ansible') {
+        expect(text('docker01/README.md')).toContain('consul-dns.sh --undo');
+        expect(text('docker01/README.md')).not.toContain('consul reload');
+      }
+    });
+
+    it('says that services are not in it where each is registered with a token', () => {
+      const { topology } = readTopology(fromTemplate('services', { name: 'a', addresses: ADDRESSES }));
+      if (topology === undefined) throw new Error('the template is not valid');
+      const files = exportTopology(topology, format);
+      expect(files[0]?.content).toContain('The services are in none of these files');
+      expect(files.some(({ content }) => content.includes('"web"'))).toBe(false);
+    });
+  },
+);
 
 describe('exportScripts', () => {
   it('is the format scripts', () => {

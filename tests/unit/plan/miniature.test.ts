@@ -12,6 +12,8 @@ it.each<Partial<Topology>>([
   { raftMultiplier: 4 },
   { agentOptions: ['-log-level=debug'] },
   { api: 'exposed' },
+  { prometheus: true },
+  { prometheus: true, bootstrap: 'classic' },
   { image: 'hashicorp/consul:1.19.2' },
   { bootstrap: 'classic' },
 ])('finds on the hosts what the document no longer says: %j', (was) => {

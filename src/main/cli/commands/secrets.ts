@@ -1,5 +1,7 @@
-/** Recovery kit commands: a kit holds one cluster's secrets in a separate file with its own passphrase. */
+/** Commands that hand secrets out or take them in: recovery kits, which have their own passphrase, and what Prometheus needs. */
+
 import { msg, secretsIn } from '../../../shared/text/index.js';
+import { writeFolder } from '../../store/folder.js';
 import type { App } from '../app.js';
 import { loadTopology } from '../documents.js';
 import { EXIT } from '../exit.js';
@@ -11,6 +13,10 @@ export interface KitOptions extends VaultOptions {
 
 export interface RestoreOptions extends VaultOptions {
   readonly force?: boolean;
+}
+
+export interface ScrapeOptions extends KitOptions, RestoreOptions {
+  readonly renew?: boolean;
 }
 
 /** `raftyard secrets kit FILE --out KIT` */
@@ -34,5 +40,21 @@ export async function restoreKit(app: App, kit: string, options: RestoreOptions)
   const count = await secrets.restore(kit, { force: options.force === true });
   if (app.json) app.result({ vault: vaultPath(options), secrets: count });
   else app.out.line(msg`${secretsIn(count)} restored into ${vaultPath(options)}.`);
+  return EXIT.good;
+}
+
+/** `raftyard secrets prometheus FILE --out DIR` */
+export async function writeScrapeCredentials(
+  app: App,
+  file: string,
+  { out, force = false, renew = false }: ScrapeOptions,
+): Promise<number> {
+  const topology = await loadTopology(file);
+  const files = await (await app.cluster()).scrapeCredentials(topology, renew, app.signal);
+  // The file of a revoked token is not worth keeping.
+  const written = await writeFolder(out, files, { force: force || renew, zip: false });
+  if (app.json) app.result({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
+  else for (const { path } of files) app.out.foreign(`${out}/${path}`);
+  app.tell(msg`Move these files beside each prometheus.yml that names them.`);
   return EXIT.good;
 }

@@ -3,11 +3,12 @@ import type { Command } from 'commander';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { CaOptions, CertificatesOptions } from '../commands/certificates.js';
 import type { ExecuteOptions } from '../commands/execute.js';
-import type { KitOptions, RestoreOptions } from '../commands/secrets.js';
+import type { KitOptions, RestoreOptions, ScrapeOptions } from '../commands/secrets.js';
 import type { VaultOptions } from '../vault.js';
 import {
   type Act,
   BREAK_LOCK,
+  FORCE,
   JSON_LINES,
   JSON_OPTION,
   kitOptions,
@@ -65,6 +66,20 @@ export function addSecretCommands(program: Command, act: Act): void {
     .option(...JSON_OPTION)
     .action((kit: string, options: RestoreOptions) =>
       act(options, async (app) => (await import('../commands/secrets.js')).restoreKit(app, kit, options)),
+    );
+  vaultOptions(secrets.command('prometheus'))
+    .description(
+      msg`create a token that reads metrics, and write it into a folder with the CA’s certificate`.template,
+    )
+    .argument('<file>', msg`topology document`.template)
+    .requiredOption('--out <folder>', msg`folder to write`.template)
+    .option('--renew', msg`revoke the present token, and overwrite its file`.template)
+    .option(...FORCE)
+    .option(...JSON_OPTION)
+    .action((file: string, options: ScrapeOptions) =>
+      act(options, async (app) =>
+        (await import('../commands/secrets.js')).writeScrapeCredentials(app, file, options),
+      ),
     );
   vaultOptions(secrets.command('ca'))
     .description(

@@ -45,6 +45,7 @@ import type { Imported } from './import/index.js';
 import type { LookupOptions } from './lookup.js';
 import type { MaintenanceDone, MaintenanceWish } from './maintenance.js';
 import type { Pinned } from './pin.js';
+import { scrapeCredentials } from './prometheus.js';
 import { SnapshotOperations } from './snapshots.js';
 import type { AskOptions, Caller, ChangeOptions, Looked, PlannedChange, RunOptions } from './types.js';
 import { proveUpgraded, tokensEnding, upgradeTasks } from './upgrade.js';
@@ -320,6 +321,14 @@ export class ClusterOperations {
     const secrets = await this.secrets.forAsking(topology);
     return await this.connections.use(topology, signal, (context) =>
       this.#use.setMaintenance(topology, wish, context, secrets),
+    );
+  }
+
+  /** Returns the files that Prometheus needs for a secured cluster: see {@link scrapeCredentials}. */
+  async scrapeCredentials(topology: Topology, renew: boolean, signal: AbortSignal) {
+    const secrets = await this.secrets.of(topology, { create: false });
+    return await this.connections.use(topology, signal, (context) =>
+      scrapeCredentials(topology, context, secrets, renew),
     );
   }
 

@@ -1,4 +1,5 @@
 /** Export formats, and syntax highlighting for their preview. */
+
 import hljs from 'highlight.js/lib/core';
 import bash from 'highlight.js/lib/languages/bash';
 import ini from 'highlight.js/lib/languages/ini';
@@ -6,13 +7,11 @@ import json from 'highlight.js/lib/languages/json';
 import markdown from 'highlight.js/lib/languages/markdown';
 import plaintext from 'highlight.js/lib/languages/plaintext';
 import yaml from 'highlight.js/lib/languages/yaml';
+import { EXPORT_FORMATS, type ExportFormat } from '../../../shared/export/types.js';
 
-/** Export formats that consist of files. */
-const FILE_FORMATS = ['scripts', 'compose', 'ansible', 'config'] as const;
-export type FileFormat = (typeof FILE_FORMATS)[number];
 export type PictureFormat = 'png' | 'svg';
-export type Format = FileFormat | PictureFormat;
-export const FORMATS: readonly Format[] = [...FILE_FORMATS, 'png', 'svg'];
+export type Format = ExportFormat | PictureFormat;
+export const FORMATS: readonly Format[] = [...EXPORT_FORMATS, 'png', 'svg'];
 
 export const isPicture = (format: Format): format is PictureFormat => format === 'png' || format === 'svg';
 
@@ -28,7 +27,7 @@ export function languageOf(path: string): 'bash' | 'yaml' | 'json' | 'markdown' 
 
 /** Returns the file to preview first: a script, playbook or compose file rather than a README. */
 export function firstFile(paths: readonly string[]): string | undefined {
-  const order = [/\.sh$/, /playbook\.ya?ml$/, /compose\.ya?ml$/, /\.json$/];
+  const order = [/\.sh$/, /playbook\.ya?ml$/, /compose\.ya?ml$/, /prometheus\.yml$/, /\.json$/];
   for (const wanted of order) {
     const found = paths.find((path) => wanted.test(path));
     if (found !== undefined) return found;

@@ -2,6 +2,7 @@ import { Button, SegmentedControl } from '@mantine/core';
 import {
   Archive,
   Braces,
+  ChartLine,
   Container,
   FileCode2,
   FileUp,
@@ -12,21 +13,23 @@ import {
 } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import { useTranslation } from 'react-i18next';
-import { exportTopology } from '../../../shared/export/index.js';
+import { type ExportFormat, exportTopology } from '../../../shared/export/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { tell, tellError } from '../../commands/notify.js';
 import { call } from '../../lib/ipc.js';
 import { useDocument } from '../../stores/document.js';
+import { useUi } from '../../stores/ui.js';
 import { EmptyState } from '../../ui/parts.js';
 import styles from './export.module.css';
-import { type FileFormat, FORMATS, type Format, isPicture } from './formats.js';
+import { FORMATS, type Format, isPicture } from './formats.js';
 import { Picture, Preview } from './Preview.js';
 
 /** Exports the cluster for use without Raftyard: scripts, Compose, Ansible, Consul configuration files, a picture. */
 export function ExportView() {
   const { t } = useTranslation('exports');
   const topology = useDocument((state) => state.model.topology);
-  const [format, setFormat] = useState<Format>('scripts');
+  const format = useUi((state) => state.exportFormat);
+  const { showExport, goToField } = useUi.getState();
   const [style, setStyle] = useState<'robust' | 'classic' | null>(null);
   const chosen = style ?? topology?.bootstrap ?? 'robust';
   const files = useMemo(
@@ -49,14 +52,19 @@ export function ExportView() {
     );
   return (
     <div className={styles.page}>
-      <Formats format={format} onChoose={setFormat} />
+      <Formats format={format} onChoose={showExport} />
       <section className={styles.content} aria-label={t(`format.${format}.title`)}>
         <header className={styles.head}>
           <div className={styles.headText}>
             <h2>{t(`format.${format}.title`)}</h2>
             <p>{t(`format.${format}.text`)}</p>
           </div>
-          {!isPicture(format) && (
+          {format === 'prometheus' && topology.prometheus !== true && (
+            <Button variant="default" onClick={() => goToField(['prometheus'])}>
+              {t('prometheusOff')}
+            </Button>
+          )}
+          {!isPicture(format) && format !== 'prometheus' && (
             <SegmentedControl
               aria-label={t('style')}
               value={chosen}
@@ -80,6 +88,7 @@ const ICON: Readonly<Record<Format, typeof Image>> = {
   compose: Container,
   ansible: ListOrdered,
   config: Braces,
+  prometheus: ChartLine,
   png: Image,
   svg: Spline,
 };
@@ -109,7 +118,7 @@ function Formats({ format, onChoose }: { readonly format: Format; onChoose(forma
 }
 
 interface SaveFilesProps {
-  readonly format: FileFormat;
+  readonly format: ExportFormat;
   readonly style: 'robust' | 'classic';
 }
 

@@ -1,9 +1,12 @@
 /** Charts of the last hour, each with what it means and when to worry. */
-import { SegmentedControl, useComputedColorScheme } from '@mantine/core';
+
+import { Button, SegmentedControl, useComputedColorScheme } from '@mantine/core';
 import { useElementSize } from '@mantine/hooks';
 import { useEffect, useMemo, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import UPlot from 'uplot';
+import { useDocument } from '../../stores/document.js';
+import { useUi } from '../../stores/ui.js';
 import 'uplot/dist/uPlot.min.css';
 import {
   type Chart,
@@ -43,12 +46,23 @@ interface Line {
 
 export function Metrics({ snapshot }: { readonly snapshot: LiveSnapshot }) {
   const { t } = useTranslation('metrics');
+  const scraped = useDocument((state) => state.model.topology?.prometheus === true);
+  const { showExport, goToField } = useUi.getState();
   return (
     <div className={styles.scroll}>
       {snapshot.datacenters.map((datacenter) => (
         <Datacenter key={datacenter.name} datacenter={datacenter} />
       ))}
       <p className="muted">{t('about')}</p>
+      <div>
+        <Button
+          variant="default"
+          size="xs"
+          onClick={() => (scraped ? showExport('prometheus') : goToField(['prometheus']))}
+        >
+          {t(scraped ? 'export' : 'prometheus')}
+        </Button>
+      </div>
     </div>
   );
 }

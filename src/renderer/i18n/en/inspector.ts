@@ -402,6 +402,9 @@ export const inspector = {
     updateCheck: 'Disable update checks',
     updateCheckHelp:
       'disable_update_check: otherwise each agent asks HashiCorp’s server for new versions and known faults, which fails in closed networks. A change restarts the agents.',
+    prometheus: 'Metrics for Prometheus',
+    prometheusHelp:
+      'Agents also serve their metrics in the format of Prometheus. A change restarts them in turn, and opens no port. Export has the configuration for Prometheus and Grafana.',
     rejoinAge: 'Maximum downtime of a server',
     rejoinAgeHelp: `server_rejoin_age_max, from Consul ${firstWith('key', 'server_rejoin_age_max')} on, in hours: a server that was stopped for longer refuses to start, because its data is outdated. A change restarts the servers.`,
     atOnce: 'Clients changed at once',

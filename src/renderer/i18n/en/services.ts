@@ -176,6 +176,8 @@ export const metrics = {
   about:
     'Read every ten seconds while this window is connected and visible, and kept for an hour. A gap means that nothing was read or reported.',
   servers: 'All servers',
+  prometheus: 'Keep them longer with Prometheus …',
+  export: 'Export for Prometheus and Grafana …',
   elections: 'new leaders',
   alive: 'alive',
   failed: 'failed',

@@ -380,6 +380,9 @@ export const inspector = {
     updateCheck: '不向 HashiCorp 查询更新',
     updateCheckHelp:
       'disable_update_check：否则每个 agent 都会向 HashiCorp 的服务器查询新版本和已知缺陷，在封闭网络中只会徒劳。改动会重启 agent。',
+    prometheus: 'Prometheus 指标',
+    prometheusHelp:
+      'agent 同时以 Prometheus 格式提供指标。更改此项会依次重启 agent，不会开放任何端口。Prometheus 和 Grafana 的配置可在“导出”中获取。',
     rejoinAge: '服务器最长离线时间',
     rejoinAgeHelp: `server_rejoin_age_max，自 Consul ${firstWith('key', 'server_rejoin_age_max')} 起，以小时计：离线更久的服务器因数据陈旧而拒绝启动。改动会重启服务器。`,
     atOnce: '同时更改的客户端数',

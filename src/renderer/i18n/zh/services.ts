@@ -167,6 +167,8 @@ export const consulUi = {
 export const metrics = {
   about: '窗口已连接且可见时每十秒读取一次，保留一小时。空白表示当时没有读到或没有上报数据。',
   servers: '全部 server',
+  prometheus: '用 Prometheus 长期保存…',
+  export: '导出 Prometheus 和 Grafana 配置…',
   elections: '新 leader',
   alive: '存活',
   failed: '故障',

@@ -239,4 +239,9 @@ export const commandHelp: Sentences = [
   ['learn Consul by breaking a cluster on practice hosts', '在练习主机上故意破坏集群，从中学习 Consul'],
   ['names of experiments; none: list them', '实验名称；不指定则列出全部'],
   ['show the commands and how to log in, instead of running them', '只显示命令和登录方式，不自动运行'],
+  [
+    'create a token that reads metrics, and write it into a folder with the CA’s certificate',
+    '创建用于读取指标的令牌，并连同 CA 证书写入文件夹',
+  ],
+  ['revoke the present token, and overwrite its file', '吊销现有令牌，并覆盖其文件'],
 ];

@@ -176,4 +176,8 @@ export const importing: Sentences = [
     'the servers of {0} expect to be {1}, and {2} were found',
     '{0} 的 server 预期共有 {1} 台，而找到了 {2} 台',
   ],
+  [
+    'the document turns on metrics for Prometheus; these agents have none until they are re-created: {0}',
+    '文档开启了 Prometheus 指标；以下 agent 要在重新创建后才会提供：{0}',
+  ],
 ];

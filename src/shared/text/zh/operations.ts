@@ -186,4 +186,12 @@ export const operations: Sentences = [
   ],
   ['{0} has more than 32 MiB: use consul kv import', '{0} 超过 32 MiB：请使用 consul kv import'],
   ['keys are read-only: allow changes first', '键当前为只读：请先允许更改'],
+  [
+    'Move these files beside each prometheus.yml that names them.',
+    '请把这些文件移到引用它们的每个 prometheus.yml 旁边。',
+  ],
+  [
+    'the document has neither secure.tls nor secure.acl: there is nothing to write',
+    '文档既未启用 secure.tls，也未启用 secure.acl：没有需要写入的内容',
+  ],
 ];

@@ -237,4 +237,8 @@ export const plans: Sentences = [
   ],
   ['Change autopilot’s settings in {0}', '更改 {0} 的 autopilot 设置'],
   ['Consul’s defaults', 'Consul 的默认值'],
+  [
+    'prometheus is not used: Consul {0} does not support it and would not start with it',
+    '没有使用 prometheus：Consul {0} 不支持它，带上它就无法启动',
+  ],
 ];

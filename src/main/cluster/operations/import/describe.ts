@@ -40,6 +40,8 @@ export interface Described {
   readonly httpApi?: string;
   /** Whether others than the host itself can reach its HTTP API. */
   readonly exposed: boolean;
+  /** Whether it serves metrics for Prometheus; absent if it does not answer. */
+  readonly prometheus?: boolean;
   /** Named volume or directory of the host that keeps its data; absent if the data is lost with the container. */
   readonly dataIn?: string;
 }
@@ -68,6 +70,7 @@ function told(found: Found, { self, setup, place, listens }: AgentAnswers): Desc
     advertise,
     ...(sameAddress(advertise, advertiseWan) ? {} : { advertiseWan }),
     ...httpApiOf(place),
+    prometheus: setup.prometheus,
     exposed:
       found.container.address === undefined
         ? (listens.length > 0 ? listens : http.map(({ address }) => address)).some(

@@ -63,6 +63,8 @@ export function documentOf(agents: readonly Described[]): string {
   });
   return serialiseTopology({
     ...base,
+    // One is enough: no agent that Raftyard re-creates may lose its metrics.
+    ...(agents.some(({ prometheus }) => prometheus) ? { prometheus: true } : {}),
     agentOptions: [...common],
     datacenters: groups.map((group, index) => datacenterOf(names[index] ?? '', group, common)),
   });

@@ -116,6 +116,16 @@ function apartNotes(agents: readonly Described[]): readonly Text[] {
     : [];
 }
 
+/** Returns a note if only some agents serve metrics for Prometheus: the document has one key for all. */
+function prometheusNotes(agents: readonly Described[]): readonly Text[] {
+  const without = agents.flatMap(({ name, prometheus }) => (prometheus === false ? name : []));
+  return without.length > 0 && agents.some(({ prometheus }) => prometheus)
+    ? [
+        msg`the document turns on metrics for Prometheus; these agents have none until they are re-created: ${without}`,
+      ]
+    : [];
+}
+
 /** Returns all notes, agent by agent, then those on the whole cluster. */
 export const notesOn = (agents: readonly Described[]): readonly Text[] => [
   ...agents.flatMap((described) => {
@@ -130,6 +140,7 @@ export const notesOn = (agents: readonly Described[]): readonly Text[] => [
     ];
   }),
   ...secureNotes(agents),
+  ...prometheusNotes(agents),
   ...missingNotes(agents),
   ...apartNotes(agents),
 ];

@@ -36,6 +36,7 @@ const UPKEEP = {
   clientsAtOnce: 'cluster.atOnce',
   serverRejoinAgeMax: 'cluster.rejoinAge',
   disableUpdateCheck: 'cluster.updateCheck',
+  prometheus: 'cluster.prometheus',
 } as const;
 
 /** Returns the value of a choice field, or its default if none is written. */
@@ -73,6 +74,7 @@ export function ClusterPanel() {
   const [data, dataWritten] = useChoice('data', ['volume', 'anonymous']);
   const multiplier = Number(asText(useWritten(['raftMultiplier'])) || '1');
   const quiet = useWritten(['disableUpdateCheck']) === true;
+  const scraped = useWritten(['prometheus']) === true;
   const image = useWritten(['image']);
   const daily = Number(asText(useWritten(['dailySnapshots'])) || '0');
   const token = useWritten(['snapshotToken']) === true;
@@ -248,6 +250,13 @@ export function ClusterPanel() {
             help={t('cluster.updateCheckHelp')}
             checked={quiet}
             onSwitch={(on) => write(['disableUpdateCheck'], on ? true : undefined)}
+          />
+          <SwitchField
+            path={['prometheus']}
+            label={t('cluster.prometheus')}
+            help={t('cluster.prometheusHelp')}
+            checked={scraped}
+            onSwitch={(on) => write(['prometheus'], on ? true : undefined)}
           />
         </Section>
       </Settings>

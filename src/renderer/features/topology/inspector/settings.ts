@@ -11,7 +11,7 @@ export const SECTIONS = {
   dns: ['dns'],
   data: ['data', 'dailySnapshots', 'snapshotDays', 'snapshotToken'],
   autopilot: ['autopilot'],
-  upkeep: ['clientsAtOnce', 'serverRejoinAgeMax', 'disableUpdateCheck'],
+  upkeep: ['clientsAtOnce', 'serverRejoinAgeMax', 'disableUpdateCheck', 'prometheus'],
 } as const;
 
 export type SectionName = keyof typeof SECTIONS;

@@ -1,0 +1,63 @@
+/** What Prometheus needs to scrape a secured cluster, and no export contains. */
+import { randomUUID } from 'node:crypto';
+import {
+  CA_CERTIFICATE,
+  PROMETHEUS_POLICY,
+  primaryDatacenter,
+  SCRAPE_FILES,
+} from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import type { ExportedFile } from '../../../shared/export/types.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ConsulApi } from '../../consul/client.js';
+import type { HostContext } from '../../host/with-host.js';
+import type { KeptSecrets } from '../secrets/change.js';
+import { accessorOf } from '../secrets/tokens.js';
+import { askManager } from '../sessions/manager.js';
+
+/** Consul keeps the token, under an accessor that follows from the cluster's ID: every computer gets the same one. */
+async function scrapeToken(api: ConsulApi, clusterId: string, renew: boolean): Promise<string> {
+  const { name, description } = PROMETHEUS_POLICY;
+  const accessor = accessorOf(clusterId, name);
+  await api.aclPutPolicy(PROMETHEUS_POLICY, (await api.aclPolicies())[name]);
+  const found = await api.aclToken(accessor);
+  if (found !== null && renew) await api.aclDeleteToken(accessor);
+  const kept = renew ? undefined : found?.secret;
+  const secret = kept ?? randomUUID();
+  await api.aclPutToken({ accessor, secret, description, policies: [name] }, kept !== undefined);
+  return secret;
+}
+
+/**
+ * Returns the CA's certificate and a token with `agent:read`, as far as the cluster has TLS and ACLs. Creates the token if there is none.
+ * @param renew revokes the present token first
+ * @throws RaftyardError usage if the cluster needs neither; secrets-needed, consul-api, and connection errors
+ */
+export async function scrapeCredentials(
+  topology: Topology,
+  context: HostContext,
+  secrets: KeptSecrets,
+  renew: boolean,
+): Promise<readonly ExportedFile[]> {
+  const { tls, acl } = topology.secure;
+  if (!tls && !acl)
+    throw new RaftyardError(
+      'usage',
+      msg`the document has neither secure.tls nor secure.acl: there is nothing to write`,
+    );
+  if (secrets == null || (tls && !secrets.has(CA_CERTIFICATE)))
+    throw new RaftyardError('secrets-needed', msg`this cluster has no keys yet`, {
+      hint: msg`Apply the document first, or restore its recovery kit.`,
+    });
+  const files = tls ? [{ path: SCRAPE_FILES.ca, mode: 0o644, content: secrets.value(CA_CERTIFICATE) }] : [];
+  if (!acl) return files;
+  const token = await askManager(
+    topology,
+    { datacenter: primaryDatacenter(topology) },
+    context,
+    secrets,
+    ({ api }) => scrapeToken(api, topology.id, renew),
+  );
+  return [...files, { path: SCRAPE_FILES.token, mode: 0o600, content: `${token}\n` }];
+}

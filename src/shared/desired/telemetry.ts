@@ -1,0 +1,42 @@
+/** Metrics in the format of Prometheus. Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/telemetry */
+import type { Topology } from '../topology/types.js';
+import { has } from '../versions/index.js';
+import type { AclPolicy } from './acl.js';
+import type { Settings } from './types.js';
+
+const TELEMETRY = {
+  // An agent drops a series that was not updated for this long, and an idle leader commits only once a minute.
+  prometheus_retention_time: '2m',
+  // Otherwise the names of gauges contain the host's name, and no query fits two agents.
+  disable_hostname: true,
+};
+
+/** The same settings for the classic style, which has no configuration file. */
+export const TELEMETRY_OPTION = `-hcl=telemetry { ${Object.entries(TELEMETRY)
+  .map(([key, value]) => `${key} = ${JSON.stringify(value)}`)
+  .join(', ')} }`;
+
+/** Returns whether a version of Consul has the format; an agent does not start with a key that it does not know. */
+export const hasPrometheus = (version: string | undefined): boolean =>
+  has(version, 'key', 'telemetry.prometheus_retention_time');
+
+/** Returns the settings for an agent's configuration file. Consul reads them only when it starts. */
+export const telemetrySettings = ({ prometheus }: Topology, version: string | undefined): Settings =>
+  prometheus === true && hasPrometheus(version) ? { telemetry: TELEMETRY } : {};
+
+/** Returns the options of an agent without a configuration file. */
+export const telemetryOptions = (
+  { prometheus, bootstrap }: Topology,
+  version: string | undefined,
+): readonly string[] =>
+  prometheus === true && hasPrometheus(version) && bootstrap === 'classic' ? [TELEMETRY_OPTION] : [];
+
+/** The least that reads metrics. Source: https://developer.hashicorp.com/consul/api-docs/agent#view-metrics */
+export const PROMETHEUS_POLICY: AclPolicy = {
+  name: 'raftyard-prometheus',
+  description: 'Raftyard: Prometheus scrapes the agents',
+  rules: 'agent_prefix "" { policy = "read" }',
+};
+
+/** Files that the exported configuration expects beside it, and that `raftyard secrets prometheus` writes. */
+export const SCRAPE_FILES = { token: 'consul-token', ca: 'consul-ca.pem' } as const;

@@ -1,0 +1,109 @@
+/** The format `prometheus`: scrape configuration, rules and a Grafana dashboard. It names the file of a token, and contains none. */
+import { hasPrometheus, SCRAPE_FILES } from '../../desired/index.js';
+import type { Topology } from '../../topology/types.js';
+import type { ExportInput } from '../nodes.js';
+import { code, page, plainText, shellBlock } from '../text.js';
+import type { ExportedFile } from '../types.js';
+import { yamlText } from '../yaml.js';
+import { DASHBOARD_FOLDER, DASHBOARD_PROVIDERS, DATA_SOURCES, dashboardOf } from './grafana.js';
+import { ruleFile } from './rules.js';
+import {
+  forwarderConfig,
+  jobOf,
+  needsToken,
+  RECEIVER,
+  RULES_FILE,
+  remoteAddress,
+  serverConfig,
+} from './scrape.js';
+
+function notServed({ topology, nodes }: ExportInput): string[] {
+  if (!nodes.every(({ version }) => hasPrometheus(version)))
+    return [
+      '**This version of Consul has no metrics for Prometheus.** 此版本的 Consul 不提供 Prometheus 指标。',
+    ];
+  if (topology.prometheus === true) return [];
+  return [
+    '**The agents do not serve these metrics yet.** Set `prometheus: true` in the document and apply it, which restarts them in turn. 请先在文档中设置 `prometheus: true` 并应用，agent 会依次重启。',
+  ];
+}
+
+function credentials(topology: Topology): string[] {
+  const { api, secure } = topology;
+  const token = needsToken(topology);
+  const files = [
+    ...(token ? [SCRAPE_FILES.token] : []),
+    ...(secure.tls && api === 'exposed' ? [SCRAPE_FILES.ca] : []),
+  ].map(code);
+  if (files.length === 0) return [];
+  return [
+    '## Credentials (凭据)',
+    `Not part of this export: ${files.join(', ')}. Each belongs beside every \`prometheus.yml\` that names it, readable by the user of Prometheus only. 这些文件不在导出内容中；请放在引用它的 \`prometheus.yml\` 旁边，并且只允许 Prometheus 的用户读取。`,
+    token && !secure.acl
+      ? 'Create a token with the rule `agent_prefix "" { policy = "read" }`. 请用这条规则创建令牌。'
+      : shellBlock(['raftyard secrets prometheus FILE --out credentials']),
+    ...(token && api === 'exposed' && !secure.tls
+      ? ['Without `secure.tls`, the token crosses the network in the clear. 未启用 TLS 时，令牌以明文传输。']
+      : []),
+  ];
+}
+
+const FORWARDING = [
+  '## Hosts whose API is on the loopback (API 只监听回环地址的主机)',
+  `No other machine can scrape these agents, and no port has to be opened for it: a Prometheus in agent mode on each host forwards the samples. Copy \`hosts/HOST/prometheus.yml\` there, replace ${code(RECEIVER)} in it with the address of your Prometheus server, and run:`,
+  `其他机器无法抓取这些 agent，也无需为此开放端口：由每台主机上以 agent 模式运行的 Prometheus 转发。请把该主机的文件复制过去，将其中的 ${code(RECEIVER)} 改为您的 Prometheus 服务器地址，然后运行：`,
+  shellBlock([
+    'prometheus --agent --config.file=prometheus.yml --web.listen-address=127.0.0.1:9091',
+    '# Prometheus 2: --enable-feature=agent instead of --agent',
+  ]),
+  'The server accepts samples from everyone who reaches it: protect it with a firewall or `--web.config.file`. 服务器会接收任何来源的样本，请用防火墙或 `--web.config.file` 加以保护。',
+];
+
+function readme(input: ExportInput, forwards: boolean): string {
+  const { topology, nodes } = input;
+  const rows = nodes.map((node) => {
+    const address = remoteAddress(topology, node);
+    return `| ${plainText(node.host)} | ${plainText(node.node)} | ${address === undefined ? 'on its own host' : `at ${code(address)}`} |`;
+  });
+  return page([
+    `# ${plainText(topology.name)}: Prometheus and Grafana`,
+    ...notServed(input),
+    ['| host | node | scraped |', '|---|---|---|', ...rows].join('\n'),
+    'Export again when nodes are added or removed. 增删节点后请重新导出。',
+    ...credentials(topology),
+    '## Prometheus',
+    `Run it in this folder, or add the entries of \`prometheus.yml\` to your own. ${code(RULES_FILE)} has the alerts, and series that the dashboard needs. Notifications need an Alertmanager of yours.`,
+    '在此目录中运行，或把 `prometheus.yml` 的条目并入您现有的配置。规则文件包含告警和仪表板所需的序列；发送通知需要您自己的 Alertmanager。',
+    shellBlock([
+      `prometheus --config.file=prometheus.yml${forwards ? ' --web.enable-remote-write-receiver' : ''}`,
+    ]),
+    ...(forwards ? FORWARDING : []),
+    '## Grafana',
+    'Import the file in `grafana/dashboards`, or provision it and restart Grafana. The data source expects Prometheus on the same machine. 可以直接导入仪表板文件，也可以按下面的方式预置后重启 Grafana；数据源默认 Prometheus 在同一台机器上。',
+    shellBlock([
+      'cp -r grafana/provisioning /etc/grafana/',
+      `install -D -m 0644 -t ${DASHBOARD_FOLDER} grafana/dashboards/*.json`,
+    ]),
+  ]);
+}
+
+/** Returns the files for a Prometheus server, for the hosts that it cannot scrape, and for Grafana. */
+export function prometheusFiles(input: ExportInput): ExportedFile[] {
+  const { topology, nodes } = input;
+  const local = nodes.filter((node) => remoteAddress(topology, node) === undefined);
+  const file = (path: string, content: string): ExportedFile => ({ path, mode: 0o644, content });
+  const yaml = (path: string, value: object, bare = false): ExportedFile =>
+    file(
+      path,
+      yamlText(value, { comment: `Written by Raftyard for ${topology.name}; see README.md.`, bare }),
+    );
+  return [
+    file('README.md', readme(input, local.length > 0)),
+    yaml('prometheus.yml', serverConfig(input)),
+    yaml(RULES_FILE, ruleFile(input), true),
+    ...local.map((node) => yaml(`hosts/${node.host}/prometheus.yml`, forwarderConfig(topology, node))),
+    file(`grafana/dashboards/${jobOf(topology)}.json`, `${JSON.stringify(dashboardOf(topology), null, 2)}\n`),
+    yaml('grafana/provisioning/dashboards/consul.yml', DASHBOARD_PROVIDERS),
+    yaml('grafana/provisioning/datasources/consul.yml', DATA_SOURCES),
+  ];
+}

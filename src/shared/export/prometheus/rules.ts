@@ -1,0 +1,132 @@
+/**
+ * Queries, recording rules and alerts. They use only series that Consul 1.8 and 1.21 both have, so that an export outlasts an upgrade.
+ * Source: https://developer.hashicorp.com/consul/docs/reference/agent/telemetry
+ */
+import type { ExportInput } from '../nodes.js';
+import { INTERVAL, jobOf, labelsOf } from './scrape.js';
+
+const selectors = (job: string) => ({
+  all: `{job=${JSON.stringify(job)}}`,
+  servers: `{job=${JSON.stringify(job)},role="server"}`,
+});
+
+/** Returns the queries that alerts and dashboard share. */
+export function queriesOf(job: string) {
+  const { all, servers } = selectors(job);
+  // Depending on the version, followers report nothing, NaN, or what they knew when they led.
+  const ofLeader = (query: string): string => `(${query} and consul:leader${all} == 1)`;
+  // Consul's own quantiles cover ten seconds, and are NaN when nothing happened in them.
+  const mean = (timer: string, range: string): string =>
+    `rate(${timer}_sum${servers}[${range}]) / (rate(${timer}_count${servers}[${range}]) > 0)`;
+  return {
+    up: `consul:up${all}`,
+    agents: `sum by (dc, role) (consul:up${all})`,
+    leaders: `sum by (job, dc) (consul:leader${all})`,
+    leadersLost: `sum by (job, dc) (resets(consul:leader${all}[15m]))`,
+    healthy: ofLeader(`consul_autopilot_healthy${servers}`),
+    tolerance: ofLeader(`consul_autopilot_failure_tolerance${servers}`),
+    commit: mean('consul_raft_commitTime', '3m'),
+    contact: mean('consul_raft_leader_lastContact', '1m'),
+    applied: `consul_raft_applied_index${servers}`,
+    received: `rate(consul_rpc_request${servers}[1m])`,
+    sent: `rate(consul_client_rpc${all}[1m])`,
+    memory: `consul_runtime_alloc_bytes${all}`,
+    files: `process_open_fds${all} / process_max_fds${all}`,
+  };
+}
+
+function recordingRules({ topology, nodes }: ExportInput): object[] {
+  const job = jobOf(topology);
+  const { all, servers } = selectors(job);
+  const up = `consul:up${servers}`;
+  return [
+    // A host that is down forwards nothing, not even that it is down: only the document knows that it is missing.
+    ...nodes.map((node) => ({
+      record: 'consul:expected',
+      expr: 'vector(1)',
+      labels: { job, ...labelsOf(node) },
+    })),
+    { record: 'consul:up', expr: `last_over_time(up${all}[1m]) or 0 * consul:expected${all}` },
+    // Only a leader measures its contact with followers. A server without any leads while it runs.
+    {
+      record: 'consul:leader',
+      expr: `${up} * ((count by (dc) (${up}) == 1) * on (dc) group_right () ${up} or irate(consul_raft_leader_lastContact_count${servers}[1m]) > bool 0 or 0 * ${up})`,
+    },
+  ];
+}
+
+function alerts(job: string): object[] {
+  const query = queriesOf(job);
+  const [agent, dc] = ['{{ $labels.instance }}', '{{ $labels.dc }}'];
+  const rows = [
+    [
+      'ConsulNoLeader',
+      'critical',
+      '1m',
+      `${query.leaders} == 0`,
+      `No server of ${dc} is seen to lead. Without a leader, writes fail.`,
+    ],
+    [
+      'ConsulAgentDown',
+      'warning',
+      '2m',
+      `${query.up} == 0`,
+      `No metrics come from the {{ $labels.role }} ${agent}.`,
+    ],
+    [
+      'ConsulQuorumAtRisk',
+      'critical',
+      '5m',
+      `${query.tolerance} == 0 and on (dc) count by (dc) (consul:expected${selectors(job).servers}) > 2`,
+      `${dc} loses its quorum if one more server fails.`,
+    ],
+    [
+      'ConsulServerUnhealthy',
+      'warning',
+      '5m',
+      `${query.healthy} == 0`,
+      `Autopilot reports an unhealthy server in ${dc}.`,
+    ],
+    [
+      'ConsulLeaderFlapping',
+      'warning',
+      '1m',
+      `${query.leadersLost} > 2`,
+      `${dc} lost its leader more than twice in 15 minutes.`,
+    ],
+    [
+      'ConsulSlowFollowers',
+      'warning',
+      '5m',
+      `${query.contact} > 200`,
+      `The leader ${agent} hears late from its followers, which leads to elections.`,
+    ],
+    [
+      'ConsulSlowCommits',
+      'warning',
+      '10m',
+      `${query.commit} > 250`,
+      `Writes take ${agent} more than 250 ms. Look at the disks and network of the servers.`,
+    ],
+    [
+      'ConsulFileDescriptors',
+      'warning',
+      '5m',
+      `${query.files} > 0.8`,
+      `${agent} uses more than 80% of its file descriptors.`,
+    ],
+  ];
+  return rows.map(([alert, severity, lasting, expr, summary]) => ({
+    alert,
+    expr,
+    for: lasting,
+    labels: { severity },
+    annotations: { summary },
+  }));
+}
+
+/** Returns the rule file. One group, because its rules are evaluated in order and build on each other. */
+export function ruleFile(input: ExportInput): object {
+  const name = jobOf(input.topology);
+  return { groups: [{ name, interval: INTERVAL, rules: [...recordingRules(input), ...alerts(name)] }] };
+}

@@ -1,0 +1,86 @@
+/** `prometheus` in document, plan and export. A real Prometheus reads these files in tests/integration/prometheus.test.ts. */
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { desiredNodes } from '../../../src/shared/desired/index.js';
+import { exportTopology } from '../../../src/shared/export/index.js';
+import { changeCount, driftOf, planApply } from '../../../src/shared/plan/index.js';
+import { readTopology, serialiseTopology, WHOLLY_SECURED } from '../../../src/shared/topology/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { bareFacts, threeServers } from '../plan/fixture.js';
+import { applied, before, of } from '../plan/secured.js';
+
+const on = threeServers({ prometheus: true });
+const text = (change: Partial<Topology>, path: string): string =>
+  exportTopology({ ...on, ...change }, 'prometheus').find((file) => file.path === path)?.content ?? '';
+const job = (change: Partial<Topology>, folder = '') =>
+  parse(text(change, `${folder}prometheus.yml`))?.scrape_configs[0];
+
+it('is written and read', () => {
+  expect(readTopology(serialiseTopology(on)).topology?.prometheus).toBe(true);
+});
+
+it.each(['robust', 'classic'] as const)(
+  're-creates one server after the other, on and off: %s',
+  (bootstrap) => {
+    const both = [threeServers({ bootstrap }), { ...on, bootstrap }] as const;
+    for (const [was, now] of [both, [both[1], both[0]] as const]) {
+      const plan = planApply(now, applied(was));
+      const steps = of(plan, 'container-replace');
+      expect(
+        steps.map((step) => steps.filter(({ id }) => id !== step.id && before(plan, step).has(id)).length),
+      ).toEqual([0, 1, 2]);
+      const settled = planApply(now, applied(now));
+      expect(changeCount(settled)).toBe(0);
+      expect(driftOf(now, applied(was), plan)).not.toEqual(driftOf(now, applied(now), settled));
+    }
+  },
+);
+
+it.each([
+  ['1.0.7', false],
+  ['1.1.0', true],
+])('is given to Consul %s: %s', (version, given) => {
+  const topology = { ...on, image: `consul:${version}` };
+  expect(JSON.stringify(desiredNodes(topology)).includes('telemetry')).toBe(given);
+  expect(
+    planApply(topology, bareFacts(topology)).issues.some(({ code }) => code === 'prometheus-version'),
+  ).toBe(!given);
+});
+
+it('scrapes an API on the loopback from its own host, also with TLS', () => {
+  const change = { secure: WHOLLY_SECURED };
+  expect(job(change)).toBeUndefined();
+  expect(job(change, 'hosts/docker02/')).toMatchObject({
+    authorization: { credentials_file: 'consul-token' },
+    static_configs: [{ targets: ['127.0.0.1:8500'], labels: { instance: 'node2.dc1' } }],
+  });
+  expect(job(change, 'hosts/docker02/')).not.toHaveProperty('scheme');
+});
+
+it('scrapes an exposed API directly, and verifies its certificate', () => {
+  const hosts = on.hosts.map((host, index) => ({ ...host, advertise: `2001:db8::${index + 1}` }));
+  expect(job({ api: 'exposed', hosts }).static_configs[0].targets).toEqual(['[2001:db8::1]:8500']);
+  expect(job({ api: 'exposed' })).not.toHaveProperty('authorization');
+  expect(job({ api: 'exposed' }, 'hosts/docker01/')).toBeUndefined();
+  const { scheme, tls_config, static_configs } = job({ api: 'exposed', secure: WHOLLY_SECURED });
+  expect([scheme, tls_config, static_configs[0].targets]).toEqual([
+    'https',
+    { ca_file: 'consul-ca.pem' },
+    ['192.0.2.1:8501'],
+  ]);
+});
+
+it('follows an adopted agent to its own port, and asks for a token of its own', () => {
+  const hosts = on.hosts.map((host) => ({
+    ...host,
+    httpApi: '127.0.0.1:18500',
+    token: 'env:TOKEN' as const,
+  }));
+  expect(job({ hosts }, 'hosts/docker01/').static_configs[0].targets).toEqual(['127.0.0.1:18500']);
+  expect(text({ hosts }, 'README.md')).toContain('Create a token');
+});
+
+it('says so while the document has not turned the metrics on', () => {
+  expect(exportTopology(threeServers(), 'prometheus')[0]?.content).toContain('do not serve');
+  expect(text({}, 'README.md')).not.toContain('do not serve');
+});
