@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { type NodeFigures, SAMPLE_MS } from '../../shared/live/index.js';
+import type { Role } from '../../shared/topology/types.js';
 
 const value = z.union([z.number(), z.string().regex(/^-?\d+$/)]).transform(Number);
 const labels = z
@@ -40,7 +41,7 @@ export const metricsAnswer = z
 export type Metrics = z.output<typeof metricsAnswer>;
 
 /** Picks what the charts show. Names begin with a prefix that can be configured, and those of gauges may contain the host's name. */
-export function figuresOf({ gauges, counters, samples }: Metrics): NodeFigures {
+export function figuresOf({ gauges, counters, samples }: Metrics, role: Role): NodeFigures {
   const named = <T extends { readonly name: string }>(all: readonly T[], end: string): T[] =>
     all.filter(({ name }) => name.endsWith(`.${end}`));
   const level = (end: string): number | undefined => named(gauges, end).find((one) => one.value > 0)?.value;
@@ -51,7 +52,12 @@ export function figuresOf({ gauges, counters, samples }: Metrics): NodeFigures {
     commitMs: commit && commit.sum / commit.count,
     lastContactMs: timer('raft.leader.lastContact')?.max,
     appliedIndex: level('raft.applied_index'),
-    rpcPerS: named(counters, 'rpc.request').reduce((all, { sum }) => all + sum, 0) / (SAMPLE_MS / 1000),
+    rpcPerS:
+      named(counters, role === 'server' ? 'rpc.request' : 'client.rpc').reduce(
+        (all, { sum }) => all + sum,
+        0,
+      ) /
+      (SAMPLE_MS / 1000),
     memoryMiB: bytes && bytes / 2 ** 20,
   };
 }

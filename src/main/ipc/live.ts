@@ -36,6 +36,8 @@ export class LiveSession {
   #hidden = false;
   /** Incremented by every start and stop, so that a pending start can detect that it is obsolete. */
   #turn = 0;
+  /** Nodes that were chosen in the charts. */
+  readonly #sampled = new Set<string>();
   readonly #streams = new Map<string, AbortController>();
 
   constructor(cluster: ClusterOperations, tasks: Tasks, outbox: Outbox) {
@@ -67,18 +69,23 @@ export class LiveSession {
     this.#topology = topology;
     // Read for each query: the vault may be unlocked, and tokens created, during the watch.
     const asking = reading({ connector }, () => this.#secrets);
-    this.#watch = watchCluster(topology, asking, {
-      onSnapshot: (snapshot) => {
-        this.#outbox.send('live:snapshot', snapshot);
-        // Ask only once, and only if the cluster actually withholds data.
-        if (!this.#unlocking && snapshot.problems.some(({ code }) => code === 'token-needed')) {
-          this.#unlocking = true;
-          void this.#learn((of) => this.#cluster.secrets.forAsking(of));
-        }
+    this.#watch = watchCluster(
+      topology,
+      asking,
+      {
+        onSnapshot: (snapshot) => {
+          this.#outbox.send('live:snapshot', snapshot);
+          // Ask only once, and only if the cluster actually withholds data.
+          if (!this.#unlocking && snapshot.problems.some(({ code }) => code === 'token-needed')) {
+            this.#unlocking = true;
+            void this.#learn((of) => this.#cluster.secrets.forAsking(of));
+          }
+        },
+        onFigures: (figures) => this.#outbox.send('live:figures', figures),
+        onEvents: (events) => this.#outbox.send('live:events', events),
       },
-      onFigures: (figures) => this.#outbox.send('live:figures', figures),
-      onEvents: (events) => this.#outbox.send('live:events', events),
-    });
+      { sampled: this.#sampled },
+    );
     if (this.#hidden) this.#watch.pause();
   }
 
@@ -117,6 +124,10 @@ export class LiveSession {
     return {
       'live:start': async ({ text }) => {
         await this.start(text);
+        return undefined;
+      },
+      'live:sample': ({ node }) => {
+        this.#sampled.add(node);
         return undefined;
       },
       'live:stop': async () => {

@@ -326,6 +326,8 @@ export const channels = {
 
   /** One watch per window; a second one replaces the first. */
   'live:start': ask(z.strictObject({ text: documentText })),
+  /** Includes a node in `live:figures` from now on. */
+  'live:sample': ask(z.strictObject({ node: name })),
   'live:stop': ask(nothing),
   'live:operate': ask(
     z.strictObject({

@@ -6,6 +6,10 @@ export const SAMPLE_MS = 10_000;
 const KEPT_MS = 60 * 60_000;
 
 export const OF_NODES = ['commitMs', 'lastContactMs', 'appliedIndex', 'rpcPerS', 'memoryMiB'] as const;
+/** Clients take no part in Raft. */
+export const OF_CLIENTS = ['rpcPerS', 'memoryMiB'] as const;
+/** Clients of a datacenter that are sampled without being chosen. */
+export const SAMPLED_CLIENTS = 7;
 export const OF_DATACENTERS = ['leaderChanges', 'members', 'checks'] as const;
 export type Chart = (typeof OF_NODES | typeof OF_DATACENTERS)[number];
 

@@ -385,7 +385,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     };
     // One recording is of the first moment of an agent.
     if (sample !== null && Gauges.length > 0)
-      expect(Math.min(...Object.values(figuresOf(sample)).map(Number))).toBeGreaterThan(0);
+      expect(Math.min(...Object.values(figuresOf(sample, 'server')).map(Number))).toBeGreaterThan(0);
     expect(sample?.gauges.map(({ name, value }) => [name, value])).toEqual(
       Gauges.map(({ Name, Value }) => [Name, Value]),
     );

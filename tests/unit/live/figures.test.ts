@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
+import { sampledNodes } from '../../../src/main/cluster/watch/figures.js';
+import { figuresOf } from '../../../src/main/consul/metrics.js';
 import { columnsOf, type LiveEvent, type Sample, withSamples } from '../../../src/shared/live/index.js';
+import { threeServers } from '../plan/fixture.js';
 import { healthy, snapshotOf } from './fixture.js';
 
 const well = snapshotOf(healthy());
@@ -20,4 +23,30 @@ it('counts an election once, and draws nothing while no server answers or none i
 
 it('keeps an hour', () => {
   expect(sampled(0, 10, 3605).map(({ at }) => at / 1000)).toEqual([10, 3605]);
+});
+
+it('samples all servers, seven clients, and those that were chosen', () => {
+  const nodes = Array.from({ length: 20 }, (_, n) => ({
+    name: `${n}`,
+    host: `${n}`,
+    role: n < 19 ? ('client' as const) : ('server' as const),
+    bootstrap: false,
+    container: 'consul',
+    agentOptions: [],
+  }));
+  const topology = threeServers({ datacenters: [{ name: 'dc1', nodes }] });
+  expect(sampledNodes(topology, new Set(['12', 'gone'])).map(({ name }) => Number(name))).toEqual([
+    19, 0, 1, 2, 3, 4, 5, 6, 12,
+  ]);
+});
+
+it('counts the requests that a server receives, and those that a client sends', () => {
+  const counter = (name: string, sum: number) => ({ name, sum, count: sum, min: 1, max: 1, labels: {} });
+  const metrics = {
+    at: '',
+    gauges: [],
+    samples: [],
+    counters: [counter('consul.rpc.request', 50), counter('consul.client.rpc', 20)],
+  };
+  expect([figuresOf(metrics, 'server').rpcPerS, figuresOf(metrics, 'client').rpcPerS]).toEqual([5, 2]);
 });

@@ -16,9 +16,9 @@ import type { HostConnector } from '../../host/types.js';
 import { plannedOf } from '../sessions/servers.js';
 import { containerPoller } from './containers.js';
 import { DatacenterWatch } from './datacenter.js';
+import { figuresPoller, sampledNodes } from './figures.js';
 import { HostLink } from './link.js';
 import type { Poller } from './poller.js';
-import { figuresPoller } from './server.js';
 import { signsPoller } from './signs.js';
 import { Snapshots, type WatchHandlers } from './snapshots.js';
 import { wanPoller } from './wan.js';
@@ -32,6 +32,8 @@ export interface WatchContext {
 }
 
 export interface WatchOptions {
+  /** Further clients whose metrics are read; it may grow during the watch. */
+  readonly sampled?: ReadonlySet<string>;
   /** Called before each request, with the host's name. */
   readonly onRequest?: (host: string) => void;
 }
@@ -117,10 +119,7 @@ class Watch implements ClusterWatch {
     });
     this.#figures =
       handlers.onFigures &&
-      figuresPoller(
-        this.#datacenters.flatMap(({ servers }) => servers),
-        handlers.onFigures,
-      );
+      figuresPoller(() => sampledNodes(topology, options.sampled), this.#links, handlers.onFigures);
     this.#wan = wanPoller({
       readers,
       update: (change) => this.#replace({ ...this.#seen, ...change }),

@@ -2,18 +2,9 @@
 
 import type { X509Certificate } from 'node:crypto';
 import { toEnvelope } from '../../../shared/errors.js';
-import {
-  type NodeFigures,
-  reuse,
-  SAMPLE_MS,
-  type ServerView,
-  sawLeader,
-  sawMembers,
-  sawSilence,
-} from '../../../shared/live/index.js';
+import { reuse, type ServerView, sawLeader, sawMembers, sawSilence } from '../../../shared/live/index.js';
 import { has } from '../../../shared/versions/index.js';
 import type { Member, RaftConfiguration } from '../../consul/client.js';
-import { figuresOf } from '../../consul/metrics.js';
 import { presentedCertificate, securityOf } from '../../consul/security.js';
 import { toMember, toRaft } from '../sessions/answers.js';
 import type { HostLink } from './link.js';
@@ -179,24 +170,3 @@ export class ServerWatch {
     return STATS_MS;
   }
 }
-
-/** Reads the metrics of servers. A sample that fails is left out. */
-export const figuresPoller = (
-  servers: readonly WatchedServer[],
-  tell: (figures: (readonly [string, NodeFigures])[]) => void,
-): Poller =>
-  new Poller(
-    async (signal) => {
-      const read = await Promise.all(
-        servers.map(async ({ node, container, link }) => {
-          const metrics = await link
-            .ask(container, ANSWER_TIMEOUT_MS, signal, (api) => api.metrics())
-            .catch(() => null);
-          return metrics === null ? [] : [[node, figuresOf(metrics)] as const];
-        }),
-      );
-      if (!signal.aborted) tell(read.flat());
-      return SAMPLE_MS;
-    },
-    { longestBackoffMs: SAMPLE_MS },
-  );

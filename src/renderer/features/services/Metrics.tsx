@@ -1,10 +1,12 @@
 /** Charts of the last hour, each with what it means and when to worry. */
 
-import { Button, SegmentedControl, useComputedColorScheme } from '@mantine/core';
+import { Button, Select, useComputedColorScheme } from '@mantine/core';
 import { useElementSize } from '@mantine/hooks';
 import { useEffect, useMemo, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import UPlot from 'uplot';
+import { tellError } from '../../commands/notify.js';
+import { call } from '../../lib/ipc.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
 import 'uplot/dist/uPlot.min.css';
@@ -13,6 +15,7 @@ import {
   columnsOf,
   type LiveDatacenter,
   type LiveSnapshot,
+  OF_CLIENTS,
   OF_DATACENTERS,
   OF_NODES,
   type Sample,
@@ -23,7 +26,9 @@ import styles from './services.module.css';
 
 const HEIGHT = 150;
 const LEAST_S = 120;
-const SERVER_COLOURS = ['accent', 'development', 'flag', 'own', 'link', 'text', 'bad'];
+/** Choices beside the nodes, whose names contain no spaces. */
+const [SERVERS, CLIENTS] = [' servers', ' clients'];
+const NODE_COLOURS = ['accent', 'development', 'flag', 'own', 'link', 'text', 'bad'];
 const STATES = {
   leaderChanges: [['elections', 'leader']],
   members: [
@@ -70,38 +75,59 @@ export function Metrics({ snapshot }: { readonly snapshot: LiveSnapshot }) {
 function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: LiveDatacenter }) {
   const { t } = useTranslation('metrics');
   const all = useLive((state) => state.samples);
-  const [only, setOnly] = useState('');
+  const [choice, setChoice] = useState(SERVERS);
   const samples = useMemo(() => all.filter(({ datacenter }) => datacenter === name), [all, name]);
-  // As one text: snapshots come often, and the charts are drawn anew only for other servers.
-  const servers = nodes
-    .flatMap((node) => (node.role === 'server' && node.inTopology ? node.name : []))
-    .join();
+  const named = (role: 'server' | 'client'): string[] =>
+    nodes.flatMap((node) => (node.role === role && node.inTopology ? node.name : []));
+  const [servers, clients] = [named('server'), named('client')];
+  const sampled = useMemo(
+    () => new Set(samples.flatMap(({ lines }) => [...(lines.get('memoryMiB')?.keys() ?? [])])),
+    [samples],
+  );
+  const together = clients.filter((client) => sampled.has(client));
+  const ofClients = choice === CLIENTS || clients.includes(choice);
+  // As one text: snapshots come often, and the charts are drawn anew only for other nodes.
+  const shown = choice === SERVERS ? servers.join() : choice === CLIENTS ? together.join() : choice;
+  const choose = (value: string | null): void => {
+    setChoice(value ?? SERVERS);
+    if (value !== null && clients.includes(value)) call('live:sample', { node: value }).catch(tellError);
+  };
   const charts = useMemo(() => {
-    const lines = servers
-      .split(',')
-      .map((server, index) => ({ name: server, label: server, colour: SERVER_COLOURS[index] ?? 'muted' }));
+    const lines = (shown === '' ? [] : shown.split(',')).map((node, index) => ({
+      name: node,
+      label: node,
+      colour: NODE_COLOURS[index] ?? 'muted',
+    }));
     return [
-      ...OF_NODES.map((chart) => ({
-        chart,
-        lines: lines.filter((line) => only === '' || line.name === only),
-      })),
+      ...(ofClients ? OF_CLIENTS : OF_NODES).map((chart) => ({ chart, lines })),
       ...OF_DATACENTERS.map((chart) => ({
         chart,
         lines: STATES[chart].map(([state, colour]) => ({ name: state, label: t(state), colour })),
       })),
     ];
-  }, [servers, only, t]);
+  }, [shown, ofClients, t]);
   return (
     <section className={styles.raft} aria-label={name}>
       <div className={styles.chartsHead}>
         <h2>{name}</h2>
-        <SegmentedControl
+        <Select
           size="xs"
-          aria-label={t('servers')}
-          value={only}
-          onChange={setOnly}
-          data={[{ value: '', label: t('servers') }, ...servers.split(',')]}
+          searchable
+          limit={50}
+          allowDeselect={false}
+          aria-label={t('nodes')}
+          value={choice}
+          onChange={choose}
+          data={[
+            { value: SERVERS, label: t('servers') },
+            ...(clients.length === 0 ? [] : [{ value: CLIENTS, label: t('clients') }]),
+            ...servers,
+            ...clients,
+          ]}
         />
+        {choice === CLIENTS && together.length < clients.length && (
+          <span className="muted">{t('some', { shown: together.length, all: clients.length })}</span>
+        )}
       </div>
       <div className={styles.charts}>
         {charts.map((one) => (

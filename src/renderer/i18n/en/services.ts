@@ -178,6 +178,9 @@ export const metrics = {
   servers: 'All servers',
   prometheus: 'Keep them longer with Prometheus …',
   export: 'Export for Prometheus and Grafana …',
+  clients: 'Clients together',
+  nodes: 'Nodes in the charts',
+  some: '{{shown}} of {{all}}. Choose another client to sample it too.',
   elections: 'new leaders',
   alive: 'alive',
   failed: 'failed',
@@ -198,7 +201,7 @@ export const metrics = {
   },
   rpcPerS: {
     title: 'RPC requests a second',
-    text: 'What other agents ask of each server. A sudden rise is often a program that polls in a loop.',
+    text: 'What a server receives, or a client sends. A sudden rise is often a program that polls in a loop.',
   },
   memoryMiB: {
     title: 'Memory, MiB',

@@ -169,6 +169,9 @@ export const metrics = {
   servers: '全部 server',
   prometheus: '用 Prometheus 长期保存…',
   export: '导出 Prometheus 和 Grafana 配置…',
+  clients: '各 client 对比',
+  nodes: '图表中的节点',
+  some: '已显示 {{shown}} 个，共 {{all}} 个。选择其他 client 即可开始采样。',
   elections: '新 leader',
   alive: '存活',
   failed: '故障',
@@ -189,7 +192,7 @@ export const metrics = {
   },
   rpcPerS: {
     title: '每秒 RPC 请求数',
-    text: '其他 agent 发给各 server 的请求。突然升高往往是某个程序在循环轮询。',
+    text: 'server 收到的请求，或 client 发出的请求。突然升高往往是某个程序在循环轮询。',
   },
   memoryMiB: {
     title: '内存（MiB）',

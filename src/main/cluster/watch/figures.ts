@@ -1,0 +1,40 @@
+/** Samples the metrics of agents, for the charts. */
+import { type NodeFigures, SAMPLE_MS, SAMPLED_CLIENTS } from '../../../shared/live/index.js';
+import type { Node, Topology } from '../../../shared/topology/types.js';
+import { figuresOf } from '../../consul/metrics.js';
+import type { HostLink } from './link.js';
+import { Poller } from './poller.js';
+
+const TIMEOUT_MS = 4000;
+
+/** Returns the nodes to sample: all servers, the first clients of each datacenter, and the chosen ones. */
+export const sampledNodes = ({ datacenters }: Topology, chosen: ReadonlySet<string> = new Set()): Node[] =>
+  datacenters.flatMap(({ nodes }) => [
+    ...nodes.filter(({ role }) => role === 'server'),
+    ...nodes
+      .filter(({ role }) => role === 'client')
+      .filter(({ name }, index) => index < SAMPLED_CLIENTS || chosen.has(name)),
+  ]);
+
+/** Reads the metrics of nodes. A sample that fails is left out. @param links by host */
+export const figuresPoller = (
+  nodes: () => readonly Node[],
+  links: ReadonlyMap<string, HostLink>,
+  tell: (figures: (readonly [string, NodeFigures])[]) => void,
+): Poller =>
+  new Poller(
+    async (signal) => {
+      const read = await Promise.all(
+        nodes().map(async ({ name, host, container, role }) => {
+          const metrics = await links
+            .get(host)
+            ?.ask(container, TIMEOUT_MS, signal, (api) => api.metrics())
+            .catch(() => null);
+          return metrics == null ? [] : [[name, figuresOf(metrics, role)] as const];
+        }),
+      );
+      if (!signal.aborted) tell(read.flat());
+      return SAMPLE_MS;
+    },
+    { longestBackoffMs: SAMPLE_MS },
+  );

@@ -1,0 +1,39 @@
+/** The charts of a client, and the way from the charts to Prometheus. */
+import { expect } from 'vitest';
+import { readTopology, serialiseTopology } from '../../src/shared/topology/index.js';
+import { withClient } from '../integration/secured.js';
+import { more } from '../integration/steps.js';
+import { appOnRange } from './fixture.js';
+
+const LONG = { timeout: 120_000, interval: 500 };
+
+const it = appOnRange(async () => ({
+  change: (text: string) => {
+    const { topology } = readTopology(text);
+    return topology === undefined ? text : serialiseTopology(withClient(topology));
+  },
+}));
+
+more.describe('metrics', { timeout: 400_000 }, () => {
+  it('are charted for a client', async ({ page, plan, main, services }) => {
+    await plan.make();
+    await plan.apply();
+    await main.show('Services');
+    await services.tab('Metrics');
+    for (const name of ['node3', 'Clients together']) {
+      await page.getByRole('combobox', { name: 'Nodes in the charts' }).click();
+      await page.getByRole('option', { name }).click();
+      await expect.poll(() => page.getByTestId('chart-memoryMiB').textContent(), LONG).toMatch(/node3[1-9]/);
+      expect(await page.getByTestId('chart-commitMs').count()).toBe(0);
+    }
+  });
+
+  it('lead to the switch for Prometheus, and then to its export', async ({ page, main, services }) => {
+    await page.getByRole('button', { name: 'Keep them longer' }).click();
+    await page.getByRole('switch', { name: 'Metrics for Prometheus' }).press('Space');
+    await main.show('Services');
+    await services.tab('Metrics');
+    await page.getByRole('button', { name: 'Export for Prometheus' }).click();
+    await page.getByTestId('preview').getByText('consul-rules.yml').waitFor();
+  });
+});
