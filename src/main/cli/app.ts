@@ -67,13 +67,16 @@ export class App {
     this.#abort.abort(new RaftyardError('cancelled', msg`cancelled`));
   }
 
-  /** Writes a JSON result to standard output. */
-  result(value: unknown): void {
+  /**
+   * Writes a JSON result to standard output. `npm run json-schema` takes its schema from the type of the value at each call.
+   * @typeParam _Command the command's name, as in `result<'snapshot save'>(…)`
+   */
+  result<_Command extends string>(value: object): void {
     this.io.stdout.write(`${toJson(value, 2)}\n`);
   }
 
-  /** Writes a JSON event as one line. */
-  event(value: unknown): void {
+  /** Writes a JSON event as one line; its type is part of the schema in the same way. */
+  event<const Event extends { readonly type: string }>(value: Event): void {
     this.io.stdout.write(`${toJson(value)}\n`);
   }
 

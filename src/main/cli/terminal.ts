@@ -34,7 +34,8 @@ export function output(
       return stream.isTTY === true;
     },
     get columns() {
-      return stream.columns ?? 80;
+      // A terminal that was given no size reports 0.
+      return stream.columns || 80;
     },
   };
 }

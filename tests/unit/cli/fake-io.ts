@@ -3,6 +3,7 @@ import { run } from '../../../src/main/cli/run.js';
 import type { RangeServices, Services } from '../../../src/main/cli/services.js';
 import { ClusterOperations, type UseCases, useCases } from '../../../src/main/cluster/index.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
+import { checkJson } from '../../json-output.js';
 
 export interface FakeIo extends Io {
   readonly out: string[];
@@ -100,5 +101,6 @@ export async function raftyard(
   services = fakeServices(),
 ): Promise<Ran> {
   const code = await run(argv, io, services);
+  checkJson(argv, io.out.join(''));
   return { code, stdout: io.out.join(''), stderr: io.errors.join(''), io };
 }

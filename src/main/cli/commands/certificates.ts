@@ -27,7 +27,7 @@ export async function importOwnCa(app: App, file: string, options: CaOptions): P
     await readSmall(options.cert),
     await readSmall(options.key),
   ]);
-  if (app.json) app.result({ ca: options.cert, ends });
+  if (app.json) app.result<'secrets ca'>({ ca: options.cert, ends });
   else
     app.out.line(
       msg`${topology.name} uses this CA, which is valid until ${ends.slice(0, 10)}. Its key is in the vault.`,
@@ -52,7 +52,10 @@ export async function writeCertificates(
   );
   const written = await writeFolder(options.out, files, { force: options.force === true, zip: false });
   if (app.json) {
-    app.result({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
+    app.result<'secrets certificates'>({
+      ...written,
+      files: files.map(({ path, mode }) => ({ path, mode })),
+    });
     return EXIT.good;
   }
   for (const { path } of files) app.out.line(clean(`${options.out}/${path}`));

@@ -106,7 +106,7 @@ export async function doctor(app: App): Promise<number> {
   );
   app.signal.throwIfAborted();
   const findings = all.flat();
-  if (app.json) app.result(findings);
+  if (app.json) app.result<'doctor'>(findings);
   else
     for (const { state, message, hint } of app.style.say(findings)) {
       app.out.line(`${app.style(...STATES[state])} ${message}`);

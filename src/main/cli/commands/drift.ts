@@ -14,7 +14,7 @@ const CODES: Readonly<Record<Drift['state'], number>> = {
 export async function drift(app: App, file: string): Promise<number> {
   const topology = await loadTopology(file);
   const found = await (await app.cluster()).drift(topology, { signal: app.signal });
-  if (app.json) app.result(found);
+  if (app.json) app.result<'drift'>(found);
   else for (const line of driftLines(found, app.style)) app.out.line(line);
   return CODES[found.state];
 }

@@ -28,7 +28,7 @@ export async function exportFiles(app: App, file: string, options: ExportCommand
     zip: options.zip === true,
   });
   if (app.json) {
-    app.result({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
+    app.result<'export'>({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
     return EXIT.good;
   }
   for (const { path } of files) app.out.line(clean(`${options.out}/${path}`));

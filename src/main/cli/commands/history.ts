@@ -13,7 +13,7 @@ export async function history(app: App, file: string): Promise<number> {
   const topology = await loadTopology(file);
   const { runs, unread, rehearsals } = await (await app.cluster()).history(topology, app.signal);
   const { say } = app.style;
-  if (app.json) app.result({ runs, unread, rehearsals });
+  if (app.json) app.result<'history'>({ runs, unread, rehearsals });
   else if (runs.length === 0) app.tell(msg`Nothing is recorded of ${topology.name}.`);
   else {
     const rows = runs.map((run) => {

@@ -35,7 +35,7 @@ export async function importHosts(app: App, options: ImportCommandOptions): Prom
   if (options.out !== undefined) await writeNew(options.out, text, options.force === true);
   const end = errors.length === 0 ? EXIT.good : EXIT.invalid;
   if (app.json) {
-    app.result({
+    app.result<'import'>({
       ...(options.out === undefined ? { document: text } : { file: options.out }),
       notes,
       errors,

@@ -19,7 +19,7 @@ export async function lookup(
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
   const found = await cluster.lookUp(topology, name, { node, about: datacenter }, { signal: app.signal });
-  if (app.json) app.result(found);
+  if (app.json) app.result<'lookup'>(found);
   else for (const line of lookupLines(found, app.style)) app.out.line(line);
   const answered =
     found.dns.replies.some(({ answers }) => answers.length > 0) || found.http.answers.length > 0;

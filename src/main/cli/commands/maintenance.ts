@@ -51,7 +51,7 @@ export async function maintenance(app: App, file: string, options: MaintenanceOp
     }
   }
   const done = await cluster.setMaintenance(topology, { node, service, on, reason }, signal);
-  if (app.json) app.result({ node, on, ...(on ? { reason } : {}), ...done });
+  if (app.json) app.result<'maintenance'>({ node, on, ...(on ? { reason } : {}), ...done });
   else app.out.line(outcome(done.service === undefined ? node : msg`${done.service} on ${node}`, on, done));
   return EXIT.good;
 }

@@ -26,14 +26,14 @@ export async function pin(app: App, file: string, { remove }: PinOptions): Promi
     const plain = withoutDigest(image);
     const changed = plain !== image;
     if (changed) await writeImage(file, text, plain);
-    if (app.json) app.result({ image: plain, changed });
+    if (app.json) app.result<'pin'>({ image: plain, changed });
     else app.tell(changed ? msg`${plain} is no longer pinned.` : msg`${image} is not pinned.`);
     return EXIT.good;
   }
   const pinned = await (await app.cluster()).pin(topology, app.signal);
   const changed = pinned.image !== image;
   if (changed) await writeImage(file, text, pinned.image);
-  if (app.json) app.result({ ...pinned, changed });
+  if (app.json) app.result<'pin'>({ ...pinned, changed });
   else if (!changed) app.tell(msg`${image} is already pinned to its current digest.`);
   else
     app.tell(

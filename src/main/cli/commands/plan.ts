@@ -63,7 +63,7 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
   );
   const { changes, applicable, checks } = made;
   if (app.json) {
-    app.result({ changes, applicable, checks, plan: made.plan });
+    app.result<'plan'>({ changes, applicable, checks, plan: made.plan });
   } else {
     for (const line of checkLines(checks, app.style, options.verbose === true)) app.out.line(line);
     app.out.line();

@@ -83,7 +83,8 @@ export async function rangeUp(app: App, options: RangeUpCommandOptions): Promise
 export async function rangeStatus(app: App, options: RangeOptions): Promise<number> {
   const range = await (await app.services.range()).rangeStatus(options.name);
   const up = range !== null && isUp(range);
-  if (app.json) app.result(range === null ? { name: options.name, up, hosts: [] } : { ...range, up });
+  if (app.json)
+    app.result<'range status'>(range === null ? { name: options.name, up, hosts: [] } : { ...range, up });
   else if (range === null) app.out.line(msg`There is no practice range named ${options.name}.`);
   else for (const line of rangeLines(range, app.style)) app.out.line(line);
   return up ? EXIT.good : EXIT.failed;
@@ -115,7 +116,7 @@ export async function rangeTopology(app: App, options: RangeTopologyCommandOptio
   const given = Object.fromEntries(Object.entries(wanted).filter(([, value]) => value !== undefined));
   const text = (await app.services.range()).rangeTopology(name, given);
   if (out !== undefined) await writeNew(out, text, force === true);
-  if (app.json) app.result(out === undefined ? { document: text } : { file: out });
+  if (app.json) app.result<'range topology'>(out === undefined ? { document: text } : { file: out });
   else if (out === undefined) app.io.stdout.write(text);
   else app.out.line(msg`Wrote ${out}. Deploy the cluster with: raftyard apply ${out}`);
   return EXIT.good;

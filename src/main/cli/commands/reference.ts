@@ -1,6 +1,9 @@
 /** `raftyard completion` and `raftyard man`: both are made from the command tree, so they cannot fall behind it. */
+
 import type { Command, Help } from 'commander';
 import { msg } from '../../../shared/text/index.js';
+import type { App } from '../app.js';
+import { EXIT } from '../exit.js';
 import type { Style } from '../print/style.js';
 
 /** Each script asks `raftyard complete` for the words so far, and offers files where that has no answer. */
@@ -96,4 +99,20 @@ export function manual(program: Command, { say }: Style, exitCodes: string): str
     `.SH ${say(msg`EXIT STATUS`)}`,
     `${roff(exitCodes)}\n`,
   ].join('\n');
+}
+
+/** `raftyard completion SHELL` */
+export function completion(app: App, shell: keyof typeof COMPLETIONS): number {
+  const script: string = COMPLETIONS[shell];
+  if (app.json) app.result<'completion'>({ shell, script });
+  else app.io.stdout.write(script);
+  return EXIT.good;
+}
+
+/** `raftyard man` */
+export function man(app: App, program: Command, exitCodes: string): number {
+  const page = manual(program, app.style, exitCodes);
+  if (app.json) app.result<'man'>({ page });
+  else app.io.stdout.write(page);
+  return EXIT.good;
 }

@@ -61,7 +61,8 @@ export async function restoreSnapshot(
     });
     app.completing = false;
     const { before, found } = restored;
-    if (app.json) app.result({ before: before.path, tokens: restored.tokens, found });
+    // An event: those of the ACL reset may follow.
+    if (app.json) app.event({ type: 'restored', before: before.path, tokens: restored.tokens, found });
     else for (const line of restoredWords(planned, restored)) app.out.line(line);
     return restored.tokens;
   });

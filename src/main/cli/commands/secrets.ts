@@ -26,7 +26,7 @@ export async function exportKit(app: App, file: string, { out }: KitOptions): Pr
   const secrets = await access.forKit(topology);
   const count = Object.keys(secrets).length;
   await access.createKit(topology, out, secrets);
-  if (app.json) app.result({ kit: out, secrets: count });
+  if (app.json) app.result<'secrets kit'>({ kit: out, secrets: count });
   else
     app.out.line(
       msg`Saved ${secretsIn(count)} of ${topology.name} in ${out}. Keep the file on another computer, and its passphrase in a different place.`,
@@ -38,7 +38,7 @@ export async function exportKit(app: App, file: string, { out }: KitOptions): Pr
 export async function restoreKit(app: App, kit: string, options: RestoreOptions): Promise<number> {
   const { secrets } = await app.cluster();
   const count = await secrets.restore(kit, { force: options.force === true });
-  if (app.json) app.result({ vault: vaultPath(options), secrets: count });
+  if (app.json) app.result<'secrets restore'>({ vault: vaultPath(options), secrets: count });
   else app.out.line(msg`${secretsIn(count)} restored into ${vaultPath(options)}.`);
   return EXIT.good;
 }
@@ -53,7 +53,8 @@ export async function writeScrapeCredentials(
   const files = await (await app.cluster()).scrapeCredentials(topology, renew, app.signal);
   // The file of a revoked token is not worth keeping.
   const written = await writeFolder(out, files, { force: force || renew, zip: false });
-  if (app.json) app.result({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
+  if (app.json)
+    app.result<'secrets prometheus'>({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
   else for (const { path } of files) app.out.foreign(`${out}/${path}`);
   app.tell(msg`Move these files beside each prometheus.yml that names them.`);
   return EXIT.good;

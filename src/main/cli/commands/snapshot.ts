@@ -74,7 +74,7 @@ export async function uploadSnapshot(
   const access = accessTo(app, bucket);
   const topology = await loadTopology(file);
   const uploaded = await (await app.cluster()).snapshots.upload(topology, wanted, access, app.signal);
-  if (app.json) app.result({ uploaded });
+  if (app.json) app.result<'snapshot upload'>({ uploaded });
   else app.out.line(uploaded);
   return EXIT.good;
 }
@@ -97,7 +97,7 @@ export async function saveSnapshot(app: App, file: string, options: SaveOptions)
   const saved = await snapshots.save(topology, wish, app.signal);
   const uploaded = access && (await snapshots.upload(topology, saved.path, access, app.signal));
   const deleted = keep === undefined ? [] : await pruneSnapshots(topology.id, saved.datacenter, keep);
-  if (app.json) app.result({ ...saved, uploaded, deleted });
+  if (app.json) app.result<'snapshot save'>({ ...saved, uploaded, deleted });
   else {
     const size = sizeText(saved.size);
     app.out.line(msg`Saved ${saved.datacenter} of ${topology.name}, ${size}, index ${saved.index}:`);
@@ -117,7 +117,7 @@ export async function listOfSnapshots(app: App, file: string, { bucket }: Downlo
   const topology = await loadTopology(file);
   if (bucket !== undefined) {
     const names = await (await app.cluster()).snapshots.inBucket(topology, accessTo(app, bucket), app.signal);
-    if (app.json) app.result(names.map((name) => ({ name })));
+    if (app.json) app.result<'snapshot list'>(names.map((name) => ({ name })));
     else for (const name of names) app.out.line(name);
     if (names.length === 0) app.tell(msg`There is no snapshot of ${topology.name}.`);
     return EXIT.good;
@@ -125,7 +125,7 @@ export async function listOfSnapshots(app: App, file: string, { bucket }: Downlo
   const { snapshots: all, unread } = await (await app.cluster()).snapshots.find(topology, app.signal);
   if (unread.length > 0) app.note(msg`These hosts could not be asked for snapshots: ${unread}.`);
   if (app.json) {
-    app.result(all);
+    app.result<'snapshot list'>(all);
     return EXIT.good;
   }
   const now = Date.now();
@@ -162,7 +162,7 @@ export async function downloadSnapshot(
   const saved = await (bucket === undefined
     ? snapshots.download(topology, wanted, wish, app.signal)
     : snapshots.fromBucket(topology, wanted, { ...wish, access: accessTo(app, bucket) }, app.signal));
-  if (app.json) app.result(saved);
+  if (app.json) app.result<'snapshot download'>(saved);
   else {
     app.out.line(saved.path);
     if (encrypt !== true) app.tell(KEEP_SAFE);
@@ -185,7 +185,7 @@ export async function inspectSnapshot(app: App, wanted: string, { of }: WhereOpt
     }),
   );
   if (app.json) {
-    app.result({ path, ...record, kit, ...content });
+    app.result<'snapshot inspect'>({ path, ...record, kit, ...content });
     return EXIT.good;
   }
   const { say } = app.style;
@@ -240,7 +240,7 @@ export async function verifySnapshots(
     if (result.good) app.out.line(msg`${one} is good: index ${result.index}`);
     else app.err.line(`${app.errStyle('red', msg`error:`)} ${app.errStyle.say(result.error.message)}`);
   }
-  if (app.json) app.result(results);
+  if (app.json) app.result<'snapshot verify'>(results);
   return results.every(({ good }) => good) ? EXIT.good : EXIT.failed;
 }
 
@@ -261,7 +261,7 @@ export async function deleteSnapshots(
       throw declined();
   }
   for (const path of paths) await snapshots.delete(path, topology, app.signal);
-  if (app.json) app.result({ deleted: paths });
+  if (app.json) app.result<'snapshot delete'>({ deleted: paths });
   else for (const path of paths) app.out.line(msg`Deleted ${path}`);
   return EXIT.good;
 }

@@ -12,7 +12,7 @@ export interface StatusOptions extends VaultOptions {
 export async function status(app: App, file: string, { detailedExitcode }: StatusOptions): Promise<number> {
   const topology = await loadTopology(file);
   const found = await (await app.cluster()).status(topology, app.signal);
-  if (app.json) app.result(found);
+  if (app.json) app.result<'status'>(found);
   else for (const line of statusLines(found, app.style)) app.out.line(line);
   if (!found.healthy) return EXIT.failed;
   return detailedExitcode === true && found.warnings.length > 0 ? EXIT.changes : EXIT.good;

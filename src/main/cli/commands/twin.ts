@@ -113,7 +113,7 @@ export async function rehearsePlan(
 /** `raftyard range tidy` */
 export async function tidy(app: App): Promise<number> {
   const removed = await removeLeftovers((await app.services.range()).rangeDown);
-  if (app.json) app.result({ removed });
+  if (app.json) app.result<'range tidy'>({ removed });
   else if (removed.length === 0) app.out.line(msg`No practice hosts were left behind.`);
   else for (const name of removed) app.out.line(msg`The practice range ${name} is removed.`);
   return EXIT.good;

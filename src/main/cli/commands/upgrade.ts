@@ -68,7 +68,7 @@ export async function upgrade(app: App, file: string, options: UpgradeOptions): 
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
   const way = await cluster.upgradeWay(topology, options.to, app.signal);
-  if (app.json && only) app.result(way);
+  if (app.json && only) app.result<'upgrade'>(way);
   else if (app.json) app.event({ type: 'upgrade', way });
   else for (const line of wayLines(way, topology.name, app.style)) app.out.line(line);
   refuseKept(way);

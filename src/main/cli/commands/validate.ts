@@ -13,7 +13,7 @@ export async function validate(app: App, file: string): Promise<number> {
   const warnings = findings.length - errors;
   const valid = topology !== undefined;
   if (app.json) {
-    app.result({ file, valid, errors, warnings, findings });
+    app.result<'validate'>({ file, valid, errors, warnings, findings });
   } else {
     for (const finding of findings) app.out.line(findingLine(file, finding, app.style));
     const verdict = valid ? app.style('green', msg`valid`) : app.style('red', msg`not valid`);

@@ -5,7 +5,7 @@ import { msg } from '../../../shared/text/index.js';
 import type { ExportCommandOptions } from '../commands/export.js';
 import type { FetchImageCommandOptions } from '../commands/fetch-image.js';
 import type { PinOptions } from '../commands/pin.js';
-import { type Act, FORCE, JSON_OPTION } from './options.js';
+import { type Act, FORCE, JSON_LINES, JSON_OPTION } from './options.js';
 
 /** Adds the commands to the program. */
 export function addDocumentCommands(program: Command, act: Act): void {
@@ -56,7 +56,7 @@ export function addImageCommands(program: Command, act: Act): void {
       process.arch === 'x64' ? 'amd64' : process.arch,
     )
     .option(...FORCE)
-    .option(...JSON_OPTION)
+    .option(...JSON_LINES)
     .action((file: string, options: FetchImageCommandOptions) =>
       act(options, async (app) =>
         (await import('../commands/fetch-image.js')).fetchImageFile(app, file, options),

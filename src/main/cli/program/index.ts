@@ -5,7 +5,7 @@ import type { App, CommonOptions } from '../app.js';
 import { helpIn } from '../help.js';
 import type { Io } from '../io.js';
 import { LANGUAGES } from '../language.js';
-import type { Style } from '../print/style.js';
+import { type Style, wrap } from '../print/style.js';
 import { addClusterCommands } from './cluster.js';
 import { addDocumentCommands, addImageCommands } from './document.js';
 import { addLiveCommands } from './live.js';
@@ -18,7 +18,7 @@ import { addUpkeepCommands } from './upkeep.js';
 /** Runs the selected command. */
 export type Perform = (options: CommonOptions, work: (app: App) => Promise<number>) => Promise<void>;
 
-const EXIT_CODES = msg`Exit codes: 0 good, 1 failed or partly failed, 64 wrong usage, 65 invalid topology, 130 cancelled.`;
+const EXIT_CODES = msg`Exit codes: 0 good, 1 failed or partly failed, 2 changes or warnings (drift, --detailed-exitcode), 64 wrong usage, 65 invalid topology, 130 cancelled.`;
 
 /** Adds the commands that concern this computer, and no cluster. */
 function addComputerCommands(program: Command, act: Act, { stdout }: Io, style: Style): void {
@@ -34,7 +34,10 @@ function addComputerCommands(program: Command, act: Act, { stdout }: Io, style: 
     .command('completion')
     .description(msg`print the script that completes commands and options in a shell`.template)
     .addArgument(new Argument('<shell>', 'bash, zsh, fish').choices(['bash', 'zsh', 'fish']))
-    .action(async (shell: 'bash' | 'zsh' | 'fish') => stdout.write((await reference()).COMPLETIONS[shell]));
+    .option(...JSON_OPTION)
+    .action((shell: 'bash' | 'zsh' | 'fish', options: object) =>
+      act(options, async (app) => (await reference()).completion(app, shell)),
+    );
   program
     .command('complete', { hidden: true })
     .argument('[words...]')
@@ -44,7 +47,10 @@ function addComputerCommands(program: Command, act: Act, { stdout }: Io, style: 
   program
     .command('man')
     .description(msg`print the manual page`.template)
-    .action(async () => stdout.write((await reference()).manual(program, style, style.say(EXIT_CODES))));
+    .option(...JSON_OPTION)
+    .action((options: object) =>
+      act(options, async (app) => (await reference()).man(app, program, style.say(EXIT_CODES))),
+    );
 }
 
 /** Returns the command tree; parsing calls `perform`. Parse errors are thrown (exitOverride). */
@@ -97,7 +103,7 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
     })
     .configureHelp(helpIn(style))
     .showSuggestionAfterError()
-    .addHelpText('after', `\n${style.say(EXIT_CODES)}`);
+    .addHelpText('after', () => `\n${wrap(style.say(EXIT_CODES), io.stdout.columns)}`);
   const act: Act = (options, work) => perform({ ...program.opts<CommonOptions>(), ...options }, work);
   addDocumentCommands(program, act);
   addImageCommands(program, act);

@@ -113,7 +113,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
       msg`name of the cluster, to confirm without a terminal; there is no --yes`.template,
     )
     .option(...BREAK_LOCK)
-    .option(...JSON_OPTION)
+    .option(...JSON_LINES)
     .action((file: string, wanted: string, options: RestoreSnapshotOptions) =>
       act(options, async (app) =>
         (await import('../commands/restore.js')).restoreSnapshot(app, file, wanted, options),

@@ -14,10 +14,6 @@ export const commandHelp: Sentences = [
   ['show help', '显示帮助'],
   ['show help of a command', '显示某个命令的帮助'],
   [
-    'Exit codes: 0 good, 1 failed or partly failed, 64 wrong usage, 65 invalid topology, 130 cancelled.',
-    '退出码：0 成功，1 失败或部分失败，64 用法错误，65 拓扑无效，130 已取消。',
-  ],
-  [
     'Deploys HashiCorp Consul clusters to Docker hosts over SSH, from one topology file.',
     '根据一个拓扑文件，通过 SSH 在 Docker 主机上部署 HashiCorp Consul 集群。',
   ],
@@ -244,4 +240,8 @@ export const commandHelp: Sentences = [
     '创建用于读取指标的令牌，并连同 CA 证书写入文件夹',
   ],
   ['revoke the present token, and overwrite its file', '吊销现有令牌，并覆盖其文件'],
+  [
+    'Exit codes: 0 good, 1 failed or partly failed, 2 changes or warnings (drift, --detailed-exitcode), 64 wrong usage, 65 invalid topology, 130 cancelled.',
+    '退出码：0 成功，1 失败或部分失败，2 有变更或警告（drift、--detailed-exitcode），64 用法错误，65 拓扑无效，130 已取消。',
+  ],
 ];
