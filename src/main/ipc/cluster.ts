@@ -65,9 +65,9 @@ export function clusterHandlers(cluster: ClusterOperations, tasks: Tasks, dialog
     'cluster:upgrade': ({ task, text, version }) =>
       tasks.run(task, async (signal) => {
         const topology = topologyOf(text);
-        const way = await cluster.upgradeWay(topology, version, signal);
+        const way = await cluster.upgrades.way(topology, version, signal);
         refuseKept(way);
-        return { way, tasks: await cluster.upgradeTasks(topology, way, { signal }) };
+        return { way, tasks: await cluster.upgrades.tasks(topology, way, { signal }) };
       }),
     'cluster:rehearse': ({ task, plan: id, consul }) =>
       tasks.run(task, (signal) =>
@@ -89,16 +89,17 @@ export function clusterHandlers(cluster: ClusterOperations, tasks: Tasks, dialog
       const path = await dialogs.openArchive();
       return path === null ? null : { path };
     },
-    'cluster:pin': ({ task, text }) => tasks.run(task, (signal) => cluster.pin(topologyOf(text), signal)),
+    'cluster:pin': ({ task, text }) =>
+      tasks.run(task, (signal) => cluster.images.pin(topologyOf(text), signal)),
     'cluster:versions': ({ task, text, thorough }) =>
-      tasks.run(task, (signal) => cluster.versions(topologyOf(text), thorough === true, signal)),
+      tasks.run(task, (signal) => cluster.images.versions(topologyOf(text), thorough === true, signal)),
     'cluster:fetch-image': ({ task, plan: id }) =>
       tasks.run(task, async (signal) => {
         const { topology, facts } = heldPlan(id);
         const architecture = oneOf(architecturesOf(facts));
         const target = await imageFolder(join(raftyardHome(), 'images'), topology.image);
         const onNote = tasks.note(task);
-        return { path: await cluster.fetchImage(topology, { architecture, target, signal, onNote }) };
+        return { path: await cluster.images.fetch(topology, { architecture, target, signal, onNote }) };
       }),
   } satisfies SomeHandlers;
 }

@@ -73,7 +73,7 @@ it('finds no way for a cluster whose token stays locked: its agents would seem t
     secrets: { keyring: null, vault: fileURLToPath(import.meta.url), passphrase: async () => null },
   });
   const secured = { ...first, secure: { gossip: true, tls: true, acl: true } };
-  await expect(cluster.upgradeWay(secured, '1.12.9', new AbortController().signal)).rejects.toMatchObject({
+  await expect(cluster.upgrades.way(secured, '1.12.9', new AbortController().signal)).rejects.toMatchObject({
     code: 'cancelled',
   });
 });

@@ -24,7 +24,7 @@ export async function fetchImageFile(
     throw new RaftyardError('usage', msg`${out} already exists`, {
       hint: msg`Use --force to overwrite it.`,
     });
-  await (await app.cluster()).fetchImage(topology, {
+  await (await app.cluster()).images.fetch(topology, {
     architecture,
     target: () => out,
     replace: true,

@@ -30,7 +30,7 @@ export async function pin(app: App, file: string, { remove }: PinOptions): Promi
     else app.tell(changed ? msg`${plain} is no longer pinned.` : msg`${image} is not pinned.`);
     return EXIT.good;
   }
-  const pinned = await (await app.cluster()).pin(topology, app.signal);
+  const pinned = await (await app.cluster()).images.pin(topology, app.signal);
   const changed = pinned.image !== image;
   if (changed) await writeImage(file, text, pinned.image);
   if (app.json) app.result<'pin'>({ ...pinned, changed });

@@ -67,13 +67,13 @@ export async function upgrade(app: App, file: string, options: UpgradeOptions): 
   if (!only) app.needAnswer(options.yes, 'upgrade');
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
-  const way = await cluster.upgradeWay(topology, options.to, app.signal);
+  const way = await cluster.upgrades.way(topology, options.to, app.signal);
   if (app.json && only) app.result<'upgrade'>(way);
   else if (app.json) app.event({ type: 'upgrade', way });
   else for (const line of wayLines(way, topology.name, app.style)) app.out.line(line);
   refuseKept(way);
   if (only || way.stops.length === 0) return EXIT.good;
-  const tasks = await cluster.upgradeTasks(topology, way, {
+  const tasks = await cluster.upgrades.tasks(topology, way, {
     imageArchive: options.imageArchive,
     signal: app.signal,
   });
@@ -83,7 +83,7 @@ export async function upgrade(app: App, file: string, options: UpgradeOptions): 
     const code = await perform(app, file, task, hostsLeftOut(way), options);
     if (code !== EXIT.good) return code;
   }
-  await cluster.proveUpgraded(await loadTopology(file), options.to, app.signal);
+  await cluster.upgrades.prove(await loadTopology(file), options.to, app.signal);
   app.tell(msg`${topology.name} runs Consul ${options.to}, and ${file} says so.`);
   return EXIT.good;
 }

@@ -4,61 +4,43 @@
  */
 
 import type { AutopilotValues } from '../../../shared/consul/index.js';
-import { desiredImage } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Alert } from '../../../shared/live/index.js';
 import type { LookupResult } from '../../../shared/live/lookup.js';
 import { checkHosts } from '../../../shared/plan/checks/index.js';
-import type { Facts } from '../../../shared/plan/facts.js';
-import {
-  behind,
-  type ClusterWay,
-  changeCount,
-  type Drift,
-  driftOf,
-  NEW_HOLDER,
-  needsName,
-  runningVersions,
-  stoppers,
-  type UpgradeTask,
-  type UpgradeWay,
-  upgradeWay,
-} from '../../../shared/plan/index.js';
+import { type Drift, driftOf, needsName } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { type History, lastDuration, lastUpgrade, mergedRuns } from '../../../shared/run/history.js';
+import type { History } from '../../../shared/run/history.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { labelKind } from '../../../shared/values/index.js';
-import { ArchiveSource } from '../apply/archive-source.js';
 import { Journal } from '../apply/journal.js';
 import { SecretAccess } from '../secrets/access.js';
-import { type Change, type KeptSecrets, planChange, refuseChange } from '../secrets/change.js';
-import { registryFor } from '../secrets/registry-login.js';
+import { type Change, planChange } from '../secrets/change.js';
 import { reading } from '../secrets/tokens.js';
 import { askAgent } from '../sessions/chosen-agent.js';
 import { Connections } from '../sessions/connections.js';
 import type { ApplySummary, ClusterStatus, Interrupted, UseCaseContext } from '../types.js';
 import type { QuietOptions } from '../watch/quiet.js';
-import type { FetchOptions } from './fetch-image.js';
-import type { RegistryVersions } from './image-versions/index.js';
+import { ImageOperations } from './images.js';
 import type { Imported } from './import/index.js';
 import type { LookupOptions } from './lookup.js';
 import type { MaintenanceDone, MaintenanceWish } from './maintenance.js';
-import type { Pinned } from './pin.js';
+import { Planner } from './planner.js';
 import { scrapeCredentials } from './prometheus.js';
 import { SnapshotOperations } from './snapshots.js';
 import type { AskOptions, Caller, ChangeOptions, Looked, PlannedChange, RunOptions } from './types.js';
-import { proveUpgraded, tokensEnding, upgradeTasks } from './upgrade.js';
+import { UpgradeOperations } from './upgrades.js';
 import { type UseCases, useCases } from './use-cases.js';
-
-/** Changes that create the secret store if there is none. */
-const CREATES: ReadonlySet<Change['kind']> = new Set(['apply', 'reset-acl']);
 
 /** Operations on clusters for one caller; they share its connections and secret store. */
 export class ClusterOperations {
   readonly connections: Connections;
   readonly secrets: SecretAccess;
   readonly snapshots: SnapshotOperations;
+  readonly images: ImageOperations;
+  readonly upgrades: UpgradeOperations;
+  readonly #planner: Planner;
   readonly #caller: Caller;
   readonly #use: UseCases;
 
@@ -67,6 +49,9 @@ export class ClusterOperations {
     this.#use = use;
     this.connections = new Connections(caller, use.createConnector);
     this.secrets = new SecretAccess(caller.secrets);
+    this.#planner = new Planner(caller, this.secrets, use);
+    this.images = new ImageOperations(this.connections, use);
+    this.upgrades = new UpgradeOperations(this, use);
     this.snapshots = new SnapshotOperations(this.connections, this.secrets, use, (topology) =>
       this.confirmProduction(topology),
     );
@@ -78,7 +63,7 @@ export class ClusterOperations {
     const secrets = await this.secrets.forAsking(topology).catch(() => null);
     signal.throwIfAborted();
     const facts = await this.connections.use(topology, signal, (context) =>
-      this.#facts(topology, context, secrets),
+      this.#planner.facts(topology, context, secrets),
     );
     return { facts, checks: checkHosts(topology, facts) };
   }
@@ -93,10 +78,10 @@ export class ClusterOperations {
     change: Change,
     { signal, imageArchive, apply = false }: ChangeOptions & { readonly apply?: boolean },
   ): Promise<PlannedChange> {
-    const known = await this.#withArchive(topology, change, imageArchive);
-    const secrets = await this.#secretsFor(topology, change, apply);
+    const known = await this.#planner.withArchive(topology, change, imageArchive);
+    const secrets = await this.#planner.secretsFor(topology, change, apply);
     return await this.connections.use(topology, signal, (context) =>
-      this.#planned(topology, known, context, secrets, imageArchive),
+      this.#planner.planned(topology, known, context, secrets, imageArchive),
     );
   }
 
@@ -106,49 +91,9 @@ export class ClusterOperations {
       ? this.secrets.of(topology, { create: false })
       : this.secrets.opened(topology));
     const facts = await this.connections.use(topology, signal, (context) =>
-      this.#facts(topology, context, secrets),
+      this.#planner.facts(topology, context, secrets),
     );
     return driftOf(topology, facts, planChange({ kind: 'apply', options: {} }, topology, facts, secrets));
-  }
-
-  /**
-   * Returns the way to another version of Consul.
-   * @throws RaftyardError usage if there is none; conflict if nothing is left to do, and yet not every agent says so; secrets-needed,
-   *   cancelled
-   */
-  async upgradeWay(topology: Topology, version: string, signal: AbortSignal): Promise<ClusterWay> {
-    // Without their token, agents do not say what they run: they would pass for agents that do not answer.
-    const secrets = await this.secrets.forAsking(topology);
-    const { facts } = await this.look(topology, signal);
-    const legacy = await this.connections.use(topology, signal, (context) =>
-      tokensEnding(topology, facts, () => this.#use.legacyTokens(topology, context, secrets), version),
-    );
-    const way = upgradeWay(topology, runningVersions(facts), version, legacy);
-    const left = behind(topology, facts, version);
-    if (way.stops.length === 0) proveUpgraded(version, left);
-    const onHosts = Object.values(facts).map((found) => (found.reachable && found.workdir.runs) || []);
-    const here = new Journal(this.connections.journalDir, topology.id).runs();
-    const last = lastUpgrade(mergedRuns([...onHosts, here]));
-    return { ...way, behind: left, ...(last === undefined ? {} : { last }) };
-  }
-
-  /** Asks every agent for its version. @throws RaftyardError conflict if one runs another, or does not answer; cancelled */
-  async proveUpgraded(topology: Topology, version: string, signal: AbortSignal): Promise<void> {
-    proveUpgraded(version, behind(topology, (await this.look(topology, signal)).facts, version));
-  }
-
-  /** Returns what an upgrade does, in order. Changes nothing. @throws RaftyardError usage, image-unavailable, cancelled … */
-  upgradeTasks(
-    topology: Topology,
-    way: UpgradeWay,
-    { signal, imageArchive }: ChangeOptions,
-  ): Promise<readonly UpgradeTask[]> {
-    return upgradeTasks(
-      topology,
-      way,
-      imageArchive,
-      async (unpinned) => (await this.pin(unpinned, signal)).image,
-    );
   }
 
   /**
@@ -168,11 +113,11 @@ export class ClusterOperations {
     const { topology, change, imageArchive } = agreed;
     await this.#confirmPlan(agreed);
     // These secrets know the hosts inspected during planning.
-    const secrets = agreed.toAgree ? await this.#secretsFor(topology, change, true) : agreed.secrets;
+    const secrets = agreed.toAgree ? await this.#planner.secretsFor(topology, change, true) : agreed.secrets;
     signal.throwIfAborted();
     const given = { breakLock, why: change.kind, imageArchive, secrets: secrets ?? undefined };
     const begin = async (plan: Plan): Promise<true> => {
-      await this.#complete(change, plan, secrets);
+      await this.#planner.complete(change, plan, secrets);
       await onBegin?.();
       return true;
     };
@@ -184,7 +129,8 @@ export class ClusterOperations {
       }
       return await this.#use.applyUnderLock(topology, telling, {
         ...given,
-        plan: async (locked) => (await this.#planned(topology, change, locked, secrets, imageArchive)).plan,
+        plan: async (locked) =>
+          (await this.#planner.planned(topology, change, locked, secrets, imageArchive)).plan,
         agreed: agreed.plan,
         begin,
       });
@@ -208,8 +154,8 @@ export class ClusterOperations {
       review,
     }: ChangeOptions & RunOptions & { readonly review: (planned: PlannedChange) => Promise<boolean> },
   ): Promise<ApplySummary | null> {
-    const known = await this.#withArchive(topology, change, imageArchive);
-    const secrets = await this.#secretsFor(topology, change, true);
+    const known = await this.#planner.withArchive(topology, change, imageArchive);
+    const secrets = await this.#planner.secretsFor(topology, change, true);
     let planned: PlannedChange | undefined;
     return await this.connections.use(topology, signal, (context) =>
       this.#use.applyUnderLock(
@@ -221,14 +167,14 @@ export class ClusterOperations {
           imageArchive,
           secrets: secrets ?? undefined,
           plan: async (locked) => {
-            planned = await this.#planned(topology, known, locked, secrets, imageArchive);
+            planned = await this.#planner.planned(topology, known, locked, secrets, imageArchive);
             return planned.plan;
           },
           begin: async (plan) => {
             if (planned === undefined) return false;
             await this.#confirmPlan(planned);
             if (!(await review(planned))) return false;
-            await this.#complete(change, plan, secrets);
+            await this.#planner.complete(change, plan, secrets);
             return true;
           },
         },
@@ -341,33 +287,6 @@ export class ClusterOperations {
     return found;
   }
 
-  /** Returns the topology's image with its current digest. @throws RaftyardError image-unavailable … */
-  pin(topology: Topology, signal: AbortSignal): Promise<Pinned> {
-    return this.connections.use(topology, signal, (context) => this.#use.pinImage(topology, context));
-  }
-
-  /** Returns the image versions in its registry. @param thorough may prompt for the password and query through hosts */
-  versions(topology: Topology, thorough: boolean, signal: AbortSignal): Promise<RegistryVersions> {
-    return this.connections.use(topology, signal, (context) =>
-      this.#use.imageVersions(topology, { thorough }, context),
-    );
-  }
-
-  /** Pulls the topology's image with the local Docker into an archive. @returns its path */
-  async fetchImage(
-    topology: Topology,
-    options: Pick<FetchOptions, 'architecture' | 'target' | 'replace' | 'signal' | 'onNote'>,
-  ): Promise<string> {
-    return await this.connections.use(topology, options.signal, async ({ connector }) =>
-      this.#use.fetchImage({
-        ...options,
-        reference: topology.image,
-        from: desiredImage(topology).from,
-        login: await registryFor(topology, connector).login(null),
-      }),
-    );
-  }
-
   /** Queries a running cluster, with the read-only token if it has one. */
   async ask<T>(
     topology: Topology,
@@ -376,74 +295,5 @@ export class ClusterOperations {
   ): Promise<T> {
     const secrets = await (unlock ? this.secrets.forAsking(topology) : this.secrets.readily(topology));
     return await this.connections.use(topology, signal, (context) => question(reading(context, secrets)));
-  }
-
-  async #facts(topology: Topology, context: UseCaseContext, secrets: KeptSecrets): Promise<Facts> {
-    const done = this.#caller.onLook?.(topology.hosts.length);
-    const facts = await this.#use.preflight(topology, reading(context, secrets)).finally(done);
-    // After an interruption hosts appear unreachable: draw no conclusions from that.
-    context.signal?.throwIfAborted();
-    return facts;
-  }
-
-  async #planned(
-    topology: Topology,
-    change: Change,
-    context: UseCaseContext,
-    secrets: KeptSecrets,
-    imageArchive: string | undefined,
-  ): Promise<PlannedChange> {
-    const facts = await this.#facts(topology, context, secrets);
-    const legacy = await tokensEnding(topology, facts, () =>
-      this.#use.legacyTokens(topology, context, secrets),
-    );
-    const plan = planChange(change, topology, facts, secrets, legacy);
-    const changes = changeCount(plan);
-    const applicable = stoppers(plan).length === 0;
-    const journal = new Journal(context.journalDir, topology.id);
-    const lastMs = lastDuration(mergedRuns([journal.runs()]), plan);
-    const rehearsal = changes === 0 ? undefined : journal.rehearsals().find((one) => one.plan === plan.id);
-    return {
-      topology,
-      change,
-      facts,
-      checks: checkHosts(
-        topology,
-        facts,
-        'options' in change && change.kind !== 'recover' ? change.options : {},
-      ),
-      plan,
-      changes,
-      applicable,
-      ...(lastMs === undefined ? {} : { lastMs }),
-      ...(rehearsal === undefined ? {} : { rehearsal }),
-      toAgree: applicable && (changes > 0 || plan.issues.some(({ code }) => code === NEW_HOLDER)),
-      imageArchive,
-      secrets,
-    };
-  }
-
-  /** Adds what the plan needs to know about the given archive. */
-  async #withArchive(topology: Topology, change: Change, path: string | undefined): Promise<Change> {
-    if ((change.kind !== 'apply' && change.kind !== 'images') || path === undefined) return change;
-    const archiveKnown = await new ArchiveSource(path, topology).known();
-    return { ...change, options: { ...change.options, archive: true, archiveKnown } };
-  }
-
-  /** A secured cluster needs a secret store before it is created; a key rotation needs the existing secrets. */
-  async #secretsFor(topology: Topology, change: Change, create: boolean): Promise<KeptSecrets> {
-    if (change.kind === 'destroy' || change.kind === 'images') return undefined;
-    refuseChange(topology, change);
-    const secrets = await this.secrets.of(topology, { create: create && CREATES.has(change.kind) });
-    if (change.kind === 'rotate' && secrets === null)
-      throw new RaftyardError('secrets-needed', msg`there is no vault yet, and therefore no key to change`, {
-        hint: msg`Apply the document first, or restore its recovery kit.`,
-      });
-    return secrets;
-  }
-
-  /** Creates the secrets unless the plan is blocked; applyPlan reports that before it changes anything. */
-  async #complete(change: Change, plan: Plan, secrets: KeptSecrets): Promise<void> {
-    if (stoppers(plan).length === 0) await this.secrets.complete(change, secrets);
   }
 }

@@ -1,0 +1,44 @@
+/** Operations on the image of a document. None of them changes a cluster. */
+import { desiredImage } from '../../../shared/desired/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { registryFor } from '../secrets/registry-login.js';
+import type { Connections } from '../sessions/connections.js';
+import type { FetchOptions } from './fetch-image.js';
+import type { RegistryVersions } from './image-versions/index.js';
+import type { Pinned } from './pin.js';
+import type { UseCases } from './use-cases.js';
+
+/** The image operations of one caller. */
+export class ImageOperations {
+  constructor(
+    private readonly connections: Connections,
+    private readonly use: UseCases,
+  ) {}
+
+  /** Returns the topology's image with its current digest. @throws RaftyardError image-unavailable … */
+  pin(topology: Topology, signal: AbortSignal): Promise<Pinned> {
+    return this.connections.use(topology, signal, (context) => this.use.pinImage(topology, context));
+  }
+
+  /** Returns the image versions in its registry. @param thorough may prompt for the password and query through hosts */
+  versions(topology: Topology, thorough: boolean, signal: AbortSignal): Promise<RegistryVersions> {
+    return this.connections.use(topology, signal, (context) =>
+      this.use.imageVersions(topology, { thorough }, context),
+    );
+  }
+
+  /** Pulls the topology's image with the local Docker into an archive. @returns its path */
+  async fetch(
+    topology: Topology,
+    options: Pick<FetchOptions, 'architecture' | 'target' | 'replace' | 'signal' | 'onNote'>,
+  ): Promise<string> {
+    return await this.connections.use(topology, options.signal, async ({ connector }) =>
+      this.use.fetchImage({
+        ...options,
+        reference: topology.image,
+        from: desiredImage(topology).from,
+        login: await registryFor(topology, connector).login(null),
+      }),
+    );
+  }
+}

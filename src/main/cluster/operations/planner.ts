@@ -1,0 +1,101 @@
+/** The steps that planning and applying share: secrets for a change, facts, and the plan. */
+import { RaftyardError } from '../../../shared/errors.js';
+import { checkHosts } from '../../../shared/plan/checks/index.js';
+import type { Facts } from '../../../shared/plan/facts.js';
+import { changeCount, NEW_HOLDER, stoppers } from '../../../shared/plan/index.js';
+import type { Plan } from '../../../shared/plan/types.js';
+import { lastDuration, mergedRuns } from '../../../shared/run/history.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { ArchiveSource } from '../apply/archive-source.js';
+import { Journal } from '../apply/journal.js';
+import type { SecretAccess } from '../secrets/access.js';
+import { type Change, type KeptSecrets, planChange, refuseChange } from '../secrets/change.js';
+import { reading } from '../secrets/tokens.js';
+import type { UseCaseContext } from '../types.js';
+import type { Caller, PlannedChange } from './types.js';
+import { tokensEnding } from './upgrade.js';
+import type { UseCases } from './use-cases.js';
+
+/** Changes that create the secret store if there is none. */
+const CREATES: ReadonlySet<Change['kind']> = new Set(['apply', 'reset-acl']);
+
+/** Plans changes for one caller. */
+export class Planner {
+  constructor(
+    private readonly caller: Pick<Caller, 'onLook'>,
+    private readonly secrets: SecretAccess,
+    private readonly use: UseCases,
+  ) {}
+
+  /** Runs the preflight. @throws RaftyardError cancelled */
+  async facts(topology: Topology, context: UseCaseContext, secrets: KeptSecrets): Promise<Facts> {
+    const done = this.caller.onLook?.(topology.hosts.length);
+    const facts = await this.use.preflight(topology, reading(context, secrets)).finally(done);
+    // After an interruption hosts appear unreachable: draw no conclusions from that.
+    context.signal?.throwIfAborted();
+    return facts;
+  }
+
+  /** Runs the preflight and plans a change, with what the journal knows of such a plan. */
+  async planned(
+    topology: Topology,
+    change: Change,
+    context: UseCaseContext,
+    secrets: KeptSecrets,
+    imageArchive: string | undefined,
+  ): Promise<PlannedChange> {
+    const facts = await this.facts(topology, context, secrets);
+    const legacy = await tokensEnding(topology, facts, () =>
+      this.use.legacyTokens(topology, context, secrets),
+    );
+    const plan = planChange(change, topology, facts, secrets, legacy);
+    const changes = changeCount(plan);
+    const applicable = stoppers(plan).length === 0;
+    const journal = new Journal(context.journalDir, topology.id);
+    const lastMs = lastDuration(mergedRuns([journal.runs()]), plan);
+    const rehearsal = changes === 0 ? undefined : journal.rehearsals().find((one) => one.plan === plan.id);
+    return {
+      topology,
+      change,
+      facts,
+      checks: checkHosts(
+        topology,
+        facts,
+        'options' in change && change.kind !== 'recover' ? change.options : {},
+      ),
+      plan,
+      changes,
+      applicable,
+      ...(lastMs === undefined ? {} : { lastMs }),
+      ...(rehearsal === undefined ? {} : { rehearsal }),
+      toAgree: applicable && (changes > 0 || plan.issues.some(({ code }) => code === NEW_HOLDER)),
+      imageArchive,
+      secrets,
+    };
+  }
+
+  /** Adds what the plan needs to know about the given archive. */
+  async withArchive(topology: Topology, change: Change, path: string | undefined): Promise<Change> {
+    if ((change.kind !== 'apply' && change.kind !== 'images') || path === undefined) return change;
+    const archiveKnown = await new ArchiveSource(path, topology).known();
+    return { ...change, options: { ...change.options, archive: true, archiveKnown } };
+  }
+
+  /** A secured cluster needs a secret store before it is created; a key rotation needs the existing secrets. */
+  async secretsFor(topology: Topology, change: Change, create: boolean): Promise<KeptSecrets> {
+    if (change.kind === 'destroy' || change.kind === 'images') return undefined;
+    refuseChange(topology, change);
+    const secrets = await this.secrets.of(topology, { create: create && CREATES.has(change.kind) });
+    if (change.kind === 'rotate' && secrets === null)
+      throw new RaftyardError('secrets-needed', msg`there is no vault yet, and therefore no key to change`, {
+        hint: msg`Apply the document first, or restore its recovery kit.`,
+      });
+    return secrets;
+  }
+
+  /** Creates the secrets unless the plan is blocked; applyPlan reports that before it changes anything. */
+  async complete(change: Change, plan: Plan, secrets: KeptSecrets): Promise<void> {
+    if (stoppers(plan).length === 0) await this.secrets.complete(change, secrets);
+  }
+}
