@@ -2,7 +2,7 @@
 import type { Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import type { AclPolicy } from './acl.js';
-import type { Settings } from './types.js';
+import type { DesiredNode, Settings } from './types.js';
 
 const TELEMETRY = {
   // An agent drops a series that was not updated for this long, and an idle leader commits only once a minute.
@@ -30,6 +30,11 @@ export const telemetryOptions = (
   version: string | undefined,
 ): readonly string[] =>
   prometheus === true && hasPrometheus(version) && bootstrap === 'classic' ? [TELEMETRY_OPTION] : [];
+
+/** Returns whether the document gives an agent these settings, in either way. */
+export const wantsPrometheus = ({ container, files }: DesiredNode): boolean =>
+  container.command.includes(TELEMETRY_OPTION) ||
+  files.some(({ content }) => content.includes('"prometheus_retention_time"'));
 
 /** The least that reads metrics. Source: https://developer.hashicorp.com/consul/api-docs/agent#view-metrics */
 export const PROMETHEUS_POLICY: AclPolicy = {

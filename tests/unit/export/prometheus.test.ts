@@ -84,3 +84,20 @@ it('says so while the document has not turned the metrics on', () => {
   expect(exportTopology(threeServers(), 'prometheus')[0]?.content).toContain('do not serve');
   expect(text({}, 'README.md')).not.toContain('do not serve');
 });
+
+it('says that adopted containers stay as they are', () => {
+  const facts = Object.fromEntries(
+    Object.entries(bareFacts(on)).map(([host, bare]) => {
+      const raised = applied(threeServers())[host];
+      const containers = raised?.reachable ? raised.containers.map((one) => ({ ...one, labels: {} })) : [];
+      return [host, { ...bare, containers }];
+    }),
+  );
+  const says = (topology: Topology): boolean =>
+    planApply(topology, facts, { adopt: true }).issues.some(({ code }) => code === 'prometheus-adopted');
+  expect([says(on), says({ ...on, bootstrap: 'classic' }), says(threeServers())]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});

@@ -137,8 +137,8 @@ export const exports = {
     ansible: { title: 'Ansible', text: 'Inventory and playbook with the same result as Apply.' },
     config: { title: 'Consul configuration', text: 'consul.json for each node, for Consul without Docker.' },
     prometheus: {
-      title: 'Prometheus, Grafana',
-      text: 'Scrape configuration, alert rules and a dashboard. Tokens are not included.',
+      title: 'Prometheus',
+      text: 'Scrape configuration, alert rules and a Grafana dashboard. Tokens are not included.',
     },
     png: { title: 'Picture (PNG)', text: 'The topology as it is on the canvas now.' },
     svg: { title: 'Picture (SVG)', text: 'The topology as it is on the canvas now, scalable.' },

@@ -125,8 +125,8 @@ export const exports = {
     ansible: { title: 'Ansible', text: '清单和剧本，效果与“应用”相同。' },
     config: { title: 'Consul 配置', text: '每个节点一个 consul.json，用于不使用 Docker 的 Consul。' },
     prometheus: {
-      title: 'Prometheus、Grafana',
-      text: '抓取配置、告警规则和仪表板，不包含令牌。',
+      title: 'Prometheus',
+      text: '抓取配置、告警规则和 Grafana 仪表板，不包含令牌。',
     },
     png: { title: '图片（PNG）', text: '画布上当前的拓扑。' },
     svg: { title: '图片（SVG）', text: '画布上当前的拓扑，可无损缩放。' },

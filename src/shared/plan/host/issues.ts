@@ -2,6 +2,7 @@
 
 import { imageFamily, isEnterprise, parseAgentCommand, versionOfImage } from '../../consul/index.js';
 import { asideName } from '../../desired/labels.js';
+import { wantsPrometheus } from '../../desired/telemetry.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg } from '../../text/index.js';
 import { reaches } from '../../values/index.js';
@@ -125,6 +126,17 @@ export function adoptedCannot(node: DesiredNode): PlanIssue {
     host: node.host,
     message: msg`${node.node} runs in an adopted container, which Raftyard does not change, so it cannot get a gossip key`,
     hint: msg`Turn secure.gossip off, or remove the container so that Raftyard creates its own.`,
+  };
+}
+
+/** Returns a note if the document turns on metrics for Prometheus, which changes no adopted container; otherwise null. */
+export function adoptedTelemetry(node: DesiredNode): PlanIssue | null {
+  if (!wantsPrometheus(node)) return null;
+  return {
+    severity: 'note',
+    code: 'prometheus-adopted',
+    host: node.host,
+    message: msg`an adopted container is not changed: it serves metrics for Prometheus only if its own configuration says so`,
   };
 }
 

@@ -23,6 +23,7 @@ import { type ArchiveKnown, addImage, imageBlocker } from './image.js';
 import {
   adoptedCannot,
   adoptedStays,
+  adoptedTelemetry,
   conflicts,
   emptyLogBlocker,
   grpcBlocker,
@@ -94,6 +95,7 @@ function firstIssues(
     upgrade,
     foreign || upgrade?.severity === 'blocker' ? null : emptyLogBlocker(node, facts, existing),
     adopted ? adoptedStays(node, existing) : null,
+    adopted ? adoptedTelemetry(node) : null,
   ];
   return [
     ...hostBlockers(node, facts, foreign && !adopted ? undefined : existing),

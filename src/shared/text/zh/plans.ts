@@ -241,4 +241,8 @@ export const plans: Sentences = [
     'prometheus is not used: Consul {0} does not support it and would not start with it',
     '没有使用 prometheus：Consul {0} 不支持它，带上它就无法启动',
   ],
+  [
+    'an adopted container is not changed: it serves metrics for Prometheus only if its own configuration says so',
+    '已接管的容器不会被改动：只有它自己的配置开启了 Prometheus 指标，才会提供这些指标',
+  ],
 ];
