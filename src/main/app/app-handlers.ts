@@ -50,6 +50,7 @@ export function appHandlers({
       const now = await settings.change(change);
       await applySettings();
       menu.renew();
+      window.send('app:settings', now);
       return now;
     },
     'app:reveal-logs': () => {

@@ -8,7 +8,7 @@ import { tell, tellError } from '../commands/notify.js';
 import { startDriftPolicy, startLivePolicy } from '../commands/watch.js';
 import { i18next } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
-import { useApp } from '../stores/app.js';
+import { listenToSettings, useApp } from '../stores/app.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { listenToLive } from '../stores/live.js';
 import { listenToQuestions } from '../stores/questions.js';
@@ -27,6 +27,7 @@ const FIRST_SCREEN_MS = 250;
 /** Subscribes to all events of the main process, and loads the settings and what the first screen shows. */
 export async function startApp(): Promise<void> {
   listenToUpdates();
+  listenToSettings();
   listenToQuestions();
   listenToRuns();
   listenToLive();

@@ -450,6 +450,7 @@ export interface Events {
   'document:open-requested': OpenedDocument;
   /** The user closes the window with unsaved changes or running tasks. */
   'app:close-requested': { readonly running: boolean };
+  'app:settings': Settings;
   'app:update-state': UpdateState;
   'task:progress': { readonly task: string; readonly event: ProgressEvent };
   /** Progress of tasks without steps, such as the range. */

@@ -20,7 +20,7 @@ export function SettingsDialogs() {
 function SettingsDialog() {
   const { t } = useTranslation('settings');
   const closeDialog = useUi((state) => state.closeDialog);
-  const { info, setTheme, setLanguage, setSshClient } = useApp();
+  const { info } = useApp();
   if (info === null) return null;
   const forget = (): void => {
     call('hosts:forget-secrets', {}).then(() => tell(t('forgotten')), tellError);
@@ -31,7 +31,7 @@ function SettingsDialog() {
         <SegmentedControl
           aria-label={t('theme')}
           value={info.settings.theme}
-          onChange={(value) => setTheme(value as ThemeChoice).catch(tellError)}
+          onChange={(value) => call('app:set-settings', { theme: value as ThemeChoice }).catch(tellError)}
           data={[
             { value: 'system', label: t('system') },
             { value: 'light', label: t('light') },
@@ -43,7 +43,9 @@ function SettingsDialog() {
         <SegmentedControl
           aria-label={t('language')}
           value={info.settings.language}
-          onChange={(value) => setLanguage(value as LanguageChoice).catch(tellError)}
+          onChange={(value) =>
+            call('app:set-settings', { language: value as LanguageChoice }).catch(tellError)
+          }
           data={[
             { value: 'system', label: t('system') },
             { value: 'en', label: 'English' },
@@ -55,7 +57,9 @@ function SettingsDialog() {
         <SegmentedControl
           aria-label={t('sshClient')}
           value={info.settings.sshClient}
-          onChange={(value) => setSshClient(value as Settings['sshClient']).catch(tellError)}
+          onChange={(value) =>
+            call('app:set-settings', { sshClient: value as Settings['sshClient'] }).catch(tellError)
+          }
           data={[
             { value: 'builtin', label: t('sshBuiltin') },
             { value: 'openssh', label: 'ssh', disabled: info.platform === 'win32' },
@@ -100,7 +104,7 @@ function Row({ label, text, testid, children }: RowProps) {
 /** Shows the installed version, whether an update is available, and the next action. */
 function UpdateRow() {
   const { t } = useTranslation('settings');
-  const { info, setLookForUpdates } = useApp();
+  const { info } = useApp();
   if (info === null) return null;
   const { update, version, settings } = info;
   const words = {
@@ -123,7 +127,9 @@ function UpdateRow() {
         <Switch
           label={t('update.look')}
           checked={settings.lookForUpdates}
-          onChange={(event) => setLookForUpdates(event.currentTarget.checked).catch(tellError)}
+          onChange={(event) =>
+            call('app:set-settings', { lookForUpdates: event.currentTarget.checked }).catch(tellError)
+          }
         />
       )}
     </Row>
