@@ -6,7 +6,7 @@ import type { DesiredMount, DesiredNode, SecretFile } from '../desired/types.js'
 import { commandLine, quote } from '../shell/quote.js';
 import { dnsFiles, dnsSection } from './dns.js';
 import { imageCommands, imageSection } from './image.js';
-import { belowWorkdir, type ExportInput, filesOf, folder, octal } from './nodes.js';
+import { belowWorkdir, type ExportInput, filesOf, folder, octal, onDemand } from './nodes.js';
 import {
   checkSection,
   firewallSection,
@@ -195,15 +195,16 @@ export function composeFiles(input: ExportInput): ExportedFile[] {
   return [
     { path: 'README.md', mode: 0o644, content: overview(input) },
     ...nodes.flatMap((node, index) => {
-      const readme = hostReadme(node, { turn: index + 1, of: nodes.length });
+      const readme = (): string => hostReadme(node, { turn: index + 1, of: nodes.length });
       const files: ExportedFile[] = [
         { path: 'compose.yaml', mode: 0o644, content: composeFile(node) },
         { path: '.env', mode: 0o644, content: environmentFile(node) },
         ...besides(node),
         ...dnsFiles(node),
-        { path: 'README.md', mode: 0o644, content: readme },
       ];
-      return files.map((file) => ({ ...file, path: `${folder(node.host)}/${file.path}` }));
+      return files
+        .map((file) => ({ ...file, path: `${folder(node.host)}/${file.path}` }))
+        .concat(onDemand(`${folder(node.host)}/README.md`, readme));
     }),
   ];
 }

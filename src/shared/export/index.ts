@@ -29,6 +29,16 @@ export function exportTopology(
   format: ExportFormat,
   options: ExportOptions = {},
 ): ExportedFile[] {
+  // Copying composes each file, so that nothing is refused after the first one was written.
+  return previewExport(topology, format, options).map((file) => ({ ...file }));
+}
+
+/** Returns the files of {@link exportTopology}; the large ones are composed, and can throw, each time their content is read. */
+export function previewExport(
+  topology: Topology,
+  format: ExportFormat,
+  options: ExportOptions = {},
+): ExportedFile[] {
   return WRITERS[format](exportInput(topology, options));
 }
 

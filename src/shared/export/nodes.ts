@@ -4,7 +4,7 @@ import { RaftyardError } from '../errors.js';
 import { msg } from '../text/message.js';
 import { show } from '../topology/text.js';
 import type { Topology } from '../topology/types.js';
-import type { ExportOptions } from './types.js';
+import type { ExportedFile, ExportOptions } from './types.js';
 
 export interface ExportInput {
   /** With the chosen bootstrap style. */
@@ -107,3 +107,15 @@ export function belowWorkdir(node: DesiredNode, path: string): string {
 
 /** Returns a mode as `chmod` and YAML files write it: `0644`. */
 export const octal = (mode: number): string => `0${mode.toString(8)}`;
+
+/**
+ * Returns a text file that is composed only when it is read. For files with firewall rules: each host has rules for every other one,
+ * nearly a gigabyte for 1,000 hosts, of which a preview shows one file.
+ */
+export const onDemand = (path: string, compose: () => string): ExportedFile => ({
+  path,
+  mode: 0o644,
+  get content() {
+    return compose();
+  },
+});

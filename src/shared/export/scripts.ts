@@ -3,7 +3,7 @@ import type { DesiredNode } from '../desired/types.js';
 import { commandLine, quote } from '../shell/quote.js';
 import { dnsFiles, dnsSection } from './dns.js';
 import { imageSection } from './image.js';
-import { type ExportInput, filesOf, folder } from './nodes.js';
+import { type ExportInput, filesOf, folder, onDemand } from './nodes.js';
 import {
   checkSection,
   firewallSection,
@@ -72,11 +72,11 @@ export function scriptFiles(input: ExportInput): ExportedFile[] {
     ...nodes.flatMap((node, index) => {
       const directory = folder(node.host);
       const { script } = filesOf(node);
-      const readme = hostReadme(node, { turn: index + 1, of: nodes.length });
+      const readme = (): string => hostReadme(node, { turn: index + 1, of: nodes.length });
       return [
         { path: `${directory}/consul-start.sh`, mode: script.mode, content: script.content },
         ...dnsFiles(node).map((file) => ({ ...file, path: `${directory}/${file.path}` })),
-        { path: `${directory}/README.md`, mode: 0o644, content: readme },
+        onDemand(`${directory}/README.md`, readme),
       ];
     }),
   ];

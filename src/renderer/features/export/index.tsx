@@ -13,7 +13,7 @@ import {
 } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import { useTranslation } from 'react-i18next';
-import { type ExportFormat, exportTopology } from '../../../shared/export/index.js';
+import { type ExportFormat, previewExport } from '../../../shared/export/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { tell, tellError } from '../../commands/notify.js';
 import { call } from '../../lib/ipc.js';
@@ -34,7 +34,7 @@ export function ExportView() {
   const chosen = style ?? topology?.bootstrap ?? 'robust';
   const files = useMemo(
     () =>
-      topology === undefined || isPicture(format) ? [] : exportTopology(topology, format, { style: chosen }),
+      topology === undefined || isPicture(format) ? [] : previewExport(topology, format, { style: chosen }),
     [topology, format, chosen],
   );
   if (topology === undefined)

@@ -4,7 +4,7 @@ import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
 import { bridgeRules, DNS_SCRIPT, dnsFiles } from '../dns.js';
 import { imageSection } from '../image.js';
-import { belowWorkdir, type ExportInput, folder } from '../nodes.js';
+import { belowWorkdir, type ExportInput, folder, onDemand } from '../nodes.js';
 import { checkSection, membersInContainer, nodeTable } from '../readme.js';
 import { tokenSection } from '../secrets.js';
 import { code, page, plainText, shellBlock } from '../text.js';
@@ -131,7 +131,7 @@ export function ansibleFiles(input: ExportInput): ExportedFile[] {
   return [
     text('README.md', readme(input)),
     text('ansible.cfg', settings(input)),
-    text('inventory.yaml', inventory(input)),
+    onDemand('inventory.yaml', () => inventory(input)),
     text('playbook.yaml', playbook()),
     ...(keys === undefined ? [] : [text(KNOWN_HOSTS, keys)]),
     ...input.nodes.flatMap((node) => {

@@ -4,7 +4,7 @@ import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
 import { has, RELEASES } from '../../versions/index.js';
 import { dnsFiles, dnsSection } from '../dns.js';
-import { type ExportInput, folder } from '../nodes.js';
+import { type ExportInput, folder, onDemand } from '../nodes.js';
 import { checkSection, firewallSection, orderSection, type Turn, turnLines } from '../readme.js';
 import { keyCommands, keySection, startCommands } from '../secrets.js';
 import { servicesSection } from '../services.js';
@@ -84,12 +84,13 @@ export function configFiles(input: ExportInput): ExportedFile[] {
     { path: 'README.md', mode: 0o644, content: overview(input) },
     ...nodes.flatMap((node, index) => {
       const document = consulDocument(node);
-      const readme = hostReadme(node, document, { turn: index + 1, of: nodes.length });
+      const readme = (): string => hostReadme(node, document, { turn: index + 1, of: nodes.length });
       return [
         { path: FILE, mode: 0o644, content: `${JSON.stringify(document.value, null, 2)}\n` },
         ...dnsFiles(node),
-        { path: 'README.md', mode: 0o644, content: readme },
-      ].map((file) => ({ ...file, path: `${folder(node.host)}/${file.path}` }));
+      ]
+        .map((file) => ({ ...file, path: `${folder(node.host)}/${file.path}` }))
+        .concat(onDemand(`${folder(node.host)}/README.md`, readme));
     }),
   ];
 }
