@@ -93,6 +93,12 @@ async function diagnose(ways: DockerWays): Promise<RaftyardError> {
         hint: msg`Allow ${ways.user} to use sudo, or run \`usermod -aG docker ${ways.user}\` as root and log in again.`,
       },
     );
+  if (said.has('running') && said.has('socket'))
+    return new RaftyardError('docker-not-running', msg`Docker Engine has started, but does not answer`, {
+      host,
+      hint: msg`The host may be overloaded. Try again, or see \`journalctl -u docker\`.`,
+      retryable: true,
+    });
   return new RaftyardError('docker-not-running', msg`Docker Engine is not running`, {
     host,
     hint: msg`Start it with \`systemctl enable --now docker\`; if it does not keep running, see \`journalctl -u docker\`.`,

@@ -469,4 +469,9 @@ export const hosts: Sentences = [
   ],
   ['this page is not allowed to send requests', '此页面无权请求'],
   ['the request has an unexpected form', '请求的格式不符合预期'],
+  ['Docker Engine has started, but does not answer', 'Docker 引擎已启动，但没有响应'],
+  [
+    'The host may be overloaded. Try again, or see `journalctl -u docker`.',
+    '主机可能负载过高。请重试，或查看 `journalctl -u docker`。',
+  ],
 ];
