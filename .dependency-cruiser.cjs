@@ -34,7 +34,7 @@ module.exports = {
       to: { dependencyTypes: ['core'] },
     },
     only('digest', '^src/shared/digest', ['^src/shared/errors', ...npm('@noble/hashes')]),
-    only('text', text, [text]),
+    only('text', text, [text, '^src/shared/group-by']),
     only('errors-alone', '^src/shared/errors', [text]),
     only('values', '^src/shared/values/', ['^src/shared/values/', ...npm('ipaddr\\.js')]),
     only('versions', '^src/shared/versions/', ['^src/shared/(versions|values|text)/']),

@@ -81,8 +81,8 @@ describe('a service', () => {
     } finally {
       await rootScript(topology, 'docker01', 'iptables -D OUTPUT -o lo -p tcp --dport 22 -j REJECT');
     }
-    await detail.getByText(/changed \d times? in the last hour/).waitFor({ timeout: 30_000 });
-    await detail.getByText(/changed \d times? in the last hour/).click();
+    await detail.getByText(/changed (once|\d times) in the last hour/).waitFor({ timeout: 30_000 });
+    await detail.getByText(/changed (once|\d times) in the last hour/).click();
     await detail.getByText(/passing → critical/).waitFor();
   });
 });

@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
 import { useTranslation } from 'react-i18next';
 import { clusterPresence } from '../../shared/live/index.js';
-import { changeCount } from '../../shared/plan/index.js';
+import { changeCount, isAsWanted } from '../../shared/plan/index.js';
 import { runCommand } from '../commands/commands.js';
 import { closeDocument } from '../commands/files.js';
 import { useSay, useTime } from '../i18n/index.js';
@@ -47,7 +47,10 @@ function Actions() {
   const valid = useDocument((state) => state.model.topology !== undefined);
   const current = isCurrent(run, text);
   const planned = current && run.view !== null && run.view.plan.kind === 'apply' && run.summary === null;
-  const changes = planned && run.view !== null ? changeCount(run.view.plan) : null;
+  const plan = planned ? run.view?.plan : undefined;
+  // "0 changes" says that all is well, which a plan that is blocked or reached no host does not know.
+  const changes =
+    plan !== undefined && (changeCount(plan) > 0 || isAsWanted(plan)) ? changeCount(plan) : null;
   const busy = run.phase !== 'idle';
   const ready = canApply(run, text);
   if (run.phase === 'applying') {

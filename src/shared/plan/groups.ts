@@ -1,6 +1,18 @@
 /** A plan for people: steps that do the same on several hosts are one. Pure. */
 import { groupBy } from '../group-by.js';
-import { english, hostsIn, type Message, msg, named, patternOf, type Text, together } from '../text/index.js';
+import {
+  causeOf,
+  english,
+  folded,
+  hostsIn,
+  type Message,
+  msg,
+  named,
+  patternOf,
+  type Text,
+  together,
+} from '../text/index.js';
+import type { HostCheck } from './checks/index.js';
 import type { Risk, Step } from './types.js';
 
 /** Hosts that a step finds in the same state. */
@@ -101,4 +113,17 @@ export function groupsOf(steps: readonly Step[]): readonly StepGroup[] {
     return `${time} ${pattern}`;
   });
   return [...groups.values()].map(groupOf);
+}
+
+type OfHost = readonly [HostCheck, ...HostCheck[]];
+
+/** Returns the checks of each host; many hosts with the same findings are one group, unless they are wanted `apart`. */
+export function checksByHosts(
+  checks: readonly HostCheck[],
+  apart: boolean,
+): (readonly [OfHost, ...OfHost[]])[] {
+  const found = (check: HostCheck): string => (check.severity === 'ok' ? check.check : causeOf(check));
+  return folded([...groupBy(checks, ({ host }) => host).values()], (own) =>
+    apart ? own[0].host : own.map(found).join('\n'),
+  );
 }

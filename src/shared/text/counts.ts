@@ -17,3 +17,5 @@ export const secretsIn = (n: number): Message => (n === 1 ? msg`1 secret` : msg`
 export const serversIn = (n: number): Message => (n === 1 ? msg`1 server` : msg`${n} servers`);
 /** Returns `1 step` or `2 steps`. */
 export const stepsIn = (n: number): Message => (n === 1 ? msg`1 step` : msg`${n} steps`);
+/** Says how many findings are folded behind one. */
+export const moreAlike = (n: number): Message => msg`${n} more like this`;

@@ -1,3 +1,4 @@
+export { causeOf, folded, type Noted, subjectOf } from './alike.js';
 export * from './counts.js';
 export { format, formatAll, type Language, loadLanguage } from './format.js';
 export {

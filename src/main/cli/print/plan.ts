@@ -4,6 +4,7 @@ import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import {
   changeCount,
   changesOn,
+  checksByHosts,
   groupsOf,
   hostsOf,
   isAsWanted,
@@ -15,7 +16,17 @@ import {
   stoppers,
 } from '../../../shared/plan/index.js';
 import { CHANGING, type Plan, type PlanIssue, type Risk, type Step } from '../../../shared/plan/types.js';
-import { hostsIn, type Message, msg, type Text } from '../../../shared/text/index.js';
+import {
+  causeOf,
+  folded,
+  hostsIn,
+  type Message,
+  moreAlike,
+  msg,
+  type Noted,
+  subjectOf,
+  type Text,
+} from '../../../shared/text/index.js';
 import { cut, type Look, pad, type Style, width } from './style.js';
 
 const COMMAND_LINES = 6;
@@ -96,14 +107,21 @@ function stepLines(number: number, raw: Step, style: Style, detail: Detail): str
   ];
 }
 
-/** Returns the lines for issues and their hints. */
-export function issueLines(issues: readonly PlanIssue[], style: Style): string[] {
-  return style
-    .say(issues)
-    .flatMap((issue) => [
+/** Returns the line that names those for whom the same was found; none if there are none. */
+export const alikeLines = (others: readonly Noted[], style: Style): string[] =>
+  others.length === 0 ? [] : [`    ${style.say(msg`${moreAlike(others.length)}: ${others.map(subjectOf)}`)}`];
+
+/** Returns the lines for issues and their hints; what many hosts have in common once, unless `verbose`. */
+export function issueLines(issues: readonly PlanIssue[], style: Style, verbose = false): string[] {
+  const groups = verbose ? issues.map((issue) => [issue] as const) : folded(issues, causeOf);
+  return groups.flatMap(([first, ...others]) => {
+    const issue = style.say(first);
+    return [
       `${style(...ISSUE[issue.severity])} ${issue.code}: ${issue.message}`,
       ...(issue.hint === undefined ? [] : [`    ${issue.hint}`]),
-    ]);
+      ...alikeLines(others, style),
+    ];
+  });
 }
 
 const ONCE = msg`Steps that several hosts have in common are shown once; --verbose shows those of each host.`;
@@ -161,7 +179,7 @@ export function planLines(plan: Plan, style: Style, detail: Detail, lastMs?: num
   const outline = outlineOf(plan, lastMs).map(({ text, lasting }) =>
     lasting ? style('yellow', text) : style.say(text),
   );
-  const told = issueLines(plan.issues, style);
+  const told = issueLines(plan.issues, style, detail.verbose);
   const groups = groupsOf(plan.steps);
   const steps =
     detail.verbose || detail.host !== undefined
@@ -185,22 +203,24 @@ export function planSummary(plan: Plan): Message {
 
 /** Returns the lines for preflight findings: all with `verbose`, otherwise passed checks are summarised in one line. */
 export function checkLines(checks: readonly HostCheck[], style: Style, verbose: boolean): string[] {
-  const rows = style.say(checks);
   const label = ([colour, word]: Look): string => style(colour, pad(style.say(word), 8));
-  const hosts = [...new Set(rows.map((row) => row.host))];
-  return hosts.flatMap((host) => {
-    const mine = rows.filter((row) => row.host === host);
+  return checksByHosts(checks, verbose).flatMap(([own, ...others]) => {
+    const mine = own.map((check) => style.say(check));
     const shown = verbose ? mine : mine.filter((row) => row.severity !== 'ok' || row.check === 'reachable');
     const good = mine.filter((row) => row.severity === 'ok').length;
     const more = good === 2 ? msg`1 more check` : msg`${good - 1} more checks`;
     const rest = verbose || good <= 1 ? [] : [`  ${label(['dim', msg`ok`])} ${style('dim', more)}`];
     return [
-      style('cyan', host),
+      style('cyan', style.say(own[0].host)),
       ...shown.flatMap((row) => [
         `  ${label(CHECK[row.severity])} ${row.check}: ${row.message}`,
         ...(row.hint === undefined ? [] : [`           ${row.hint}`]),
       ]),
       ...rest,
+      ...alikeLines(
+        others.map(([check]) => check),
+        style,
+      ),
     ];
   });
 }

@@ -1,7 +1,9 @@
 /** Formats the status of a cluster as a table. Consul's own terms (server, voter, leader, alive) are not translated. */
+
 import type { LiveProblem } from '../../../shared/live/index.js';
-import { msg, type Said, type Text } from '../../../shared/text/index.js';
+import { causeOf, folded, msg, type Text } from '../../../shared/text/index.js';
 import type { ClusterStatus, NodeStatus } from '../../cluster/types.js';
+import { alikeLines } from './plan.js';
 import { type Style, table } from './style.js';
 
 const GOOD = new Set<NodeStatus['status']>(['alive']);
@@ -60,17 +62,23 @@ export function statusLines(raw: ClusterStatus, style: Style): string[] {
       lines.push(node !== undefined && GOOD.has(node.status) ? row : style('red', row));
     });
   }
-  const list = (title: string, found: Said<readonly LiveProblem[]>): void => {
+  const list = (title: string, found: readonly LiveProblem[]): void => {
     if (found.length > 0) lines.push('');
-    for (const { message, hint } of found)
-      lines.push(`${title} ${message}`, ...(hint === undefined ? [] : [`    ${hint}`]));
+    for (const [first, ...others] of folded(found, causeOf)) {
+      const { message, hint } = say(first);
+      lines.push(
+        `${title} ${message}`,
+        ...(hint === undefined ? [] : [`    ${hint}`]),
+        ...alikeLines(others, style),
+      );
+    }
   };
   // The table has the maintenance of nodes.
   list(
     style('yellow', msg`service:`),
-    status.notes.filter(({ code }) => code === 'service-maintenance'),
+    raw.notes.filter(({ code }) => code === 'service-maintenance'),
   );
-  list(style('red', msg`problem:`), status.problems);
-  list(style('yellow', msg`warning:`), status.warnings);
+  list(style('red', msg`problem:`), raw.problems);
+  list(style('yellow', msg`warning:`), raw.warnings);
   return lines;
 }

@@ -64,6 +64,7 @@ export function ImportDialog() {
         </fieldset>
         <HostRows hosts={hosts} tests={NO_TESTS} />
         <Checkbox
+          mt="sm"
           className={styles.text}
           label={t('importToken')}
           checked={token}
@@ -121,7 +122,7 @@ function ImportedNotes({ found, onOpen, onClose }: ImportedNotesProps) {
     </ul>
   );
   return (
-    <Modal opened onClose={onClose} title={<strong>{t('importTitle')}</strong>}>
+    <Modal opened onClose={onClose} size="xl" title={<strong>{t('importTitle')}</strong>}>
       <p className={styles.text}>{t('imported')}</p>
       {found.errors.length > 0 && (
         <>

@@ -1,9 +1,12 @@
-import { Tooltip } from '@mantine/core';
+import { Button, Tooltip } from '@mantine/core';
 import { Check, CircleAlert, Info, TriangleAlert } from 'lucide-react';
+import { useMemo, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { CheckName, CheckSeverity, HostCheck } from '../../../shared/plan/checks/index.js';
-import { english } from '../../../shared/text/index.js';
+import { checksByHosts } from '../../../shared/plan/index.js';
+import { causeOf, english, folded } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
+import { Alike } from '../../ui/Alike.js';
 import styles from './plan.module.css';
 
 const ORDER: readonly CheckSeverity[] = ['blocker', 'warning', 'note', 'ok'];
@@ -18,7 +21,8 @@ const ICON: Readonly<Record<CheckSeverity, typeof Check>> = {
 export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
   const { t } = useTranslation('plan');
   const say = useSay();
-  const hosts = [...new Set(checks.map((check) => check.host))];
+  const [apart, setApart] = useState(false);
+  const rows = useMemo(() => checksByHosts(checks, apart), [checks, apart]);
   const names = [...new Set(checks.map((check) => check.check))];
   const found = checks
     .filter((check) => check.severity !== 'ok' && check.severity !== 'note')
@@ -37,15 +41,24 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
           </tr>
         </thead>
         <tbody>
-          {hosts.map((host) => (
-            <tr key={host}>
-              <th scope="row">{host}</th>
+          {rows.map(([own, ...others]) => (
+            <tr key={own[0].host}>
+              <th scope="row">
+                {own[0].host}
+                {others.length > 0 && (
+                  <Button
+                    ml={6}
+                    size="compact-xs"
+                    variant="subtle"
+                    title={t('eachHost')}
+                    onClick={() => setApart(true)}
+                  >
+                    {t('moreHosts', { number: others.length })}
+                  </Button>
+                )}
+              </th>
               {names.map((name) => (
-                <Cell
-                  key={name}
-                  name={name}
-                  checks={checks.filter((c) => c.host === host && c.check === name)}
-                />
+                <Cell key={name} name={name} checks={own.filter(({ check }) => check === name)} />
               ))}
             </tr>
           ))}
@@ -57,7 +70,7 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
         </p>
       ) : (
         <ul className={styles.issues} aria-label={t('findings')}>
-          {found.map((check) => {
+          {folded(found, causeOf).map(([check, ...others]) => {
             const Icon = ICON[check.severity];
             return (
               <li
@@ -71,6 +84,7 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
                     <strong>{`${check.host} · ${t(`check.${check.check}`)}`}</strong> {say(check.message)}
                   </p>
                   {check.hint !== undefined && <p className="muted">{say(check.hint)}</p>}
+                  <Alike others={others} />
                 </div>
               </li>
             );

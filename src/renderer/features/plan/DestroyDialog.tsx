@@ -1,6 +1,8 @@
 import { Button, Checkbox, Modal, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
+import { msg, named } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
@@ -10,9 +12,10 @@ import styles from './plan.module.css';
 export function DestroyDialog() {
   const { t } = useTranslation('plan');
   const { dialog, closeDialog, show } = useUi();
+  const say = useSay();
   const name = useDocument(documentName);
   const draft = useDocument((state) => state.shown.draft);
-  const nodes = draft.datacenters.flatMap((dc) => dc.nodes.map((node) => node.name));
+  const nodes = draft.datacenters.flatMap((dc) => dc.nodes.map((node) => node.name ?? ''));
   const [typed, setTyped] = useState('');
   const [keepData, setKeepData] = useState(false);
   const close = (): void => {
@@ -39,7 +42,7 @@ export function DestroyDialog() {
       >
         <p className={styles.dialogText}>{t('destroyLoses')}</p>
         <ul className={styles.loses}>
-          <li>{t('loses.containers', { nodes: nodes.join(', '), count: nodes.length })}</li>
+          <li>{t('loses.containers', { nodes: say(msg`${named(nodes)}`), count: nodes.length })}</li>
           <li>{keepData ? t('loses.dataKept') : t('loses.data')}</li>
           <li>{t('loses.files')}</li>
         </ul>

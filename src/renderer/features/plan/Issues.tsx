@@ -3,12 +3,13 @@ import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { english } from '../../../shared/text/index.js';
+import { causeOf, english, folded } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { issueKey, useRun } from '../../stores/run.js';
+import { Alike } from '../../ui/Alike.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import styles from './plan.module.css';
 
@@ -32,14 +33,20 @@ export function Issues({ issues }: { readonly issues: readonly PlanIssue[] }) {
   const sorted = [...issues].sort((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity));
   return (
     <ul className={styles.issues} aria-label={t('issues')}>
-      {sorted.map((issue) => (
-        <IssueRow key={`${issueKey(issue)}/${english(issue.message)}`} issue={issue} />
+      {folded(sorted, causeOf).map(([issue, ...others]) => (
+        <IssueRow key={`${issueKey(issue)}/${english(issue.message)}`} issue={issue} others={others} />
       ))}
     </ul>
   );
 }
 
-function IssueRow({ issue }: { readonly issue: PlanIssue }) {
+interface IssueProps {
+  readonly issue: PlanIssue;
+  /** The same on other hosts; a choice is for all of them. */
+  readonly others: readonly PlanIssue[];
+}
+
+function IssueRow({ issue, others }: IssueProps) {
   const { t } = useTranslation('plan');
   const say = useSay();
   const Icon = ICON[issue.severity];
@@ -55,18 +62,19 @@ function IssueRow({ issue }: { readonly issue: PlanIssue }) {
           {say(issue.message)}
         </p>
         {issue.hint !== undefined && <p className="muted">{say(issue.hint)}</p>}
-        <IssueChoice issue={issue} />
+        <Alike others={others} />
+        <IssueChoice issue={issue} others={others} />
       </div>
     </li>
   );
 }
 
-function IssueChoice({ issue }: { readonly issue: PlanIssue }) {
+function IssueChoice({ issue, others }: IssueProps) {
   const { t } = useTranslation('plan');
   const { confirmed, confirm, plan, options, phase, summary } = useRun();
   const busy = phase !== 'idle';
   if (issue.severity === 'confirm') {
-    const key = issueKey(issue);
+    const keys = [issue, ...others].map(issueKey);
     return (
       <>
         {issue.code === 'node-leaves' && (
@@ -83,10 +91,12 @@ function IssueChoice({ issue }: { readonly issue: PlanIssue }) {
         <Checkbox
           mt={6}
           size="xs"
-          label={t('confirm')}
+          label={others.length === 0 ? t('confirm') : t('confirmAll', { number: keys.length })}
           disabled={busy || summary !== null}
-          checked={confirmed.includes(key)}
-          onChange={(event) => confirm(key, event.currentTarget.checked)}
+          checked={keys.every((key) => confirmed.includes(key))}
+          onChange={(event) => {
+            for (const key of keys) confirm(key, event.currentTarget.checked);
+          }}
         />
       </>
     );
@@ -154,21 +164,26 @@ function IssueChoice({ issue }: { readonly issue: PlanIssue }) {
       </Button>
     );
   }
-  if (LOADABLE.has(issue.code)) {
-    const choose = async (): Promise<void> => {
-      const chosen = await call('cluster:choose-archive');
-      if (chosen !== null) await plan({ ...options, imageArchive: chosen.path });
-    };
-    return (
-      <>
-        <Button mt={6} size="compact-xs" variant="default" disabled={busy} onClick={() => void choose()}>
-          {t('chooseArchive')}
-        </Button>
-        <FetchImage disabled={busy} />
-      </>
-    );
-  }
-  return null;
+  return LOADABLE.has(issue.code) ? <OtherImageWays /> : null;
+}
+
+/** Offers to plan again with an image that comes from this computer. */
+export function OtherImageWays() {
+  const { t } = useTranslation('plan');
+  const { plan, options, phase } = useRun();
+  const busy = phase !== 'idle';
+  const choose = async (): Promise<void> => {
+    const chosen = await call('cluster:choose-archive');
+    if (chosen !== null) await plan({ ...options, imageArchive: chosen.path });
+  };
+  return (
+    <>
+      <Button mt={6} size="compact-xs" variant="default" disabled={busy} onClick={() => void choose()}>
+        {t('chooseArchive')}
+      </Button>
+      <FetchImage disabled={busy} />
+    </>
+  );
 }
 
 interface TypedNameProps {

@@ -1,5 +1,5 @@
 import { Badge, Progress, UnstyledButton } from '@mantine/core';
-import { Check, ChevronRight, CircleDashed, CircleSlash, Loader, Minus, X } from 'lucide-react';
+import { Ban, Check, ChevronRight, CircleDashed, Loader, Minus, X } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import { useShallow } from 'zustand/react/shallow';
@@ -91,7 +91,7 @@ const ICON: Readonly<Record<StepState | 'planned', typeof Check>> = {
   done: Check,
   skipped: Minus,
   failed: X,
-  cancelled: CircleSlash,
+  cancelled: Ban,
 };
 
 /** Shows the state of a step by an icon. */
@@ -121,12 +121,29 @@ function StepCard({ group, number }: { readonly group: StepGroup; readonly numbe
   const message = several ? undefined : runs[0]?.message;
   const measured = several || runs[0]?.progress !== undefined;
   return (
-    <li className={styles.step} data-state={state} data-testid={`step-${first.id}`}>
+    <li className={styles.step} data-risk={risk} data-state={state} data-testid={`step-${first.id}`}>
       <UnstyledButton className={styles.stepHead} aria-expanded={open} onClick={() => setOpen(!open)}>
         <StateIcon state={state} />
         <span className={styles.stepTitle}>
           <span className="visually-hidden">{`${number}. ${t(`state.${state}`)}: `}</span>
           {title}
+        </span>
+        <span className={styles.badges}>
+          {risk !== 'none' && (
+            <Badge
+              component="span"
+              size="xs"
+              variant="light"
+              color={risk === 'low' ? 'gray' : risk === 'medium' ? 'orange' : 'red'}
+            >
+              {t(`risk.${risk}`)}
+            </Badge>
+          )}
+          {first.needsRoot && (
+            <Badge component="span" size="xs" variant="light" color="gray">
+              {t('needsRoot')}
+            </Badge>
+          )}
         </span>
         <span className={styles.where}>{several ? say(hostsIn(steps.length)) : first.host}</span>
         <Time runs={runs} />
@@ -142,22 +159,6 @@ function StepCard({ group, number }: { readonly group: StepGroup; readonly numbe
         />
       )}
       {message !== undefined && message !== '' && <p className={styles.message}>{say(message)}</p>}
-      <div className={styles.badges}>
-        {risk !== 'none' && (
-          <Badge
-            size="xs"
-            variant="light"
-            color={risk === 'low' ? 'gray' : risk === 'medium' ? 'orange' : 'red'}
-          >
-            {t(`risk.${risk}`)}
-          </Badge>
-        )}
-        {first.needsRoot && (
-          <Badge size="xs" variant="light" color="gray">
-            {t('needsRoot')}
-          </Badge>
-        )}
-      </div>
       {notes.map((note) => (
         <p key={say(note)} className={styles.note}>
           {say(note)}

@@ -1,5 +1,5 @@
 import { Button } from '@mantine/core';
-import { CircleCheck, CircleSlash, TriangleAlert } from 'lucide-react';
+import { Ban, CircleCheck, TriangleAlert } from 'lucide-react';
 import { useTranslation } from 'react-i18next';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import type { Plan } from '../../../shared/plan/types.js';
@@ -12,6 +12,7 @@ import { useSay } from '../../i18n/index.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { ErrorNote } from '../../ui/parts.js';
+import { OtherImageWays } from './Issues.js';
 import styles from './plan.module.css';
 
 /** Shows the result of a run: time to quorum, where everything runs and, on failure, what failed and how to continue. */
@@ -22,7 +23,7 @@ export function Summary({ summary, plan }: { readonly summary: ApplySummary; rea
   const say = useSay();
   const retry = useRun((run) => run.retry);
   const good = summary.result === 'done';
-  const Icon = good ? CircleCheck : summary.result === 'cancelled' ? CircleSlash : TriangleAlert;
+  const Icon = good ? CircleCheck : summary.result === 'cancelled' ? Ban : TriangleAlert;
   return (
     <section className={styles.summary} data-result={summary.result} data-testid="summary" aria-live="polite">
       <Icon size={22} aria-hidden className={styles.summaryIcon} />
@@ -41,6 +42,7 @@ export function Summary({ summary, plan }: { readonly summary: ApplySummary; rea
                 {say(NOT_BEGUN)} {notBegun.map(say).join(' · ')}
               </p>
             )}
+            {error.code === 'image-unavailable' && <OtherImageWays />}
           </ErrorNote>
         ))}
         {causes.length > 0 && <p>{say(GOES_ON)}</p>}

@@ -2,6 +2,7 @@ import { Menu, TextInput } from '@mantine/core';
 import { Crosshair, Flag, Pencil, Plus, Search, SquareDashed, Trash2 } from 'lucide-react';
 import { type DragEvent, type MouseEvent, memo, useState } from 'react';
 import { useTranslation } from 'react-i18next';
+import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import type { DraftHost } from '../../../shared/topology/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { matching } from '../../lib/search.js';
@@ -115,11 +116,16 @@ interface HostItemProps {
   onMenu(x: number, y: number): void;
 }
 
-/** Renders a host of the inventory; its dot shows whether the last check reached it. */
+function reached(checks: readonly HostCheck[] | null, name: string): boolean | undefined {
+  const login = checks?.find(({ host, check }) => host === name && check === 'reachable');
+  return login === undefined ? undefined : login.severity === 'ok';
+}
+
+/** Renders a host of the inventory; its dot shows whether the last check or plan reached it. */
 const HostItem = memo(function HostItem({ host, index, free, onMenu }: HostItemProps) {
   const { t } = useTranslation('topology');
   const name = host.name ?? '';
-  const reachable = useRun((state) => state.facts?.[name]?.reachable);
+  const reachable = useRun((state) => reached(state.checks, name));
   const selected = useUi((state) =>
     state.selection.some((item) => item.kind === 'host' && item.host === index),
   );

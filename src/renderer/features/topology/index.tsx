@@ -57,6 +57,7 @@ export function TopologyView() {
           title={t(inspectorOpen ? 'inspector.hide' : 'inspector.show')}
           aria-expanded={inspectorOpen}
           onClick={toggleInspector}
+          data-testid="toggle-inspector"
         >
           <PanelRight size={15} />
         </ActionIcon>

@@ -76,6 +76,7 @@ export function RangeDialog() {
     >
       <p className={styles.dialogText}>{t('rangeAbout')}</p>
       <p className={styles.warning}>{t('rangeRisk')}</p>
+      <p className={styles.dialogText}>{t('rangeConsulAbout')}</p>
       <div className={styles.rangeConsul}>
         <span data-testid="range-consul">{t('rangeConsul', { name: consulName })}</span>
         <Button size="compact-xs" variant="default" disabled={running} onClick={() => void choose()}>
@@ -88,6 +89,7 @@ export function RangeDialog() {
         )}
       </div>
       <TextInput
+        mb="sm"
         size="xs"
         label={t('rangeConsulImage')}
         placeholder={DEFAULT_IMAGE}
@@ -96,7 +98,6 @@ export function RangeDialog() {
         spellCheck={false}
         onChange={(event) => setTyped(event.currentTarget.value)}
       />
-      <p className={styles.dialogText}>{t('rangeConsulAbout')}</p>
       {running && (
         <div className={styles.progress} role="status">
           <TaskProgress note={note} title={t('rangeStarting')} />

@@ -141,7 +141,7 @@ export const hosts = {
   looking_one: 'Checking {{count}} host …',
   looking_other: 'Checking {{count}} hosts …',
   imported:
-    'A topology was created from the running containers. It is open as a draft; nothing was changed on the hosts.',
+    'A topology was created from the running containers. It opens as a draft; nothing was changed on the hosts.',
   importToken: 'The cluster has ACLs: ask me for a token',
   importErrors: 'To be corrected in the document:',
   importNotes: 'What was found',

@@ -1,4 +1,7 @@
 export const plan = {
+  moreHosts: 'and {{number}} more',
+  confirmAll: 'I have read this and confirm it for all {{number}}',
+  eachHost: 'Show each host',
   rehearse: 'Rehearse …',
   plan: 'Plan',
   destroyPlan: 'Plan to destroy',
@@ -111,7 +114,7 @@ export const plan = {
   destroyLoses: 'This removes what Raftyard created on the hosts:',
   loses: {
     containers_one: 'the Consul agent {{nodes}} and its container',
-    containers_other: 'the Consul agents {{nodes}} and their containers',
+    containers_other: '{{count}} Consul agents ({{nodes}}) and their containers',
     data: 'the data volumes: every key, service and session in Consul is lost',
     dataKept: 'the data volumes stay on the hosts',
     files: 'start scripts, configuration and the firewall rules that Raftyard added',

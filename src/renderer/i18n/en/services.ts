@@ -18,7 +18,7 @@ export const services = {
     none: 'no checks',
     maintenance: 'in maintenance',
   },
-  changes_one: 'changed {{count}} time in the last hour',
+  changes_one: 'changed once in the last hour',
   changes_other: 'changed {{count}} times in the last hour',
   change: '{{time}}: {{from}} → {{to}}',
   flapping: 'flapping',

@@ -383,11 +383,11 @@ export const inspector = {
     prometheus: 'Prometheus 指标',
     prometheusHelp:
       'agent 同时以 Prometheus 格式提供指标。更改此项会依次重启 agent，不会开放任何端口。Prometheus 和 Grafana 的配置可在“导出”中获取。',
-    rejoinAge: '服务器最长离线时间',
-    rejoinAgeHelp: `server_rejoin_age_max，自 Consul ${firstWith('key', 'server_rejoin_age_max')} 起，以小时计：离线更久的服务器因数据陈旧而拒绝启动。改动会重启服务器。`,
-    atOnce: '同时更改的客户端数',
+    rejoinAge: 'server 最长离线时间',
+    rejoinAgeHelp: `server_rejoin_age_max，自 Consul ${firstWith('key', 'server_rejoin_age_max')} 起，以小时计：离线更久的 server 因数据陈旧而拒绝启动。改动会重启 server。`,
+    atOnce: '同时更改的 client 数',
     atOnceHelp:
-      '当改动（例如更换镜像）需要重启 agent 时：每个数据中心同时处理多少个客户端，可写数量（3）或比例（20%）。服务器始终逐个处理，并且先于客户端。',
+      '当改动（例如更换镜像）需要重启 agent 时：每个数据中心同时处理多少个 client，可写数量（3）或比例（20%）。server 始终逐个处理，并且先于 client。',
     multiplier: 'Raft 倍数',
     multiplierHelp: {
       fast: '能立即发现 leader 失效，需要稳定的主机。生产环境推荐。',

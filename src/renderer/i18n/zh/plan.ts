@@ -1,4 +1,7 @@
 export const plan = {
+  moreHosts: '及另外 {{number}} 台',
+  confirmAll: '我已阅读并确认全部 {{number}} 项',
+  eachHost: '逐台显示主机',
   rehearse: '预演…',
   plan: '计划',
   destroyPlan: '销毁计划',

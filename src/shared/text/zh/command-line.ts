@@ -294,4 +294,5 @@ export const commandLine: Sentences = [
     '请先查看计划，再用集群名称确认：--production NAME。--yes 不包含此项确认。',
   ],
   ['{0} is in production. Type its name to go on:', '{0} 是生产集群。请输入其名称以继续：'],
+  ['{0} more like this', '另有 {0} 项与此类似'],
 ];

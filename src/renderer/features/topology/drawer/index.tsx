@@ -3,13 +3,14 @@ import { ChevronDown, CircleAlert, FileText, LifeBuoy, Radio, TriangleAlert } fr
 import { lazy, Suspense } from 'react';
 import { Trans, useTranslation } from 'react-i18next';
 import type { LiveProblem } from '../../../../shared/live/index.js';
-import { english } from '../../../../shared/text/index.js';
+import { causeOf, english, folded } from '../../../../shared/text/index.js';
 import type { Finding } from '../../../../shared/topology/index.js';
 import { useSay, useTime } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useLive } from '../../../stores/live.js';
 import { useRun } from '../../../stores/run.js';
 import { type DrawerTab, useUi } from '../../../stores/ui.js';
+import { Alike } from '../../../ui/Alike.js';
 import { EventText, eventLine } from '../../../ui/events.js';
 import { Connect, Dot, EmptyState } from '../../../ui/parts.js';
 import styles from './drawer.module.css';
@@ -89,8 +90,8 @@ function Problems() {
     return <EmptyState title={t('drawer.noProblems')} text={t('drawer.noProblemsText')} />;
   return (
     <ul className={styles.list} data-testid="problems">
-      {live?.map((problem) => (
-        <LiveRow key={JSON.stringify(problem)} problem={problem} />
+      {folded(live ?? [], causeOf).map(([problem, ...others]) => (
+        <LiveRow key={JSON.stringify(problem)} problem={problem} others={others} />
       ))}
       {inOrder(findings).map((finding) => (
         <FindingRow
@@ -132,7 +133,13 @@ function FindingRow({ finding }: { readonly finding: Finding }) {
   );
 }
 
-function LiveRow({ problem }: { readonly problem: LiveProblem }) {
+function LiveRow({
+  problem,
+  others,
+}: {
+  readonly problem: LiveProblem;
+  readonly others: readonly LiveProblem[];
+}) {
   const { t } = useTranslation('findings');
   const draft = useDocument((state) => state.shown.draft);
   const select = useUi((state) => state.select);
@@ -155,6 +162,7 @@ function LiveRow({ problem }: { readonly problem: LiveProblem }) {
         <span className={styles.place}>{t('severity.live')}</span>
       </button>
       {(code === 'quorum-lost' || code === 'returned') && <Recover />}
+      <Alike others={others} />
     </li>
   );
 }

@@ -1,0 +1,69 @@
+/** What many hosts have in common is told once, and nothing that differs is folded away. */
+import { expect, it } from 'vitest';
+import { checkLines, issueLines } from '../../../src/main/cli/print/plan.js';
+import { statusLines } from '../../../src/main/cli/print/status.js';
+import { styleIn } from '../../../src/main/cli/print/style.js';
+import { msg } from '../../../src/shared/text/index.js';
+
+const plain = styleIn('en', false);
+const HOSTS = ['ant', 'bee', 'cat', 'dog', 'eel'];
+const FOUND = HOSTS.map((host, index) => ({
+  host,
+  code: 'host-unreachable' as const,
+  message: msg`${host} at ${`192.0.2.${index}`}: ${host === 'bee' ? 'timeout' : 'refused'}`,
+}));
+const ISSUES = FOUND.map((one) => ({ ...one, severity: 'confirm' as const }));
+const OTHERS = '    3 more like this: cat, dog, eel';
+
+it('tells an issue of many hosts once, names them, and keeps another cause apart', () => {
+  expect(issueLines(ISSUES, plain)).toEqual([
+    'confirm host-unreachable: ant at 192.0.2.0: refused',
+    OTHERS,
+    'confirm host-unreachable: bee at 192.0.2.1: timeout',
+  ]);
+});
+
+it('tells each issue of a few hosts, and with --verbose', () => {
+  expect(issueLines(ISSUES.slice(0, 4), plain)).toHaveLength(4);
+  expect(issueLines(ISSUES, plain, true)).toHaveLength(5);
+});
+
+it.each([
+  ['confirm', 'node-leaves'],
+  ['blocker', 'maybe-there'],
+] as const)('does not fold what has to be agreed to one by one: %s %s', (severity, code) => {
+  expect(
+    issueLines(
+      FOUND.map((one) => ({ ...one, severity, code })),
+      plain,
+    ),
+  ).toHaveLength(5);
+});
+
+it('shows the checks of hosts with the same findings once', () => {
+  const checks = FOUND.map(
+    ({ host, message }) => ({ host, message, check: 'reachable', severity: 'blocker' }) as const,
+  );
+  const heads = (verbose: boolean) =>
+    checkLines(checks, plain, verbose).filter((line) => !line.includes('blocker'));
+  expect(heads(false)).toEqual(['ant', OTHERS, 'bee']);
+  expect(heads(true)).toEqual(HOSTS);
+});
+
+it('tells a problem of many hosts once', () => {
+  const problems = FOUND.map((one) => ({ ...one, datacenter: 'dc1', severity: 'error' as const }));
+  const status = {
+    cluster: 'shop',
+    healthy: false,
+    datacenters: [],
+    problems,
+    warnings: [],
+    notes: [],
+    asOf: '',
+  };
+  expect(statusLines(status, plain).slice(2)).toEqual([
+    'problem: ant at 192.0.2.0: refused',
+    OTHERS,
+    'problem: bee at 192.0.2.1: timeout',
+  ]);
+});
