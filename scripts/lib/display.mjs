@@ -31,16 +31,17 @@ function number(child, said) {
 
 /**
  * Gives programs a display.
+ * @param {string} [screen] width, height and depth of an Xvfb
  * @returns {Promise<{ env: Record<string, string>, own: boolean, stop: () => Promise<void> }>} env: to be
  *   added to a program's environment; own: whether an Xvfb was started for it; stop: ends it
  * @throws {Stop} where there is neither a display nor Xvfb
  */
-export async function display() {
+export async function display(screen = SCREEN) {
   if (hasDisplay()) return { env: {}, own: false, stop: async () => {} };
   if (!has('Xvfb'))
     throw new Stop('There is no display, and Xvfb, which stands in for one, is not installed.');
   // -displayfd lets Xvfb itself choose a free number, so that two at the same time cannot meet.
-  const argv = ['-displayfd', '3', '-screen', '0', SCREEN, '-nolisten', 'tcp', '-noreset'];
+  const argv = ['-displayfd', '3', '-screen', '0', screen, '-nolisten', 'tcp', '-noreset'];
   const child = spawn('Xvfb', argv, { stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
   let said = '';
   child.stderr.on('data', (chunk) => {

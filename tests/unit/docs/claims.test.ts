@@ -7,7 +7,15 @@ import { describe, expect, it } from 'vitest';
 const root = resolve(fileURLToPath(new URL('../../..', import.meta.url)));
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-const documents = ['README.md', 'CONTRIBUTING.md', 'SECURITY.md', 'docs', 'docs/decisions'].flatMap((path) =>
+const documents = [
+  'README.md',
+  'CONTRIBUTING.md',
+  'SECURITY.md',
+  'docs',
+  'docs/decisions',
+  'docs/guide/en',
+  'docs/guide/zh',
+].flatMap((path) =>
   path.endsWith('.md')
     ? [path]
     : readdirSync(join(root, path))

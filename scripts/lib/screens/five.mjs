@@ -1,0 +1,165 @@
+/** The life of three servers and two clients: raised, watched, kept, and broken. */
+import { consulUi } from '../pictures.mjs';
+import { topologyOn } from './hosts.mjs';
+
+/** The service stands for a web server; what its check reaches is the host's sshd. */
+const WEB = { name: 'web', port: 80, tags: ['v1'], checks: [{ tcp: '127.0.0.1:22', interval: '5s' }] };
+
+export async function five(ui, shoot, hosts) {
+  const topology = topologyOn(
+    'shop',
+    hosts[0].image,
+    hosts.map(({ entry }) => entry),
+  );
+  for (const client of topology.datacenters[0].nodes.slice(3)) client.services = [WEB];
+  await raise(ui, shoot, hosts, topology);
+  await watch(ui, shoot, hosts);
+  await keep(ui, shoot, topology);
+  await fail(ui, shoot, hosts, topology);
+}
+
+async function connect(ui, topology) {
+  await ui.open(topology);
+  await ui.part('connect').click();
+  await ui
+    .part('health')
+    .getByText(/leader.* node/)
+    .waitFor();
+}
+
+async function raise(ui, shoot, hosts, topology) {
+  await ui.open(topology);
+  await ui.part('node-card-node1').waitFor();
+  await shoot('drawn');
+  // A host that stands still keeps the check going.
+  await hosts[4].machine.pause();
+  await ui.part('check-hosts').click();
+  await shoot('checking', async () => {
+    if (!(await ui.part('looking').isVisible())) await ui.part('check-hosts').click();
+  });
+  await hosts[4].machine.unpause();
+  await ui.part('check-hosts').click();
+  await ui.part('looking').waitFor({ state: 'detached' });
+  await shoot('checks');
+  await ui.plan();
+  await shoot('plan');
+  await ui.page.getByRole('button', { name: /^(Rehearse|预演)/ }).click();
+  await shoot('rehearse');
+  await ui.closeDialog();
+  await ui.apply();
+  await shoot('applying');
+  await ui.part('summary').waitFor();
+  await shoot('applied');
+}
+
+async function watch(ui, shoot, hosts) {
+  await hosts[0].run(`docker exec consul-node1 consul kv put checkout '{"currency": "EUR", "retries": 3}'`);
+  await ui.menu('view-services');
+  await ui.part('service-web').click();
+  await shoot('services');
+  await ui.tab('health');
+  await shoot('health');
+  await ui.tab('raft');
+  await shoot('raft');
+  await ui.tab('kv');
+  await ui.page.getByRole('button', { name: 'checkout' }).click();
+  await ui.part('kv-value').waitFor();
+  await shoot('keys');
+  await ui.tab('look-up');
+  await ui.part('lookup-name').fill('web');
+  await ui.part('lookup-go').click();
+  await ui.part('lookup-answer').waitFor();
+  await shoot('lookup');
+  await ui.menu('view-logs');
+  await ui.part('log-lines').locator('div').first().waitFor();
+  await shoot('logs');
+  await ui.menu('view-export');
+  await ui.part('preview').waitFor();
+  await shoot('export');
+  await ui.menu('view-consul-ui');
+  await (await consulUi(ui.app)).getByText('consul', { exact: true }).first().waitFor();
+  await shoot('consul-ui');
+  await ui.menu('view-topology');
+  for (const tab of ['yaml', 'history', 'events']) {
+    await ui.part(`tab-${tab}`).click();
+    await ui.part(tab).waitFor();
+    await shoot(tab);
+  }
+  // Serf needs a while before it knows how far nodes are from each other.
+  await ui.part('canvas').getByText(/\d ms/).first().waitFor();
+  await ui.part('node-card-node1').click();
+  await shoot('live', () => ui.showInspector());
+  await ui.part('host-docker01').click();
+  await shoot('host', () => ui.showInspector());
+  await ui.menu('view-services');
+  await ui.tab('metrics');
+  await ui.page.locator('figure canvas').first().waitFor();
+  await shoot('metrics');
+}
+
+async function keep(ui, shoot, topology) {
+  const reveal = async (part) => {
+    await ui.showInspector();
+    await ui.part(part).evaluate((element) => element.scrollIntoView({ block: 'center' }));
+  };
+  await connect(ui, topology);
+  await ui.toggleSection('data');
+  await ui.part('save-snapshot').click();
+  await ui.page.getByRole('alert').getByRole('button').click();
+  await shoot('snapshots', async () => {
+    await ui.showInspector();
+    if ((await ui.part('list-snapshots').getAttribute('aria-expanded')) === 'false')
+      await ui.part('list-snapshots').click();
+    await reveal('snapshots');
+  });
+  await ui.toggleSection('data');
+  await shoot('search', async () => {
+    await ui.showInspector();
+    await ui.part('search-settings').fill('DNS');
+  });
+  await ui.showInspector();
+  await ui.part('search-settings').clear();
+  await ui.toggleSection('upkeep');
+  await shoot('changed', () => reveal('section-upkeep'));
+  await ui.showInspector();
+  await ui.part('upgrade-to').click();
+  await ui.page.getByRole('option').last().click();
+  await ui.part('upgrade-way').waitFor();
+  await shoot('upgrade');
+  await ui.open({ ...topology, secure: { gossip: true, tls: true, acl: true } });
+  await ui.toggleSection('upkeep');
+  await ui.toggleSection('security');
+  await shoot('secure', () => reveal('section-security'));
+  await ui.toggleSection('security');
+  await ui.open({ ...topology, label: 'production' });
+  await ui.menu('close-document');
+  await ui.page.getByRole('switch').click();
+  await ui.part('known-cluster').getByText('Leader').waitFor();
+  await ui.page.getByRole('alert').waitFor({ state: 'detached' });
+  await shoot('yard');
+  await ui.page.getByRole('switch').click();
+}
+
+async function fail(ui, shoot, hosts, topology) {
+  // No registry listens there.
+  await ui.open({ ...topology, image: `127.0.0.1:1/${topology.image}` });
+  await ui.plan();
+  await shoot('change');
+  await ui.apply();
+  await ui.part('summary').waitFor();
+  await ui.part('summary').getByTestId('fetch-image').waitFor();
+  await shoot('failed');
+  await connect(ui, topology);
+  await ui.part('tab-problems').click();
+  await Promise.all(hosts.slice(1, 3).map(({ machine }) => machine.kill()));
+  await ui.part('problem-quorum-lost').waitFor();
+  for (const node of ['node2', 'node3'])
+    await ui
+      .part(`node-status-${node}`)
+      .filter({ hasText: /failed|故障/ })
+      .waitFor();
+  await shoot('quorum-lost');
+  await ui.part('recover').click();
+  await ui.part('gone-node2').waitFor();
+  await shoot('recover');
+}

@@ -1,0 +1,70 @@
+/**
+ * The scenes of `npm run sheet` and `npm run screenshots`. A story leads the real app through them, on practice hosts of its own,
+ * and calls `shoot` at each.
+ */
+import { display, hasDisplay } from '../display.mjs';
+import { electronRuntime } from '../electron.mjs';
+import { installElectronPackages } from '../electron-packages.mjs';
+import { heading } from '../run.mjs';
+import { five } from './five.mjs';
+import { removeHosts, startHosts } from './hosts.mjs';
+import { adopt, empty, lab, large, one, unreachable } from './stories.mjs';
+import { AppWindow } from './window.mjs';
+
+export const STORIES = {
+  empty: { hosts: 0, play: empty },
+  one: { hosts: 1, play: one },
+  five: { hosts: 5, play: five },
+  adopt: { hosts: 3, play: adopt },
+  lab: { hosts: 0, play: lab },
+  large: { hosts: 4, play: large },
+  unreachable: { hosts: 0, play: unreachable },
+};
+
+/**
+ * Plays stories, and takes a picture of each scene in each look. A story that fails does not stop the others.
+ * @param {string[]} stories
+ * @param {import('./window.mjs').Look[]} looks
+ * @param {(scene: string, look: import('./window.mjs').Look) => string | undefined} pathOf where the picture of a scene
+ *   (`five-plan`) goes; nothing if it is not wanted
+ * @returns {Promise<number>} the exit code
+ */
+export async function photograph(stories, looks, pathOf) {
+  await installElectronPackages({ display: !hasDisplay(), fonts: true });
+  const { executable } = await electronRuntime();
+  const screen = await display('2700x1600x24');
+  let code = 0;
+  for (const story of stories) {
+    heading(story);
+    const { hosts, play } = STORIES[story];
+    const ui = await AppWindow.launch(executable, screen.env);
+    /** `arrange` restores what a change of size undoes. */
+    const shoot = async (scene, arrange) => {
+      console.log(scene);
+      for (const look of looks) {
+        const path = pathOf(`${story}-${scene}`, look);
+        if (path === undefined) continue;
+        await ui.wear(look);
+        await arrange?.();
+        await ui.picture(path);
+      }
+    };
+    try {
+      await ui.wear(looks[0]);
+      await play(ui, shoot, hosts === 0 ? [] : await startHosts(hosts, ui.home));
+    } catch (error) {
+      code = 1;
+      console.error(error);
+      const shown = await ui.page
+        .locator('#root')
+        .textContent({ timeout: 5000 })
+        .catch(() => 'it does not answer');
+      console.error(`The window: ${shown.slice(0, 1500)}`);
+    } finally {
+      await ui.close();
+      if (hosts > 0) await removeHosts();
+    }
+  }
+  await screen.stop();
+  return code;
+}
