@@ -125,7 +125,7 @@ more.it(
     for (const button of ['welcome-lab', 'lab-start']) await page.getByTestId(button).click();
     await page.getByTestId('lab-picture').waitFor(LONG);
     app.electron.process().kill('SIGKILL');
-    await expect.poll(() => hasHosts() || existsSync(join(app.home, 'learning-lab.lock')), LONG).toBe(false);
+    await expect.poll(() => hasHosts() || existsSync(join(app.home, 'learning-lab.twin')), LONG).toBe(false);
   },
   300_000,
 );

@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { ClusterOperations } from '../../src/main/cluster/index.js';
 import { saveSnapshot } from '../../src/main/cluster/operations/snapshot.js';
 import * as ranges from '../../src/main/range/index.js';
@@ -10,6 +10,7 @@ import { recordOf } from '../../src/main/store/snapshots/index.js';
 import { drill } from '../../src/main/twin/index.js';
 import { type TwinServices, withTwin } from '../../src/main/twin/twin.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
+import type { Node, Topology } from '../../src/shared/topology/types.js';
 import { ClusterLife, run } from '../story/cluster-life.js';
 import { temporaryFolder } from '../temporary.js';
 import { givenConsul } from './given.js';
@@ -110,3 +111,42 @@ more.it(
   },
   600_000,
 );
+
+more.describe('a rehearsal of two datacenters', () => {
+  let life: ClusterLife;
+  const rehearsed = (code: number): Promise<string> =>
+    run(code, 'rehearse', life.file, '--yes', ...consul.flatMap((file) => ['--consul', file]));
+  /** dc1 has a server and a client, dc2 a server. */
+  const federation = (
+    { datacenters }: Topology,
+    client: Partial<Node> | null = {},
+  ): Pick<Topology, 'datacenters'> => {
+    const [near, other, far] = datacenters.flatMap(({ nodes }) => nodes) as [Node, Node, Node];
+    return {
+      datacenters: [
+        { name: 'dc1', nodes: client === null ? [near] : [near, { ...other, role: 'client', ...client }] },
+        { name: 'dc2', nodes: [{ ...far, bootstrap: true }] },
+      ],
+    };
+  };
+
+  beforeAll(async () => {
+    life = new ClusterLife(await rangeDocument());
+    await bareHosts(life.plain);
+    life.write(federation(life.plain));
+    await life.apply();
+  });
+
+  it('lets a client leave, and names the datacenter that it leaves out', async () => {
+    life.write(federation(life.plain, null));
+    expect(await rehearsed(0)).toMatch(/ended well.*lost: 0 of.*the other datacenters: dc2/s);
+  }, 400_000);
+
+  it('ends badly with an option that Consul refuses, which the real client never gets', async () => {
+    const containers = await life.containers();
+    life.write(federation(life.plain, { agentOptions: ['-log-level=loud'] }));
+    expect(await rehearsed(1)).toMatch(/did not end well.*log level/is);
+    expect(await life.containers()).toEqual(containers);
+    expect(await ranges.rangeStatus('rehearsal')).toBeNull();
+  }, 400_000);
+});

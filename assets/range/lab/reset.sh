@@ -4,7 +4,7 @@ systemctl stop 'lab-*' firewalld
 systemctl reset-failed
 systemctl start docker
 docker ps -aq | xargs -r docker rm -f -v
-awk '$1 == "small" { print $2 }' /proc/mounts | while read -r path; do umount "$path" || true; done
+awk '$1 == "small" { print $2 }' /proc/mounts | while read -r path; do umount -l "$path" || true; done
 docker volume ls -q | xargs -r docker volume rm
 iptables -F INPUT
 iptables -F OUTPUT

@@ -133,10 +133,10 @@ function setupSystem(
   });
 }
 
-/** Removes what a killed rehearsal, drill or lab has left; each leaves its lock too. */
+/** Removes what a killed rehearsal, drill or lab has left; each leaves a mark too. */
 async function tidy(): Promise<void> {
   try {
-    if (readdirSync(raftyardHome()).some((name) => name.endsWith('.lock')))
+    if (readdirSync(raftyardHome()).some((name) => name.endsWith('.twin')))
       await (await import('../ipc/range.js')).tidy();
   } catch (error) {
     write('error', String(error));

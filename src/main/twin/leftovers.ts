@@ -20,6 +20,15 @@ export const TWINS = {
 /** The lock that a process holds as long as it has a twin. */
 export const twinLock = (name: string): string => join(raftyardHome(), `${name}.lock`);
 
+/** The file that exists from before a twin's hosts start until they are removed, however many tries that takes. */
+export const twinMark = (name: string): string => join(raftyardHome(), `${name}.twin`);
+
+const tidyLock = (): string => twinLock('tidy');
+
+/** Waits while leftovers are being removed. @throws RaftyardError cancelled, lock-held */
+export const tidied = (signal: AbortSignal): Promise<void> =>
+  withLock(tidyLock(), async () => undefined, { signal });
+
 /** Removes what this computer has recorded of a twin's cluster. */
 export async function forgetTwin(id: string): Promise<void> {
   await rm(join(raftyardHome(), 'journal', `${id}.jsonl`), { force: true });
@@ -50,20 +59,22 @@ const DYING_MS = 3000;
  * @throws errors of the practice range
  */
 export async function removeLeftovers(down: typeof rangeDown): Promise<readonly string[]> {
-  const removed: string[] = [];
-  try {
-    for (const { name, id } of Object.values(TWINS)) {
-      if (!existsSync(twinLock(name))) continue;
-      const remove = async (): Promise<void> => {
-        await forgetTwin(id);
-        if (await down(name)) removed.push(name);
-      };
-      await withLock(twinLock(name), remove, { timeoutMs: DYING_MS }).catch((error: unknown) => {
-        if (toEnvelope(error).code !== 'lock-held') throw error;
-      });
-    }
-  } finally {
-    await removeOrphanedFolders();
-  }
-  return removed;
+  const removeOne = async ({ name, id }: (typeof TWINS)[keyof typeof TWINS]): Promise<string[]> => {
+    const remove = async (): Promise<string[]> => {
+      await forgetTwin(id);
+      const removed = await down(name);
+      await rm(twinMark(name), { force: true });
+      return removed ? [name] : [];
+    };
+    return await withLock(twinLock(name), remove, { timeoutMs: DYING_MS }).catch((error: unknown) =>
+      toEnvelope(error).code === 'lock-held' ? [] : Promise.reject(error),
+    );
+  };
+  const marked = Object.values(TWINS).filter(({ name }) => existsSync(twinMark(name)));
+  const results = await withLock(tidyLock(), () => Promise.allSettled(marked.map(removeOne)));
+  await removeOrphanedFolders();
+  return results.flatMap((result) => {
+    if (result.status === 'rejected') throw result.reason;
+    return result.value;
+  });
 }

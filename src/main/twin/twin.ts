@@ -1,5 +1,6 @@
 /** A twin of a cluster on practice hosts of this computer that reach nothing else: for what is not tried on the cluster itself. */
 
+import { rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { imageFamily } from '../../shared/consul/index.js';
 import { RaftyardError } from '../../shared/errors.js';
@@ -19,7 +20,7 @@ import type {
 import { withLock } from '../store/file-lock.js';
 import { memoryStore } from '../store/secrets/memory.js';
 import type { SecretStore } from '../store/secrets/types.js';
-import { afterKill, forgetTwin, twinLock } from './leftovers.js';
+import { afterKill, forgetTwin, tidied, twinLock, twinMark } from './leftovers.js';
 
 /** Returns the number of servers in a datacenter. */
 export const serversIn = ({ datacenters }: Topology, datacenter: string): number =>
@@ -177,11 +178,12 @@ export async function withTwin<T>(
     });
   const operations = await connect();
   const clear = async (engine: boolean): Promise<void> => {
-    await range.rangeDown(name, { engine, onProgress });
     await forgetTwin(id);
+    await range.rangeDown(name, { engine, onProgress });
   };
   const raised = async (): Promise<T> => {
     await clear(false);
+    await writeFile(twinMark(name), '');
     const dismiss = services.tidyCommand && afterKill(services.tidyCommand);
     try {
       const hosts = await hostsFor(wish, range.rangeUp);
@@ -209,7 +211,9 @@ export async function withTwin<T>(
     } finally {
       await operations.connections.close();
       await clear(true).finally(dismiss);
+      await rm(twinMark(name), { force: true });
     }
   };
+  await tidied(signal);
   return await withLock(twinLock(name), raised, { signal, timeoutMs: 0 });
 }

@@ -149,6 +149,17 @@ mount --bind /mnt/small $data`,
     repair: [
       on(follower, msg`Free the space.`, 'rm /mnt/small/filler'),
       holds(follower, 'green'),
+      on(
+        follower,
+        msg`Move its data back to the large disk.`,
+        `${DATA}
+docker stop ${follower.container}
+umount -l $data
+rm -r $data/raft
+cp -a /mnt/small/. $data`,
+      ),
+      start(follower),
+      holds(follower, 'green'),
       ...whole(leader),
     ],
   }),
@@ -164,7 +175,7 @@ export const gossipKey: Experiment = {
     msg`Of gossip, but it still receives all data`,
   ],
   right: 2,
-  why: msg`The others cannot decrypt its gossip, so they report it as failed. But the key protects gossip only. Autopilot keeps three voters in this cluster, so the leader goes on sending it every write on port 8300, unencrypted. Protecting that port takes TLS.`,
+  why: msg`The others cannot decrypt its gossip, so they report it as failed. But the key protects gossip only. By default Autopilot would soon remove the failed server; Raftyard tells it to keep three, so the leader goes on sending it every write on port 8300, unencrypted. Protecting that port takes TLS.`,
   cluster: ({ secure }) => ({ secure: { ...secure, gossip: true } }),
   steps: ([leader, follower]) => ({
     trial: [
@@ -179,6 +190,12 @@ docker restart ${follower.container}`,
       ),
       logs(leader, 'installed keys could decrypt'),
       failed(leader, follower),
+      on(
+        leader,
+        msg`Autopilot has had its turn, and has kept all three servers.`,
+        `sleep 12\ndocker exec ${leader.container} consul operator raft list-peers`,
+        { shows: /( true .*){3}/s },
+      ),
       write(leader, 'secret'),
       holds(follower, 'secret'),
     ],

@@ -68,6 +68,11 @@ export const tutorial: Experiment = {
           ),
         ),
         on(second, msg`Other hosts no longer reach the API.`, webPage(first), { until: /^000$/m }),
+        on(
+          third,
+          msg`Restart ${third.node}, so that it needs new connections.`,
+          `docker restart ${third.container}`,
+        ),
         on(third, msg`Writes succeed.`, `curl -s -X PUT -d blue ${API}/kv/colour`, { until: /^true$/ }),
       ],
     };

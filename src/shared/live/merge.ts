@@ -43,7 +43,7 @@ export function mergedLeader(
 
 /**
  * Returns the servers that lead Raft clusters of their own, as after `-bootstrap` on two of them; empty if there is only one cluster. An old
- * leader that still names itself is none of them: it is in its successor's Raft configuration.
+ * leader that still names itself is none of them: its successor is in its Raft configuration.
  */
 export function rivalLeaders(
   servers: readonly ServerView[],
@@ -52,9 +52,12 @@ export function rivalLeaders(
   const leaders = servers.filter(
     ({ answering, leader, node }) => answering === true && addressOf(leader) === addressFor(node),
   );
-  const lacks = ({ raft }: ServerView, { leader }: ServerView): boolean =>
-    raft != null && raft.servers.length > 0 && !raft.servers.some(({ address }) => address === leader);
-  const isSplit = leaders.some((one) => leaders.some((other) => one !== other && lacks(one, other)));
+  // undefined: the configuration is not read from every server.
+  const has = ({ raft }: ServerView, { leader }: ServerView): boolean | undefined =>
+    raft?.servers.length ? raft.servers.some(({ address }) => address === leader) : undefined;
+  const isSplit = leaders.some((one) =>
+    leaders.some((other) => one !== other && has(one, other) === false && has(other, one) !== true),
+  );
   return isSplit ? leaders.map(({ node }) => node) : [];
 }
 

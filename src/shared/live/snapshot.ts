@@ -129,7 +129,6 @@ function toDatacenter(
   previous: LiveDatacenter | undefined,
 ): LiveDatacenter {
   const members = mergedMembers(seen);
-  const raft = mergedRaft(seen);
   const planned = new Map(nodes.map((node) => [node.name, node]));
   const known = new Map((members ?? []).map((member) => [member.name, member]));
   const addressFor = (node: string): string | undefined =>
@@ -141,6 +140,8 @@ function toDatacenter(
   const rivals = rivalLeaders(seen.servers, addressFor);
   // A second leader has not replaced the first.
   const leader = rivals.find((node) => node === previous?.leader) ?? named;
+  const raft =
+    seen.servers.find(({ node }) => node === leader && rivals.includes(node))?.raft ?? mergedRaft(seen);
   const sight: Sight = {
     rivals,
     seen,

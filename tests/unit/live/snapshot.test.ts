@@ -37,7 +37,11 @@ describe('the picture', () => {
     ['both leaders of two Raft clusters', ['node2'], ['node1', 'node2']],
     ['one leader while an old one still names itself', NAMES, ['node1']],
   ])('shows %s', (_case, voters, leaders) => {
-    const seen = inServer(healthy(), 'dc1', 'node2', (view) => ({
+    const without = inServer(healthy(), 'dc1', 'node1', (view) => ({
+      ...view,
+      raft: raft(['node1', 'node3']),
+    }));
+    const seen = inServer(without, 'dc1', 'node2', (view) => ({
       ...sawLeader(view, leaderAt('node2'), 2000),
       raft: raft(voters, 0),
     }));

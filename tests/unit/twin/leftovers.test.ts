@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { snapshotFolder } from '../../../src/main/store/snapshots/index.js';
 import { inFolder } from '../../../src/main/store/snapshots/temporary.js';
-import { removeLeftovers, TWINS, twinLock } from '../../../src/main/twin/leftovers.js';
+import { removeLeftovers, TWINS, twinLock, twinMark } from '../../../src/main/twin/leftovers.js';
 import { temporaryFolder } from '../../temporary.js';
 
 afterEach(() => vi.unstubAllEnvs());
@@ -18,9 +18,13 @@ it('removes the hosts, snapshots and decrypted copies of an ended process, and n
   writeFileSync(twinLock(name), `${pid} 1\n`);
   for (const folder of [snapshotFolder(id), join(temporary, `raftyard-snapshot-${pid}-abcdef`)])
     mkdirSync(folder, { recursive: true });
+  writeFileSync(twinMark(name), '');
+  await expect(removeLeftovers(() => Promise.reject(new Error('no engine yet')))).rejects.toThrow(
+    'no engine',
+  );
   await inFolder(async (inUse) => {
     expect(await removeLeftovers(async () => true)).toEqual([name]);
     expect(readdirSync(temporary).map((entry) => join(temporary, entry))).toEqual([inUse]);
   });
-  expect([snapshotFolder(id), twinLock(name)].filter(existsSync)).toEqual([]);
+  expect([snapshotFolder(id), twinLock(name), twinMark(name)].filter(existsSync)).toEqual([]);
 });

@@ -1,4 +1,6 @@
 /** `raftyard lab`: guided experiments on practice hosts. */
+
+import { join } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
 import {
   DIFFERS,
@@ -8,12 +10,14 @@ import {
   type LabPart,
   type LabStep,
 } from '../../../shared/lab/index.js';
+import { commandLine } from '../../../shared/shell/index.js';
 import { msg, type Text } from '../../../shared/text/index.js';
-import { type Bench, type Lab, TWINS, withLab } from '../../twin/index.js';
+import { raftyardHome } from '../../store/paths.js';
+import { type Bench, type Lab, withLab } from '../../twin/index.js';
 import type { App } from '../app.js';
 import { EXIT } from '../exit.js';
 import { table } from '../print/style.js';
-import { agreeToHosts, rangeStatus } from './range.js';
+import { agreeToHosts } from './range.js';
 import { type DrillOptions, twinOptions } from './twin.js';
 
 export interface LabOptions extends Pick<DrillOptions, 'consul' | 'consulImage' | 'yes'> {
@@ -27,6 +31,24 @@ function print(app: App, ...lines: readonly Text[]): void {
 /** Commands are not indented, so that they can be pasted with their here-documents. */
 const printStep = (app: App, { says, host, command }: LabStep): void =>
   print(app, '', app.style('cyan', msg`# ${host}: ${says}`), ...command.split('\n'));
+
+/** Returns a step with its login: pasted into a terminal of this computer, it must not stop this computer's firewall. */
+function overSsh({ topology }: Bench, step: LabStep): LabStep {
+  const { identity = '', port = 0 } = topology.hosts.find(({ name }) => name === step.host)?.ssh ?? {};
+  const known = `UserKnownHostsFile="${join(raftyardHome(), 'known_hosts')}"`;
+  const login = commandLine([
+    'ssh',
+    '-o',
+    known,
+    '-i',
+    identity,
+    '-p',
+    String(port),
+    'root@127.0.0.1',
+    'bash',
+  ]);
+  return { ...step, command: `${login} <<'LAB'\n${step.command}\nLAB` };
+}
 
 async function runPart(app: App, lab: Lab, bench: Bench, name: string, part: LabPart): Promise<boolean> {
   let shown = -1;
@@ -78,8 +100,9 @@ async function guide(app: App, lab: Lab, name: string, { yes, byHand }: LabOptio
   if (asks) await app.askText(msg`What do you think?`);
   for (const part of LAB_PARTS) {
     if (byHand === true) {
-      for (const step of experiment.steps(bench.setup.agents, bench.setup.image)[part]) printStep(app, step);
-      await app.askText(msg`Run these commands on the hosts, then press Enter.`);
+      for (const step of experiment.steps(bench.setup.agents, bench.setup.image)[part])
+        printStep(app, overSsh(bench, step));
+      await app.askText(msg`Run these commands in another terminal, then press Enter.`);
     } else if (!(await runPart(app, lab, bench, name, part))) {
       app.note(DIFFERS);
       return false;
@@ -106,8 +129,6 @@ export async function lab(app: App, names: readonly string[], options: LabOption
   app.needAnswer(options.yes, 'lab');
   if (options.yes !== true) await agreeToHosts(app);
   return await withLab(twinOptions(app, options), app.services, async (lab) => {
-    app.err.setLive([]);
-    if (options.byHand === true) await rangeStatus(app, TWINS.lab);
     let code: number = EXIT.good;
     for (const name of names) {
       const good = await guide(app, lab, name, options);

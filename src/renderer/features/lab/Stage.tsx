@@ -34,7 +34,7 @@ export function Stage() {
       </div>
       <Tabs
         value={tab}
-        onChange={(value) => useLab.setState({ tab: value ?? TIMELINE })}
+        onChange={(value) => useLab.setState({ tab: value ?? TIMELINE, typing: null })}
         className={styles.tabs}
         keepMountedMode="display-none"
       >

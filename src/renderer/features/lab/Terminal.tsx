@@ -49,6 +49,8 @@ function attach(host: string, element: HTMLElement): () => void {
     const { tab, typing } = useLab.getState();
     if (tab !== host || typing === null || !screen.modes.bracketedPasteMode) return;
     useLab.setState({ typing: null });
+    // Ctrl+E and Ctrl+U: it replaces what was typed and not entered.
+    screen.input('\x05\x15');
     screen.paste(typing);
     requestAnimationFrame(() => screen.focus());
   };

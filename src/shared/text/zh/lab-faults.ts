@@ -60,8 +60,8 @@ export const labFaults: Sentences = [
   ['No, it gets the right key from the others', '不会，它会从其他节点获得正确的密钥'],
   ['Of gossip, but it still receives all data', '无法参与 gossip，但仍会收到所有数据'],
   [
-    'The others cannot decrypt its gossip, so they report it as failed. But the key protects gossip only. Autopilot keeps three voters in this cluster, so the leader goes on sending it every write on port 8300, unencrypted. Protecting that port takes TLS.',
-    '其他节点无法解密它的 gossip，所以报告它已故障。但这个密钥只保护 gossip。此集群的 Autopilot 保留三个投票成员，因此 leader 继续通过 8300 端口把每次写入以明文发给它。要保护这个端口，需要 TLS。',
+    'The others cannot decrypt its gossip, so they report it as failed. But the key protects gossip only. By default Autopilot would soon remove the failed server; Raftyard tells it to keep three, so the leader goes on sending it every write on port 8300, unencrypted. Protecting that port takes TLS.',
+    '其他节点无法解密它的 gossip，所以报告它已故障。但这个密钥只保护 gossip。默认情况下 Autopilot 很快会移除故障的 server，而 Raftyard 让它保留三个，因此 leader 继续通过 8300 端口把每次写入以明文发给它。要保护这个端口，需要 TLS。',
   ],
   ['Restart {0} with a new key.', '用新密钥重启 {0}。'],
   ['Restart it with the right key.', '用正确的密钥重启它。'],
@@ -122,4 +122,9 @@ export const labFaults: Sentences = [
   ['No session holds the key any more.', '不再有会话持有这个键。'],
   ['The lock is still refused.', '加锁仍被拒绝。'],
   ['Release the lock.', '释放锁。'],
+  [
+    'Autopilot has had its turn, and has kept all three servers.',
+    'Autopilot 已经检查过，三个 server 都被保留。',
+  ],
+  ['Move its data back to the large disk.', '把它的数据移回大磁盘。'],
 ];

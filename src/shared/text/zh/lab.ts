@@ -6,7 +6,7 @@ export const lab: Sentences = [
   ['{0} has the new value.', '{0} 已有新值。'],
   ['Kill {0}.', '强行终止 {0}。'],
   ['Start {0} again.', '重新启动 {0}。'],
-  ['{0} knows no leader.', '{0} 不知道任何 leader。'],
+  ['{0} knows no leader.', '{0} 报告当前没有 leader。'],
   ['{0} waits for a leader, then refuses to write.', '{0} 先等待 leader，然后拒绝写入。'],
   ['LAN gossip reports {0} as failed.', 'LAN gossip 报告 {0} 已故障。'],
   ['The log of {0} names the cause.', '{0} 的日志指出了原因。'],
@@ -112,7 +112,7 @@ export const lab: Sentences = [
   ['Snapshot, loss and restore', '快照、丢失与恢复'],
   [
     'Three copies protect against a broken server, but not against a wrong command. You save a snapshot, delete all keys by mistake, and write a new key. Then you restore the snapshot.',
-    '三份副本能防止 server 损坏，却防不了错误的命令。您将保存快照，误删所有键，再写入一个新键。然后恢复快照。',
+    '三份副本能应对 server 损坏，却防不了错误的命令。您将保存快照，误删所有键，再写入一个新键。然后恢复快照。',
   ],
   ['Which keys are there in the end?', '最后还有哪些键？'],
   ['Only the old one', '只有旧的'],
@@ -141,9 +141,13 @@ export const lab: Sentences = [
     '请离开实验室后重新进入，届时会使用全新的主机。',
   ],
   ['What do you think?', '您认为呢？'],
-  ['Run these commands on the hosts, then press Enter.', '请在主机上运行这些命令，然后按回车键。'],
+  [
+    'Run these commands in another terminal, then press Enter.',
+    '请在另一个终端中运行这些命令，然后按回车键。',
+  ],
   ['Press Enter to put it right.', '按回车键进行修复。'],
   ['Start one: raftyard lab kill-leader', '开始一个实验：raftyard lab kill-leader'],
   ['--by-hand needs a terminal, and has no JSON form', '--by-hand 需要终端，且没有 JSON 形式'],
   ['the lab is not ready', '实验室尚未就绪'],
+  ['Restart {0}, so that it needs new connections.', '重启 {0}，使它必须建立新连接。'],
 ];
