@@ -44,9 +44,9 @@ export async function startApp(): Promise<void> {
   } else setTimeout(loadWorkspace, FIRST_SCREEN_MS);
 }
 
-/** Shows the screen that the window was started with. */
+/** Shows the screen that the window was started with, unless another document was requested meanwhile. */
 async function firstScreen(start: Response<'app:ready'>): Promise<void> {
-  if (start.open === null) return;
+  if (start.open === null || useDocument.getState().key !== null) return;
   show(start.open);
   if (!start.applyAtOnce) return;
   useUi.getState().show('plan');

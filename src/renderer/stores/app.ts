@@ -20,8 +20,9 @@ export const useApp = create<AppStore>((set, get) => ({
   info: null,
   load: async () => {
     const info = await call('app:info');
-    await changeLanguage(resolveLanguage(info.settings.language, info.locale));
+    // First, so that events which arrive while the language loads have something to change.
     set({ info });
+    await changeLanguage(resolveLanguage(info.settings.language, info.locale));
   },
   setUpdate: (update) => {
     const { info } = get();
