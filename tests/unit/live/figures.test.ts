@@ -1,5 +1,6 @@
-import { expect, it } from 'vitest';
-import { sampledNodes } from '../../../src/main/cluster/watch/figures.js';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { figuresPoller, sampledNodes } from '../../../src/main/cluster/watch/figures.js';
+import { HostLink } from '../../../src/main/cluster/watch/link.js';
 import { figuresOf } from '../../../src/main/consul/metrics.js';
 import { columnsOf, type LiveEvent, type Sample, withSamples } from '../../../src/shared/live/index.js';
 import { threeServers } from '../plan/fixture.js';
@@ -49,4 +50,32 @@ it('counts the requests that a server receives, and those that a client sends', 
     counters: [counter('consul.rpc.request', 50), counter('consul.client.rpc', 20)],
   };
   expect([figuresOf(metrics, 'server').rpcPerS, figuresOf(metrics, 'client').rpcPerS]).toEqual([5, 2]);
+});
+
+it('reports the others while a host is still being connected', async () => {
+  vi.useFakeTimers();
+  const topology = threeServers();
+  const connector = { connect: () => new Promise<never>(() => undefined), close: async () => undefined };
+  const links = new Map(
+    topology.hosts.map((host) => [
+      host.name,
+      new HostLink(host, { connector, onRequest: vi.fn(), onProblem: vi.fn() }),
+    ]),
+  );
+  for (const link of [...links.values()].slice(1))
+    vi.spyOn(link, 'ask').mockResolvedValue({ at: '', gauges: [], samples: [], counters: [] });
+  const told: string[][] = [];
+  const poller = figuresPoller(
+    () => sampledNodes(topology),
+    links,
+    (figures) => told.push(figures.map(([name]) => name)),
+  );
+  const watch = new AbortController();
+  onTestFinished(() => {
+    watch.abort();
+    vi.useRealTimers();
+  });
+  void poller.run(watch.signal);
+  await vi.advanceTimersByTimeAsync(9000);
+  expect(told).toEqual([['node2', 'node3']]);
 });

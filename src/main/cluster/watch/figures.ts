@@ -6,6 +6,8 @@ import type { HostLink } from './link.js';
 import { Poller } from './poller.js';
 
 const TIMEOUT_MS = 4000;
+/** Also covers connecting, which can wait for a silent host or for the user's answer. */
+const ROUND_MS = 5000;
 
 /** Returns the nodes to sample: all servers, the first clients of each datacenter, and the chosen ones. */
 export const sampledNodes = ({ datacenters }: Topology, chosen: ReadonlySet<string> = new Set()): Node[] =>
@@ -16,7 +18,7 @@ export const sampledNodes = ({ datacenters }: Topology, chosen: ReadonlySet<stri
       .filter(({ name }, index) => index < SAMPLED_CLIENTS || chosen.has(name)),
   ]);
 
-/** Reads the metrics of nodes. A sample that fails is left out. @param links by host */
+/** Reads the metrics of nodes. A sample that fails or is late is left out. @param links by host */
 export const figuresPoller = (
   nodes: () => readonly Node[],
   links: ReadonlyMap<string, HostLink>,
@@ -24,15 +26,18 @@ export const figuresPoller = (
 ): Poller =>
   new Poller(
     async (signal) => {
+      const late = new AbortController();
+      const timer = setTimeout(() => late.abort(), ROUND_MS);
       const read = await Promise.all(
         nodes().map(async ({ name, host, container, role }) => {
           const metrics = await links
             .get(host)
-            ?.ask(container, TIMEOUT_MS, signal, (api) => api.metrics())
+            ?.ask(container, TIMEOUT_MS, AbortSignal.any([signal, late.signal]), (api) => api.metrics())
             .catch(() => null);
           return metrics == null ? [] : [[name, figuresOf(metrics, role)] as const];
         }),
       );
+      clearTimeout(timer);
       if (!signal.aborted) tell(read.flat());
       return SAMPLE_MS;
     },
