@@ -90,6 +90,15 @@ export async function writeFolder(
   return { directory, ...(options.zip ? { zip } : {}) };
 }
 
+/** Tries out {@link writeFolder}, before a step that cannot be undone. @throws as it does */
+export async function probeFolder(out: string, force: boolean): Promise<void> {
+  const isNew = (await lstat(out).catch(() => null)) === null;
+  const path = `${randomBytes(6).toString('hex')}.tmp`;
+  const { directory } = await writeFolder(out, [{ path, mode: 0o600, content: '\n' }], { force, zip: false });
+  await rm(join(directory, path));
+  if (isNew) await rmdir(directory);
+}
+
 /** Writes into a temporary folder beside the target, then renames it. */
 async function writeWhole(directory: string, state: State, files: readonly ExportedFile[]): Promise<void> {
   const temporary = `${directory}.${randomBytes(6).toString('hex')}.tmp`;

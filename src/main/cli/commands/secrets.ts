@@ -1,7 +1,7 @@
 /** Commands that hand secrets out or take them in: recovery kits, which have their own passphrase, and what Prometheus needs. */
 
 import { msg, secretsIn } from '../../../shared/text/index.js';
-import { writeFolder } from '../../store/folder.js';
+import { probeFolder, writeFolder } from '../../store/folder.js';
 import type { App } from '../app.js';
 import { loadTopology } from '../documents.js';
 import { EXIT } from '../exit.js';
@@ -50,9 +50,11 @@ export async function writeScrapeCredentials(
   { out, force = false, renew = false }: ScrapeOptions,
 ): Promise<number> {
   const topology = await loadTopology(file);
-  const files = await (await app.cluster()).scrapeCredentials(topology, renew, app.signal);
   // The file of a revoked token is not worth keeping.
-  const written = await writeFolder(out, files, { force: force || renew, zip: false });
+  const overwrite = force || renew;
+  await probeFolder(out, overwrite);
+  const files = await (await app.cluster()).scrapeCredentials(topology, renew, app.signal);
+  const written = await writeFolder(out, files, { force: overwrite, zip: false });
   if (app.json)
     app.result<'secrets prometheus'>({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
   else for (const { path } of files) app.out.foreign(`${out}/${path}`);

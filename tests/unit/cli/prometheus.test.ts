@@ -1,0 +1,30 @@
+/** `raftyard secrets prometheus` and its folder. */
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { ClusterOperations } from '../../../src/main/cluster/index.js';
+import { serialiseTopology } from '../../../src/shared/topology/index.js';
+import { temporaryFolder } from '../../temporary.js';
+import { threeServers } from '../plan/fixture.js';
+import { raftyard } from './fake-io.js';
+
+const folder = temporaryFolder('raftyard-cli-prometheus-');
+
+it('revokes the token only if the new one can be written', async () => {
+  const file = join(folder, 'shop.raftyard');
+  writeFileSync(file, serialiseTopology(threeServers()));
+  const asked = vi
+    .spyOn(ClusterOperations.prototype, 'scrapeCredentials')
+    .mockResolvedValue([{ path: 'token', mode: 0o600, content: 'new' }]);
+  onTestFinished(() => asked.mockRestore());
+  const renew = (out: string) => raftyard(['secrets', 'prometheus', file, '--renew', '--out', out]);
+
+  expect((await renew(join(file, 'below'))).stderr).toContain('cannot be written');
+  expect(asked).not.toHaveBeenCalled();
+
+  const out = join(folder, 'credentials');
+  for (const state of ['absent', 'filled']) {
+    expect((await renew(out)).code, state).toBe(0);
+    expect(readdirSync(out)).toEqual(['token']);
+  }
+});
