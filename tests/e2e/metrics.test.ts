@@ -34,6 +34,9 @@ more.describe('metrics', { timeout: 400_000 }, () => {
     await main.show('Services');
     await services.tab('Metrics');
     await page.getByRole('button', { name: 'Export for Prometheus' }).click();
-    await page.getByTestId('preview').getByText('consul-rules.yml').waitFor();
+    await page
+      .getByTestId('preview')
+      .getByText(/consul-\w+-rules\.yml/)
+      .waitFor();
   });
 });

@@ -5,7 +5,7 @@ import { cpSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { queriesOf } from '../../src/shared/export/prometheus/rules.js';
-import { jobOf, RECEIVER } from '../../src/shared/export/prometheus/scrape.js';
+import { jobOf, RECEIVER, scrapeFiles } from '../../src/shared/export/prometheus/scrape.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
@@ -38,7 +38,7 @@ more.describe('Prometheus', { timeout: 600_000 }, () => {
   }
   async function token(...options: string[]): Promise<string> {
     await succeeds('secrets', 'prometheus', file, '--out', at('credentials'), '--json', ...vault, ...options);
-    return readFileSync(at('credentials/consul-token'), 'utf8').trim();
+    return readFileSync(at('credentials', scrapeFiles(topology).token), 'utf8').trim();
   }
   async function values(query: string): Promise<number[]> {
     const answer = await fetch(`http://${server}/api/v1/query?${new URLSearchParams({ query })}`);
@@ -75,7 +75,7 @@ more.describe('Prometheus', { timeout: 600_000 }, () => {
       ];
       writeFileSync(
         join(cwd, 'test.json'),
-        JSON.stringify({ rule_files: ['consul-rules.yml'], evaluation_interval: '15s', tests }),
+        JSON.stringify({ rule_files: [scrapeFiles(document).rules], evaluation_interval: '15s', tests }),
       );
       const { status, output } = spawnSync(join(programs, 'promtool'), ['test', 'rules', 'test.json'], {
         cwd,
@@ -118,7 +118,7 @@ more.describe('Prometheus', { timeout: 600_000 }, () => {
 
   it('gets one token, which reads no keys, until it is renewed', async () => {
     const first = await token();
-    expect(statSync(at('credentials/consul-token')).mode & 0o777).toBe(0o600);
+    expect(statSync(at('credentials', scrapeFiles(topology).token)).mode & 0o777).toBe(0o600);
     expect(await token('--force')).toBe(first);
     const setup = () => asking(topology, 'docker01', first, (api) => api.setup());
     expect((await setup()).prometheus).toBe(true);

@@ -42,6 +42,3 @@ export const PROMETHEUS_POLICY: AclPolicy = {
   description: 'Raftyard: Prometheus scrapes the agents',
   rules: 'agent_prefix "" { policy = "read" }',
 };
-
-/** Files that the exported configuration expects beside it, and that `raftyard secrets prometheus` writes. */
-export const SCRAPE_FILES = { token: 'consul-token', ca: 'consul-ca.pem' } as const;

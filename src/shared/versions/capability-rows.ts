@@ -93,6 +93,7 @@ const KEYS: readonly Capability[] = [
       note: 'before it, only together with checks that the HTTP API registers',
     }),
   ),
+  // Consul's changelog of 1.1.0, GH-4014.
   ...rows('key', '1.1.0', 'telemetry.prometheus_retention_time'),
   ...rows('key', '1.4.0', 'acl'),
   ...rows('key', '1.5.0', 'auto_encrypt'),

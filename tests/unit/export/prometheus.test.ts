@@ -10,6 +10,7 @@ import { bareFacts, threeServers } from '../plan/fixture.js';
 import { applied, before, of } from '../plan/secured.js';
 
 const on = threeServers({ prometheus: true });
+const JOB = `consul-${on.id.slice(0, 8)}`;
 const text = (change: Partial<Topology>, path: string): string =>
   exportTopology({ ...on, ...change }, 'prometheus').find((file) => file.path === path)?.content ?? '';
 const job = (change: Partial<Topology>, folder = '') =>
@@ -51,7 +52,7 @@ it('scrapes an API on the loopback from its own host, also with TLS', () => {
   const change = { secure: WHOLLY_SECURED };
   expect(job(change)).toBeUndefined();
   expect(job(change, 'hosts/docker02/')).toMatchObject({
-    authorization: { credentials_file: 'consul-token' },
+    authorization: { credentials_file: `${JOB}-token` },
     static_configs: [{ targets: ['127.0.0.1:8500'], labels: { instance: 'node2.dc1' } }],
   });
   expect(job(change, 'hosts/docker02/')).not.toHaveProperty('scheme');
@@ -65,7 +66,7 @@ it('scrapes an exposed API directly, and verifies its certificate', () => {
   const { scheme, tls_config, static_configs } = job({ api: 'exposed', secure: WHOLLY_SECURED });
   expect([scheme, tls_config, static_configs[0].targets]).toEqual([
     'https',
-    { ca_file: 'consul-ca.pem' },
+    { ca_file: `${JOB}-ca.pem` },
     ['192.0.2.1:8501'],
   ]);
 });
@@ -100,4 +101,37 @@ it('says that adopted containers stay as they are', () => {
     true,
     false,
   ]);
+});
+
+it('says what adopted agents need for alerts on gauges', () => {
+  expect(text({}, 'README.md')).toContain('disable_hostname = true');
+});
+
+it('shares no file and no title with another cluster of the same name', () => {
+  const names = ['aaaaaaaa', 'bbbbbbbb'].flatMap((start) => {
+    const change = { id: start + on.id.slice(8), api: 'exposed', secure: WHOLLY_SECURED } as const;
+    const [rules] = parse(text(change, 'prometheus.yml')).rule_files;
+    expect(text(change, rules)).toContain('ConsulNoLeader');
+    const { authorization, tls_config } = job(change);
+    const { title } = JSON.parse(text(change, `grafana/dashboards/consul-${start}.json`));
+    return [rules, authorization.credentials_file, tls_config.ca_file, title];
+  });
+  expect(new Set(names).size).toBe(8);
+});
+
+it('selects the provisioned data source in the dashboard', () => {
+  const [{ name, uid }] = parse(text({}, 'grafana/provisioning/datasources/consul.yml')).datasources;
+  const { templating } = JSON.parse(text({}, `grafana/dashboards/${JOB}.json`));
+  expect(templating.list[0].current).toEqual({ text: name, value: uid });
+});
+
+it('scrapes over the WAN only with several datacenters', () => {
+  const hosts = on.hosts.map((host, index) => ({ ...host, advertiseWan: `198.51.100.${index + 1}` }));
+  const one = { api: 'exposed', hosts } as const;
+  const datacenters = on.datacenters.flatMap(({ nodes }) =>
+    nodes.map((node, index) => ({ name: `dc${index + 1}`, nodes: [node] })),
+  );
+  expect(job(one).static_configs[0].targets).toEqual(['192.0.2.1:8500']);
+  expect(job({ ...one, datacenters }).static_configs[0].targets).toEqual(['198.51.100.1:8500']);
+  expect(text({ ...one, datacenters }, 'README.md')).toContain('advertiseWan');
 });

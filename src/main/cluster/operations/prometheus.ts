@@ -1,12 +1,9 @@
 /** What Prometheus needs to scrape a secured cluster, and no export contains. */
+
 import { randomUUID } from 'node:crypto';
-import {
-  CA_CERTIFICATE,
-  PROMETHEUS_POLICY,
-  primaryDatacenter,
-  SCRAPE_FILES,
-} from '../../../shared/desired/index.js';
+import { CA_CERTIFICATE, PROMETHEUS_POLICY, primaryDatacenter } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import { scrapeFiles } from '../../../shared/export/prometheus/scrape.js';
 import type { ExportedFile } from '../../../shared/export/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -50,7 +47,9 @@ export async function scrapeCredentials(
     throw new RaftyardError('secrets-needed', msg`this cluster has no keys yet`, {
       hint: msg`Apply the document first, or restore its recovery kit.`,
     });
-  const files = tls ? [{ path: SCRAPE_FILES.ca, mode: 0o644, content: secrets.value(CA_CERTIFICATE) }] : [];
+  const files = tls
+    ? [{ path: scrapeFiles(topology).ca, mode: 0o644, content: secrets.value(CA_CERTIFICATE) }]
+    : [];
   if (!acl) return files;
   const token = await askManager(
     topology,
@@ -59,5 +58,5 @@ export async function scrapeCredentials(
     secrets,
     ({ api }) => scrapeToken(api, topology.id, renew),
   );
-  return [...files, { path: SCRAPE_FILES.token, mode: 0o600, content: `${token}\n` }];
+  return [...files, { path: scrapeFiles(topology).token, mode: 0o600, content: `${token}\n` }];
 }

@@ -6,12 +6,13 @@ import { jobOf } from './scrape.js';
 
 export const DASHBOARD_FOLDER = '/var/lib/grafana/dashboards/consul';
 
+const SOURCE = { name: 'Prometheus (Consul)', uid: 'consul-prometheus' };
+
 export const DATA_SOURCES = {
   apiVersion: 1,
   datasources: [
     {
-      name: 'Prometheus (Consul)',
-      uid: 'consul-prometheus',
+      ...SOURCE,
       type: 'prometheus',
       access: 'proxy',
       url: 'http://localhost:9090',
@@ -56,12 +57,23 @@ export function dashboardOf(topology: Topology): object {
   const queries = queriesOf(jobOf(topology));
   return {
     uid: jobOf(topology),
-    title: `Consul: ${oneLine(topology.name)}`,
+    // Two clusters can have the same name.
+    title: `Consul: ${oneLine(topology.name)} (${jobOf(topology)})`,
     tags: ['consul'],
     schemaVersion: 36,
     time: { from: 'now-1h', to: 'now' },
     refresh: '30s',
-    templating: { list: [{ name: 'source', label: 'Data source', type: 'datasource', query: 'prometheus' }] },
+    templating: {
+      list: [
+        {
+          name: 'source',
+          label: 'Data source',
+          type: 'datasource',
+          query: 'prometheus',
+          current: { text: SOURCE.name, value: SOURCE.uid },
+        },
+      ],
+    },
     panels: PANELS.map(([query, title, unit, legendFormat, description], index) => ({
       id: index + 1,
       type: 'timeseries',

@@ -1,5 +1,5 @@
 /** The format `prometheus`: scrape configuration, rules and a Grafana dashboard. It names the file of a token, and contains none. */
-import { hasPrometheus, SCRAPE_FILES } from '../../desired/index.js';
+import { hasPrometheus } from '../../desired/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { ExportInput } from '../nodes.js';
 import { code, page, plainText, shellBlock } from '../text.js';
@@ -12,8 +12,8 @@ import {
   jobOf,
   needsToken,
   RECEIVER,
-  RULES_FILE,
   remoteAddress,
+  scrapeFiles,
   serverConfig,
 } from './scrape.js';
 
@@ -22,7 +22,10 @@ function notServed({ topology, nodes }: ExportInput): string[] {
     return [
       '**This version of Consul has no metrics for Prometheus.** 此版本的 Consul 不提供 Prometheus 指标。',
     ];
-  if (topology.prometheus === true) return [];
+  if (topology.prometheus === true)
+    return [
+      'Adopted agents keep their own `telemetry` block. Without `disable_hostname = true` there, the names of gauges contain the host’s name: their panels stay empty, and `ConsulQuorumAtRisk` and `ConsulServerUnhealthy` never fire. 已接管的 agent 沿用自己的 `telemetry` 配置。若其中没有 `disable_hostname = true`，gauge 的名称会带上主机名，相应面板将没有数据，这两条告警也不会触发。',
+    ];
   return [
     '**The agents do not serve these metrics yet.** Set `prometheus: true` in the document and apply it, which restarts them in turn. 请先在文档中设置 `prometheus: true` 并应用，agent 会依次重启。',
   ];
@@ -32,8 +35,8 @@ function credentials(topology: Topology): string[] {
   const { api, secure } = topology;
   const token = needsToken(topology);
   const files = [
-    ...(token ? [SCRAPE_FILES.token] : []),
-    ...(secure.tls && api === 'exposed' ? [SCRAPE_FILES.ca] : []),
+    ...(token ? [scrapeFiles(topology).token] : []),
+    ...(secure.tls && api === 'exposed' ? [scrapeFiles(topology).ca] : []),
   ].map(code);
   if (files.length === 0) return [];
   return [
@@ -47,6 +50,9 @@ function credentials(topology: Topology): string[] {
       : []),
   ];
 }
+
+const WAN_TARGETS =
+  'With several datacenters, a host that has `advertiseWan` is scraped there. If Prometheus reaches its `advertise` address, you can put that in `prometheus.yml` instead. 有多个数据中心时，设置了 `advertiseWan` 的主机通过该地址抓取；如果 Prometheus 能访问其 `advertise` 地址，也可以在 `prometheus.yml` 中改用后者。';
 
 const FORWARDING = [
   '## Hosts whose API is on the loopback (API 只监听回环地址的主机)',
@@ -70,9 +76,10 @@ function readme(input: ExportInput, forwards: boolean): string {
     ...notServed(input),
     ['| host | node | scraped |', '|---|---|---|', ...rows].join('\n'),
     'Export again when nodes are added or removed. 增删节点后请重新导出。',
+    ...(topology.api === 'exposed' && topology.datacenters.length > 1 ? [WAN_TARGETS] : []),
     ...credentials(topology),
     '## Prometheus',
-    `Run it in this folder, or add the entries of \`prometheus.yml\` to your own. ${code(RULES_FILE)} has the alerts, and series that the dashboard needs. Notifications need an Alertmanager of yours.`,
+    `Run it in this folder, or add the entries of \`prometheus.yml\` to your own. ${code(scrapeFiles(topology).rules)} has the alerts, and series that the dashboard needs. Notifications need an Alertmanager of yours.`,
     '在此目录中运行，或把 `prometheus.yml` 的条目并入您现有的配置。规则文件包含告警和仪表板所需的序列；发送通知需要您自己的 Alertmanager。',
     shellBlock([
       `prometheus --config.file=prometheus.yml${forwards ? ' --web.enable-remote-write-receiver' : ''}`,
@@ -100,7 +107,7 @@ export function prometheusFiles(input: ExportInput): ExportedFile[] {
   return [
     file('README.md', readme(input, local.length > 0)),
     yaml('prometheus.yml', serverConfig(input)),
-    yaml(RULES_FILE, ruleFile(input), true),
+    yaml(scrapeFiles(topology).rules, ruleFile(input), true),
     ...local.map((node) => yaml(`hosts/${node.host}/prometheus.yml`, forwarderConfig(topology, node))),
     file(`grafana/dashboards/${jobOf(topology)}.json`, `${JSON.stringify(dashboardOf(topology), null, 2)}\n`),
     yaml('grafana/provisioning/dashboards/consul.yml', DASHBOARD_PROVIDERS),

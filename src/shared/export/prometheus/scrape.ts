@@ -1,18 +1,23 @@
 /** Who scrapes which agent, and how. Source: https://prometheus.io/docs/prometheus/latest/configuration/configuration/ */
 import { API_PORT } from '../../consul/index.js';
-import { type DesiredNode, HTTPS_PORT, SCRAPE_FILES } from '../../desired/index.js';
+import { type DesiredNode, HTTPS_PORT } from '../../desired/index.js';
 import type { Topology } from '../../topology/types.js';
 import { addressOf, endpoint, isLoopback } from '../../values/index.js';
 import type { ExportInput } from '../nodes.js';
 
 /** The queries look back one minute, and need several samples in it. */
 export const INTERVAL = '15s';
-export const RULES_FILE = 'consul-rules.yml';
 /** Stands for the user's Prometheus. Names below .invalid never resolve (RFC 6761), so nothing is sent until it is replaced. */
 export const RECEIVER = 'prometheus.invalid:9090';
 
 /** Returns the job of a cluster: by its ID, so that clusters can share a Prometheus, and keep their series when they are renamed. */
 export const jobOf = ({ id }: Topology): string => `consul-${id.slice(0, 8)}`;
+
+/** Returns the names of the files beside prometheus.yml: by the job, or one cluster would be sent the token of another. */
+export function scrapeFiles(topology: Topology) {
+  const job = jobOf(topology);
+  return { rules: `${job}-rules.yml`, token: `${job}-token`, ca: `${job}-ca.pem` };
+}
 
 /** Returns the labels of an agent's series. Consul uses `node` and `datacenter` for what a series is about. */
 export const labelsOf = ({ node, datacenter, role }: DesiredNode) => ({
@@ -27,13 +32,15 @@ export const needsToken = ({ secure, hosts }: Topology): boolean =>
 
 /** Returns where other machines reach an agent's API; undefined if only its own host does. */
 export function remoteAddress(
-  { api, secure }: Topology,
-  { role, httpApi, wanAddress }: DesiredNode,
+  { api, secure, datacenters }: Topology,
+  { role, httpApi, advertise, wanAddress }: DesiredNode,
 ): string | undefined {
   if (api !== 'exposed') return undefined;
-  // With TLS, only servers expose an API. Their certificates name this address.
-  if (secure.tls) return role === 'server' ? endpoint(wanAddress, HTTPS_PORT) : undefined;
-  if (httpApi === undefined) return endpoint(wanAddress, API_PORT);
+  // One Prometheus cannot be in the LAN of several datacenters.
+  const address = datacenters.length > 1 ? wanAddress : advertise;
+  // With TLS, only servers expose an API. Their certificates name both addresses.
+  if (secure.tls) return role === 'server' ? endpoint(address, HTTPS_PORT) : undefined;
+  if (httpApi === undefined) return endpoint(address, API_PORT);
   return isLoopback(addressOf(httpApi)) ? undefined : httpApi;
 }
 
@@ -42,7 +49,7 @@ const scrapeJob = (topology: Topology) => ({
   scrape_interval: INTERVAL,
   metrics_path: '/v1/agent/metrics',
   params: { format: ['prometheus'] },
-  ...(needsToken(topology) ? { authorization: { credentials_file: SCRAPE_FILES.token } } : {}),
+  ...(needsToken(topology) ? { authorization: { credentials_file: scrapeFiles(topology).token } } : {}),
 });
 
 /** Returns the configuration of the Prometheus server: the rules, and the agents that it reaches itself. */
@@ -51,9 +58,11 @@ export function serverConfig({ topology, nodes }: ExportInput): object {
     const address = remoteAddress(topology, node);
     return address === undefined ? [] : { targets: [address], labels: labelsOf(node) };
   });
-  const tls = topology.secure.tls ? { scheme: 'https', tls_config: { ca_file: SCRAPE_FILES.ca } } : {};
+  const tls = topology.secure.tls
+    ? { scheme: 'https', tls_config: { ca_file: scrapeFiles(topology).ca } }
+    : {};
   return {
-    rule_files: [RULES_FILE],
+    rule_files: [scrapeFiles(topology).rules],
     scrape_configs: static_configs.length === 0 ? [] : [{ ...scrapeJob(topology), ...tls, static_configs }],
   };
 }

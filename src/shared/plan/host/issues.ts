@@ -136,7 +136,7 @@ export function adoptedTelemetry(node: DesiredNode): PlanIssue | null {
     severity: 'note',
     code: 'prometheus-adopted',
     host: node.host,
-    message: msg`an adopted container is not changed: it serves metrics for Prometheus only if its own configuration says so`,
+    message: msg`an adopted container is not changed: it serves metrics for Prometheus only if its own configuration says so, and alerts on gauges fire only with disable_hostname = true there`,
   };
 }
 

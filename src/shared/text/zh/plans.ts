@@ -242,7 +242,7 @@ export const plans: Sentences = [
     '没有使用 prometheus：Consul {0} 不支持它，带上它就无法启动',
   ],
   [
-    'an adopted container is not changed: it serves metrics for Prometheus only if its own configuration says so',
-    '已接管的容器不会被改动：只有它自己的配置开启了 Prometheus 指标，才会提供这些指标',
+    'an adopted container is not changed: it serves metrics for Prometheus only if its own configuration says so, and alerts on gauges fire only with disable_hostname = true there',
+    '已接管的容器不会被改动：只有它自己的配置开启了 Prometheus 指标，才会提供这些指标；还须设置 disable_hostname = true，基于 gauge 的告警才会触发',
   ],
 ];
