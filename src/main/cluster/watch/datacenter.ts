@@ -13,7 +13,7 @@ const QUICK_SERVERS = 5;
 const QUICK_MS = 150;
 const SLOW_MS = 1000;
 /** For a server that is about to notice that its leader is gone. */
-const HURRIED_MS = 25;
+const HURRIED_MS = 10;
 /** Longer than that takes with Consul's default timing. A leader that is silent and still named is cut off from this computer only. */
 const HURRY_FOR_MS = 15_000;
 const DETAILED_SERVERS = 2;
