@@ -28,7 +28,13 @@ test.each([
   expect(loadedBy(entry()).length / 1000).toBeLessThan(most);
 });
 
+const raftyard = (...args: string[]): string =>
+  String(execFileSync(process.execPath, ['bin/raftyard.js', ...args]));
+
 test('the command line loads Chinese when it is asked for', () => {
-  const help = execFileSync(process.execPath, ['bin/raftyard.js', '--lang', 'zh', '--help']);
-  expect(String(help)).toContain('用法');
+  expect(raftyard('--lang', 'zh', '--help')).toContain('用法');
+});
+
+test('the version is the same without the parser as with it', () => {
+  expect(raftyard('--version')).toBe(raftyard('-V'));
 });
