@@ -31,8 +31,7 @@ function places(hosts, count) {
     const at = index % ADDRESSES;
     const host = hosts.list[at % hosts.list.length];
     const address = at < hosts.list.length ? host.address : `${net}.${FIRST + at}`;
-    // RFC 2544 sets 198.18.0.0/15 aside for benchmarks.
-    const [port, advertise] = index < ADDRESSES ? [22, address] : [SECOND_PORT, `198.18.0.${at + 1}`];
+    const [port, advertise] = index < ADDRESSES ? [22, address] : [SECOND_PORT, `10.255.255.${at + 1}`];
     return { name: `at${index + 1}`, host, address, port, advertise };
   });
 }

@@ -1,5 +1,6 @@
 /** Preflight: gathers the facts of all hosts, in parallel and read-only. */
 
+import PQueue from 'p-queue';
 import { desiredNodes, resolverPath } from '../../../shared/desired/index.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
@@ -27,6 +28,8 @@ import { withVotes } from './voted.js';
 
 /** Long, because firewalld's commands are slow on small machines where D-Bus is not available. */
 const LOOK_MS = 90_000;
+/** Hundreds of logins at once time out where hosts share processors. */
+const HOSTS_AT_ONCE = 64;
 
 type Signal = { readonly signal?: AbortSignal };
 type Sections = ReturnType<typeof sections>;
@@ -194,6 +197,7 @@ async function factsOf(
   context: UseCaseContext,
 ): Promise<HostFacts> {
   const signal: Signal = context.signal === undefined ? {} : { signal: context.signal };
+  stopIfAborted(context);
   try {
     return await withHost(host, context, (connection) =>
       hostFacts(connection, nodes, topology, registryFor(topology, context.connector), signal),
@@ -205,21 +209,22 @@ async function factsOf(
 }
 
 /**
- * Gathers the facts of every host of the topology in parallel, without changing anything. An unreachable host or an unusable Docker is
+ * Gathers the facts of every host of the topology, 64 at a time, without changing anything. An unreachable host or an unusable Docker is
  * reported as a fact of that host and never fails the others.
  *
  * @throws RaftyardError cancelled if the context's signal is aborted
  */
 export async function preflight(topology: Topology, context: UseCaseContext): Promise<Facts> {
   const desired = desiredNodes(topology);
-  const facts = await Promise.all(
-    topology.hosts.map((host) =>
-      factsOf(
-        host,
-        desired.filter((node) => node.host === host.name),
-        topology,
-        context,
-      ),
+  const facts = await new PQueue({ concurrency: HOSTS_AT_ONCE }).addAll(
+    topology.hosts.map(
+      (host) => () =>
+        factsOf(
+          host,
+          desired.filter((node) => node.host === host.name),
+          topology,
+          context,
+        ),
     ),
   );
   return Object.fromEntries(facts.map((entry) => [entry.host, entry]));
