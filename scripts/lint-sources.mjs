@@ -12,7 +12,7 @@ import { root } from './lib/run.mjs';
 
 const DOCUMENTED = /^src\/(shared|main\/(host|consul|cluster|store)|renderer\/stores)\//;
 const CATALOGUE = 'src/shared/text/zh/';
-const CONTRACT = 'src/shared/ipc/contract.ts';
+const CONTRACT = ['src/shared/ipc/contract.ts', 'src/shared/ipc/events.ts'];
 
 const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
   .map((name) => `src/${name.replaceAll('\\', '/')}`)
@@ -105,7 +105,7 @@ for (const { name, source } of files) {
   if (DOCUMENTED.test(name)) undocumented(source);
   collect(source);
 }
-deadChannels(files.find(({ name }) => name === CONTRACT).source);
+for (const part of CONTRACT) deadChannels(files.find(({ name }) => name === part).source);
 for (const [template, { source, node }] of messages)
   if (hasWords(template) && !chinese.has(template))
     tell(source, node, `has no Chinese in ${CATALOGUE}: ${template}`);

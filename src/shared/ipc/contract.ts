@@ -1,6 +1,6 @@
 /**
- * The IPC contract between the renderer and the main process: one map of channels with request schemas and response types, and one of
- * events. It is the only list of them; main validates every request against its schema.
+ * The IPC contract between the renderer and the main process: one map of channels with request schemas and response types. Events are
+ * in events.ts. This is the only list of channels; main validates every request against its schema.
  */
 
 import { z } from 'zod';
@@ -8,17 +8,15 @@ import type { AutopilotValues } from '../consul/index.js';
 import type { ErrorEnvelope } from '../errors.js';
 import { EXPORT_FORMATS } from '../export/types.js';
 import { LAB_PARTS, type LabSetup } from '../lab/types.js';
-import type { NodeFigures } from '../live/figures.js';
 import type { KnownCluster } from '../live/glance.js';
 import type { KeyChange, KeyEdit, KeySession } from '../live/keys.js';
 import type { LookupResult } from '../live/lookup.js';
-import type { LiveEvent, LiveSnapshot } from '../live/types.js';
 import type { HostCheck } from '../plan/checks/index.js';
 import type { Facts } from '../plan/facts.js';
 import type { ClusterWay, Drift, UpgradeTask } from '../plan/index.js';
 import type { History } from '../run/history.js';
 import type { Rehearsal } from '../run/rehearsal.js';
-import type { ApplySummary, ProgressEvent } from '../run/types.js';
+import type { ApplySummary } from '../run/types.js';
 import type {
   DrillReport,
   PlannedRestore,
@@ -27,7 +25,25 @@ import type {
   StoredSnapshot,
 } from '../snapshots/index.js';
 import type { Text } from '../text/index.js';
-import { MAX_TEXT } from '../values/limits.js';
+import type { EventName, Events } from './events.js';
+import {
+  bounds,
+  bucket,
+  cells,
+  consul,
+  documentText,
+  host,
+  layout,
+  name,
+  nothing,
+  options,
+  path,
+  prefix,
+  snapshot,
+  sshClient,
+  task,
+  value,
+} from './fields.js';
 import type {
   AppInfo,
   ConsulUiState,
@@ -35,70 +51,13 @@ import type {
   HostTest,
   KvListing,
   KvValue,
-  LabNews,
-  LogLine,
-  MenuCommand,
   OpenedDocument,
   PlanView,
-  Question,
   Recoverable,
   Settings,
   SshConfigHost,
   UpdateState,
 } from './types.js';
-
-const documentText = z.string().max(MAX_TEXT);
-const path = z.string().min(1).max(4096);
-const name = z.string().min(1).max(255);
-/** Chosen by the renderer; identifies a running task for progress and cancellation. */
-const task = z.string().regex(/^[\w-]{1,64}$/);
-const number = z.number().finite();
-const position = z.strictObject({ x: number, y: number });
-const layout = z.record(z.string().max(300), position);
-const bounds = z.strictObject({ x: number, y: number, width: number.min(0), height: number.min(0) });
-const options = z.strictObject({
-  adopt: z.boolean().optional(),
-  imageArchive: path.optional(),
-  rotate: z.boolean().optional(),
-  resetAcl: z.boolean().optional(),
-  minQuorum: z.boolean().optional(),
-  keepData: z.boolean().optional(),
-  withoutLeader: z.string().max(255).optional(),
-  recover: z.array(name).max(100).readonly().optional(),
-  image: z.string().min(1).max(512).optional(),
-});
-const sshClient = z.enum(['builtin', 'openssh']);
-const host = z.strictObject({
-  name,
-  address: name,
-  client: sshClient.optional(),
-  user: z.string().max(255).optional(),
-  port: z.number().int().min(1).max(65535).optional(),
-  identity: path.optional(),
-  password: z.string().max(4096).optional(),
-  sudoPassword: z.string().max(4096).optional(),
-  passphrase: z.string().max(4096).optional(),
-  agent: z.boolean().optional(),
-  /** Pinned public keys, as in the document. */
-  hostKeys: z.array(z.string().max(16_384)).max(16).optional(),
-  jump: z.array(name).max(8).optional(),
-});
-export type HostInput = z.infer<typeof host>;
-const bucket = z.strictObject({
-  url: path,
-  accessKeyId: name,
-  secretAccessKey: name,
-  region: name.exactOptional(),
-});
-/** A snapshot of a cluster, by its name in a list: never a path. */
-const snapshot = { task, text: documentText, name: name.regex(/^[^/\\]+$/) };
-const prefix = z.string().max(4096);
-/** Consul's largest value, in base64. */
-const value = z.string().max(700_000).nullable();
-/** Files with Consul for practice hosts. */
-const consul = z.array(path).max(8).readonly().optional();
-const cells = z.number().int().min(1).max(2000);
-const nothing = z.undefined();
 
 /** A channel: request schema and response type. */
 interface Asked<S extends z.ZodType, A> {
@@ -442,42 +401,6 @@ export const channels = {
 export type Channel = keyof typeof channels;
 export type Request<C extends Channel> = z.infer<(typeof channels)[C]['request']>;
 export type Response<C extends Channel> = NonNullable<(typeof channels)[C]['answer']>[0];
-
-/** Events that main sends to the renderer. */
-export interface Events {
-  'menu:command': { readonly command: MenuCommand };
-  /** A file opened by the operating system, a second instance of the app, or the recent menu. */
-  'document:open-requested': OpenedDocument;
-  /** The user closes the window with unsaved changes or running tasks. */
-  'app:close-requested': { readonly running: boolean };
-  'app:settings': Settings;
-  'app:update-state': UpdateState;
-  'task:progress': { readonly task: string; readonly event: ProgressEvent };
-  /** Progress of tasks without steps, such as the range. */
-  'task:note': {
-    readonly task: string;
-    readonly title: Text;
-    readonly detail?: Text;
-    readonly progress?: number;
-  };
-  question: Question;
-  /** The question was answered elsewhere, or its connection is closed. */
-  'question:withdrawn': { readonly id: string };
-  'yard:changed': readonly KnownCluster[];
-  'lab:opened': { readonly task: string };
-  'lab:news': LabNews & { readonly round: string };
-  /** null when the shell has ended. Text would lose its control characters on the way to the window. */
-  'lab:output': { readonly terminal: string; readonly base64: string | null };
-  'live:snapshot': LiveSnapshot;
-  'live:figures': readonly (readonly [node: string, NodeFigures])[];
-  'live:events': readonly LiveEvent[];
-  /** The time for changes to keys is over. */
-  'kv:forbidden': undefined;
-  'logs:lines': { readonly stream: string; readonly lines: readonly LogLine[] };
-  'logs:ended': { readonly stream: string; readonly error?: ErrorEnvelope };
-  'consul-ui:state': ConsulUiState;
-}
-export type EventName = keyof Events;
 
 /** Result of every request: a thrown exception would lose its code across IPC. */
 export type Envelope<T> =

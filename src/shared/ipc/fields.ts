@@ -1,0 +1,57 @@
+/** Schemas of the values that requests are made of. */
+
+import { z } from 'zod';
+import { MAX_TEXT } from '../values/limits.js';
+
+export const documentText = z.string().max(MAX_TEXT);
+export const path = z.string().min(1).max(4096);
+export const name = z.string().min(1).max(255);
+/** Chosen by the renderer; identifies a running task for progress and cancellation. */
+export const task = z.string().regex(/^[\w-]{1,64}$/);
+const number = z.number().finite();
+const position = z.strictObject({ x: number, y: number });
+export const layout = z.record(z.string().max(300), position);
+export const bounds = z.strictObject({ x: number, y: number, width: number.min(0), height: number.min(0) });
+export const options = z.strictObject({
+  adopt: z.boolean().optional(),
+  imageArchive: path.optional(),
+  rotate: z.boolean().optional(),
+  resetAcl: z.boolean().optional(),
+  minQuorum: z.boolean().optional(),
+  keepData: z.boolean().optional(),
+  withoutLeader: z.string().max(255).optional(),
+  recover: z.array(name).max(100).readonly().optional(),
+  image: z.string().min(1).max(512).optional(),
+});
+export const sshClient = z.enum(['builtin', 'openssh']);
+export const host = z.strictObject({
+  name,
+  address: name,
+  client: sshClient.optional(),
+  user: z.string().max(255).optional(),
+  port: z.number().int().min(1).max(65535).optional(),
+  identity: path.optional(),
+  password: z.string().max(4096).optional(),
+  sudoPassword: z.string().max(4096).optional(),
+  passphrase: z.string().max(4096).optional(),
+  agent: z.boolean().optional(),
+  /** Pinned public keys, as in the document. */
+  hostKeys: z.array(z.string().max(16_384)).max(16).optional(),
+  jump: z.array(name).max(8).optional(),
+});
+export type HostInput = z.infer<typeof host>;
+export const bucket = z.strictObject({
+  url: path,
+  accessKeyId: name,
+  secretAccessKey: name,
+  region: name.exactOptional(),
+});
+/** A snapshot of a cluster, by its name in a list: never a path. */
+export const snapshot = { task, text: documentText, name: name.regex(/^[^/\\]+$/) };
+export const prefix = z.string().max(4096);
+/** Consul's largest value, in base64. */
+export const value = z.string().max(700_000).nullable();
+/** Files with Consul for practice hosts. */
+export const consul = z.array(path).max(8).readonly().optional();
+export const cells = z.number().int().min(1).max(2000);
+export const nothing = z.undefined();
