@@ -26,7 +26,8 @@ export function npmRuntimeFits() {
   return process.platform === 'linux' && process.arch === 'x64';
 }
 
-function cacheHome() {
+/** The folder for what is fetched once for all clones. */
+export function cacheHome() {
   const xdg = process.env.XDG_CACHE_HOME;
   return join(xdg || join(homedir(), '.cache'), 'raftyard');
 }

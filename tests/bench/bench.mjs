@@ -150,6 +150,8 @@ const PARTS = {
     const hosts = await hostsOf(3);
     return await hostsPart(hosts, modernImage(hosts), rounds);
   },
+  canvas: async (_hostsOf, folder, rounds) => (await import('./lib/nodes.mjs')).canvasPart(folder, rounds),
+  nodes: async (_hostsOf, folder, rounds) => (await import('./lib/nodes.mjs')).nodesPart(folder, rounds),
   async rolling(hostsOf, folder, rounds, rangeTopology) {
     const { CLIENTS, judgeRolling, measureRolling, rollingSection } = await import('./lib/rolling.mjs');
     const hosts = await hostsOf(3 + CLIENTS);

@@ -1,0 +1,152 @@
+/** The canvas beside vis-network, and how costs grow with the nodes of a document. No host takes part. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runnerImport } from 'vite';
+import { root, Stop } from '../../../scripts/lib/run.mjs';
+import { plot } from '../plot.mjs';
+import { documentOf } from './documents.mjs';
+import { electron } from './electron.mjs';
+import { FRAMES, openRaftyard, panRaftyard, panVis, VIS } from './panning.mjs';
+import { atMost, median, section, within } from './report.mjs';
+
+const built = (folder) => import(join(root, 'dist', 'shared', folder, 'index.js'));
+const source = async (path) => (await runnerImport(join(root, path))).module;
+const { readModel } = await built('topology');
+const { arrange } = await source('src/renderer/features/topology/canvas/arrange.ts');
+
+const SIZES = [1, 10, 100, 300, 1000, 5000];
+/** The largest plans that are measured, with and without a firewall on the hosts. */
+const PLANNED = { walled: 300, plain: 1000 };
+const VIEWS = { near: 'as it opens', whole: 'everything in view' };
+const PICTURE = 'images/growth-by-nodes.svg';
+
+const ms = (value) => value?.toLocaleString('en-US', { maximumFractionDigits: value < 100 ? 1 : 0 }) ?? '–';
+const row = (cells) => `| ${cells.join(' | ')} |`;
+
+function written(folder, size) {
+  const [file, text] = [join(folder, `${size}.raftyard`), documentOf(size)];
+  writeFileSync(file, text);
+  return { file, text, ...readModel(text) };
+}
+
+/** Returns the median time of a computation; it is not repeated once it has taken three seconds. */
+function timed(rounds, work) {
+  const times = [];
+  for (const end = performance.now() + 3000; times.length < rounds && performance.now() < end; ) {
+    const began = performance.now();
+    work(times.length);
+    times.push(performance.now() - began);
+  }
+  return median(times);
+}
+
+/** Returns Electron with a home in which Raftyard has run before, as a user's has. */
+async function warmed(folder) {
+  const [runtime, home] = [await electron(), join(folder, 'canvas')];
+  for (const size of [2, 3]) await openRaftyard(runtime.withApp, home, written(folder, size).file);
+  return { ...runtime, home };
+}
+
+/** The part `canvas` of the bench. */
+export async function canvasPart(folder, rounds) {
+  const { withApp, version, home } = await warmed(folder);
+  const { file, draft } = written(folder, 1000);
+  const [opens, own, vis] = [[], [], []];
+  for (let round = 0; round < rounds; round++) {
+    opens.push(await openRaftyard(withApp, home, file));
+    own.push(await panRaftyard(withApp, home, file));
+    vis.push(await panVis(withApp, join(folder, 'vis'), arrange(draft, {}), own[round]));
+  }
+  const of = (runs, view, what = 'p95') => runs.map((run) => run[view][what]);
+  const verdicts = [
+    ...Object.entries(VIEWS).map(([view, title]) =>
+      atMost(`frame ÷ vis-network’s, ${title}`, median(of(own, view)), median(of(vis, view)), 1),
+    ),
+    within('from the start of the app to the cards', median(opens), 2000, 'ms'),
+  ];
+  const rows = Object.entries(VIEWS).flatMap(([view, title]) =>
+    Object.entries({ '**Raftyard**': own, 'vis-network': vis }).map(([name, runs]) =>
+      row([
+        title,
+        name,
+        ms(median(of(runs, view))),
+        of(runs, view).map(ms).join(', '),
+        ms(median(of(runs, view, 'cpu'))),
+      ]),
+    ),
+  );
+  const body = `One datacenter, dragged in a figure of eight of 700 by 400 pixels: ${FRAMES} frames in Electron ${version}, without the limit of 60 a second.
+vis-network ${VIS} has labelled boxes at the same places, in a pane of the same size at the same zoom, without physics, edges or an app
+around it. Raftyard paints 512 pixels around a view that rests, so this drag needs no new tiles. Processor time is that of all processes.
+Starts, in ms: ${opens.map(ms).join('; ')}.
+
+| view | | frame, 95th percentile, ms | rounds, ms | processor time of a frame, ms |
+|---|---|---|---|---|
+${rows.join('\n')}`;
+  return section('canvas', 'A canvas of 1,000 nodes', verdicts, body);
+}
+
+const COSTS = {
+  validate: 'validate',
+  layout: 'layout',
+  plain: 'plan',
+  walled: 'plan with firewalld',
+  open: 'open',
+  pan: 'frame of a pan',
+};
+
+/** The part `nodes` of the bench. */
+export async function nodesPart(folder, rounds) {
+  const [{ planApply }, { bareFacts }] = [await built('plan'), await source('tests/unit/plan/fixture.ts')];
+  const planned = (topology, active) => {
+    const facts = bareFacts(topology);
+    for (const { firewall } of Object.values(facts))
+      Object.assign(firewall, { active, enabledAtBoot: active });
+    return timed(rounds, () => {
+      if (planApply(topology, facts).steps.length < topology.hosts.length)
+        throw new Stop('The plan leaves hosts out.');
+    });
+  };
+  const { withApp, home } = await warmed(folder);
+  const rows = [];
+  for (const size of SIZES) {
+    console.log(`${size} nodes`);
+    const { file, text, draft, topology } = written(folder, size);
+    const open = await openRaftyard(withApp, home, file);
+    const { near, whole } = await panRaftyard(withApp, home, file);
+    rows.push({
+      size,
+      kib: text.length / 1024,
+      open,
+      pan: Math.max(near.p95, whole.p95),
+      // The same text would not be parsed again.
+      validate: timed(rounds, (round) => readModel(`${text}# ${round}`)),
+      layout: timed(rounds, () => arrange(draft, {})),
+      plain: size <= PLANNED.plain ? planned(topology, false) : undefined,
+      walled: size <= PLANNED.walled ? planned(topology, true) : undefined,
+    });
+  }
+  const title = 'Cost by the number of nodes';
+  const series = Object.entries(COSTS).map(([cost, name]) => ({
+    name,
+    points: rows.filter((one) => one[cost] !== undefined).map((one) => [one.size, one[cost]]),
+  }));
+  const columns = ['size', 'kib', ...Object.keys(COSTS)];
+  const body = `Milliseconds. *Validate*, *layout* and *plan* are the computation alone, the plan for made-up facts of bare hosts: medians of up to ${rounds}
+rounds. *Open* is one start of the app, until the cards are shown. *Frame* is the 95th percentile of one drag as above, in the slower view;
+up to 100 nodes all cards are elements, and above they are painted.
+
+${row(['nodes', 'document, KiB', ...Object.values(COSTS)])}
+|${'---|'.repeat(columns.length)}
+${rows.map((one) => row(columns.map((column) => ms(one[column])))).join('\n')}
+
+![${title}](${PICTURE})
+
+**A plan grows with the square of the hosts**, in time and in memory: each host has a route to every other one and, with a firewall, rules
+for it. The larger plans are therefore not measured. Raftyard draws and edits 5,000 nodes; it is not fit to raise them.`;
+  const verdicts = [within('frame of 5,000 nodes, 95th percentile', rows.at(-1).pan, 50, 'ms', 1)];
+  return {
+    ...section('nodes', 'From 1 to 5,000 nodes', verdicts, body),
+    pictures: { [PICTURE]: plot({ title, x: 'nodes', y: 'milliseconds', series }) },
+  };
+}
