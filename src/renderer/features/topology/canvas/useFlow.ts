@@ -1,7 +1,7 @@
 /** Provides the document as React Flow nodes and edges, and handles pointer changes. */
 
 import { applyNodeChanges, type NodeChange } from '@xyflow/react';
-import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
+import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { reuse } from '../../../../shared/live/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useLive } from '../../../stores/live.js';
@@ -91,7 +91,8 @@ export function useFlowNodes(derived: readonly FlowNode[]): FlowNodes {
     latest.current = next;
     setNodes(next);
   }, []);
-  useEffect(() => {
+  // Before the next frame, in which Find and others look for the element of a card that they have selected.
+  useLayoutEffect(() => {
     source.current = derived;
     show(follow(latest.current, derived));
   }, [derived, show]);
