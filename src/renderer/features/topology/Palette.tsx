@@ -17,7 +17,7 @@ import { RoleMark, ShortName } from './canvas/NodeCard.js';
 import styles from './topology.module.css';
 
 /** Lists what can be dragged onto the canvas: roles, and the hosts of the inventory. A click or Enter adds an item too. */
-export function Palette() {
+export function Palette({ hosts }: { readonly hosts: boolean }) {
   const { t } = useTranslation('topology');
   return (
     <aside className={styles.palette} aria-label={t('palette')}>
@@ -38,7 +38,7 @@ export function Palette() {
           {t(`item.${item}`)}
         </button>
       ))}
-      <Inventory />
+      {hosts && <Inventory />}
     </aside>
   );
 }

@@ -1,11 +1,13 @@
 import { ActionIcon } from '@mantine/core';
 import { ReactFlowProvider } from '@xyflow/react';
 import { ChevronUp, PanelRight } from 'lucide-react';
+import { useDeferredValue } from 'react';
 import { useTranslation } from 'react-i18next';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
 import { EmptyState, Stale } from '../../ui/parts.js';
 import { Canvas } from './canvas/Canvas.js';
+import { CROWD } from './canvas/detail.js';
 import { Drawer } from './drawer/index.js';
 import { Inspector } from './inspector/index.js';
 import { Palette } from './Palette.js';
@@ -19,10 +21,13 @@ export function TopologyView() {
   const empty = useDocument((state) => state.shown.draft.datacenters.length === 0 && !state.model.readable);
   const [height, setHeight] = useDrawerHeight();
   useNarrow();
+  // A large document has taken long enough to read: its cards come first, the lists and forms beside them next.
+  const small = useDocument((state) => state.shown.draft.hosts.length <= CROWD);
+  const complete = useDeferredValue(true, small);
   return (
     <ReactFlowProvider>
       <div className={styles.view} data-inspector={inspectorOpen}>
-        <Palette />
+        <Palette hosts={complete} />
         <div className={styles.middle}>
           <Stale />
           {empty ? <Unreadable /> : <Canvas />}
@@ -44,11 +49,7 @@ export function TopologyView() {
             </button>
           )}
         </div>
-        {inspectorOpen && (
-          <aside className={styles.inspector}>
-            <Inspector />
-          </aside>
-        )}
+        {inspectorOpen && <aside className={styles.inspector}>{complete && <Inspector />}</aside>}
         <ActionIcon
           variant="default"
           size="md"

@@ -33,7 +33,7 @@ import { ContextMenu, type MenuPlace } from './ContextMenu.js';
 import { areaSummary } from './card-text.js';
 import { useCanvasCommands } from './commands.js';
 import { areaTarget, draggedBy, endDrag, targetOf } from './drag.js';
-import { leastZoom, MINIMAP } from './fit.js';
+import { leastZoom, MINIMAP, READABLE } from './fit.js';
 import type { AreaNode, FlowNode, LinkEdge as LinkEdgeType } from './flow.js';
 import { arc, type Box, GRID, straight } from './geometry.js';
 import { labelOf } from './links.js';
@@ -52,6 +52,8 @@ const EDGE_TYPES = { link: memo(LinkEdge) };
 const SNAP: [number, number] = [GRID, GRID];
 const MULTI = ['Shift', 'Meta', 'Control'];
 const FIT = { padding: 0.1, maxZoom: 1 };
+/** A crowded canvas opens at this zoom: its first tiles are painted once. */
+const FIRST = { x: 0, y: 0, zoom: READABLE };
 const OVERVIEW = { width: MINIMAP.width, height: MINIMAP.height };
 const colourOf = (node: FlowNode): string => (node.type === 'area' ? 'var(--ry-area)' : 'var(--ry-raised)');
 const strokeOf = (node: FlowNode): string =>
@@ -138,7 +140,7 @@ export function Canvas() {
           onMoveEnd={(_, viewport) => rememberViewport(key, viewport)}
           fitView={before === null && !crowded}
           fitViewOptions={FIT}
-          {...(before === null ? {} : { defaultViewport: before })}
+          defaultViewport={before ?? FIRST}
           snapToGrid
           snapGrid={SNAP}
           nodeDragThreshold={2}

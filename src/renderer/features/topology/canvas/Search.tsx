@@ -100,7 +100,9 @@ function show(item: Found, centre: (id: string) => void): void {
   const id = idOf(item.ref);
   if (id === undefined) return;
   requestAnimationFrame(() => {
-    document.querySelector<HTMLElement>(`.react-flow__node[data-id="${CSS.escape(id)}"]`)?.focus({ preventScroll: true });
+    document
+      .querySelector<HTMLElement>(`.react-flow__node[data-id="${CSS.escape(id)}"]`)
+      ?.focus({ preventScroll: true });
     centre(id);
   });
 }

@@ -7,7 +7,7 @@ import type { CardNode, FlowNode, LinkEdge, Names } from './flow.js';
 import { type Box, overlaps, type Point } from './geometry.js';
 
 /** Up to this number of nodes, nothing is painted. */
-const CROWD = 150;
+export const CROWD = 150;
 /** Maximum number of cards that are elements for one reason: being large, or being selected. */
 const FEW = 80;
 /** Below this zoom, names are too small to read. */

@@ -27,7 +27,8 @@ export function useCanvasView(): void {
     if (!ready || key === shown.current) return;
     shown.current = key;
     forgetCrowns();
-    useCanvas.setState({ collapsed: new Set(), target: null });
+    // Another empty set would lay out everything again.
+    useCanvas.setState({ collapsed: useCanvas.getInitialState().collapsed, target: null });
     // React Flow has the nodes of the new document one frame later.
     const frame = requestAnimationFrame(() => fit({ readable: true }));
     return () => cancelAnimationFrame(frame);
