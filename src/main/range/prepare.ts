@@ -9,6 +9,8 @@ import { pulledArchive } from './pulled-consul.js';
 import type { SuiteName } from './suites.js';
 
 export interface Wanted {
+  /** false: do not pull the Consul of new documents. */
+  readonly pull?: boolean | undefined;
   readonly range: string;
   readonly suite: SuiteName;
   /** Files and references that were given; null to keep the range's current ones. */
@@ -46,7 +48,8 @@ export async function prepareImages(
     for (const reference of chosen.references)
       given.push(await pulledArchive({ docker, range, prefix: givenPrefix() }, reference, options));
   }
-  const current = given.length > 0 ? null : await currentConsul(docker, range, options);
+  const current =
+    given.length > 0 || wanted.pull === false ? null : await currentConsul(docker, range, options);
   return { hostImage, given, archives: [...given, ...(current === null ? [] : [current]), debian] };
 }
 

@@ -121,6 +121,7 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
       suite,
       chosen: keeps ? null : { files, references: options.consulImages ?? [] },
       kept: state.given ?? [],
+      pull: options.pull,
     },
     { signal, onDetail: detail(msg`Images`, 0.15) },
   );

@@ -21,6 +21,8 @@ export interface RangeUpOptions {
   readonly consul?: readonly string[];
   /** References of images to pull from a registry, added after those of `consul`; each is kept while a range references it. */
   readonly consulImages?: readonly string[];
+  /** false: without a given Consul the hosts have only Debian's, even if a registry has that of new documents. */
+  readonly pull?: boolean;
   /** Debian release of the hosts, which a range keeps; default `bookworm`. */
   readonly suite?: SuiteName;
   /** The hosts reach each other and this computer, and nothing else; a range stays as it was created. */

@@ -63,7 +63,7 @@ export interface TwinWish extends Pick<RangeUpOptions, 'consul' | 'consulImages'
   readonly name: string;
   /** Always the same for a purpose: the twin's journal on this computer is then replaced, not added to. */
   readonly id: string;
-  /** Absent: three plain servers with the range's own Consul. */
+  /** Absent: three plain servers with Debian's Consul, unless another one is given. */
   readonly cluster?: Topology;
   readonly datacenter: string;
   /** Default: one for each server. */
@@ -118,7 +118,8 @@ async function hostsFor(
     ...(consul === undefined ? {} : { consul }),
     ...(consulImages === undefined ? {} : { consulImages }),
   };
-  if (cluster === undefined || Object.keys(given).length > 0) return await up({ ...hosts, ...given });
+  if (cluster === undefined || Object.keys(given).length > 0)
+    return await up({ ...hosts, ...given, pull: cluster !== undefined });
   try {
     return await up({ ...hosts, consulImages: wish.images ?? [cluster.image] });
   } catch (error) {

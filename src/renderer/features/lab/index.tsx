@@ -138,7 +138,7 @@ function Entrance({ visit, leaving }: { readonly visit: Task; readonly leaving: 
           </div>
         ) : (
           <>
-            <ConsulChoice consul={consul} otherwise={t('welcome:rangeOwnConsul')} onChoose={setConsul} />
+            <ConsulChoice consul={consul} otherwise={t('ownConsul')} onChoose={setConsul} />
             {visit.error !== null && <ErrorNote error={visit.error} />}
             <Button onClick={() => void visit.run(enter)} data-testid="lab-start">
               {t('start')}

@@ -166,6 +166,7 @@ export const yard = {
 };
 
 export const lab = {
+  ownConsul: 'Debian’s 1.8.7',
   guessFirst: 'Choose an answer to see the steps and their commands.',
   title: 'Lab',
   enter: 'Learn in the lab',

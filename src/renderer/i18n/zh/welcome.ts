@@ -153,6 +153,7 @@ export const yard = {
 };
 
 export const lab = {
+  ownConsul: 'Debian 的 1.8.7',
   guessFirst: '选择一个答案后即可看到步骤和命令。',
   title: '实验室',
   enter: '在实验室中学习',
