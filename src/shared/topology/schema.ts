@@ -146,9 +146,23 @@ const TYPES: Readonly<Record<string, Message>> = {
 
 const INVALID = msg`is not valid here`;
 
+/** null: zod passes its issues on as arguments, and some 100,000 of them overflow the stack. */
+function parsed(value: unknown) {
+  try {
+    return documentSchema.safeParse(value);
+  } catch (error) {
+    if (error instanceof RangeError) return null;
+    throw error;
+  }
+}
+
 /** Reports schema errors as findings. Returns the document if there are none, else undefined. */
 export function checkShape(value: unknown, report: Report): WrittenDocument | undefined {
-  const result = documentSchema.safeParse(value);
+  const result = parsed(value);
+  if (result === null) {
+    report.add('too-large', [], msg`the document has too many keys and values`);
+    return undefined;
+  }
   if (result.success) return result.data;
   for (const issue of result.error.issues) {
     const path = issue.path.map((s) => (typeof s === 'number' ? s : String(s)));

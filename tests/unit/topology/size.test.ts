@@ -28,6 +28,13 @@ describe('a large document', { timeout: 120_000 }, () => {
     expect(findings.map(({ code }) => code)).toEqual(['too-many']);
   });
 
+  it('gives findings also for more faults than a call has arguments', () => {
+    const node = `  - services: [${'0,'.repeat(32)}]\n`;
+    expect(
+      readModel(`raftyard: 1\ndatacenters:\n- nodes:\n${node.repeat(4500)}`).findings.map(({ code }) => code),
+    ).toContain('too-large');
+  });
+
   it('is not parsed for its id, unless that is spelled another way', () => {
     const lex = vi.spyOn(Lexer.prototype, 'lex');
     onTestFinished(() => lex.mockRestore());
