@@ -19,7 +19,7 @@ const MOST_APART = 3;
 /** Returns whom a finding is about. */
 export const subjectOf = ({ host, node }: Noted): string => host ?? node ?? '';
 
-/** Returns the same text for findings that differ only in their own names, and in numbers such as addresses. */
+/** Returns the same text for findings that differ only in their own names and addresses. */
 export function causeOf(noted: Noted): string {
   const { severity, code, host = '', node = '', message, hint = '' } = noted;
   // The loss of each server is confirmed by its own name.
@@ -28,8 +28,9 @@ export function causeOf(noted: Noted): string {
   const pattern = [severity, code, patternOf({ text: message, own }), patternOf({ text: hint, own })].join(
     ' ',
   );
-  // Nobody agrees to a number that was folded away.
-  return severity === 'confirm' && code !== 'host-unreachable' ? pattern : pattern.replaceAll(/\d+/g, '#');
+  // Each host has its own address and SSH port. Other numbers, such as free space or days left, are what a finding tells.
+  if (code === 'host-unreachable') return pattern.replaceAll(/\d+/g, '#');
+  return severity === 'confirm' ? pattern : pattern.replaceAll(/\d+(\.\d+){3}/g, '#');
 }
 
 /** Returns items in their order, each in a group of its own; many with the same key are one group, at the place of the first. */

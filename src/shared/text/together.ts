@@ -18,10 +18,10 @@ let collator: Intl.Collator | undefined;
 const MOST_NAMED = 3;
 
 /** Returns names for a message: all of a few, the first and the last of many. */
-export function named(names: readonly string[]): MessageValue {
+export function named(names: readonly string[], most = MOST_NAMED): MessageValue {
   collator ??= new Intl.Collator('en', { numeric: true });
   const sorted = [...new Set(names)].sort(collator.compare);
-  return sorted.length <= MOST_NAMED ? sorted : `${sorted[0]} … ${sorted.at(-1)}`;
+  return sorted.length <= most ? sorted : `${sorted[0]} … ${sorted.at(-1)}`;
 }
 
 /** Returns one text for several with the same pattern: it has the names of all. */

@@ -18,7 +18,7 @@ export function Preview({ files }: { readonly files: readonly ExportedFile[] }) 
   const path = files.some((file) => file.path === chosen)
     ? chosen
     : firstFile(files.map((file) => file.path));
-  const content = files.find((file) => file.path === path)?.content ?? '';
+  const content = useMemo(() => files.find((file) => file.path === path)?.content ?? '', [files, path]);
   const html = useMemo(() => highlight(content, languageOf(path ?? '')), [content, path]);
   return (
     <div className={styles.preview}>

@@ -42,7 +42,7 @@ export function DestroyDialog() {
       >
         <p className={styles.dialogText}>{t('destroyLoses')}</p>
         <ul className={styles.loses}>
-          <li>{t('loses.containers', { nodes: say(msg`${named(nodes)}`), count: nodes.length })}</li>
+          <li>{t('loses.containers', { nodes: say(msg`${named(nodes, 12)}`), count: nodes.length })}</li>
           <li>{keepData ? t('loses.dataKept') : t('loses.data')}</li>
           <li>{t('loses.files')}</li>
         </ul>

@@ -3,7 +3,7 @@ import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { causeOf, english, folded } from '../../../shared/text/index.js';
+import { causeOf, english, folded, msg, subjectOf } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
@@ -63,6 +63,9 @@ function IssueRow({ issue, others }: IssueProps) {
         </p>
         {issue.hint !== undefined && <p className="muted">{say(issue.hint)}</p>}
         <Alike others={others} />
+        {issue.severity === 'confirm' && others.length > 0 && (
+          <p>{say(msg`${[issue, ...others].map(subjectOf)}`)}</p>
+        )}
         <IssueChoice issue={issue} others={others} />
       </div>
     </li>

@@ -69,10 +69,13 @@ function fitted(pen: Pen, name: string, room: number): string {
   return short();
 }
 
+const isGone = ({ data }: CardNode): boolean =>
+  !data.stale && (data.live?.status === 'failed' || data.live?.status === 'left');
+
 /** From afar a card is its status: pale while all is well, solid if it needs a look. */
 function paintFar(pen: Pen, card: CardNode, paints: Paints): void {
   const { data } = card;
-  const tone = data.errors > 0 ? 'bad' : toneOf(data);
+  const tone = data.errors > 0 || isGone(card) ? 'bad' : toneOf(data);
   outline(pen, card, 1);
   if (tone === 'good' && data.live?.leader === true) fill(pen, paints.leader);
   else fill(pen, paints[tone], tone === 'good' || tone === 'muted' ? 0.35 : 1);
@@ -82,17 +85,16 @@ function paintFar(pen: Pen, card: CardNode, paints: Paints): void {
 function paintNear(pen: Pen, card: CardNode, paints: Paints): void {
   const { data } = card;
   const { x, y, width, height } = boxOf(card);
-  const gone = !data.stale && (data.live?.status === 'failed' || data.live?.status === 'left');
   const middle = y + height / 2;
   outline(pen, card, 0.75);
   if (!data.stale && !data.ghost) fill(pen, paints.card);
   if (card.selected === true) stroke(pen, paints.accent, 2.5);
-  else if (gone) stroke(pen, paints.bad, 1.5, [4, 3]);
+  else if (isGone(card)) stroke(pen, paints.bad, 1.5, [4, 3]);
   else if (data.ghost) stroke(pen, paints.muted, 1.5, [1.5, 2]);
   else stroke(pen, paints.line, 1.5);
   circle(pen, x + 15.5, middle, 4.5);
   fill(pen, paints[toneOf(data)]);
-  pen.fillStyle = gone ? paints.quiet : paints.text;
+  pen.fillStyle = isGone(card) ? paints.quiet : paints.text;
   pen.fillText(fitted(pen, data.name, width - (data.errors > 0 ? 63 : 39)), x + 28, middle + 4);
   if (data.errors === 0) return;
   const mark = x + width - 19;
