@@ -102,7 +102,7 @@ async function keep(ui, shoot, topology) {
     await ui.showInspector();
     await ui.part(part).evaluate((element) => element.scrollIntoView({ block: 'center' }));
   };
-  await connect(ui, topology);
+  await connect(ui, { ...topology, clientsAtOnce: 2 });
   await ui.toggleSection('data');
   await ui.part('save-snapshot').click();
   await ui.page.getByRole('alert').getByRole('button').click();

@@ -56,7 +56,7 @@ export async function photograph(stories, looks, pathOf) {
       code = 1;
       console.error(error);
       const shown = await ui.page
-        .locator('#root')
+        .locator('main')
         .textContent({ timeout: 5000 })
         .catch(() => 'it does not answer');
       console.error(`The window: ${shown.slice(0, 1500)}`);

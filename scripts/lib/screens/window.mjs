@@ -93,10 +93,13 @@ export class AppWindow {
 
   /** @param {Look} look */
   async wear({ theme, language, width, height }) {
-    await this.app.evaluate(
-      ({ BrowserWindow }, size) => BrowserWindow.getAllWindows()[0].setContentSize(...size),
-      [width, height],
-    );
+    const resize = () =>
+      this.app.evaluate(
+        ({ BrowserWindow }, size) => BrowserWindow.getAllWindows()[0].setContentSize(...size),
+        [width, height],
+      );
+    // Now and then Playwright loses the answer of the main process to its garbage collector.
+    await resize().catch(resize);
     await this.page.evaluate((wanted) => window.raftyard.invoke('app:set-settings', wanted), {
       theme,
       language,
