@@ -75,7 +75,10 @@ export async function rangeUp(app: App, options: RangeUpCommandOptions): Promise
     return EXIT.good;
   }
   for (const line of rangeLines(range, app.style)) app.out.line(line);
-  app.tell(msg`Next: raftyard range topology --out practice.raftyard && raftyard apply practice.raftyard`);
+  const named = options.name === 'default' ? '' : ` --name ${options.name}`;
+  app.tell(
+    msg`Next: raftyard range topology${named} --out practice.raftyard && raftyard apply practice.raftyard`,
+  );
   return EXIT.good;
 }
 

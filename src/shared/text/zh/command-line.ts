@@ -258,8 +258,8 @@ export const commandLine: Sentences = [
   ['{0} of {1} up', '{1}中有 {0} 台在运行'],
   ['images: {0}', '镜像：{0}'],
   [
-    'Next: raftyard range topology --out practice.raftyard && raftyard apply practice.raftyard',
-    '下一步：raftyard range topology --out practice.raftyard && raftyard apply practice.raftyard',
+    'Next: raftyard range topology{0} --out practice.raftyard && raftyard apply practice.raftyard',
+    '下一步：raftyard range topology{0} --out practice.raftyard && raftyard apply practice.raftyard',
   ],
   ['There is no practice range named {0}.', '没有名为 {0} 的练习主机组。'],
   ['The practice range {0} is removed.', '练习主机组 {0} 已删除。'],
