@@ -28,8 +28,8 @@ export async function hostsPart(hosts, image, rounds) {
   const series = [line('raftyard plan', 'look'), line('ansible -m setup', 'ansible')];
   const body = `\`raftyard plan\` beside \`ansible -m setup -f 50\`, as above: ${rounds} rounds up to ${REPEATED} hosts, one of each larger number. **The hosts are addresses and
 SSH ports that three practice hosts share.** Each has a login and a look of its own, but this machine does the work of all of them, which
-real hosts do side by side, and there is no network between them. Shared addresses also cause a note for nearly every pair of hosts, which
-adds to time and memory. Raftyard looks at 64 hosts at a time. Nothing is applied.
+real hosts do side by side, and there is no network between them.
+Raftyard looks at 64 hosts at a time. Nothing is applied.
 
 ${looksTable(rows)}
 

@@ -158,7 +158,7 @@ describe('checkHosts', () => {
       {},
       ['address warning'],
     ],
-    ['another source', { sourceTowards: { h2: '10.0.9.9' } }, {}, ['source note']],
+    ['another source', { sourceTowards: { h2: '10.0.9.9', h3: '10.0.9.9' } }, {}, ['source note']],
     ['little disk', { diskFreeBytes: 1e8 }, {}, ['disk warning']],
     ['SELinux', { selinux: 'enforcing' }, {}, ['system note']],
     ['foreign container', { containers: [CONTAINER] }, {}, ['container blocker']],

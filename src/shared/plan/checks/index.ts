@@ -1,7 +1,8 @@
 /** Preflight results for users: one row per finding, with its severity and a hint. Pure. */
 
 import { desiredNodes } from '../../desired/index.js';
-import { msg } from '../../text/index.js';
+import { groupBy } from '../../group-by.js';
+import { msg, named } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { sameAddress } from '../../values/index.js';
 import type { Facts } from '../facts.js';
@@ -87,18 +88,18 @@ function addresses({ facts, topology, advertise, add }: Subject): void {
     add(
       'address',
       'warning',
-      msg`The host has several private addresses (${reserved.map((entry) => `${entry.address} on ${entry.interface}`)}) and advertises ${advertise}`,
+      msg`The host has several private addresses (${reserved.map((entry) => msg`${entry.address} on ${entry.interface}`)}) and advertises ${advertise}`,
       msg`Set \`advertise\` if the cluster should use another one.`,
     );
   } else {
     add('address', 'ok', msg`Advertises ${advertise}`);
   }
-  for (const [peer, source] of Object.entries(facts.sourceTowards)) {
+  for (const [source, routes] of groupBy(Object.entries(facts.sourceTowards), ([, from]) => from)) {
     if (sameAddress(source, advertise) || source.startsWith('127.')) continue;
     add(
       'source',
       'note',
-      msg`Connects to ${peer} from ${source}, not from ${advertise}: firewall rules allow both`,
+      msg`Connects to ${named(routes.map(([peer]) => peer))} from ${source}, not from ${advertise}: firewall rules allow both`,
     );
   }
 }
