@@ -248,4 +248,5 @@ export const runs: Sentences = [
   ],
   ['{0} has been changing this host since {1} ({2})', '{0} 自 {1} 起正在更改此主机（{2}）'],
   ['services of {0} are not back yet: {1}', '{0} 上的服务尚未恢复：{1}'],
+  ['the ACLs of the primary datacenter have not been replicated yet', '主数据中心的 ACL 尚未复制过来'],
 ];

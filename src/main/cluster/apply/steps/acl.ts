@@ -7,6 +7,7 @@ import {
   MANAGEMENT_DESCRIPTION,
   MANAGEMENT_TOKEN,
   MANAGEMENT_TOKEN_NEXT,
+  READ_TOKEN,
   REPLICATION_TOKEN,
 } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
@@ -221,6 +222,20 @@ export async function removeTokens(
   return removed ? 'done' : 'skipped';
 }
 
+/** A secondary datacenter can accept an agent's token before the one that reads the status. @throws RaftyardError consul-api until it does */
+async function needReadable(context: StepContext): Promise<void> {
+  if ((await agentWith(context, READ_TOKEN).members()).length > 0) return;
+  throw new RaftyardError(
+    'consul-api',
+    msg`the ACLs of the primary datacenter have not been replicated yet`,
+    {
+      host: context.connection.host.name,
+      hint: msg`Check the agent’s log.`,
+      retryable: true,
+    },
+  );
+}
+
 /** Sets the agent's token at runtime; its configuration file has it for the next start. Waits until the node is in the catalog. */
 export async function giveAgentToken(
   action: Action<'agent-token'>,
@@ -241,5 +256,6 @@ export async function giveAgentToken(
       retryable: true,
     });
   });
+  if (action.replication && secrets.has(READ_TOKEN)) await persistently(context, () => needReadable(context));
   return 'done';
 }
