@@ -1,7 +1,7 @@
 /** Services of the document: registered by files and reload, watched, changed, taken away; commands only with consent. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type ClusterWatch, watchCluster } from '../../src/main/cluster/index.js';
-import type { LiveCheck, LiveEvent } from '../../src/shared/live/index.js';
+import { watchCluster } from '../../src/main/cluster/index.js';
+import type { LiveEvent } from '../../src/shared/live/index.js';
 import { NOT_SECURED, readTopology, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Service, ServiceCheck, Topology } from '../../src/shared/topology/types.js';
 import { STOP_WEB, startWeb } from './names.js';
@@ -26,7 +26,8 @@ const HOST = 'docker01';
 const NODE = 'node1';
 const CONTAINER = 'consul01';
 
-const check = (of: ServiceCheck): ServiceCheck => ({ interval: '1s', timeout: '1s', ...of });
+/** The timeout is long, so that only a stopped server makes a check critical, and not a busy machine. */
+const check = (of: ServiceCheck): ServiceCheck => ({ interval: '1s', timeout: '20s', ...of });
 const HTTP = check({ http: 'http://127.0.0.1:8081/health' });
 const service = (name: string, change: Partial<Service> = {}): Service => ({
   name,
@@ -90,12 +91,6 @@ afterAll(async () => {
 
 describe('a service with an http check', () => {
   beforeEach(afterEarlierSteps);
-  let watch: ClusterWatch;
-  let closeContext: () => Promise<void>;
-  const events: LiveEvent[] = [];
-  const checks = (): readonly LiveCheck[] =>
-    watch.current()?.services.find(({ name }) => name === 'web')?.instances[0]?.checks ?? [];
-  const is = (status: string) => async () => checks()[0]?.status === status;
 
   it('is registered with the cluster, passes, and a second plan changes nothing', async () => {
     const topology = withServices(plain, [WEB]);
@@ -116,31 +111,37 @@ describe('a service with an http check', () => {
         ServiceMeta: { version: '1' },
       },
     ]);
-    const context = newContext(topology);
-    closeContext = () => context.close();
-    watch = watchCluster(topology, context, {
-      onSnapshot: () => undefined,
-      onEvents: (list) => events.push(...list),
-    });
-    await until('it passes', 30_000, is('passing'));
-    expect(checks()[0]?.output).toContain('well');
-    expect((await statusOf(topology)).problems).toEqual([]);
+    await until('it passes', 30_000, async () => (await statusOf(topology)).problems.length === 0);
   });
 
   it('turns critical when its server stops, in status and in the live view, and comes back', async () => {
+    const topology = withServices(plain, [WEB]);
+    const events: LiveEvent[] = [];
+    const context = newContext(topology);
+    const watch = watchCluster(topology, context, {
+      onSnapshot: () => undefined,
+      onEvents: (list) => events.push(...list),
+    });
+    const seen = () => watch.current()?.services.find(({ name }) => name === 'web')?.instances[0]?.checks[0];
+    const is = (status: string) => async () => seen()?.status === status;
     try {
+      await until('it passes', 30_000, is('passing'));
+      expect(seen()?.output).toContain('well');
       await rootScript(plain, HOST, STOP_WEB);
-      await until('it is critical', 30_000, is('critical'));
-      const found = await statusOf(withServices(plain, [WEB]));
-      expect(found.healthy).toBe(false);
-      expect(found.problems.join('\n')).toMatch(/service web \(web-1\) on node1 is critical: .*8081/);
-      await rootScript(plain, HOST, START);
+      try {
+        await until('it is critical', 30_000, is('critical'));
+        const found = await statusOf(topology);
+        expect(found.problems.join('\n')).toMatch(/service web \(web-1\) on node1 is critical: .*8081/);
+        expect(found.healthy).toBe(false);
+      } finally {
+        await rootScript(plain, HOST, START);
+      }
       await until('it passes again', 30_000, is('passing'));
       const told = events.filter(({ service: name }) => name === 'web').map(({ kind }) => kind);
       expect(told.slice(-2)).toEqual(['check-critical', 'check-passing']);
     } finally {
       await watch.close();
-      await closeContext();
+      await context.close();
     }
   });
 

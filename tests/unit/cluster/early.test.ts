@@ -9,7 +9,7 @@ import { voterAddresses } from '../../../src/main/cluster/sessions/servers.js';
 import { status } from '../../../src/main/cluster/sessions/status.js';
 import type { ClusterStatus, UseCaseContext } from '../../../src/main/cluster/types.js';
 import { type ConsulApi, consulApi, Unreadable } from '../../../src/main/consul/client.js';
-import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
+import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import { english, type Text } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
@@ -41,6 +41,8 @@ interface Cluster {
   readonly logs?: Readonly<Record<string, number>> | null;
   /** Hosts whose agent does not answer. */
   readonly down?: readonly string[];
+  /** What a host's agent answers instead when it is asked for all checks. */
+  readonly checks?: (host: string) => HttpResponse | undefined;
 }
 
 /** Docker, as far as a program is run in a container: `consul info` alone. */
@@ -56,7 +58,7 @@ const dockerOf = (agent: EarlyAgent, applied: number | undefined) => ({
 
 function connectionTo(
   host: Pick<Host, 'name'>,
-  { members = MEMBERS, leader = '192.0.2.1', logs = {}, down = [] }: Cluster,
+  { members = MEMBERS, leader = '192.0.2.1', logs = {}, down = [], checks }: Cluster,
 ): HostConnection {
   const self = members[Number(host.name.slice(-1)) - 1] ?? MEMBERS[0];
   const agent: EarlyAgent = { self: self as EarlyMember, members, leader };
@@ -65,7 +67,10 @@ function connectionTo(
     http: (request: HttpRequest) =>
       down.includes(host.name)
         ? Promise.reject(new Error('no channel'))
-        : Promise.resolve(earlyAnswer(agent, request)),
+        : Promise.resolve(
+            (request.path.startsWith('/v1/health/state/') ? checks?.(host.name) : undefined) ??
+              earlyAnswer(agent, request),
+          ),
     docker: async () => dockerOf(agent, logs === null ? undefined : (logs[host.name] ?? 45_832)),
   } as unknown as HostConnection;
 }
@@ -193,6 +198,21 @@ describe('its cluster', () => {
     );
     expect(wordsOf(await statusOf({ members }))).toEqual(['node3 has failed']);
     expect(wordsOf(await statusOf({ leader: '' }))).toEqual(['dc1 has no leader: Consul rejects writes']);
+  });
+
+  it('has the checks of its leader, which a follower may not have yet', async () => {
+    const disk = { Node: 'node1', CheckID: 'disk', Name: 'disk', Status: 'critical', Output: 'full' };
+    const body = JSON.stringify([{ ...disk, ServiceID: '', ServiceName: '' }]);
+    const checks = (host: string) => (host === 'docker03' ? { status: 200, headers: {}, body } : undefined);
+    expect(wordsOf(await statusOf({ leader: '192.0.2.3', checks }))).toEqual([
+      'check disk on node1 is critical: full',
+    ]);
+  });
+
+  it('is not called healthy while no server reports its checks', async () => {
+    const found = await statusOf({ checks: () => ({ status: 500, headers: {}, body: 'rpc error' }) });
+    expect(found.healthy).toBe(false);
+    expect(wordsOf(found)).toEqual(['no server of dc1 reports its health checks, so their state is unknown']);
   });
 
   it('has quorum where all servers name one leader and are its peers', async () => {

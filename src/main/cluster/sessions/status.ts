@@ -21,6 +21,7 @@ import {
 } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
+import { addressOf } from '../../../shared/values/index.js';
 import { type AutopilotHealth, type ConsulApi, Unreadable } from '../../consul/client.js';
 import { presentedCertificate, securityOf } from '../../consul/security.js';
 import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
@@ -113,7 +114,7 @@ interface Look {
   readonly health: AutopilotHealth | null;
   /** Why servers do not answer or know no leader, by node, if their logs say so. */
   readonly causes: readonly (readonly [string, LogCause | undefined])[];
-  /** Answers that could not be parsed. */
+  /** Answers that could not be parsed, or that no server gave. */
   readonly unreadable: readonly LiveProblem[];
 }
 
@@ -137,6 +138,9 @@ async function lookAt(
   const tellers = asked
     .flatMap(({ api, node, leader }) => (api === undefined ? [] : [{ api, node, leader }]))
     .sort((a, b) => Number(b.leader !== '') - Number(a.leader !== ''));
+  // Each server answers from its own copy of the catalog, and a follower's can be behind.
+  const leads = ({ node, leader }: (typeof tellers)[number]): boolean => addressOf(leader) === node.address;
+  const newestFirst = tellers.toSorted((a, b) => Number(leads(b)) - Number(leads(a)));
   const [causes, knowing, wan, checks, selves, silentClients, health] = await Promise.all([
     causesOf(
       lost.map(({ node, problem: why }) => ({ node, answers: why === undefined })),
@@ -144,11 +148,21 @@ async function lookAt(
     ),
     first(tellers, (teller) => membersAndRaft(teller, tell), tell),
     first(tellers, async ({ api }) => toWan(nothing.name, await api.members({ wan: true }))),
-    first(tellers, async ({ api }) => (await api.checks()).value.map(toCheck)),
+    first(newestFirst, async ({ api }) => (await api.checks()).value.map(toCheck)),
     Promise.all(tellers.map((teller) => selfOf(teller, connect, tell))),
     clientsInSilence(places, connect, tell),
     first(tellers, ({ api }) => api.autopilotHealth()),
   ]);
+  // Without a leader, that is the problem.
+  if (checks === null && tellers.some(({ leader }) => leader !== ''))
+    unreadable.push(
+      problem(
+        'unreadable',
+        { datacenter: nothing.name },
+        msg`no server of ${nothing.name} reports its health checks, so their state is unknown`,
+        msg`Try again. If it stays so, read the logs of the servers.`,
+      ),
+    );
   const servers = nothing.servers.map((view): ServerView => {
     const { api, leader = '', problem: why = '' } = asked.find(({ node }) => node.name === view.node) ?? {};
     if (api === undefined) return sawSilence(view, why);
@@ -169,7 +183,7 @@ async function lookAt(
       servers,
       readingFrom: tellers[0]?.node.name ?? null,
       checks: checks ?? [],
-      instances: await first(tellers, ({ api }) => instancesOn(declared, api)),
+      instances: await first(newestFirst, ({ api }) => instancesOn(declared, api)),
       silentClients,
     },
     hasChecks: checks !== null,

@@ -4,6 +4,14 @@ import type { Sentences } from './types.js';
 export const live: Sentences = [
   ['warning:', '警告:'],
   ['autopilot calls {0} unhealthy: {1}', 'autopilot 认为 {0} 不健康：{1}'],
+  [
+    'no server of {0} reports its health checks, so their state is unknown',
+    '{0} 的所有 server 都没有返回健康检查，因此其状态未知',
+  ],
+  [
+    'Try again. If it stays so, read the logs of the servers.',
+    '请重试。如果仍然如此，请查看各 server 的日志。',
+  ],
   // Why an instance is not in an answer
   ['it has no tags, and the query is for {0}', '它没有标签，而查询的标签是 {0}'],
   ['it has other tags than {0}: {1}', '它没有标签 {0}，其标签为：{1}'],
