@@ -22,8 +22,10 @@ export async function main(): Promise<void> {
     // Steps running on hosts finish, and their locks are released.
     if (errors > MOST_ERRORS || !io.cancel()) process.exit(EXIT.failed);
   });
-  // Failure until proven otherwise, in case the process exits early.
-  process.exitCode = EXIT.failed;
+  // A process that exits early has failed. The code is not set before, because Commander takes it for that of `raftyard help`.
+  process.once('exit', () => {
+    process.exitCode ??= EXIT.failed;
+  });
   const code = await run(argv, io);
   process.exitCode = errors > 0 ? EXIT.failed : code;
   // Nothing should be open any more; if something is, exit anyway after 3 seconds.
