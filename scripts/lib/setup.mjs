@@ -90,6 +90,7 @@ async function build() {
     'tsconfig.build.json',
     'tsconfig.renderer.json',
     'vite.config.ts',
+    'vite.help.config.ts',
     'vite.main.config.ts',
     'vite.preload.config.ts',
   ];
