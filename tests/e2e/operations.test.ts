@@ -298,12 +298,15 @@ describe('a cluster that cannot be reached any more', () => {
   it('is shown as it was, with the time since when', async ({ page, main }) => {
     await main.show('Topology');
     await main.healthy();
+    const reached = page.getByTestId('host-docker01').and(page.getByTitle(/· reachable$/));
+    await reached.waitFor();
     // As when a network goes: nothing is refused, nothing answers.
     const hosts = range.hosts.map((host) => outer.getContainer(host.container));
     await Promise.all(hosts.map((host) => host.pause()));
     try {
       await page.getByTestId('stale').waitFor({ timeout: 90_000 });
       expect(await page.getByTestId('stale').textContent()).toMatch(/since \d{1,2}:\d\d:\d\d/);
+      await reached.waitFor({ state: 'detached', timeout: 90_000 });
     } finally {
       await Promise.all(hosts.map((host) => host.unpause()));
     }

@@ -1,6 +1,6 @@
 /** The cluster's health in a few words, for the top bar. Pure. */
 import type { TFunction } from 'i18next';
-import { clusterPresence, type Look } from '../../shared/live/index.js';
+import { clusterPresence, hasMembers, type Look } from '../../shared/live/index.js';
 import type { Tone } from '../ui/parts.js';
 
 export interface Health {
@@ -26,7 +26,9 @@ export function healthOf(
   const nodes = snapshot.datacenters.flatMap((dc) => dc.nodes.filter((node) => node.inTopology));
   if (nodes.every(({ status }) => status === 'none')) return { tone: 'muted', text: t('health.connecting') };
   if (snapshot.staleSince !== null)
-    return { tone: 'warn', text: t('health.stale', { time: time(snapshot.staleSince) }) };
+    return hasMembers(snapshot)
+      ? { tone: 'warn', text: t('health.stale', { time: time(snapshot.staleSince) }) }
+      : { tone: 'bad', text: t('health.silent') };
   const asOf = t('health.asOf', { time: time(snapshot.asOf) });
   const alive = nodes.filter((node) => node.status === 'alive').length;
   const leaders = snapshot.datacenters.map((dc) => dc.leader);

@@ -5,7 +5,7 @@ import { CircleAlert, CloudOff, FolderOpen, Lock, LockOpen, Radio } from 'lucide
 import type { ReactNode } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { ErrorEnvelope } from '../../shared/errors.js';
-import { clusterPresence } from '../../shared/live/index.js';
+import { clusterPresence, hasMembers } from '../../shared/live/index.js';
 import { msg, named } from '../../shared/text/index.js';
 import { labelKind } from '../../shared/values/index.js';
 import { runCommand } from '../commands/commands.js';
@@ -122,7 +122,9 @@ export function Logo({ size = 24 }: { readonly size?: number }) {
 export function Stale() {
   const { t } = useTranslation('live');
   const time = useTime();
-  const since = useLive((state) => state.snapshot?.staleSince ?? null);
+  const since = useLive(({ snapshot }) =>
+    snapshot !== null && hasMembers(snapshot) ? snapshot.staleSince : null,
+  );
   if (since === null) return null;
   return (
     <p className={styles.stale} role="status" data-testid="stale">

@@ -1,5 +1,5 @@
-/** What is known of whether a cluster is there: one answer for its cards, the top bar and the inspector. Pure. */
-import type { LiveNode, LiveSnapshot } from './types.js';
+/** What is known of whether a cluster is there: one answer for its cards, its hosts, the top bar and the inspector. Pure. */
+import type { LiveNode, LiveProblemCode, LiveSnapshot } from './types.js';
 
 /** `unseen`: not looked at yet, or without an answer; `absent`: looked at, nothing of it is there; `present`: something is there. */
 export type Presence = 'unseen' | 'absent' | 'present';
@@ -36,3 +36,26 @@ export function clusterPresence({ snapshot, looked }: Look): Presence {
   if (nodes.includes('present')) return 'present';
   return nodes.every((presence) => presence === 'absent') ? 'absent' : 'unseen';
 }
+
+/** How a host answers; `noDocker`: its Docker Engine does not. */
+export type HostReach = 'reachable' | 'unreachable' | 'noDocker';
+
+/** Returns how a host answers the live view; undefined if it was not asked yet, or is not watched. @param node its node's name */
+export function hostReach(
+  { problems, datacenters }: LiveSnapshot,
+  host: string,
+  node: string | undefined,
+): HostReach | undefined {
+  const has = (code: LiveProblemCode): boolean =>
+    problems.some((one) => one.code === code && one.host === host);
+  if (has('host-unreachable')) return 'unreachable';
+  if (has('docker-unavailable')) return 'noDocker';
+  const isListed = datacenters.some(({ nodes }) =>
+    nodes.some(({ name, container }) => name === node && container !== null),
+  );
+  return isListed ? 'reachable' : undefined;
+}
+
+/** Returns whether Consul has ever said who its members are; if not, a stale snapshot has no earlier data to show. */
+export const hasMembers = ({ datacenters }: LiveSnapshot): boolean =>
+  datacenters.some(({ nodes }) => nodes.some(({ status }) => status !== 'none' && status !== 'unreachable'));

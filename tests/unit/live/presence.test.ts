@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { clusterPresence, nodePresence } from '../../../src/shared/live/index.js';
+import { clusterPresence, hostReach, nodePresence } from '../../../src/shared/live/index.js';
 import { healthy, snapshotOf } from './fixture.js';
 
 it('knows nothing of a cluster before anybody has looked', () => {
@@ -14,4 +14,23 @@ it('believes live data more than an earlier look', () => {
   expect(nodePresence(look, { status: 'unreachable', container: null })).toBe('unseen');
   expect(nodePresence(look, { status: 'missing', container: 'missing' })).toBe('absent');
   expect(nodePresence(look, undefined)).toBe('absent');
+});
+
+it('knows of each host how it answers', () => {
+  const seen = healthy();
+  const snapshot = snapshotOf({
+    ...seen,
+    containers: { node1: 'exited', node2: null, node3: null, node4: null },
+    hosts: [
+      { name: 'host-node2', problem: 'no route to the host', dockerProblem: 'timeout' },
+      { name: 'host-node3', problem: null, dockerProblem: 'timeout' },
+    ],
+  });
+  expect([1, 2, 3, 4].map((n) => hostReach(snapshot, `host-node${n}`, `node${n}`))).toEqual([
+    'reachable',
+    'unreachable',
+    'noDocker',
+    undefined,
+  ]);
+  expect(hostReach(snapshot, 'spare', undefined)).toBeUndefined();
 });

@@ -2,14 +2,16 @@ import { Menu, TextInput } from '@mantine/core';
 import { Crosshair, Flag, Pencil, Plus, Search, SquareDashed, Trash2 } from 'lucide-react';
 import { type DragEvent, type MouseEvent, memo, useState } from 'react';
 import { useTranslation } from 'react-i18next';
+import { type HostReach, hostReach } from '../../../shared/live/index.js';
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import type { DraftHost } from '../../../shared/topology/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { matching } from '../../lib/search.js';
 import { useDocument } from '../../stores/document.js';
+import { useLive } from '../../stores/live.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
-import { Dot } from '../../ui/parts.js';
+import { Dot, type Tone } from '../../ui/parts.js';
 import { addItem, goTo, nodeOnHost, placeHost } from './canvas/actions.js';
 import { PointMenu } from './canvas/ContextMenu.js';
 import { beginDrag, endDrag, PALETTE, type PaletteItem } from './canvas/drag.js';
@@ -64,7 +66,7 @@ function Inventory() {
   const openDialog = useUi((state) => state.openDialog);
   const [filter, setFilter] = useState('');
   const [menu, setMenu] = useState<HostMenuPlace | null>(null);
-  const used = new Set(draft.datacenters.flatMap((dc) => dc.nodes.map((node) => node.host)));
+  const used = new Map(draft.datacenters.flatMap((dc) => dc.nodes.map((node) => [node.host, node.name])));
   const many = draft.hosts.length >= FILTER_FROM;
   const { shown, more } = visibleHosts(draft.hosts, many ? filter : '');
   return (
@@ -85,6 +87,7 @@ function Inventory() {
           key={index}
           host={host}
           index={index}
+          node={used.get(host.name)}
           free={!used.has(host.name)}
           onMenu={(x, y) => setMenu({ x, y, index, name: host.name ?? '', free: !used.has(host.name) })}
         />
@@ -111,25 +114,33 @@ function Inventory() {
 interface HostItemProps {
   readonly host: DraftHost;
   readonly index: number;
+  /** The name of its node. */
+  readonly node: string | undefined;
   /** Whether the host has no node. */
   readonly free: boolean;
   onMenu(x: number, y: number): void;
 }
 
-function reached(checks: readonly HostCheck[] | null, name: string): boolean | undefined {
+function reached(checks: readonly HostCheck[] | null, name: string): HostReach | undefined {
   const login = checks?.find(({ host, check }) => host === name && check === 'reachable');
-  return login === undefined ? undefined : login.severity === 'ok';
+  return login === undefined ? undefined : login.severity === 'ok' ? 'reachable' : 'unreachable';
 }
 
-/** Renders a host of the inventory; its dot shows whether the last check or plan reached it. */
-const HostItem = memo(function HostItem({ host, index, free, onMenu }: HostItemProps) {
+const TONE: Readonly<Record<HostReach, Tone>> = { reachable: 'good', unreachable: 'bad', noDocker: 'warn' };
+
+/** Renders a host of the inventory; its dot shows how it answers the live view, or else the last check or plan. */
+const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: HostItemProps) {
   const { t } = useTranslation('topology');
   const name = host.name ?? '';
-  const reachable = useRun((state) => reached(state.checks, name));
+  const checked = useRun((state) => reached(state.checks, name));
+  const reach =
+    useLive(({ watching, snapshot }) =>
+      watching && snapshot !== null ? hostReach(snapshot, name, node) : undefined,
+    ) ?? checked;
   const selected = useUi((state) =>
     state.selection.some((item) => item.kind === 'host' && item.host === index),
   );
-  const state = t(reachable === undefined ? 'unknownHost' : reachable ? 'reachable' : 'unreachable');
+  const state = t(reach ?? 'unknownHost');
   const address = host.address === undefined || host.address === '' ? t('noAddress') : host.address;
   const title = t(free ? 'freeHostTitle' : 'hostTitle', { address, state });
   const openMenu = (event: MouseEvent): void => {
@@ -152,7 +163,7 @@ const HostItem = memo(function HostItem({ host, index, free, onMenu }: HostItemP
       data-free={free}
       data-testid={`host-${name}`}
     >
-      <Dot tone={reachable === undefined ? 'muted' : reachable ? 'good' : 'bad'} />
+      <Dot tone={reach === undefined ? 'muted' : TONE[reach]} />
       <ShortName
         className={styles.hostName}
         name={name === '' ? t('noName') : name}

@@ -44,6 +44,7 @@ export const common = {
     critical_other: 'Degraded · {{count}} checks critical',
     asOf: 'as of {{time}}',
     stale: 'stale since {{time}}',
+    silent: 'no server answers',
     unseen: 'not looked at yet',
     absent: 'not running',
     unwatched: 'not connected',

@@ -19,6 +19,7 @@ export const topology = {
   free: 'free',
   reachable: 'reachable',
   unreachable: 'unreachable',
+  noDocker: 'Docker does not answer',
   unknownHost: 'not checked yet',
   hostTitle: '{{address}} · {{state}}',
   freeHostTitle: '{{address}} · {{state}} · free: drag it onto the canvas or onto a card',

@@ -44,6 +44,7 @@ export const common = {
     critical_other: '降级 · {{count}} 项检查为 critical',
     asOf: '截至 {{time}}',
     stale: '自 {{time}} 起无新数据',
+    silent: '没有 server 响应',
     unseen: '尚未查看',
     absent: '未运行',
     unwatched: '未连接',

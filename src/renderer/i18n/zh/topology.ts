@@ -17,6 +17,7 @@ export const topology = {
   free: '空闲',
   reachable: '可连接',
   unreachable: '无法连接',
+  noDocker: 'Docker 没有响应',
   unknownHost: '尚未检查',
   hostTitle: '{{address}} · {{state}}',
   freeHostTitle: '{{address}} · {{state}} · 空闲：可拖到画布或卡片上',
