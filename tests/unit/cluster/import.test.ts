@@ -57,6 +57,19 @@ const nodesOf = ({ topology }: Read): readonly string[] =>
 
 const SERVERS = ['dc1 c1 server bootstrap', 'dc1 c2 server', 'dc1 c3 server'];
 
+it('says once what holds for all of many agents, and of the others each by name', async () => {
+  const { notes } = await read(
+    [1, 2, 3, 4, 5, 6, 7].map((n) => ({
+      address: address(n),
+      containers: [{ name: `consul${n}`, command: ['agent'], agent: server(n, { client: n > 3 }) }],
+    })),
+  );
+  expect(notes.match(/^.*is lost with its container/gm)).toEqual([
+    expect.stringContaining('the data of c1 … c7'),
+  ]);
+  expect(notes.match(/, client$/gm)).toHaveLength(4);
+});
+
 describe('three servers are three servers, configured by', () => {
   const plain = { name: 'consul', hostname: 'localhost.localdomain' };
   const ways: Readonly<Record<string, (n: number) => Omit<MadeContainer, 'agent' | 'name'>>> = {

@@ -1,5 +1,6 @@
 /** Says what was found, and item by item what the document does not carry. */
-import { msg, type Text } from '../../../../shared/text/index.js';
+import { groupBy } from '../../../../shared/group-by.js';
+import { folded, msg, patternOf, type Text, type Told, together } from '../../../../shared/text/index.js';
 import type { AgentAnswers } from './agent.js';
 import { answers, type Described } from './describe.js';
 import { distinct } from './document.js';
@@ -126,10 +127,10 @@ function prometheusNotes(agents: readonly Described[]): readonly Text[] {
     : [];
 }
 
-/** Returns all notes, agent by agent, then those on the whole cluster. */
-export const notesOn = (agents: readonly Described[]): readonly Text[] => [
-  ...agents.flatMap((described) => {
-    const { found, server } = described;
+/** Returns notes agent by agent; what holds for all of many agents is said once. */
+function notesOnEach(agents: readonly Described[]): readonly Text[] {
+  const notes = agents.flatMap((described) => {
+    const { found, server, name } = described;
     const { host, container } = found;
     return [
       server
@@ -137,8 +138,18 @@ export const notesOn = (agents: readonly Described[]): readonly Text[] => [
         : msg`${host.name}: ${container.name} (${container.image}), client`,
       ...agentNotes(described),
       ...containerNotes(described),
-    ];
-  }),
+    ].map((text) => ({ text, own: [host.name, container.name, name] }));
+  });
+  const alike = groupBy(notes, patternOf);
+  // Many names are shortened to the first and the last, which would hide whom a note on some agents is about.
+  const keyOf = (note: Told): string =>
+    alike.get(patternOf(note))?.length === agents.length ? patternOf(note) : JSON.stringify(note);
+  return folded(notes, keyOf).map(together);
+}
+
+/** Returns all notes: those on agents, then those on the whole cluster. */
+export const notesOn = (agents: readonly Described[]): readonly Text[] => [
+  ...notesOnEach(agents),
   ...secureNotes(agents),
   ...prometheusNotes(agents),
   ...missingNotes(agents),
