@@ -156,6 +156,7 @@ const viewOf = ({
   applicable,
   ...(lastMs === undefined ? {} : { lastMs }),
   ...(rehearsal === undefined ? {} : { rehearsal }),
-  rehearsable: change.kind === 'apply',
+  // A twin has only containers that Raftyard starts.
+  rehearsable: change.kind === 'apply' && plan.steps.every(({ action }) => action.kind !== 'adopt'),
   looked: presenceOn(facts, topology.id),
 });

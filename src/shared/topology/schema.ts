@@ -144,6 +144,13 @@ const TYPES: Readonly<Record<string, Message>> = {
   record: MAPPING,
 };
 
+/** What a person meets first on an empty canvas. */
+const EMPTY: Readonly<Record<string, Message>> = {
+  datacenters: msg`the cluster has no datacenter yet`,
+  nodes: msg`this datacenter has no server yet`,
+  hosts: msg`the cluster has no host yet`,
+};
+
 const INVALID = msg`is not valid here`;
 
 /** null: zod passes its issues on as arguments, and some 100,000 of them overflow the stack. */
@@ -203,7 +210,10 @@ export function checkShape(value: unknown, report: Report): WrittenDocument | un
           few ? msg`must be at least ${limit}` : msg`must be at most ${limit}`,
         );
       // All lists with a minimum length require one entry.
-      else if (few) report.add('empty', path, msg`must have at least one entry`, { at: 'key' });
+      else if (few)
+        report.add('empty', path, EMPTY[String(path.at(-1))] ?? msg`must have at least one entry`, {
+          at: 'key',
+        });
       else report.add('too-many', path, tooMany(limit), { at: 'key' });
     } else report.add('invalid', path, INVALID);
   }

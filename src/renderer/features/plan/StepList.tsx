@@ -202,8 +202,9 @@ function Time({ runs }: { readonly runs: readonly StepRun[] }) {
   const running = runs.filter(({ state }) => state === 'running');
   const now = useNow(running.length > 0);
   const begun = Math.min(...running.flatMap(({ startedAt }) => startedAt ?? []));
-  const ms =
-    running.length > 0 ? Math.max(0, now - begun) : Math.max(...runs.flatMap(({ ms: took }) => took ?? []));
+  // As on the command line: a cancelled step has no time, since most never began.
+  const times = runs.flatMap(({ state, ms: took }) => (state === 'cancelled' ? [] : (took ?? [])));
+  const ms = running.length > 0 ? Math.max(0, now - begun) : Math.max(...times);
   return Number.isFinite(ms) ? <span className={styles.time}>{durationText(ms)}</span> : null;
 }
 
