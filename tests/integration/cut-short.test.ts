@@ -96,7 +96,7 @@ describe('a re-creation cut short', () => {
         event.type === 'step' &&
         event.step.includes('/container-replace/') &&
         event.host === 'docker02' &&
-        /^waiting: (cannot open an SSH channel|node2 )/.test(english(event.message ?? '')),
+        /^waiting: (127\.0\.0\.1:8500 refuses|node2 )/.test(english(event.message ?? '')),
     );
     expect(summary.result).toBe('cancelled');
     expect((await names('docker02')).split('\n').sort()).toEqual([

@@ -145,7 +145,10 @@ describe.each(['builtin', 'openssh'] as const)('with the client %s', (sshClient)
       const [greeting] = (await once(channel, 'data')) as [Buffer];
       expect(greeting.toString('latin1')).toMatch(/^SSH-2\.0-/);
       channel.destroy();
-      await expect(connection.forward('127.0.0.1', 1)).rejects.toMatchObject({ code: 'connection-lost' });
+      await expect(connection.forward('127.0.0.1', 1)).rejects.toMatchObject({
+        code: 'connection-lost',
+        message: '127.0.0.1:1 refuses the connection',
+      });
     });
 
     it('go through a jump host', async () => {

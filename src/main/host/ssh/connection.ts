@@ -305,8 +305,10 @@ export class SshConnection implements HostConnection {
     return channel;
   }
 
+  /** @param place address and port that the host is asked to connect to */
   async #channel(
     open: (client: SshClient, done: (error: Error | undefined, channel: Duplex) => void) => void,
+    place?: string,
   ): Promise<Duplex> {
     const client = await this.current();
     return await new Promise((resolve, reject) => {
@@ -318,7 +320,10 @@ export class SshConnection implements HostConnection {
         reject(
           new RaftyardError(
             refused ? 'forwarding-refused' : 'connection-lost',
-            msg`cannot open an SSH channel: ${message}`,
+            // SSH itself works then: this is how an agent that does not run looks.
+            place !== undefined && message.endsWith('Connection refused')
+              ? msg`${place} refuses the connection`
+              : msg`cannot open an SSH channel: ${message}`,
             {
               host: this.host.name,
               retryable: !refused,
@@ -342,7 +347,10 @@ export class SshConnection implements HostConnection {
   }
 
   forward(address: string, port: number): Promise<Duplex> {
-    return this.#channel((client, done) => client.forwardOut('127.0.0.1', 0, address, port, done));
+    return this.#channel(
+      (client, done) => client.forwardOut('127.0.0.1', 0, address, port, done),
+      endpoint(address, port),
+    );
   }
 
   async httpStream(request: HttpRequest, body?: Readable): Promise<IncomingMessage> {

@@ -166,6 +166,7 @@ export const hosts: Sentences = [
   ['Answer', '回答'],
   ['{0} ({1}@{2})', '{0}（{1}@{2}）'],
   // Commands and files
+  ['{0} refuses the connection', '{0} 拒绝连接'],
   ['cannot open an SSH channel: {0}', '无法打开 SSH 通道：{0}'],
   ['cannot run a command over the SSH connection: {0}', '无法通过 SSH 连接执行命令：{0}'],
   [
