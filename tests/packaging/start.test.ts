@@ -22,7 +22,7 @@ const page = (): string =>
 
 test.each([
   ['command line', 300, () => 'dist/main/bundled/cli.js'],
-  ['main process', 1100, () => 'dist/main/bundled/app.js'],
+  ['main process', 500, () => 'dist/main/bundled/app.js'],
   ['page', 1200, page],
 ])('the %s begins with less than %i kB of code', (_name, most, entry) => {
   expect(loadedBy(entry()).length / 1000).toBeLessThan(most);

@@ -29,7 +29,7 @@ export async function openDocument(
     const copy = await copyNote(deps.recent, path, text);
     await deps.recent.add(path);
     deps.onRecent();
-    return { path, text, layout: deps.layouts.read(text), ...copy };
+    return { path, text, layout: await deps.layouts.read(text), ...copy };
   } catch (error) {
     await deps.recent.forget(path);
     deps.onRecent();

@@ -22,7 +22,6 @@ import { readJson } from '../store/json-file.js';
 import { messageSchema } from '../store/message-schema.js';
 import { readTopologyFile } from '../store/topology-file.js';
 import type { SomeHandlers } from './gateway.js';
-import { topologyOf } from './topology-of.js';
 
 /** Problems that were told, by the path of each watched document. One that cannot be read is told again. */
 const keptSchema = z.record(
@@ -123,7 +122,8 @@ export class Yard {
     try {
       const text = await readTopologyFile(entry.path);
       if (text === entry.text) return;
-      const topology = topologyOf(text);
+      // Loaded while the page starts, not before the window opens.
+      const topology = (await import('./topology-of.js')).topologyOf(text);
       this.#stop(entry);
       Object.assign(entry, { text, topology, error: null });
     } catch (error) {

@@ -4,15 +4,18 @@ import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import type { Layout, OpenedDocument, Recoverable } from '../../shared/ipc/index.js';
-import { readModel } from '../../shared/topology/index.js';
 import { writeFileAtomic } from './atomic.js';
 import { readJson } from './json-file.js';
 import { isTopologyFile, readTopologyFile } from './topology-file.js';
 
+/** Returns the value of a key of a document. The parser is loaded on demand: most starts of the app do not need it. */
+const written = async (text: string, key: string): Promise<unknown> =>
+  (await import('../../shared/topology/index.js')).readModel(text).value[key];
+
 /** Returns the cluster's id in lower case; null if the document has none. */
-export function clusterIdOf(text: string): string | null {
+export async function clusterIdOf(text: string): Promise<string | null> {
   // The window parses the document. Here the line that Raftyard writes is enough; any other spelling takes the parser.
-  const id: unknown = /^id: ([0-9a-f-]{36})$/m.exec(text)?.[1] ?? readModel(text).value['id'];
+  const id = /^id: ([0-9a-f-]{36})$/m.exec(text)?.[1] ?? (await written(text, 'id'));
   return typeof id === 'string' && /^[0-9a-f-]{36}$/i.test(id) ? id.toLowerCase() : null;
 }
 
@@ -22,12 +25,12 @@ export async function originalOf(
   text: string,
   others: readonly string[],
 ): Promise<string | null> {
-  const id = clusterIdOf(text);
+  const id = await clusterIdOf(text);
   if (id === null) return null;
   for (const other of others) {
     if (resolve(other) === resolve(path) || !isTopologyFile(other)) continue;
     const found = await readTopologyFile(other).catch(() => null);
-    if (found !== null && clusterIdOf(found) === id) return other;
+    if (found !== null && (await clusterIdOf(found)) === id) return other;
   }
   return null;
 }
@@ -66,12 +69,19 @@ export class DraftStore {
   }
 
   /** Returns the existing drafts, newest first. */
-  list(): Recoverable[] {
-    return this.#keys()
+  list(): Promise<Recoverable[]> {
+    const found = this.#keys()
       .map((key) => ({ key, draft: this.#read(key) }))
       .filter(({ draft }) => draft.text !== '')
-      .map(({ key, draft }) => ({ key, name: nameOf(draft), path: draft.path, savedAt: draft.savedAt }))
-      .sort((a, b) => b.savedAt.localeCompare(a.savedAt));
+      .sort((a, b) => b.draft.savedAt.localeCompare(a.draft.savedAt));
+    return Promise.all(
+      found.map(async ({ key, draft }) => ({
+        key,
+        name: await nameOf(draft),
+        path: draft.path,
+        savedAt: draft.savedAt,
+      })),
+    );
   }
 
   /** Returns a draft; null if there is none. Its file stays until the document is saved or discarded under a new key. */
@@ -96,8 +106,8 @@ export class DraftStore {
   }
 }
 
-function nameOf({ path, text }: Draft): string {
-  const name: unknown = readModel(text).value['name'];
+async function nameOf({ path, text }: Draft): Promise<string> {
+  const name = await written(text, 'name');
   return typeof name === 'string' && name !== '' ? name : (path?.split(/[\\/]/).at(-1) ?? '?');
 }
 
@@ -109,18 +119,18 @@ export class LayoutStore {
     this.#folder = join(folder, 'layouts');
   }
 
-  #file(text: string): string | null {
-    const id = clusterIdOf(text);
+  async #file(text: string): Promise<string | null> {
+    const id = await clusterIdOf(text);
     return id === null ? null : join(this.#folder, `${id}.json`);
   }
 
-  read(text: string): Layout {
-    const file = this.#file(text);
+  async read(text: string): Promise<Layout> {
+    const file = await this.#file(text);
     return file === null ? {} : readJson(file, layoutSchema, {});
   }
 
   async write(text: string, layout: Layout): Promise<void> {
-    const file = this.#file(text);
+    const file = await this.#file(text);
     if (file !== null && Object.keys(layout).length > 0)
       await writeFileAtomic(file, JSON.stringify(layout), 0o600);
   }

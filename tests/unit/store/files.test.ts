@@ -83,7 +83,7 @@ describe('copies', () => {
     const home = folder();
     const [one, two, other] = ['one.raftyard', 'two.yaml', 'other.raftyard'].map((name) => join(home, name));
     if (one === undefined || two === undefined || other === undefined) throw new Error('three paths');
-    const id = clusterIdOf(GOOD) ?? '';
+    const id = (await clusterIdOf(GOOD)) ?? '';
     writeFileSync(one, GOOD);
     writeFileSync(two, GOOD.replace(id, id.toUpperCase()).replace('name: good', 'name: y'));
     writeFileSync(other, GOOD.replace(id, '99999999-93f4-4e0b-8a7c-d1e2f3a4b5c6'));
@@ -145,10 +145,10 @@ describe('drafts', () => {
     const home = folder();
     await new DraftStore(home).write('one', draft);
     const after = new DraftStore(home);
-    expect(after.list()).toMatchObject([{ key: 'one', name: 'good', path: '/a/x.raftyard' }]);
+    expect(await after.list()).toMatchObject([{ key: 'one', name: 'good', path: '/a/x.raftyard' }]);
     expect(after.take('one')).toEqual({ ...draft, recovered: true });
     await after.discard('one');
-    expect(after.list()).toEqual([]);
+    expect(await after.list()).toEqual([]);
     expect(after.take('one')).toBeNull();
   });
 
@@ -164,7 +164,7 @@ describe('drafts', () => {
     await store.write('good', draft);
     writeFileSync(join(home, 'drafts', 'bad.json'), '{"text":1}');
     writeFileSync(join(home, 'drafts', 'notes.txt'), 'x');
-    expect(store.list().map(({ key }) => key)).toEqual(['good']);
+    expect((await store.list()).map(({ key }) => key)).toEqual(['good']);
     expect(readdirSync(join(home, 'drafts'))).toContain('bad.json.broken');
   });
 
@@ -173,8 +173,8 @@ describe('drafts', () => {
     await new DraftStore(home).write('one', draft);
     const layouts = new LayoutStore(home);
     await layouts.write(GOOD, draft.layout);
-    expect(layouts.read(GOOD.replace('name: good', 'name: moved'))).toEqual(draft.layout);
-    expect(layouts.read('no id')).toEqual({});
+    expect(await layouts.read(GOOD.replace('name: good', 'name: moved'))).toEqual(draft.layout);
+    expect(await layouts.read('no id')).toEqual({});
     const files = ['drafts/one.json', ...readdirSync(join(home, 'layouts')).map((name) => `layouts/${name}`)];
     expect(files).toHaveLength(2);
     for (const file of files) expect(statSync(join(home, file)).mode & 0o777).toBe(0o600);

@@ -35,12 +35,12 @@ describe('a large document', { timeout: 120_000 }, () => {
     ).toContain('too-large');
   });
 
-  it('is not parsed for its id, unless that is spelled another way', () => {
+  it('is not parsed for its id, unless that is spelled another way', async () => {
     const lex = vi.spyOn(Lexer.prototype, 'lex');
     onTestFinished(() => lex.mockRestore());
     const id = '11111111-2222-4333-8444-555555555555';
-    expect(clusterIdOf(documentOf(7))).toBe(id);
+    expect(await clusterIdOf(documentOf(7))).toBe(id);
     expect(lex).not.toHaveBeenCalled();
-    expect(clusterIdOf(`{ "id": "${id}" }`)).toBe(id);
+    expect(await clusterIdOf(`{ "id": "${id}" }`)).toBe(id);
   });
 });
