@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readTopology } from '../../../src/shared/topology/index.js';
@@ -222,8 +222,7 @@ describe('bin/raftyard.js', () => {
   it('is executable, and says what to do where nothing is built', () => {
     expect(statSync('bin/raftyard.js').mode & 0o111).toBe(0o111);
     const bin = join(folder, 'clone', 'bin');
-    mkdirSync(bin, { recursive: true });
-    copyFileSync('bin/raftyard.js', join(bin, 'raftyard.js'));
+    cpSync('bin', bin, { recursive: true });
     writeFileSync(join(folder, 'clone', 'package.json'), '{"type":"module"}');
     const ran = spawnSync(process.execPath, [join(bin, 'raftyard.js'), 'validate', SEED], {
       encoding: 'utf8',
