@@ -34,8 +34,8 @@ export default defineConfig({
           globalSetup: ['tests/temporary.ts'],
           setupFiles: ['tests/unit/generated.ts', 'tests/unit/languages.ts'],
           isolate: false,
-          // Vitest leaves one core alone, of two as of many.
-          maxWorkers: availableParallelism(),
+          // Vitest would leave one core alone, and these tests wait a quarter of their time for timers and programs.
+          maxWorkers: availableParallelism() + 1,
           testTimeout: 300_000,
         },
       },
