@@ -12,6 +12,9 @@ const RETRIES = 1;
 /** Files on practice hosts that run at a time, each on a range of its own; they wait more than they compute. */
 const LANES = Number(process.env['RAFTYARD_TEST_LANES'] ?? '1');
 
+/** In windows, each lane has a screen of its own as well; a person's own screen is one. */
+const WINDOW_LANES = hasDisplay() ? 1 : LANES;
+
 /** Vitest begins with the largest files. These are small and take more than a minute: at the end, one lane would work alone. */
 const LONG = /\/(firewall|interrupted|lab|leaderless|lying-host|twin|yard)\.test\.ts$/;
 
@@ -44,8 +47,7 @@ export default defineConfig({
           name: 'story',
           include: ['tests/story/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts', 'tests/e2e/setup.ts'],
-          // One range, one screen.
-          fileParallelism: false,
+          maxWorkers: WINDOW_LANES,
           retry: RETRIES,
           testTimeout: 300_000,
           hookTimeout: 300_000,
@@ -79,8 +81,7 @@ export default defineConfig({
           name: 'e2e',
           include: ['tests/e2e/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts', 'tests/e2e/setup.ts'],
-          // Each lane has a range and a screen of its own; a person's own screen is one.
-          maxWorkers: hasDisplay() ? 1 : LANES,
+          maxWorkers: WINDOW_LANES,
           retry: RETRIES,
           testTimeout: 180_000,
           hookTimeout: 300_000,
@@ -104,6 +105,8 @@ export default defineConfig({
           globalSetup: ['tests/temporary.ts', 'tests/integration/setup.ts'],
           // Hosts that tests break on purpose: no two files share a range.
           maxWorkers: LANES,
+          // Of a test that passes at its second try, only the message remains: it has to show what failed.
+          chaiConfig: { truncateThreshold: 4000 },
           retry: RETRIES,
           testTimeout: 180_000,
           hookTimeout: 300_000,

@@ -78,7 +78,7 @@ await main(async () => {
       });
       await report.program('Lint and types', 'npm', 'run', '--silent', 'lint');
       await report.part('Unit tests', () => report.vitest('unit'));
-      await report.part('Stories', () => report.vitest('story', { env: ranges }));
+      await report.part('Stories', () => report.vitest('story', { env: { ...ranges, ...lanes(2) } }));
       if (!all) return;
       await report.part('On hosts', () =>
         report.vitest('integration', { env: { ...ranges, ...lanes(3), ...extra } }),
