@@ -1,5 +1,6 @@
 /** Every message of src/shared and src/main in Chinese, by its English template. */
 
+import { certificates } from './certificates.js';
 import { checks } from './checks.js';
 import { commandHelp } from './command-help.js';
 import { commandLine } from './command-line.js';
@@ -7,12 +8,15 @@ import { desired } from './desired.js';
 import { document } from './document.js';
 import { drift } from './drift.js';
 import { drill } from './drill.js';
+import { health } from './health.js';
+import { history } from './history.js';
 import { hosts } from './hosts.js';
 import { importing } from './import.js';
 import { lab } from './lab.js';
 import { labFaults } from './lab-faults.js';
 import { live } from './live.js';
 import { logCauses } from './log-causes.js';
+import { migration } from './migration.js';
 import { operations } from './operations.js';
 import { plans } from './plans.js';
 import { planDns } from './plans-dns.js';
@@ -22,8 +26,11 @@ import { planSecurity } from './plans-security.js';
 import { range } from './range.js';
 import { recover } from './recover.js';
 import { runs } from './runs.js';
+import { safetySnapshots } from './safety-snapshots.js';
 import { services } from './services.js';
 import { snapshots } from './snapshots.js';
+import { storage } from './storage.js';
+import { tokens } from './tokens.js';
 import type { Sentences } from './types.js';
 import { upgrade } from './upgrade.js';
 
@@ -53,4 +60,11 @@ export const zh: Sentences = [
   ...range,
   ...labFaults,
   ...lab,
+  ...tokens,
+  ...certificates,
+  ...history,
+  ...storage,
+  ...health,
+  ...safetySnapshots,
+  ...migration,
 ];

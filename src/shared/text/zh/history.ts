@@ -1,0 +1,4 @@
+/** History of runs and operations. */
+import type { Sentences } from './types.js';
+
+export const history: Sentences = [];

@@ -1,0 +1,4 @@
+/** Key/value data, images and buckets. */
+import type { Sentences } from './types.js';
+
+export const storage: Sentences = [];
