@@ -5,7 +5,8 @@ import { preflight } from '../../src/main/cluster/index.js';
 import { history } from '../../src/main/cluster/operations/history.js';
 import type { ProgressEvent } from '../../src/main/cluster/types.js';
 import { changeCount, driftOf, planApply } from '../../src/shared/plan/index.js';
-import { CHANGING, type Plan, type Step } from '../../src/shared/plan/types.js';
+import { changesHost } from '../../src/shared/plan/step-kinds.js';
+import type { Plan, Step } from '../../src/shared/plan/types.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { containerIds } from './inspect.js';
 import { putKey, readKey } from './keys.js';
@@ -227,7 +228,7 @@ describe('the classic style', () => {
     const before = await containerIds(first);
     const plan = await planFor(moved);
     // The start scripts say it for the next re-creation; nothing that runs is touched.
-    const changing = plan.steps.filter((step) => CHANGING.has(step.action.kind));
+    const changing = plan.steps.filter(changesHost);
     expect(changing.map(({ host, action }) => [host, action.kind])).toEqual(
       moved.hosts.map(({ name }) => [name, 'file']),
     );

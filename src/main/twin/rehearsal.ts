@@ -6,7 +6,8 @@ import { imageFamily } from '../../shared/consul/index.js';
 import { MANAGEMENT_TOKEN } from '../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import { changeCount, type Miniature, miniatureOf, stepsBeyond } from '../../shared/plan/index.js';
-import { CHANGING, type Plan, type Step } from '../../shared/plan/types.js';
+import { changesHost, traitsOf } from '../../shared/plan/step-kinds.js';
+import type { Plan, Step } from '../../shared/plan/types.js';
 import type { Rehearsal } from '../../shared/run/rehearsal.js';
 import { english, type Message, msg } from '../../shared/text/index.js';
 import { readTopology, serialiseTopology } from '../../shared/topology/index.js';
@@ -124,8 +125,8 @@ async function cutAndContinued(
   plan: Plan,
   { signal, onProgress }: RehearsalWish,
 ): Promise<Pick<Rehearsal, 'cutIn' | 'failure' | 'ms'>> {
-  const changing = plan.steps.filter(({ action }) => CHANGING.has(action.kind));
-  const agents = changing.filter(({ action }) => action.kind.startsWith('container-'));
+  const changing = plan.steps.filter(changesHost);
+  const agents = changing.filter((step) => traitsOf(step).changes === 'container');
   const steps = agents.length > 0 ? agents : changing;
   const cut = new AbortController();
   const first = { operations: await twin.connect(), signal: AbortSignal.any([signal, cut.signal]), change };
@@ -201,11 +202,7 @@ async function onTwin(
       : await operations.connections.use(after, signal, (context) =>
           underTraffic(after, context, token, run),
         );
-  const left = titlesOf(
-    (await operations.plan(after, APPLY, { signal })).plan.steps.filter(({ action }) =>
-      CHANGING.has(action.kind),
-    ),
-  );
+  const left = titlesOf((await operations.plan(after, APPLY, { signal })).plan.steps.filter(changesHost));
   const good = ran.failure === null && left.length === 0 && (traffic === null || traffic.lost === 0);
   return { at: new Date().toISOString(), plan: planned.plan.id, good, ...ran, traffic, left, limits };
 }

@@ -1,4 +1,5 @@
 import type { DesiredNode } from '../desired/types.js';
+import { type LaterWork, traitsOf } from './step-kinds.js';
 import type { PlanIssue, Step, StepAction } from './types.js';
 
 type StepWords = Omit<Step, 'id' | 'host' | 'action' | 'needs' | 'needsRoot' | 'commands' | 'risk'> &
@@ -45,6 +46,11 @@ export class PlanBuilder {
 
   issue(issue: PlanIssue): void {
     this.issues.push(issue);
+  }
+
+  /** Returns the IDs of the steps so far that some later work has to wait for. */
+  before(work: LaterWork): string[] {
+    return this.steps.flatMap((step) => (traitsOf(step).precedes.includes(work) ? [step.id] : []));
   }
 
   /** Returns the lane of a node's host, whose steps run one after another. */

@@ -11,7 +11,8 @@ import { NO_LEADER } from './cluster/life.js';
 import type { ContainerFacts, Facts } from './facts.js';
 import { ADOPTED_STAYS } from './host/issues.js';
 import { leftOut, stoppers } from './plan.js';
-import type { Plan, PlanIssue, Step, StepKind } from './types.js';
+import { STEP_KINDS } from './step-kinds.js';
+import type { Plan, PlanIssue, Step } from './types.js';
 
 /** Who can take a difference over: `apply` puts it back, `document` adopts it, `hand` needs someone on the host. */
 export type TakeOver = 'apply' | 'document' | 'hand';
@@ -140,17 +141,6 @@ const DIFFERS: ReadonlySet<string> = new Set([
 /** Issues of a computer without the right secrets: its plan would write them all anew, which says nothing about the hosts. */
 const BLIND: ReadonlySet<string> = new Set(['secrets-missing', 'secrets-needed', 'other-key', 'other-ca']);
 
-const NEEDS_SECRETS: ReadonlySet<StepKind> = new Set<StepKind>([
-  'secret-file',
-  'keyring',
-  'secret-promote',
-  'acl-bootstrap',
-  'acl-tokens',
-  'acl-token-remove',
-  'agent-token',
-  'container-restart',
-]);
-
 /** Names of the options that two commands have differently; never their values, among which may be a key. */
 function optionsApart(have: readonly string[], want: readonly string[]): readonly string[] {
   const all = [have, want].map((command) => parseAgentCommand(command));
@@ -268,7 +258,7 @@ export function driftOf(topology: Topology, facts: Facts, plan: Plan): Drift {
   const found: Found[] = [...strangers(topology, facts, plan)];
   const blind = plan.issues.some(({ code }) => BLIND.has(code));
   for (const step of plan.steps) {
-    if (blind && NEEDS_SECRETS.has(step.action.kind)) continue;
+    if (blind && STEP_KINDS[step.action.kind].needsSecrets) continue;
     const difference = differenceOf(step, plan, facts);
     if (difference === null) continue;
     const cause = placed.has(step.host) ? difference.cause : 'former';

@@ -8,7 +8,8 @@ import { type Message, msg, named } from '../text/index.js';
 import type { Datacenter, Node, Topology } from '../topology/types.js';
 import type { ContainerFacts, Facts, ReachableFacts } from './facts.js';
 import { foundOf } from './found.js';
-import { CHANGING, type Plan, type Step } from './types.js';
+import { changesHost, STEP_KINDS } from './step-kinds.js';
+import type { Plan, Step } from './types.js';
 
 const MOST_HOSTS = 9;
 
@@ -93,7 +94,9 @@ function busiest({ datacenters }: Topology, facts: Facts, { steps }: Plan) {
       const isThere =
         nodes.some((node) => node.host === host) ||
         (found?.reachable === true && found.agent?.datacenter === name);
-      return isThere && CHANGING.has(kind) ? sum + (kind.startsWith('container-') ? steps.length : 1) : sum;
+      return isThere && STEP_KINDS[kind].changesHost
+        ? sum + (STEP_KINDS[kind].changes === 'container' ? steps.length : 1)
+        : sum;
     }, 0);
   return datacenters.toSorted((a, b) => weightOf(b) - weightOf(a))[0];
 }
@@ -138,7 +141,9 @@ function present(
  * @throws RaftyardError blocked if its present state cannot be rebuilt
  */
 export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Miniature {
-  const changed = new Set(plan.steps.flatMap(({ host, action }) => (CHANGING.has(action.kind) ? host : [])));
+  const changed = new Set(
+    plan.steps.flatMap(({ host, action }) => (STEP_KINDS[action.kind].changesHost ? host : [])),
+  );
   const {
     dns,
     pull: _pull,
@@ -226,7 +231,7 @@ export function stepsBeyond(plan: Plan, other: Plan, hosts: readonly string[]): 
   const made = new Set(other.steps.map(keyOf));
   return plan.steps.filter(
     (step) =>
-      CHANGING.has(step.action.kind) &&
+      changesHost(step) &&
       !OF_HOSTS.test(step.action.kind) &&
       hosts.includes(step.host) &&
       !made.has(keyOf(step)),

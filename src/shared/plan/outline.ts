@@ -1,6 +1,7 @@
 /** What matters most of a plan, before its steps. Pure. */
 import { type Message, type MessageValue, msg, named } from '../text/index.js';
 import { durationText } from '../values/index.js';
+import { STEP_KINDS, type StepTraits, traitsOf } from './step-kinds.js';
 import type { Plan, StepAction, StepKind } from './types.js';
 
 export interface OutlineLine {
@@ -20,6 +21,11 @@ const isOne =
   ({ kind }: StepAction): boolean =>
     kinds.includes(kind);
 
+const does =
+  (...effects: readonly StepTraits['agent'][]) =>
+  ({ kind }: StepAction): boolean =>
+    effects.includes(STEP_KINDS[kind].agent);
+
 /**
  * Returns what a plan starts, what it interrupts, what cannot be undone, and how long it took last time.
  * @param lastMs duration of the last run of this kind; undefined if unknown
@@ -28,7 +34,7 @@ export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly Ou
   const where = (test: (action: StepAction) => boolean, name: 'host' | 'node'): readonly string[] => [
     ...new Set(steps.flatMap((step) => (test(step.action) ? [step[name] ?? step.host] : []))),
   ];
-  const begun = where(isOne('container-run', 'container-start'), 'node');
+  const begun = where(does('create', 'start'), 'node');
   // An old container that gives way to its successor has no running agent.
   const ended = where(
     (action) =>
@@ -36,7 +42,7 @@ export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly Ou
       (action.kind === 'container-remove' && action.successor === undefined),
     'node',
   );
-  const replaced = where(isOne('container-replace', 'container-restart'), 'node');
+  const replaced = where(does('recreate', 'restart'), 'node');
   const restarted = [...new Set([...replaced, ...begun.filter((name) => ended.includes(name))])];
   const others = (names: readonly string[]) => names.filter((name) => !restarted.includes(name));
   // With live-restore, which a note says, no container notices.
@@ -66,25 +72,7 @@ export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly Ou
   ];
 }
 
-/** Steps that stop an agent, or may; that open a port, as an agent does that starts anew; and that delete data. */
-const isGrave = isOne(
-  'container-stop',
-  'container-remove',
-  'container-replace',
-  'container-restart',
-  'leave',
-  'rejoin',
-  'raft-peers',
-  'engine-dns',
-  'engine-dns-undo',
-  'docker-chains',
-  'container-run',
-  'firewall-open',
-  'firewall-disable',
-  'volume-remove',
-);
-
 /** Returns whether a plan stops an agent, opens a port or destroys something: in production, the user has to type the cluster's name. */
 export const needsName = (plan: Plan): boolean =>
-  plan.steps.some(({ action }) => plan.kind === 'destroy' || isGrave(action)) ||
+  plan.steps.some((step) => plan.kind === 'destroy' || traitsOf(step).confirmInProduction) ||
   outlineOf(plan).some(({ lasting }) => lasting);

@@ -24,7 +24,7 @@ import { askedIssue } from './security/asked.js';
 import { addRounds } from './security/roll-out.js';
 import { addRotation } from './security/rotation.js';
 import { secretIssues } from './security/secrets.js';
-import { CHANGING } from './types.js';
+import { changesHost } from './step-kinds.js';
 
 /** Reports risky choices in the document. */
 const document = phase((builder, { topology, nodes }) => documentIssues(topology, nodes, builder));
@@ -222,7 +222,7 @@ const consequences = phase((builder, draft) => {
 
 /** Reports what remains to be done in datacenters without a leader. */
 const leaderless = phase((builder, draft) => {
-  const alone = !draft.steps.some(({ action }) => CHANGING.has(action.kind));
+  const alone = !draft.steps.some(changesHost);
   const restarts = draft.rollOut.change !== 'none';
   for (const datacenter of stoppedIn(draft))
     sayLeaderless(builder, datacenter, { restarts, alone, cluster: draft.topology.name });

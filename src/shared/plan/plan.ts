@@ -9,7 +9,8 @@ import { ADOPTED_STAYS } from './host/issues.js';
 import type { PlanOptions } from './host/node.js';
 import { APPLY } from './phases.js';
 import { factsDigest } from './relevant.js';
-import { CHANGING, type Plan, type PlanIssue } from './types.js';
+import { changesHost, STEP_KINDS } from './step-kinds.js';
+import type { Plan, PlanIssue } from './types.js';
 
 /** Returns the path of a cluster's lock on a host. /run is emptied by a reboot, so a lock never outlives the boot in which it was taken. */
 export function lockPath(clusterId: string): string {
@@ -36,7 +37,7 @@ const PASSING: ReadonlySet<string> = new Set(['host-unreachable', 'image-unavail
 
 /** Completes a plan; its ID is the digest of its content, without {@link PASSING} reasons. */
 export function finishPlan(kind: Plan['kind'], topology: Topology, facts: Facts, builder: PlanBuilder): Plan {
-  if (builder.steps.some((step) => CHANGING.has(step.action.kind)))
+  if (builder.steps.some(changesHost))
     builder.issue({
       severity: 'note',
       code: 'lock',
@@ -59,12 +60,14 @@ export function finishPlan(kind: Plan['kind'], topology: Topology, facts: Facts,
 
 /** Returns the number of steps that change a host; 0 if the hosts already match the document. */
 export function changeCount(plan: Plan): number {
-  return plan.steps.filter((step) => CHANGING.has(step.action.kind)).length;
+  return plan.steps.filter(changesHost).length;
 }
 
 /** Returns how much a plan changes, and on how many hosts. */
 export function changesOn(plan: Plan): Message {
-  const hosts = new Set(plan.steps.flatMap(({ action, host }) => (CHANGING.has(action.kind) ? [host] : [])));
+  const hosts = new Set(
+    plan.steps.flatMap(({ action, host }) => (STEP_KINDS[action.kind].changesHost ? [host] : [])),
+  );
   const changes = changesIn(changeCount(plan));
   if (hosts.size === 0) return changes;
   return hosts.size === 1 ? msg`${changes} on 1 host` : msg`${changes} on ${hosts.size} hosts`;

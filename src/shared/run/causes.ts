@@ -2,9 +2,9 @@
 import type { ErrorEnvelope } from '../errors.js';
 import { groupBy } from '../group-by.js';
 import { groupsOf, ownNames } from '../plan/groups.js';
+import { traitsOf } from '../plan/step-kinds.js';
 import type { Plan } from '../plan/types.js';
 import { msg, patternOf, type Text, type Told, together } from '../text/index.js';
-import { isTelling } from './history.js';
 import type { ApplySummary } from './types.js';
 
 /** Introduces what did not begin. */
@@ -52,7 +52,7 @@ export function causesOf(steps: Plan['steps'], failed: ApplySummary['failed']): 
     const notBegun = same.flatMap(({ failure, root }) =>
       failure === root ? [] : (planned.get(failure.step) ?? []),
     );
-    const main = notBegun.filter(({ action }) => isTelling(action.kind));
+    const main = notBegun.filter((step) => traitsOf(step).historyRank !== null);
     const { host: _host, hint, ...error } = first.error;
     const hosts = [...new Set(roots.flatMap(({ host }) => (host === '' ? [] : [host])))];
     return {

@@ -1,7 +1,8 @@
 /** The history of a cluster: who changed it, when, by which plan, and how that ended. Contains no secrets. Pure. */
 
 import type { PastRun } from '../plan/facts.js';
-import type { Plan, StepKind } from '../plan/types.js';
+import { traitsOf } from '../plan/step-kinds.js';
+import type { Plan } from '../plan/types.js';
 import type { PastUpgrade } from '../plan/upgrade.js';
 import { english, type Message, msg } from '../text/message.js';
 import { reaches, versionNamed } from '../values/index.js';
@@ -30,23 +31,16 @@ export const unreadNote = ({ unread }: History): Message =>
 const MOST_RUNS = 30;
 const MOST_TITLES = 3;
 
-/** Steps that tell best what a run was for; the first ones in this order are recorded. */
-const TELLING: readonly (readonly StepKind[])[] = [
-  ['leave', 'keyring', 'acl-bootstrap', 'adopt'],
-  ['container-replace', 'container-run', 'container-remove', 'container-restart', 'container-start'],
-  ['engine-dns', 'engine-dns-undo', 'host-resolver', 'autopilot', 'agent-reload'],
-  ['firewall-open', 'firewall-close', 'firewall-disable', 'firewall-enable', 'image-pull', 'image-load'],
-];
-
-/** Returns whether steps of a kind tell what a run is for. */
-export const isTelling = (kind: StepKind): boolean => TELLING.flat().includes(kind);
-
 /** Returns the titles of the steps that tell best what a plan does. */
 export function tellingTitles({ steps }: Pick<Plan, 'steps'>): Required<Pick<PastRun, 'what' | 'titles'>> {
   const titles = new Map(
-    TELLING.flatMap((kinds) =>
-      steps.filter(({ action }) => kinds.includes(action.kind)).map(({ title }) => [english(title), title]),
-    ),
+    steps
+      .flatMap((step) => {
+        const rank = traitsOf(step).historyRank;
+        return rank === null ? [] : [{ rank, title: step.title }];
+      })
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ title }) => [english(title), title]),
   );
   const told = [...titles].slice(0, MOST_TITLES);
   return { what: told.map(([words]) => words), titles: told.map(([, title]) => title) };
@@ -54,7 +48,7 @@ export function tellingTitles({ steps }: Pick<Plan, 'steps'>): Required<Pick<Pas
 
 /** Returns how many agents a plan starts or re-creates. */
 export const agentsIn = ({ steps }: Pick<Plan, 'steps'>): number =>
-  steps.filter(({ action: { kind } }) => kind === 'container-run' || kind === 'container-replace').length;
+  steps.filter((step) => traitsOf(step).createsAgent).length;
 
 /**
  * Returns the last run after which agents ran a later Consul than before it; undefined if it did not get to its end: the run that continued

@@ -10,7 +10,7 @@ import { consulApi } from '../../../src/main/consul/client.js';
 import { withHost } from '../../../src/main/host/with-host.js';
 import type { HostState, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply, stoppers } from '../../../src/shared/plan/index.js';
-import { CHANGING } from '../../../src/shared/plan/types.js';
+import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import { english } from '../../../src/shared/text/index.js';
 import { newTopology, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
@@ -451,7 +451,7 @@ describe('adoption', () => {
     const facts = factsOf(topology, made);
     const plan = planApply(topology, facts, { adopt: true });
     expect(stoppers(plan)).toEqual([]);
-    const changing = plan.steps.filter(({ action }) => CHANGING.has(action.kind));
+    const changing = plan.steps.filter(changesHost);
     expect([...new Set(changing.map(({ action }) => action.kind))].sort()).toEqual(['adopt']);
     expect(JSON.stringify(plan)).not.toMatch(/02MV4UU43BK5|c2VjcmV0/);
     const recorded = Object.fromEntries(

@@ -10,7 +10,8 @@ import {
   planApply,
   planDestroy,
 } from '../../../src/shared/plan/index.js';
-import { CHANGING, type Plan, type StepKind } from '../../../src/shared/plan/types.js';
+import { changesHost } from '../../../src/shared/plan/step-kinds.js';
+import type { Plan, StepKind } from '../../../src/shared/plan/types.js';
 import { said } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
@@ -235,7 +236,7 @@ describe('a second apply', () => {
     const old = { ...made, id: 'id-old', name: `${made.name}-before`, running: false };
 
     const both = planApply(topology, { ...after, docker02: { ...facts, containers: [old, made] } });
-    const changing = both.steps.filter((step) => CHANGING.has(step.action.kind));
+    const changing = both.steps.filter(changesHost);
     expect(changing.map(({ host, action }) => [host, action.kind])).toEqual([
       ['docker02', 'container-remove'],
     ]);

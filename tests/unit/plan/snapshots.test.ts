@@ -17,7 +17,8 @@ import { desiredNodes, snapshotPlaces } from '../../../src/shared/desired/index.
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, outlineOf, planApply, planDestroy } from '../../../src/shared/plan/index.js';
-import { CHANGING, type Plan } from '../../../src/shared/plan/types.js';
+import { STEP_KINDS } from '../../../src/shared/plan/step-kinds.js';
+import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { NOT_SECURED, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
@@ -81,7 +82,9 @@ describe('the timer for daily snapshots', () => {
     const plain = threeServers();
     expect(changeCount(planApply(plain, raised(plain)))).toBe(0);
     const added = planApply(daily, raised(plain));
-    const changing = added.steps.map(({ action }) => action.kind).filter((kind) => CHANGING.has(kind));
+    const changing = added.steps
+      .map(({ action }) => action.kind)
+      .filter((kind) => STEP_KINDS[kind].changesHost);
     expect(new Set(changing)).toEqual(new Set(['file', 'snapshot-timer']));
     const removed = planApply(plain, raised(daily));
     expect(timers(removed).map(({ on, folder }) => ({ on, folder }))).toEqual(

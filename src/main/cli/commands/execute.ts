@@ -2,6 +2,7 @@
 
 import { RaftyardError } from '../../../shared/errors.js';
 import { didAllBut, NEW_HOLDER } from '../../../shared/plan/index.js';
+import { traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { verdictOf } from '../../../shared/run/rehearsal.js';
 import { type Message, msg, stepsIn } from '../../../shared/text/index.js';
@@ -30,9 +31,6 @@ export function showPlan(app: App, { plan, lastMs, rehearsal }: PlannedChange, v
   if (rehearsal !== undefined) app.note(verdictOf(rehearsal));
 }
 
-/** Steps after which an agent starts to listen. An adopted container already listens, so that Raftyard does not expose it. */
-const LISTENS: ReadonlySet<string> = new Set(['container-run', 'container-replace']);
-
 /**
  * Requires explicit consent, in addition to `--yes`, for an API that is open to the network without ACLs.
  * @param exposeApi consent was given; only `apply` has the option for it
@@ -40,7 +38,8 @@ const LISTENS: ReadonlySet<string> = new Set(['container-run', 'container-replac
  */
 function refuseOpenApi(topology: Topology, plan: Plan, exposeApi: boolean): void {
   if (topology.api !== 'exposed' || topology.secure.acl || exposeApi) return;
-  if (!plan.steps.some(({ action }) => LISTENS.has(action.kind))) return;
+  // An adopted container already listens, so Raftyard does not expose it.
+  if (!plan.steps.some((step) => traitsOf(step).createsAgent)) return;
   throw new RaftyardError(
     'usage',
     msg`api: exposed without ACLs: anyone who can reach the hosts controls the cluster`,

@@ -15,7 +15,8 @@ import {
   type StepGroup,
   stoppers,
 } from '../../../shared/plan/index.js';
-import { CHANGING, type Plan, type PlanIssue, type Risk, type Step } from '../../../shared/plan/types.js';
+import { STEP_KINDS } from '../../../shared/plan/step-kinds.js';
+import type { Plan, PlanIssue, Risk, Step } from '../../../shared/plan/types.js';
 import {
   causeOf,
   folded,
@@ -85,7 +86,7 @@ function titleLine(
   style: Style,
   where = '',
 ): string {
-  const words = CHANGING.has(action.kind) ? style('bold', title) : style.say(title);
+  const words = STEP_KINDS[action.kind].changesHost ? style('bold', title) : style.say(title);
   const marks = [
     where,
     risk === 'none' ? '' : style(...RISK[risk]),

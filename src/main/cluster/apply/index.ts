@@ -4,7 +4,8 @@ import { RETRY_INTERVAL_SECONDS } from '../../../shared/consul/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { PastRun } from '../../../shared/plan/facts.js';
 import { leftOut, statePath, stoppers } from '../../../shared/plan/index.js';
-import { CHANGING, type Plan } from '../../../shared/plan/types.js';
+import { changesHost, STEP_KINDS, traitsOf } from '../../../shared/plan/step-kinds.js';
+import type { Plan } from '../../../shared/plan/types.js';
 import { agentsIn, tellingTitles } from '../../../shared/run/history.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -47,7 +48,7 @@ function describeHosts(
     const mine = outcomes.filter((outcome) => outcome.step.host === host);
     const failed = mine.filter((outcome) => outcome.state === 'failed');
     const cancelled = mine.filter((outcome) => outcome.state === 'cancelled');
-    const done = mine.filter((outcome) => outcome.state === 'done' && CHANGING.has(outcome.step.action.kind));
+    const done = mine.filter((outcome) => outcome.state === 'done' && changesHost(outcome.step));
     if (failed[0] !== undefined) hosts[host] = msg`failed at “${failed[0].step.title}”`;
     else if (cancelled[0] !== undefined) hosts[host] = msg`stopped before “${cancelled[0].step.title}”`;
     else if (done.length === 0) hosts[host] = msg`nothing to change`;
@@ -74,9 +75,7 @@ function summarise(
       host: step.host,
       error: error?.toEnvelope() ?? toEnvelope(new RaftyardError('internal', msg`failed`), step.host),
     }));
-  const changed = outcomes.filter(
-    (outcome) => outcome.state === 'done' && CHANGING.has(outcome.step.action.kind),
-  ).length;
+  const changed = outcomes.filter((outcome) => outcome.state === 'done' && changesHost(outcome.step)).length;
   const unreachable = plan.issues.filter((issue) => issue.code === 'host-unreachable');
   const bad = failed.length > 0 || locked.size > 0 || plan.issues.some(leftOut);
   const quorumMs: Record<string, number> = {};
@@ -104,9 +103,6 @@ function summarise(
   };
 }
 
-/** Kinds of steps that start an agent. */
-const BRINGS_UP: ReadonlySet<string> = new Set(['container-run', 'container-start', 'container-replace']);
-
 const NOT_UP: ReadonlySet<string> = new Set(['failed', 'cancelled']);
 
 /** Wraps `emit` to drop progress events that repeat the previous event of the same step. */
@@ -124,7 +120,7 @@ export function onlyNews(emit: (event: ProgressEvent) => void): (event: Progress
 
 /** Returns the names of the hosts that a plan changes. */
 export const changingHosts = (plan: Plan): string[] => [
-  ...new Set(plan.steps.filter((step) => CHANGING.has(step.action.kind)).map((step) => step.host)),
+  ...new Set(plan.steps.filter(changesHost).map((step) => step.host)),
 ];
 
 /** How long the end of a run waits for what is put beside snapshots. */
@@ -132,8 +128,8 @@ const BESIDE_MS = 15_000;
 
 /** Returns whether a plan changes nothing but the images on hosts: the document is then not applied yet. */
 function bringsImages({ steps }: Plan): boolean {
-  const changes = steps.filter(({ action }) => CHANGING.has(action.kind));
-  return changes.length > 0 && changes.every(({ action }) => action.kind.startsWith('image-'));
+  const changes = steps.filter(changesHost);
+  return changes.length > 0 && changes.every((step) => traitsOf(step).changes === 'image');
 }
 
 /**
@@ -208,7 +204,7 @@ export async function applyPlan(
     const steps = plan.steps.filter(({ host, action }) => !refused.has(host) || action.kind === 'snapshot');
     const starting = new Map(
       plan.steps.flatMap(({ id, node, action }) =>
-        node !== undefined && BRINGS_UP.has(action.kind) ? [[id, node] as const] : [],
+        node !== undefined && STEP_KINDS[action.kind].startsAgent ? [[id, node] as const] : [],
       ),
     );
     for (const step of plan.steps.filter(({ host }) => refused.has(host))) {

@@ -14,7 +14,7 @@ import type { Facts, ReachableFacts } from '../facts.js';
 import { existingContainer } from '../host/compare.js';
 import type { HostInput } from '../host/steps.js';
 import type { NodeWork } from '../host/work.js';
-import type { StepKind } from '../types.js';
+import { traitsOf } from '../step-kinds.js';
 import { lifeOf } from './life.js';
 
 const serversOf = (nodes: readonly DesiredNode[]): readonly DesiredNode[] =>
@@ -55,20 +55,13 @@ export function followsServers(nodes: readonly DesiredNode[], facts: Facts, aske
 export const newlyFollows = ({ node, facts }: HostInput): boolean =>
   node.role === 'server' && !follows(node, facts);
 
-/** Steps that give the servers their leader and the autopilot step its token, and those after which fewer servers are left. */
-const BEFORE: ReadonlySet<StepKind> = new Set<StepKind>([
-  'acl-bootstrap',
-  'acl-tokens',
-  'agent-token',
-  'federation',
-  'leave',
-]);
-
+/** Returns the steps that give the servers their leader and the autopilot step its token, and those after which fewer servers are left. */
 const ready = ({ steps }: PlanBuilder, datacenter: string): readonly string[] =>
   steps
     .filter(
-      ({ action }) =>
-        BEFORE.has(action.kind) || (action.kind === 'quorum' && action.datacenter === datacenter),
+      (step) =>
+        traitsOf(step).precedes.includes('autopilot') ||
+        (step.action.kind === 'quorum' && step.action.datacenter === datacenter),
     )
     .map(({ id }) => id);
 

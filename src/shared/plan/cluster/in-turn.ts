@@ -8,6 +8,7 @@ import type { PlanBuilder } from '../builder.js';
 import type { Facts } from '../facts.js';
 import { versionToCome } from '../host/image.js';
 import type { NodeWork } from '../host/work.js';
+import { traitsOf } from '../step-kinds.js';
 import type { Step } from '../types.js';
 import { type Life, lifeOf } from './life.js';
 import { addStepDown, isForServer } from './stepping-down.js';
@@ -130,16 +131,12 @@ export function addReplacements(
   return ids;
 }
 
-/** Steps that stop a running agent and start it again. */
-const STOPS: ReadonlySet<string> = new Set(['container-replace', 'container-restart']);
-/** Steps that restart the engine, or may have to; its containers stop with it, unless it keeps them running. */
-const RESTARTS_ENGINE: ReadonlySet<string> = new Set(['engine-dns', 'engine-dns-undo', 'docker-chains']);
-
-/** Returns whether a step stops the agent on its host. */
-function stopsAgent({ host, action: { kind } }: Step, facts: Facts): boolean {
-  const found = facts[host];
+/** Returns whether a step stops the agent on its host and starts it again. */
+function stopsAgent(step: Step, facts: Facts): boolean {
+  const found = facts[step.host];
+  const { agent } = traitsOf(step);
   const keeps = found?.reachable === true && found.docker?.liveRestore === true;
-  return STOPS.has(kind) || (RESTARTS_ENGINE.has(kind) && !keeps);
+  return agent === 'recreate' || agent === 'restart' || (agent === 'engine' && !keeps);
 }
 
 /** Requests confirmation that writes stop while a server is restarted, in datacenters with only one or two servers. */

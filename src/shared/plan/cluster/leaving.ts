@@ -6,7 +6,6 @@ import type { PlanBuilder } from '../builder.js';
 import type { Facts } from '../facts.js';
 import { removeNode } from '../host/removal.js';
 import type { NodeWork } from '../host/work.js';
-import type { StepKind } from '../types.js';
 import type { FormerMember, Membership } from './former-nodes.js';
 import { leaveCommands } from './stepping-down.js';
 
@@ -100,9 +99,6 @@ export function addMoves(
   });
 }
 
-/** Steps after which the remaining servers hold quorum, and no agent is about to be stopped. */
-const SETTLED: ReadonlySet<StepKind> = new Set<StepKind>(['quorum', 'container-replace']);
-
 /**
  * Adds the steps that make all other former members leave, one server after the other, and that remove what hosts without a node still
  * have.
@@ -115,7 +111,7 @@ export function addLeaving(
   facts: Facts,
   { keepData }: { readonly keepData: boolean },
 ): readonly string[] {
-  const settled = builder.steps.flatMap(({ id, action }) => (SETTLED.has(action.kind) ? [id] : []));
+  const settled = builder.before('leaving');
   const ids: string[] = [];
   let turn: readonly string[] = [];
   for (const member of inOrder(leaving, facts)) {

@@ -2,18 +2,15 @@
 import { msg } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { NodeWork } from '../host/work.js';
-import type { StepKind } from '../types.js';
 import { addRemoval } from './steps.js';
-
-/** Before these steps, an agent with ACLs may be unable to report its health. */
-const TOKENS: ReadonlySet<StepKind> = new Set<StepKind>(['acl-bootstrap', 'acl-tokens']);
 
 /**
  * Adds the removals, last, when the replacements have all they need. Each first verifies that the replacement is healthy: the old container
  * may have the only data.
  */
 export function addAsideRemovals(builder: PlanBuilder, works: readonly NodeWork[]): void {
-  const needs = builder.steps.flatMap(({ id, action }) => (TOKENS.has(action.kind) ? [id] : []));
+  // Without its tokens, an agent with ACLs may be unable to report its health.
+  const needs = builder.before('cleanup');
   for (const { aside, node } of works)
     if (aside !== undefined)
       addRemoval(builder.lane(node), aside, {

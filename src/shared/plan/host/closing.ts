@@ -3,7 +3,6 @@ import { closing, firewallOfRule, hasRule, type OpenableFirewall, ruleTarget } f
 import { type Message, msg, rulesIn } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { FirewallFacts } from '../facts.js';
-import type { StepKind } from '../types.js';
 import { addRecord } from './steps.js';
 import type { NodeWork } from './work.js';
 
@@ -39,9 +38,6 @@ export function addClosing(
   }
 }
 
-/** Steps that verify that all agents are reachable at the addresses that the new rules allow, and that former ones have left. */
-const PROOFS: ReadonlySet<StepKind> = new Set<StepKind>(['quorum', 'members', 'federation', 'leave']);
-
 /**
  * Adds the steps that close obsolete rules, after everything else: an agent whose address changes uses its former one until it is
  * re-created.
@@ -52,7 +48,7 @@ export function addStaleClosing(
   works: readonly NodeWork[],
   taken: readonly string[],
 ): void {
-  const needs = builder.steps.flatMap(({ id, action }) => (PROOFS.has(action.kind) ? [id] : []));
+  const needs = builder.before('closing');
   for (const { node, facts, ending } of works) {
     if (ending === undefined) continue;
     const lane = builder.lane(node);

@@ -1,0 +1,122 @@
+/** The traits of every kind of step. A new kind does not compile until each of them is declared here. */
+import type { StepAction, StepKind } from './types.js';
+
+/** What a step changes. `none`: it only checks, waits or keeps records, and does not count as a change. */
+type Changes = 'none' | 'host' | 'image' | 'container';
+
+/** What a step does to the agent on its host. `engine`: it may restart Docker, which stops the agent unless live-restore is on. */
+type AgentEffect = 'none' | 'create' | 'start' | 'recreate' | 'restart' | 'stop' | 'engine';
+
+/**
+ * Later work that waits for a step: removing former nodes (`leaving`), changing autopilot's settings (`autopilot`), removing containers
+ * left by an interrupted run (`cleanup`), and closing firewall rules (`closing`).
+ */
+export type LaterWork = 'leaving' | 'autopilot' | 'cleanup' | 'closing';
+
+type Row = readonly [
+  changes: Changes,
+  agent: AgentEffect,
+  /** `deletes`: it can delete or overwrite an agent's data. Removing a container deletes its anonymous volumes. */
+  data: 'keeps' | 'deletes',
+  /** `confirm`: it can stop an agent, open a port or delete data, so a production cluster's name must be typed. */
+  production: 'no' | 'confirm',
+  /** `secrets`: it can be planned correctly only with the cluster's secrets. */
+  secrets: 'no' | 'secrets',
+  /** How well its title describes a run in the history, 1 being best; null: not listed there. */
+  historyRank: 1 | 2 | 3 | 4 | null,
+  precedes: readonly LaterWork[],
+];
+
+// biome-ignore format: aligned as a table
+const TABLE: { readonly [Kind in StepKind]: Row } = {
+  //                    changes      agent       data       production secrets    rank  precedes
+  record:              ['none',      'none',     'keeps',   'no',      'no',      null, []],
+  directory:           ['host',      'none',     'keeps',   'no',      'no',      null, []],
+  file:                ['host',      'none',     'keeps',   'no',      'no',      null, []],
+  'file-remove':       ['host',      'none',     'keeps',   'no',      'no',      null, []],
+  adopt:               ['host',      'none',     'keeps',   'no',      'no',      1,    []],
+  'firewall-open':     ['host',      'none',     'keeps',   'confirm', 'no',      4,    []],
+  'firewall-close':    ['host',      'none',     'keeps',   'no',      'no',      4,    []],
+  'firewall-disable':  ['host',      'none',     'keeps',   'confirm', 'no',      4,    []],
+  'firewall-enable':   ['host',      'none',     'keeps',   'no',      'no',      4,    []],
+  'docker-chains':     ['host',      'engine',   'keeps',   'confirm', 'no',      null, []],
+  'image-pull':        ['image',     'none',     'keeps',   'no',      'no',      4,    []],
+  'image-load':        ['image',     'none',     'keeps',   'no',      'no',      4,    []],
+  'volume-create':     ['host',      'none',     'keeps',   'no',      'no',      null, []],
+  'volume-remove':     ['host',      'none',     'deletes', 'confirm', 'no',      null, []],
+  'container-run':     ['container', 'create',   'keeps',   'confirm', 'no',      2,    []],
+  'container-start':   ['container', 'start',    'keeps',   'no',      'no',      2,    []],
+  'container-replace': ['container', 'recreate', 'keeps',   'confirm', 'no',      2,    ['leaving']],
+  'container-restart': ['container', 'restart',  'keeps',   'confirm', 'secrets', 2,    []],
+  'container-stop':    ['container', 'stop',     'keeps',   'confirm', 'no',      null, []],
+  'container-remove':  ['container', 'stop',     'deletes', 'confirm', 'no',      2,    []],
+  'agent-reload':      ['host',      'none',     'keeps',   'no',      'no',      3,    []],
+  'secret-file':       ['host',      'none',     'keeps',   'no',      'secrets', null, []],
+  'secret-promote':    ['none',      'none',     'keeps',   'no',      'secrets', null, []],
+  keyring:             ['host',      'none',     'keeps',   'no',      'secrets', 1,    []],
+  'acl-bootstrap':     ['host',      'none',     'keeps',   'no',      'secrets', 1,    ['cleanup', 'autopilot']],
+  'acl-tokens':        ['host',      'none',     'keeps',   'no',      'secrets', null, ['cleanup', 'autopilot']],
+  'acl-token-remove':  ['host',      'none',     'keeps',   'no',      'secrets', null, []],
+  'agent-token':       ['host',      'none',     'keeps',   'no',      'secrets', null, ['autopilot']],
+  leave:               ['host',      'stop',     'keeps',   'confirm', 'no',      1,    ['closing', 'autopilot']],
+  rejoin:              ['host',      'none',     'keeps',   'confirm', 'no',      null, []],
+  'raft-peers':        ['host',      'none',     'deletes', 'confirm', 'no',      1,    []],
+  autopilot:           ['host',      'none',     'keeps',   'no',      'no',      3,    []],
+  'engine-dns':        ['host',      'engine',   'keeps',   'confirm', 'no',      3,    []],
+  'engine-dns-undo':   ['host',      'engine',   'keeps',   'confirm', 'no',      3,    []],
+  'host-resolver':     ['host',      'none',     'keeps',   'no',      'no',      3,    []],
+  snapshot:            ['none',      'none',     'keeps',   'no',      'no',      null, []],
+  'snapshot-timer':    ['host',      'none',     'keeps',   'no',      'no',      null, []],
+  join:                ['none',      'none',     'keeps',   'no',      'no',      null, []],
+  quorum:              ['none',      'none',     'keeps',   'no',      'no',      null, ['closing', 'leaving']],
+  members:             ['none',      'none',     'keeps',   'no',      'no',      null, ['closing']],
+  federation:          ['none',      'none',     'keeps',   'no',      'no',      null, ['closing', 'autopilot']],
+  services:            ['none',      'none',     'keeps',   'no',      'no',      null, []],
+  'raft-index':        ['none',      'none',     'keeps',   'no',      'no',      null, []],
+  'network-check':     ['none',      'none',     'keeps',   'no',      'no',      null, []],
+  'dns-check':         ['none',      'none',     'keeps',   'no',      'no',      null, []],
+};
+
+export interface StepTraits {
+  readonly changes: Changes;
+  readonly changesHost: boolean;
+  readonly agent: AgentEffect;
+  /** It creates an agent's container, which then starts to listen. */
+  readonly createsAgent: boolean;
+  /** The agent may not be running if the step fails or is cancelled. */
+  readonly startsAgent: boolean;
+  readonly deletesData: boolean;
+  readonly confirmInProduction: boolean;
+  readonly needsSecrets: boolean;
+  readonly historyRank: number | null;
+  readonly precedes: readonly LaterWork[];
+}
+
+function traitsFrom([changes, agent, data, production, secrets, historyRank, precedes]: Row): StepTraits {
+  const createsAgent = agent === 'create' || agent === 'recreate';
+  return {
+    changes,
+    changesHost: changes !== 'none',
+    agent,
+    createsAgent,
+    startsAgent: createsAgent || agent === 'start',
+    deletesData: data === 'deletes',
+    confirmInProduction: production === 'confirm',
+    needsSecrets: secrets === 'secrets',
+    historyRank,
+    precedes,
+  };
+}
+
+/** Traits by kind of step. */
+export const STEP_KINDS = Object.fromEntries(
+  Object.entries(TABLE).map(([kind, row]) => [kind, traitsFrom(row)]),
+) as Readonly<Record<StepKind, StepTraits>>;
+
+/** Returns the traits of a step's kind. */
+export const traitsOf = ({ action }: { readonly action: Pick<StepAction, 'kind'> }): StepTraits =>
+  STEP_KINDS[action.kind];
+
+/** Returns whether a step changes a host; checks, waits and records do not. */
+export const changesHost = (step: { readonly action: Pick<StepAction, 'kind'> }): boolean =>
+  traitsOf(step).changesHost;
