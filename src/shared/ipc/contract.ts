@@ -165,7 +165,7 @@ export const channels = {
   }>(),
   'cluster:plan': ask(z.strictObject({ task, text: documentText, options })).answers<PlanView>(),
   'cluster:plan-destroy': ask(
-    z.strictObject({ task, text: documentText, keepData: z.boolean() }),
+    z.strictObject({ task, text: documentText, keepData: z.boolean(), snapshot: z.boolean().optional() }),
   ).answers<PlanView>(),
   /** Applies a plan held by main. */
   'cluster:apply': ask(

@@ -19,6 +19,7 @@ export const options = z.strictObject({
   resetAcl: z.boolean().optional(),
   minQuorum: z.boolean().optional(),
   keepData: z.boolean().optional(),
+  snapshot: z.boolean().optional(),
   withoutLeader: z.string().max(255).optional(),
   recover: z.array(name).max(100).readonly().optional(),
   image: z.string().min(1).max(512).optional(),

@@ -25,6 +25,8 @@ export interface RecoverOptions {
   readonly gone: readonly string[];
   /** Time of the recovery, ISO 8601: names the copies. */
   readonly at: string;
+  /** false: save no snapshot first. */
+  readonly snapshot?: boolean | undefined;
 }
 
 const isUnconfirmed =

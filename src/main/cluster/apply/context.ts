@@ -119,6 +119,8 @@ export interface ApplyClock {
   readonly former: Map<string, Map<string, FormerFile>>;
   /** The latest server restart by datacenter; the next one starts when it has finished. */
   readonly turns: Map<string, Promise<unknown>>;
+  /** Paths of the snapshots that were saved, by step ID. */
+  readonly snapshots?: Map<string, string>;
   /** Interval of an agent's retry-join, in milliseconds. */
   readonly retryIntervalMs: number;
 }

@@ -26,7 +26,7 @@ export type Change =
   | { readonly kind: 'reset-acl' }
   /** Gives the remaining servers of a datacenter without quorum a new list of voters. */
   | { readonly kind: 'recover'; readonly options: RecoverOptions }
-  | { readonly kind: 'destroy'; readonly keepData: boolean };
+  | { readonly kind: 'destroy'; readonly keepData: boolean; readonly snapshot?: boolean | undefined };
 
 /** A cluster's secrets: undefined if its document uses none, null if there is no store yet. */
 export type KeptSecrets = ClusterSecrets | undefined | null;

@@ -20,6 +20,8 @@ import { uploadPath } from './steps.js';
 export interface DestroyOptions {
   /** Keep the data volumes on the hosts. */
   readonly keepData?: boolean;
+  /** false: save no snapshot before a server's data is deleted. */
+  readonly snapshot?: boolean | undefined;
 }
 
 /** How the remains of one node are removed. */

@@ -1,0 +1,30 @@
+/** Where the snapshot comes from that a plan saves before it deletes a server's data. */
+
+/** A running server. The document may no longer have it, or have it on another host. */
+export interface RunningServer {
+  readonly node: string;
+  readonly host: string;
+  readonly container: string;
+  readonly datacenter: string;
+}
+
+export interface SnapshotSource {
+  readonly server: RunningServer;
+  /** Server of the primary datacenter that forwards the request: no other one receives the management token. */
+  readonly through?: RunningServer;
+  /** The server knows no leader, so the snapshot has its own state. */
+  readonly stale: boolean;
+  /** The server is not part of the running datacenter, and its state may have diverged. */
+  readonly diverged: boolean;
+}
+
+/** Why a server that answers gives no snapshot. */
+export type SnapshotRefusal = 'token-rejected' | 'no-forwarding' | 'no-state';
+
+/** What is known on this computer about saving snapshots. */
+export interface SnapshotAccess {
+  /** The management token is available. */
+  readonly token: boolean;
+  /** By the name of the server's host. */
+  readonly refused: Readonly<Record<string, SnapshotRefusal>>;
+}
