@@ -33,13 +33,16 @@ import {
   planDestroy,
 } from '../../src/shared/plan/index.js';
 import type { Plan } from '../../src/shared/plan/types.js';
-import { BUS_FUNCTIONS } from '../../src/shared/shell/firewalld-bus.js';
 import { type Said, said } from '../../src/shared/text/index.js';
 import { readTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import type { ImageFamilyName } from '../../src/shared/values/index.js';
 import { ownOf } from '../lane.js';
 import { temporaryFolder } from '../temporary.js';
+import { WIPE, ZONE_RULES } from './wipe.js';
+
+export { until } from '../until.js';
+export { RESTART_DOCKER } from './wipe.js';
 
 const run = promisify(execFile);
 
@@ -275,48 +278,6 @@ export async function rootScript(topology: Topology, name: string, text: string)
 /** systemd counts starts, and does no more than five in ten seconds; what went before is not this test's. */
 export const RESTART_SSH = 'systemctl reset-failed ssh; systemctl restart ssh';
 
-/** systemd starts Docker three times a minute and no more; the tests do it more often than any person. */
-export const RESTART_DOCKER = 'systemctl reset-failed docker; systemctl restart docker';
-
-/** The zone of the practice hosts in firewalld, rules and ports, running and kept; each `firewall-cmd` would be slow. */
-const ZONE_RULES = `${BUS_FUNCTIONS}
-kept=$(bus_text "$(bus /config .config getZoneByName s public)")
-kept=\${kept#/org/fedoraproject/FirewallD1}
-zone_rules() {
-  bus '' .zone getRichRules s public
-  bus "$kept" .config.zone getRichRules
-  bus '' .zone getPorts s public
-  bus "$kept" .config.zone getPorts
-}
-`;
-
-const WIPE = `
-ids=$(docker ps -aq); [ -z "$ids" ] || docker rm -fv $ids >/dev/null
-vols=$(docker volume ls -q); [ -z "$vols" ] || docker volume rm -f $vols >/dev/null
-rm -rf /opt/consul /run/raftyard-*.lock /etc/systemd/system/raftyard-snapshot-* /etc/systemd/system/*/raftyard-snapshot-*
-systemctl is-active -q firewalld || systemctl enable --now firewalld >/dev/null 2>&1
-systemctl is-enabled -q firewalld || systemctl enable firewalld >/dev/null 2>&1
-# An engine that was started while firewalld was off does not put its own rules back when firewalld starts.
-iptables -t nat -S DOCKER >/dev/null 2>&1 || { ${RESTART_DOCKER}; }
-${ZONE_RULES}
-# The strings of an answer as arguments: busctl escapes them as double quotes of a shell do.
-strings() { printf '%s\\n' "$1" | sed 's/^[^"]*//; s/[$\`]/\\\\&/g'; }
-bare=$(printf 'as 0\\nas 0\\naas 0\\na(ss) 0')
-if [ "$(zone_rules)" != "$bare" ]; then
-  eval "set -- $(strings "$(bus '' .zone getRichRules s public)")"
-  for rule; do bus '' .zone removeRichRule ss public "$rule" >/dev/null; done
-  eval "set -- $(strings "$(bus "$kept" .config.zone getRichRules)")"
-  for rule; do bus "$kept" .config.zone removeRichRule s "$rule"; done
-fi
-# Ports, and rules that cannot be removed one by one, are rare: firewalld begins anew.
-if [ "$(zone_rules)" != "$bare" ]; then
-  rm -f /etc/firewalld/zones/public.xml /etc/firewalld/zones/public.xml.old
-  systemctl restart firewalld
-  ${RESTART_DOCKER}
-fi
-firewalld_state
-`;
-
 /** Every host as it was when the range came up. */
 export async function bareHosts(topology: Topology): Promise<void> {
   await Promise.all(topology.hosts.map((host) => rootScript(topology, host.name, WIPE)));
@@ -378,24 +339,6 @@ export async function reboot(name: string): Promise<void> {
   const host = range.hosts.find((entry) => entry.name === name);
   if (host === undefined) throw new Error(`no range host ${name}`);
   await outer.getContainer(host.container).restart({ t: 20 });
-}
-
-/** Waits for a condition, asking again; never a fixed sleep. */
-export async function until(what: string, ms: number, condition: () => Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + ms;
-  let last: unknown;
-  while (Date.now() < deadline) {
-    const asked = Date.now();
-    try {
-      if (await condition()) return;
-    } catch (error) {
-      last = error;
-    }
-    // Hosts and tests share the cores: a question that costs much is asked less often.
-    const pause = Math.min(Math.max(Date.now() - asked, 100), 1000);
-    await new Promise((resolve) => setTimeout(resolve, pause));
-  }
-  throw new Error(`not within ${ms} ms: ${what}${last === undefined ? '' : ` (${String(last)})`}`);
 }
 
 export function passwordOfPw(): string {

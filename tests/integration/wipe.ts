@@ -1,0 +1,45 @@
+/** Scripts that reset a practice host. They need no test runner, so the lifecycle runs use them too. */
+import { BUS_FUNCTIONS } from '../../src/shared/shell/firewalld-bus.js';
+
+/** systemd starts Docker three times a minute and no more; the tests do it more often than any person. */
+export const RESTART_DOCKER = 'systemctl reset-failed docker; systemctl restart docker';
+
+/** The zone of the practice hosts in firewalld, rules and ports, running and kept; each `firewall-cmd` would be slow. */
+export const ZONE_RULES = `${BUS_FUNCTIONS}
+kept=$(bus_text "$(bus /config .config getZoneByName s public)")
+kept=\${kept#/org/fedoraproject/FirewallD1}
+zone_rules() {
+  bus '' .zone getRichRules s public
+  bus "$kept" .config.zone getRichRules
+  bus '' .zone getPorts s public
+  bus "$kept" .config.zone getPorts
+}
+`;
+
+/** Removes all that Raftyard and the tests leave on a host. */
+export const WIPE = `
+ids=$(docker ps -aq); [ -z "$ids" ] || docker rm -fv $ids >/dev/null
+vols=$(docker volume ls -q); [ -z "$vols" ] || docker volume rm -f $vols >/dev/null
+rm -rf /opt/consul /run/raftyard-*.lock /etc/systemd/system/raftyard-snapshot-* /etc/systemd/system/*/raftyard-snapshot-*
+systemctl is-active -q firewalld || systemctl enable --now firewalld >/dev/null 2>&1
+systemctl is-enabled -q firewalld || systemctl enable firewalld >/dev/null 2>&1
+# An engine that was started while firewalld was off does not put its own rules back when firewalld starts.
+iptables -t nat -S DOCKER >/dev/null 2>&1 || { ${RESTART_DOCKER}; }
+${ZONE_RULES}
+# The strings of an answer as arguments: busctl escapes them as double quotes of a shell do.
+strings() { printf '%s\\n' "$1" | sed 's/^[^"]*//; s/[$\`]/\\\\&/g'; }
+bare=$(printf 'as 0\\nas 0\\naas 0\\na(ss) 0')
+if [ "$(zone_rules)" != "$bare" ]; then
+  eval "set -- $(strings "$(bus '' .zone getRichRules s public)")"
+  for rule; do bus '' .zone removeRichRule ss public "$rule" >/dev/null; done
+  eval "set -- $(strings "$(bus "$kept" .config.zone getRichRules)")"
+  for rule; do bus "$kept" .config.zone removeRichRule s "$rule"; done
+fi
+# Ports, and rules that cannot be removed one by one, are rare: firewalld begins anew.
+if [ "$(zone_rules)" != "$bare" ]; then
+  rm -f /etc/firewalld/zones/public.xml /etc/firewalld/zones/public.xml.old
+  systemctl restart firewalld
+  ${RESTART_DOCKER}
+fi
+firewalld_state
+`;
