@@ -1,0 +1,20 @@
+#!/usr/bin/env node
+/**
+ * npm run lifecycle -- --seed S --minutes N [--consul FILE]: random sequences of operations on a secured cluster (tests/lifecycle).
+ * `--no-build` uses the command line as it is built. docs/testing.md has the other options. Any failure gives exit code 1.
+ */
+import { join } from 'node:path';
+import { main, root, Stop } from './lib/run.mjs';
+import { setUp } from './lib/setup.mjs';
+
+await main(async () => {
+  const args = process.argv.slice(2);
+  if (!args.includes('--no-build')) await setUp();
+  // Only now: the set-up installs Vite, which loads TypeScript on every supported Node.
+  const { runnerImport } = await import('vite');
+  const { module } = await runnerImport(join(root, 'tests/lifecycle/main.ts'));
+  return await module.lifecycle(
+    args.filter((arg) => arg !== '--no-build'),
+    (message) => new Stop(message),
+  );
+});

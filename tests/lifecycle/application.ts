@@ -1,0 +1,111 @@
+/** An application with a token and a policy of its own. It remembers every write that Consul acknowledged. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Agent } from './agent.js';
+import type { Machine } from './machine.js';
+
+export const SERVICE = 'shop';
+const PREFIX = 'shop/';
+const WRITE_EVERY_MS = 200;
+
+/** Its own keys and service, and the right to see who leads. */
+const RULES = `key_prefix "${PREFIX}" { policy = "write" }
+service "${SERVICE}" { policy = "write" }
+node_prefix "" { policy = "read" }
+agent_prefix "" { policy = "read" }
+operator = "read"`;
+
+export class Application {
+  /** Keys that have to be there. Each is written once, with its own name as the value. */
+  #expected = new Set<string>();
+  /** Keys that a restore has to have removed. */
+  #undone = new Set<string>();
+  #written = 0;
+
+  private constructor(readonly token: string) {}
+
+  /** Creates the policy and the token, as an administrator does once. */
+  static async install(administrator: Agent): Promise<Application> {
+    await administrator.put('acl/policy', { Name: SERVICE, Rules: RULES });
+    const { SecretID } = await administrator.put<{ SecretID: string }>('acl/token', {
+      Description: 'The application of the lifecycle test',
+      Policies: [{ Name: SERVICE }],
+    });
+    return new Application(SecretID);
+  }
+
+  on(machine: Machine): Agent {
+    return new Agent(machine, this.token);
+  }
+
+  /** Writes a new key through the agent on a host. @throws Error unless Consul acknowledges it */
+  async write(machine: Machine): Promise<void> {
+    this.#written += 1;
+    const key = `${PREFIX}${this.#written}`;
+    if ((await this.on(machine).put<boolean>(`kv/${key}`, key)) !== true)
+      throw new Error(`${machine.name} did not acknowledge ${key}`);
+    this.#expected.add(key);
+  }
+
+  /** Writes through the hosts in turn while `work` runs. A write may fail; one that is acknowledged has to stay. */
+  async writingWhile(machines: () => readonly Machine[], work: () => Promise<void>): Promise<void> {
+    const busy = new Map<Machine, Promise<void>>();
+    let working = true;
+    const writer = async (): Promise<void> => {
+      for (let turn = 0; working; turn += 1) {
+        const all = machines();
+        const machine = all[turn % all.length];
+        // An agent that holds a request back does not keep the others from getting theirs.
+        if (machine !== undefined && !busy.has(machine)) {
+          const written = this.write(machine).catch(() => undefined);
+          busy.set(
+            machine,
+            written.finally(() => busy.delete(machine)),
+          );
+        }
+        await sleep(WRITE_EVERY_MS);
+      }
+      await Promise.all(busy.values());
+    };
+    const writing = writer();
+    try {
+      await work();
+    } finally {
+      working = false;
+      await writing;
+    }
+  }
+
+  /** Returns the intact keys: with `stale` those that a server holds itself, with `consistent` those of the leader. */
+  async read(machine: Machine, mode: 'stale' | 'consistent'): Promise<Set<string>> {
+    const entries = await this.on(machine).get<{ Key: string; Value: string | null }[] | null>(
+      `kv/${PREFIX}?recurse&${mode}`,
+    );
+    const intact = (entries ?? []).filter(({ Key, Value }) => atob(Value ?? '') === JSON.stringify(Key));
+    return new Set(intact.map(({ Key }) => Key));
+  }
+
+  acknowledged(): ReadonlySet<string> {
+    return new Set(this.#expected);
+  }
+
+  /** After a restore: exactly the writes up to the snapshot count. */
+  rewindTo(saved: ReadonlySet<string>): void {
+    this.#undone = new Set([...this.#undone, ...this.#expected].filter((key) => !saved.has(key)));
+    this.#expected = new Set(saved);
+  }
+
+  /** After the loss of the quorum: writes that reached only the lost servers may be gone. */
+  expectOnly(held: ReadonlySet<string>): void {
+    this.#expected = new Set([...this.#expected].filter((key) => held.has(key)));
+  }
+
+  /** @throws Error if an acknowledged write is missing, or one that a restore undid is there */
+  verify(found: ReadonlySet<string>): void {
+    const some = (keys: readonly string[]): string => keys.slice(0, 10).join(', ');
+    const lost = [...this.#expected].filter((key) => !found.has(key));
+    if (lost.length > 0)
+      throw new Error(`${lost.length} of ${this.#expected.size} acknowledged writes are lost: ${some(lost)}`);
+    const kept = [...this.#undone].filter((key) => found.has(key));
+    if (kept.length > 0) throw new Error(`writes after the restored snapshot are there: ${some(kept)}`);
+  }
+}

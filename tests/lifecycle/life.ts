@@ -1,0 +1,100 @@
+/** One secured cluster, from empty hosts through a sequence of operations. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { RangeStatus } from '../../src/main/range/index.js';
+import { imageFamily } from '../../src/shared/consul/index.js';
+import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
+import { Agent } from './agent.js';
+import { Application } from './application.js';
+import { Dice } from './dice.js';
+import type { Position } from './generator.js';
+import { Judge } from './judge.js';
+import { Machine } from './machine.js';
+import { PERFORM, type Snapshot, saveSnapshot } from './operations.js';
+import { Operator } from './operator.js';
+import { type Operation, START } from './shape.js';
+
+/** Returns the Consul that the hosts of a range run. @throws Error if the name of its image has no version */
+export function consulOf({ images }: RangeStatus): { image: string; version: string } {
+  const [image = ''] = images;
+  const { version } = imageFamily(image);
+  if (version === undefined) throw new Error(`the image "${image}" is not named by its version`);
+  return { image, version };
+}
+
+export interface LifeOptions {
+  readonly range: RangeStatus;
+  /** An empty folder for the document, the vault, snapshots and logs. */
+  readonly folder: string;
+  /** With the position of an operation, it determines every choice within that operation. */
+  readonly seed: number;
+  /** The operations that may follow. Snapshots between them are saved only if `restore-older` is one. */
+  readonly operations: readonly Operation[];
+  readonly signal: AbortSignal;
+}
+
+export class Life {
+  /** The operations that were begun. */
+  readonly sequence: Operation[] = [];
+  readonly operator: Operator;
+  readonly #snapshots: Snapshot[] = [];
+  #judge: Judge | undefined;
+
+  constructor(readonly options: LifeOptions) {
+    const { range, folder, signal } = options;
+    const machines = range.hosts.map((host) => new Machine(range, host));
+    this.operator = new Operator(folder, machines, consulOf(range).image, signal);
+  }
+
+  get position(): Position {
+    return { shape: this.operator.shape, last: this.sequence.at(-1) ?? null };
+  }
+
+  /** Wipes the hosts, creates the cluster and installs the application. @throws Error if the judge finds a fault */
+  async begin(): Promise<void> {
+    const { operator } = this;
+    await Promise.all(operator.machines.map((machine) => machine.wipe()));
+    const hosts = operator.machines.slice(0, START.servers + START.clients);
+    for (const [index, machine] of hosts.entries())
+      operator.add(index < START.servers ? 'server' : 'client', machine);
+    await operator.apply();
+    const [first] = hosts;
+    if (first === undefined) throw new Error('the range has no hosts');
+    const application = await Application.install(new Agent(first, await operator.secret(MANAGEMENT_TOKEN)));
+    this.#judge = new Judge(operator, application);
+    await this.#judge.judge();
+  }
+
+  /** Performs an operation and has it judged. @throws Error if a command fails or the judge finds a fault */
+  async perform(operation: Operation): Promise<void> {
+    const { operator } = this;
+    const judge = this.#judge;
+    if (judge === undefined) throw new Error('the cluster was not created');
+    const step = this.sequence.push(operation);
+    const dice = new Dice(this.options.seed, step);
+    const scene = { operator, application: judge.application, dice, step, snapshots: this.#snapshots };
+    operator.log(`== ${step}. ${operation}`);
+    operator.unlistIdleHosts();
+    if (this.options.operations.includes('restore-older'))
+      this.#snapshots.push(await saveSnapshot(scene, `step-${step}`));
+    await PERFORM[operation](scene);
+    // People delete cleared hosts from the document at once, or later.
+    if (dice.coin()) operator.unlistIdleHosts();
+    await judge.judge();
+  }
+
+  /** Copies the logs of all agents that can be reached into the folder. */
+  async collectLogs(): Promise<void> {
+    const script = 'docker ps -a; for id in $(docker ps -aq); do docker logs --tail 2000 "$id" 2>&1; done';
+    await Promise.all(
+      this.operator.machines.map(async (machine) => {
+        const log = await machine.run(script).catch(String);
+        writeFileSync(join(this.options.folder, `${machine.name}.log`), `${log}\n`);
+      }),
+    );
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.operator.machines.map((machine) => machine.close()));
+  }
+}

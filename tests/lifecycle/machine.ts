@@ -1,0 +1,111 @@
+/** A practice host, reached with an SSH connection of its own and not through Raftyard's connector. */
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import type { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import Docker from 'dockerode';
+import ssh2, { type Client, type ClientChannel } from 'ssh2';
+import type { RangeHost, RangeStatus } from '../../src/main/range/index.js';
+import { WIPE } from '../integration/wipe.js';
+import { until } from '../until.js';
+
+const LOGIN_MS = 60_000;
+const BOOT_MS = 240_000;
+const SCRIPT_SECONDS = 240;
+
+export class Machine {
+  readonly name: string;
+  readonly address: string;
+  readonly #container: Docker.Container;
+  #client: Promise<Client> | undefined;
+
+  constructor(
+    readonly range: RangeStatus,
+    readonly host: RangeHost,
+  ) {
+    this.name = host.name;
+    this.address = host.address;
+    this.#container = new Docker({ socketPath: range.engine.socket }).getContainer(host.container);
+  }
+
+  /** Returns the one connection; logs in again after it was lost. */
+  #connected(): Promise<Client> {
+    this.#client ??= new Promise((resolve, reject) => {
+      const client = new ssh2.Client();
+      client.on('ready', () => resolve(client.setNoDelay(true)));
+      client.on('error', reject);
+      client.on('close', () => {
+        this.#client = undefined;
+        reject(new Error(`${this.name} closed the SSH connection`));
+      });
+      client.connect({
+        host: '127.0.0.1',
+        port: this.host.sshPort,
+        username: 'root',
+        privateKey: readFileSync(this.range.identity),
+        algorithms: { serverHostKey: ['ssh-ed25519'] },
+        hostVerifier: (key: Buffer) => this.host.hostKey === `ssh-ed25519 ${key.toString('base64')}`,
+        readyTimeout: LOGIN_MS,
+      });
+    });
+    return this.#client;
+  }
+
+  /** Connects to a port on the host's loopback, as a program on that host does. */
+  async dial(port: number): Promise<Duplex> {
+    const client = await this.#connected();
+    return await new Promise((resolve, reject) =>
+      client.forwardOut('127.0.0.1', 0, '127.0.0.1', port, (error, channel) =>
+        error ? reject(new Error(`${this.name}, port ${port}: ${error.message}`)) : resolve(channel),
+      ),
+    );
+  }
+
+  /** Runs a script as root, and returns its output. @throws Error unless it exits with 0 */
+  async run(script: string): Promise<string> {
+    const client = await this.#connected();
+    const channel = await new Promise<ClientChannel>((resolve, reject) =>
+      client.exec(`timeout ${SCRIPT_SECONDS} sh -c "$(cat)"`, (error, opened) =>
+        error ? reject(error) : resolve(opened),
+      ),
+    );
+    channel.end(script);
+    const [[code], stdout, stderr] = await Promise.all([
+      once(channel, 'close'),
+      text(channel),
+      text(channel.stderr),
+    ]);
+    if (code !== 0) throw new Error(`a script on ${this.name} exited with ${code}: ${stdout}${stderr}`);
+    return stdout.trim();
+  }
+
+  /** Cuts the power: nothing on the host gets to say goodbye. */
+  async powerOff(): Promise<void> {
+    await this.#container.kill();
+    await this.#container.wait();
+    await this.close();
+  }
+
+  /** Boots the host unless it runs, and waits for its services. */
+  async powerOn(): Promise<void> {
+    if (!(await this.#container.inspect()).State.Running) await this.#container.start();
+    await until(`${this.name} boots`, BOOT_MS, async () => {
+      await this.run('systemctl start docker firewalld');
+      return true;
+    });
+  }
+
+  /** Leaves the host running, and as empty as a new one. */
+  async wipe(): Promise<void> {
+    await this.powerOn();
+    await this.run(`systemctl stop 'raftyard-snapshot-*'\n${WIPE}`);
+  }
+
+  async close(): Promise<void> {
+    const client = await this.#client?.catch(() => undefined);
+    if (client === undefined) return;
+    const closed = new Promise<void>((resolve) => client.once('close', resolve));
+    client.destroy();
+    await closed;
+  }
+}

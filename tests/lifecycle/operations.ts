@@ -1,0 +1,225 @@
+/** Each operation with the edits and commands that the guide gives for it, and nothing more. */
+import { join } from 'node:path';
+import { until } from '../until.js';
+import type { Application } from './application.js';
+import type { Dice } from './dice.js';
+import { expireCertificate } from './expiry.js';
+import { eventually, membersOf } from './judge.js';
+import type { Machine } from './machine.js';
+import { CLUSTER, type Node, type Operator, type Role } from './operator.js';
+import { fatalLoss, type Operation, promotes } from './shape.js';
+
+/** How long Consul may take to notice a failure. */
+const NOTICE_MS = 120_000;
+
+export interface Snapshot {
+  readonly file: string;
+  /** The writes that were acknowledged when it was saved. */
+  readonly keys: ReadonlySet<string>;
+}
+
+export interface Scene {
+  readonly operator: Operator;
+  readonly application: Application;
+  readonly dice: Dice;
+  /** Position of the operation in its sequence, from 1. */
+  readonly step: number;
+  /** Snapshots from before each earlier operation, and from before this one, oldest first. */
+  readonly snapshots: readonly Snapshot[];
+}
+
+const all = (nodes: readonly Node[], work: (node: Node) => Promise<unknown>): Promise<unknown> =>
+  Promise.all(nodes.map(work));
+
+/** Saves a snapshot. The application must not write meanwhile, so that its content is known. */
+export async function saveSnapshot(
+  { operator, application }: Pick<Scene, 'operator' | 'application'>,
+  name: string,
+): Promise<Snapshot> {
+  const file = join(operator.folder, `${name}.snap`);
+  await operator.expect(0, 'snapshot', 'save', operator.file, '--out', file);
+  return { file, keys: application.acknowledged() };
+}
+
+async function restore({ operator, application }: Scene, { file, keys }: Snapshot): Promise<void> {
+  await operator.expect(0, 'snapshot', 'restore', operator.file, file, '--replace', CLUSTER);
+  application.rewindTo(keys);
+}
+
+/** The application keeps writing through all hosts of the document, also those whose nodes come or go. */
+const writing = ({ operator, application }: Scene, work: () => Promise<void>): Promise<void> =>
+  application.writingWhile(() => operator.listed, work);
+
+const apply = (scene: Scene): Promise<void> => writing(scene, () => scene.operator.apply());
+
+async function add(scene: Scene, role: Role): Promise<void> {
+  scene.operator.add(role, scene.dice.pick(scene.operator.idle));
+  await apply(scene);
+}
+
+async function remove(scene: Scene, role: Role): Promise<void> {
+  scene.operator.remove(scene.dice.pick(scene.operator.withRole(role)));
+  await apply(scene);
+}
+
+/** Moves nodes to hosts that have none. */
+function move({ operator, dice }: Scene, nodes: readonly Node[]): void {
+  const free = dice.shuffled(operator.idle);
+  for (const node of nodes) {
+    const machine = free.pop();
+    if (machine === undefined) throw new Error(`there is no free host for ${node.name}`);
+    node.machine = machine;
+  }
+}
+
+async function changeRole(scene: Scene): Promise<void> {
+  const { operator, dice } = scene;
+  const [from, to]: [Role, Role] = promotes(operator.shape) ? ['client', 'server'] : ['server', 'client'];
+  dice.pick(operator.withRole(from)).role = to;
+  await apply(scene);
+}
+
+async function replaceHost(scene: Scene): Promise<void> {
+  const { operator, application, dice } = scene;
+  const node = dice.pick(operator.nodes);
+  const dead = node.machine;
+  // This machine never starts its agent again: it is wiped, and is a new host for later operations.
+  await dead.run('docker update --restart=no $(docker ps -q)');
+  await writing(scene, async () => {
+    await dead.powerOff();
+    await all(
+      operator.nodes.filter((other) => other !== node),
+      ({ name, machine }) =>
+        until(`${name} notices that ${node.name} is dead`, NOTICE_MS, async () => {
+          const { alive } = await membersOf(application.on(machine));
+          return !alive.some(({ Name }) => Name === node.name);
+        }),
+    );
+    move(scene, [node]);
+    await operator.apply();
+  });
+  operator.unlistIdleHosts();
+  await dead.wipe();
+}
+
+/** One edit and one apply. Servers get new names, or keep theirs; a sole server cannot keep its name. */
+async function migrate(scene: Scene): Promise<void> {
+  const { operator, dice } = scene;
+  const old = operator.withRole('server');
+  if (old.length > 1 && dice.below(3) === 0) {
+    operator.log('The servers keep their names.');
+    move(scene, old);
+  } else {
+    for (const machine of dice.shuffled(operator.idle).slice(0, old.length)) operator.add('server', machine);
+    operator.remove(...old);
+  }
+  await apply(scene);
+}
+
+/** Mostly the snapshot from before the previous operation, so that the restore has that operation to undo. */
+async function restoreOlder(scene: Scene): Promise<void> {
+  const { snapshots, dice } = scene;
+  await restore(scene, dice.pick(dice.below(4) === 0 ? snapshots : snapshots.slice(-2).slice(0, 1)));
+}
+
+/** The cluster is destroyed; or its disks are lost together with the operator's computer, and the recovery kit is left. */
+async function restoreWiped(scene: Scene): Promise<void> {
+  const { operator, application, dice, step } = scene;
+  const snapshot = await saveSnapshot(scene, `step-${step}-last`);
+  await all(operator.nodes, ({ machine }) => eventually('a write', () => application.write(machine)));
+  if (dice.coin()) {
+    await operator.change('destroy');
+  } else {
+    const kit = join(operator.folder, `step-${step}-kit.json`);
+    const unlock = ['--kit-passphrase-file', operator.passphraseFile];
+    await operator.expect(0, 'secrets', 'kit', operator.file, '--out', kit, ...unlock);
+    await all(operator.nodes, ({ machine }) => machine.wipe());
+    operator.changeComputer();
+    await operator.expect(0, 'secrets', 'restore', kit, ...unlock);
+  }
+  await operator.apply();
+  await restore(scene, snapshot);
+}
+
+/** Cuts the power of servers while the application writes, and notes which writes the survivors hold. */
+async function loseQuorum(scene: Scene, lost: readonly Node[]): Promise<void> {
+  const { operator, application } = scene;
+  const survivors = operator.withRole('server').filter((server) => !lost.includes(server));
+  // The judge has seen these on every server.
+  const held = new Set(application.acknowledged());
+  await writing(scene, async () => {
+    await all(lost, ({ machine }) => machine.powerOff());
+  });
+  await all(survivors, async ({ name, machine }) => {
+    await until(
+      `${name} notices that there is no leader`,
+      NOTICE_MS,
+      async () => (await application.on(machine).get<string>('status/leader')) === '',
+    );
+    await eventually(`a stale read on ${name}`, async () => {
+      for (const key of await application.read(machine, 'stale')) held.add(key);
+    });
+  });
+  application.expectOnly(held);
+}
+
+/** Boots hosts whose servers were given up, and waits until their agents run with the old data. */
+async function bringBack({ application }: Scene, machines: readonly Machine[]): Promise<void> {
+  await Promise.all(
+    machines.map(async (machine) => {
+      await machine.powerOn();
+      await eventually(`the agent on ${machine.name} starts`, () =>
+        application.on(machine).get('status/leader'),
+      );
+    }),
+  );
+}
+
+/** The lost servers return after they were replaced on other hosts, or while the document still has them where they were. */
+async function recover(scene: Scene): Promise<void> {
+  const { operator, dice } = scene;
+  const servers = operator.withRole('server');
+  const lost = dice.shuffled(servers).slice(0, fatalLoss(servers.length));
+  const machines = lost.map(({ machine }) => machine);
+  await loseQuorum(scene, lost);
+  await operator.change('recover', '--gone', ...lost.map(({ name }) => name));
+  if (dice.coin() && operator.idle.length >= lost.length) {
+    move(scene, lost);
+    await apply(scene);
+  }
+  await bringBack(scene, machines);
+  await operator.expect(1, 'status', operator.file);
+  await operator.change('recover');
+  await apply(scene);
+}
+
+/** The servers' certificates have expired, and the servers, or all agents, were restarted since. */
+async function expireCertificates(scene: Scene): Promise<void> {
+  const { operator, application, dice } = scene;
+  const servers = operator.withRole('server');
+  for (const server of servers) await expireCertificate(operator, server);
+  const restart = ({ machine }: Node) => machine.run('docker restart --time 0 $(docker ps -q)');
+  await all(servers, restart);
+  if (dice.coin()) await all(operator.withRole('client'), restart);
+  await all(servers, ({ name, machine }) =>
+    eventually(`${name} starts`, () => application.on(machine).get('status/leader')),
+  );
+  await operator.expect(1, 'status', operator.file);
+  await apply(scene);
+}
+
+export const PERFORM: Readonly<Record<Operation, (scene: Scene) => Promise<void>>> = {
+  'add-server': (scene) => add(scene, 'server'),
+  'remove-server': (scene) => remove(scene, 'server'),
+  'replace-host': replaceHost,
+  migrate,
+  'change-role': changeRole,
+  'add-client': (scene) => add(scene, 'client'),
+  'remove-client': (scene) => remove(scene, 'client'),
+  rotate: (scene) => writing(scene, () => scene.operator.change('rotate')),
+  'acl-reset': (scene) => writing(scene, () => scene.operator.change('acl-reset')),
+  'restore-older': restoreOlder,
+  'restore-wiped': restoreWiped,
+  recover,
+  'expire-certificates': expireCertificates,
+};

@@ -1,0 +1,78 @@
+/** The results file: one line of JSON for each operation. Lines are only appended, so several runs can share it. */
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { z } from 'zod';
+import { type Coverage, type Pair, pairOf, URGENT } from './generator.js';
+import { OPERATIONS } from './shape.js';
+
+const resultSchema = z.object({
+  at: z.string(),
+  consul: z.string(),
+  commit: z.string(),
+  /** The operation before this one on the same cluster. */
+  previous: z.enum(OPERATIONS).nullable(),
+  operation: z.enum(OPERATIONS),
+  passed: z.boolean(),
+  /** The operation and its judgement. */
+  seconds: z.number(),
+  failure: z.string().optional(),
+  replay: z.string().optional(),
+});
+
+export type Result = z.infer<typeof resultSchema>;
+
+export function appendResult(file: string, result: Result): void {
+  appendFileSync(file, `${JSON.stringify(result)}\n`);
+}
+
+/** Reads all results. Text after the last line feed is a line that another run is still writing. */
+export function readResults(file: string): Result[] {
+  if (!existsSync(file)) return [];
+  const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
+  return lines.map((line) => resultSchema.parse(JSON.parse(line)));
+}
+
+/** Returns the pairs of one Consul version by their latest result: a pair that fails after it passed is open again. */
+export function coverageOf(results: readonly Result[], consul: string, commit?: string): Coverage {
+  const latest = new Map<Pair, Result>();
+  for (const result of results)
+    if (result.consul === consul && result.previous !== null)
+      latest.set(pairOf(result.previous, result.operation), result);
+  const pairs = (wanted: (result: Result) => boolean): Set<Pair> =>
+    new Set([...latest].flatMap(([pair, result]) => (wanted(result) ? [pair] : [])));
+  return {
+    passed: pairs(({ passed }) => passed),
+    failed: pairs((result) => !result.passed && (commit === undefined || result.commit === commit)),
+  };
+}
+
+const median = (numbers: readonly number[]): number | undefined =>
+  numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)];
+
+/** Returns a table of the pairs of one Consul version, with the number and duration of the runs of each operation. */
+export function report(results: readonly Result[], consul: string): string[] {
+  const { passed, failed } = coverageOf(results, consul);
+  const mark = (pair: Pair): string => (passed.has(pair) ? '+' : failed.has(pair) ? 'F' : '.');
+  const urgent = OPERATIONS.flatMap((first) => URGENT.map((second) => pairOf(first, second)));
+  const row = (name: string, cells: readonly (string | number)[], totals: readonly (string | number)[]) =>
+    name.padEnd(23) +
+    cells.map((cell) => String(cell).padStart(3)).join('') +
+    totals.map((cell) => String(cell).padStart(10)).join('');
+  return [
+    `Consul ${consul}: ${passed.size} of ${OPERATIONS.length ** 2} ordered pairs passed, ${failed.size} failed`,
+    `Pairs that end in migration, restore or recovery: ${urgent.filter((pair) => passed.has(pair)).length} of ${urgent.length} passed`,
+    row(
+      'first \\ second',
+      OPERATIONS.map((_, index) => index + 1),
+      ['passed', 'failed', 'median s'],
+    ),
+    ...OPERATIONS.map((first, index) => {
+      const runs = results.filter((result) => result.consul === consul && result.operation === first);
+      const good = runs.filter((result) => result.passed);
+      return row(
+        `${String(index + 1).padStart(2)} ${first}`,
+        OPERATIONS.map((second) => mark(pairOf(first, second))),
+        [good.length, runs.length - good.length, median(good.map(({ seconds }) => seconds)) ?? '-'],
+      );
+    }),
+  ];
+}
