@@ -1,10 +1,14 @@
 /** Checks certificates with Node's own OpenSSL, so that read-only commands do not load the library that creates them. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { CertificateWish } from '../../shared/desired/index.js';
+import { renewalWindowMs } from '../../shared/topology/index.js';
 
-const DAY_MS = 86_400_000;
-/** The next apply renews certificates that expire sooner than this. */
-export const RENEW_MS = 30 * DAY_MS;
+/** The longest time before its expiry at which a certificate is renewed. */
+export const RENEW_MS = renewalWindowMs(Number.POSITIVE_INFINITY);
+/** Certificates are valid from this long before they are issued, for hosts whose clocks are behind. */
+export const BACKDATED_MS = 3_600_000;
+/** Certificates state their dates in whole seconds. */
+const ROUNDING_MS = 2000;
 
 export interface KeyPair {
   /** PEM. */
@@ -13,20 +17,38 @@ export interface KeyPair {
   readonly key: string;
 }
 
-/** Reason to renew a certificate: its key, issuer, expiry or names, or the certificate cannot be parsed. */
-export type Renewal = 'key' | 'issuer' | 'expiry' | 'names' | 'unreadable';
+/** A certificate to issue, with its lifetime. */
+export interface CertificateOrder extends CertificateWish {
+  readonly lifetimeMs: number;
+}
+
+/** Reason to renew a certificate: its key, issuer, expiry, lifetime or names, or the certificate cannot be parsed. */
+export type Renewal = 'key' | 'issuer' | 'expiry' | 'lifetime' | 'names' | 'unreadable';
+
+/** Returns the time from a certificate's issue to its expiry, in milliseconds. */
+const lifetimeOf = ({ validFrom, validTo }: X509Certificate): number =>
+  Math.max(0, Date.parse(validTo) - Date.parse(validFrom) - BACKDATED_MS);
+
+/** Returns whether a certificate is within its renewal window, or has expired. @param now milliseconds since 1970 */
+export const isDue = (certificate: X509Certificate, now: number): boolean =>
+  Date.parse(certificate.validTo) - now < renewalWindowMs(lifetimeOf(certificate));
 
 /**
  * Returns why a certificate must be renewed; null if it is still valid.
  * @param now milliseconds since 1970
  */
-export function whyRenew(pair: KeyPair, wish: CertificateWish, ca: string, now: number): Renewal | null {
+export function whyRenew(pair: KeyPair, wish: CertificateOrder, ca: string, now: number): Renewal | null {
   try {
     const certificate = new X509Certificate(pair.certificate);
     const issuer = new X509Certificate(ca);
     if (!certificate.checkPrivateKey(createPrivateKey(pair.key))) return 'key';
     if (!certificate.checkIssued(issuer) || !certificate.verify(issuer.publicKey)) return 'issuer';
-    if (Date.parse(certificate.validTo) - now < RENEW_MS) return 'expiry';
+    // No certificate outlives its CA, so a new one would not last longer than one that ends with it.
+    const extendable = Date.parse(certificate.validTo) < Date.parse(issuer.validTo);
+    if (extendable && isDue(certificate, now)) return 'expiry';
+    const excess = lifetimeOf(certificate) - wish.lifetimeMs;
+    // A certificate that was issued in the first hour of its CA may be backdated less.
+    if (excess > ROUNDING_MS || (extendable && excess < -BACKDATED_MS - ROUNDING_MS)) return 'lifetime';
     const lacks =
       wish.names.some((name) => certificate.checkHost(name) === undefined) ||
       wish.addresses.some((address) => certificate.checkIP(address) === undefined);

@@ -41,6 +41,8 @@ export function keySection(nodes: readonly DesiredNode[]): string[] {
           `The agents use TLS. Their certificates are in none of these files: copy each host’s certificates to it as a folder ${code(TLS_FOLDER)}, readable by root only. Raftyard creates one for every host:`,
           '本集群的 agent 之间使用 TLS,证书不在这些文件中;每台主机的证书放在 `tls` 文件夹,由 Raftyard 生成:',
           shellBlock(['raftyard secrets certificates FILE.raftyard --out certificates']),
+          `They are valid for the document’s ${code('certificateLifetime')}, by default one year, and nothing in these files renews them. Before they expire, run that command again, copy the new ones to the hosts, and reload the agents.`,
+          '证书有效期由文档中的 `certificateLifetime` 决定(默认一年),这些文件不会自动续期;请在到期前重新运行该命令,分发新证书并重新加载 agent。',
         ]
       : []),
     ...tokenSection(node),

@@ -47,6 +47,7 @@ export interface Draft {
   readonly data: string | undefined;
   /** Enabled parts of `secure`. */
   readonly secure: Secure;
+  readonly certificateLifetime: string | undefined;
   readonly scriptChecks: boolean;
   readonly datacenters: readonly DraftDatacenter[];
   readonly hosts: readonly DraftHost[];
@@ -87,6 +88,7 @@ export function draftOf(value: unknown): Draft {
     firewall: text(top['firewall']),
     data: text(top['data']),
     secure: secureFrom(fields(top['secure'])),
+    certificateLifetime: text(top['certificateLifetime']),
     scriptChecks: top['scriptChecks'] === true,
     datacenters: list(top['datacenters']).map((item, d) => {
       const f = fields(item);

@@ -1,5 +1,10 @@
 /** The topology document: reading with validation, writing, editing with comments kept, creating. */
 export {
+  certificateLifetimeMs,
+  DEFAULT_CERTIFICATE_LIFETIME,
+  renewalWindowMs,
+} from './certificate-lifetime.js';
+export {
   allNodes,
   hostOf,
   type NewHost,

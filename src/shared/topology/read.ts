@@ -2,6 +2,7 @@
 
 import { msg } from '../text/message.js';
 import { isIpAddress, MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
+import { checkCertificateLifetime } from './certificate-lifetime.js';
 import { crossCheck } from './crosscheck.js';
 import { checkDns, dnsFrom } from './dns.js';
 import { type Draft, defaultContainer, draftOf } from './draft.js';
@@ -87,6 +88,9 @@ function topologyFrom(written: WrittenDocument): Topology {
     firewall: written.firewall ?? 'open',
     data: written.data ?? 'volume',
     secure: secureFrom(written.secure ?? {}),
+    ...(written.certificateLifetime === undefined
+      ? {}
+      : { certificateLifetime: written.certificateLifetime }),
     ...dnsFrom(written.dns),
     workdir: written.workdir ?? DEFAULT_WORKDIR,
     raftMultiplier: written.raftMultiplier ?? 1,
@@ -176,6 +180,7 @@ export function checkSource({ value, report, readable }: Source): ReadResult {
   crossCheck(draft, report);
   checkRisks(draft, report);
   checkSecure(draft, report);
+  checkCertificateLifetime(draft, report);
   checkServices(draft, report);
   checkDns(value, draft, report);
   checkPull(value, report);

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { isMessage, type Message, msg } from '../text/message.js';
 import { MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
+import { certificateLifetime } from './certificate-lifetime.js';
 import { MAX_UPSTREAM, searchDomain, upstreamAddress } from './dns.js';
 import * as rule from './fields.js';
 import { writtenAt } from './lenient.js';
@@ -94,6 +95,7 @@ export const documentSchema = z.strictObject({
   firewall: z.enum(['open', 'disable', 'leave']).optional(),
   data: z.enum(['volume', 'anonymous']).optional(),
   secure: secure.optional(),
+  certificateLifetime: text(certificateLifetime, 16).optional(),
   dns: dns.optional(),
   workdir: text(rule.workingDirectory).optional(),
   raftMultiplier: z.int().min(1).max(10).optional(),

@@ -73,6 +73,11 @@ export function serialiseTopology(topology: Topology): string {
       firewall: topology.firewall,
       data: topology.data,
       ...unless(!isSecured(topology.secure), 'secure', writeSecure(topology.secure)),
+      ...unless(
+        topology.certificateLifetime === undefined,
+        'certificateLifetime',
+        topology.certificateLifetime,
+      ),
       ...(topology.dns === undefined ? {} : { dns: writeDns(topology.dns) }),
       ...unless(topology.workdir === DEFAULT_WORKDIR, 'workdir', topology.workdir),
       ...unless(topology.raftMultiplier === 1, 'raftMultiplier', topology.raftMultiplier),

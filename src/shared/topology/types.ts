@@ -70,6 +70,8 @@ export interface Topology {
   readonly firewall: FirewallMode;
   readonly data: DataMode;
   readonly secure: Secure;
+  /** How long the certificates that Raftyard issues are valid, as a Go duration: `2160h`; absent: one year. */
+  readonly certificateLifetime?: string;
   /** Absent: neither containers nor hosts use Consul's DNS. */
   readonly dns?: DnsOptions;
   /** Absolute POSIX path on every host, default `/opt/consul`. */

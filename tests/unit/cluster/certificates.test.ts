@@ -5,12 +5,17 @@ import { join } from 'node:path';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import { makeCa, makeCertificate, readCa, readCaFiles } from '../../../src/main/cluster/secrets/ca.js';
-import { endOf, type KeyPair, whyRenew } from '../../../src/main/consul/certificates.js';
-import type { CertificateWish } from '../../../src/shared/desired/index.js';
+import {
+  type CertificateOrder,
+  endOf,
+  type KeyPair,
+  whyRenew,
+} from '../../../src/main/consul/certificates.js';
 import { temporaryFolder } from '../../temporary.js';
 
 const DAY = 86_400_000;
-const WISH: CertificateWish = {
+const WISH: CertificateOrder = {
+  lifetimeMs: 365 * DAY,
   node: 'node1',
   certificate: 'tls-cert/node1',
   key: 'tls-key/node1',
@@ -105,6 +110,35 @@ describe('a certificate', () => {
     expect(why({ certificate: 'x', key: 'y' })).toBe('unreadable');
     expect(Date.parse(endOf(made.certificate) ?? '') - now).toBeGreaterThan(364 * DAY);
     expect(endOf('nothing')).toBeUndefined();
+  });
+
+  it.each([
+    [60_000, 20_000],
+    [30 * DAY, 10 * DAY],
+    [730 * DAY, 30 * DAY],
+  ])('with a lifetime of %i ms is renewed %i ms before it expires', async (lifetimeMs, window) => {
+    const ca = await makeCa('shop');
+    const wish = { ...WISH, lifetimeMs };
+    const made = await makeCertificate(wish, ca);
+    const ends = Date.parse(endOf(made.certificate) ?? '');
+    expect(Math.abs(ends - Date.now() - lifetimeMs)).toBeLessThan(15_000);
+    expect(whyRenew(made, wish, ca.certificate, ends - window - 1000)).toBeNull();
+    expect(whyRenew(made, wish, ca.certificate, ends - window + 1000)).toBe('expiry');
+  });
+
+  it('is replaced when the lifetime changes', async () => {
+    const ca = await makeCa('shop');
+    const made = await makeCertificate(WISH, ca);
+    for (const lifetimeMs of [60_000, 364 * DAY, 366 * DAY])
+      expect(whyRenew(made, { ...WISH, lifetimeMs }, ca.certificate, Date.now())).toBe('lifetime');
+  });
+
+  it('that ends with its CA is not renewed again and again', async () => {
+    const ca = await makeCa('shop');
+    const wish = { ...WISH, lifetimeMs: 3651 * DAY };
+    const made = await makeCertificate(wish, ca);
+    expect(endOf(made.certificate)).toBe(endOf(ca.certificate));
+    expect(whyRenew(made, wish, ca.certificate, Date.now() + 3640 * DAY)).toBeNull();
   });
 });
 

@@ -4,16 +4,11 @@ import { type Message, msg } from '../../../shared/text/index.js';
 import 'reflect-metadata';
 import { createPrivateKey, type KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
-import type { CertificateWish } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { type KeyPair, RENEW_MS } from '../../consul/certificates.js';
+import { BACKDATED_MS, type CertificateOrder, type KeyPair, RENEW_MS } from '../../consul/certificates.js';
 
 const DAY_MS = 86_400_000;
 const CA_DAYS = 3650;
-/** Same as `consul tls cert create`. https://developer.hashicorp.com/consul/commands/tls/cert */
-const CERTIFICATE_DAYS = 365;
-/** Allows for hosts whose clocks are slightly behind. */
-const BACKDATED_MS = 3_600_000;
 
 const CURVE = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 const ECDSA = { name: 'ECDSA', hash: 'SHA-256' } as const;
@@ -89,7 +84,7 @@ async function signingKey(key: KeyObject) {
  * Creates an agent's key and its certificate, signed by the CA. It expires no later than the CA.
  * @throws RaftyardError usage
  */
-export async function makeCertificate(wish: CertificateWish, ca: KeyPair): Promise<KeyPair> {
+export async function makeCertificate(wish: CertificateOrder, ca: KeyPair): Promise<KeyPair> {
   const issuer = new x509.X509Certificate(ca.certificate);
   const signing = await signingKey(createPrivateKey(ca.key));
   const keys = await makeKeys();
@@ -99,8 +94,8 @@ export async function makeCertificate(wish: CertificateWish, ca: KeyPair): Promi
       serialNumber: serialNumber(),
       subject: commonName(wish.name),
       issuer: issuer.subjectName,
-      notBefore: new Date(Math.max(now - BACKDATED_MS, issuer.notBefore.getTime())),
-      notAfter: new Date(Math.min(now + CERTIFICATE_DAYS * DAY_MS, issuer.notAfter.getTime())),
+      notBefore: new Date(now - BACKDATED_MS),
+      notAfter: new Date(Math.min(now + wish.lifetimeMs, issuer.notAfter.getTime())),
       signingKey: signing.key,
       signingAlgorithm: signing.algorithm,
       publicKey: keys.publicKey,

@@ -3,13 +3,13 @@ import { imageFamily } from '../../../shared/consul/index.js';
 import {
   CA_CERTIFICATE,
   CA_KEY,
-  type CertificateWish,
   certificateOf,
   type SecretValues,
   tlsAgents,
 } from '../../../shared/desired/index.js';
+import { certificateLifetimeMs } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { endOf, type KeyPair, whyRenew } from '../../consul/certificates.js';
+import { type CertificateOrder, endOf, type KeyPair, whyRenew } from '../../consul/certificates.js';
 
 /** Returns the stored CA with its key; null if there is none. */
 export function caOf({ [CA_CERTIFICATE]: certificate, [CA_KEY]: key }: SecretValues): KeyPair | null {
@@ -17,10 +17,11 @@ export function caOf({ [CA_CERTIFICATE]: certificate, [CA_KEY]: key }: SecretVal
 }
 
 /** Returns the certificates that the document needs; none without TLS. */
-export function certificatesFor(topology: Topology): readonly CertificateWish[] {
+export function certificatesFor(topology: Topology): readonly CertificateOrder[] {
   if (!topology.secure.tls) return [];
   const agents = tlsAgents(topology, () => imageFamily(topology.image));
-  return agents.flatMap((agent) => certificateOf(agent) ?? []);
+  const lifetimeMs = certificateLifetimeMs(topology);
+  return agents.flatMap((agent) => certificateOf(agent) ?? []).map((wish) => ({ ...wish, lifetimeMs }));
 }
 
 /**
@@ -31,7 +32,7 @@ export const certificatesToMake = (
   topology: Topology,
   values: SecretValues,
   ca: string,
-): readonly CertificateWish[] =>
+): readonly CertificateOrder[] =>
   certificatesFor(topology).filter((wish) => {
     const pair = { certificate: values[wish.certificate] ?? '', key: values[wish.key] ?? '' };
     return whyRenew(pair, wish, ca, Date.now()) !== null;

@@ -359,6 +359,9 @@ export const inspector = {
     },
     rotate: 'Change the key…',
     ca: 'Own CA…',
+    certificateLifetime: 'Certificate lifetime',
+    certificateLifetimeHelp:
+      'How long the servers’ certificates are valid, such as 2160h for 90 days. An apply renews them in the last third of that time, at most 30 days before they expire. Nothing is restarted.',
     caHelp:
       'Issues certificates from your own CA. Only before the cluster is applied with TLS for the first time.',
     daily: 'Daily snapshots to keep on each server',

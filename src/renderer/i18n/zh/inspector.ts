@@ -340,6 +340,9 @@ export const inspector = {
     },
     rotate: '更换密钥…',
     ca: '使用自有 CA…',
+    certificateLifetime: '证书有效期',
+    certificateLifetimeHelp:
+      'server 证书的有效时长，例如 2160h 即 90 天。在有效期的最后三分之一（最多提前 30 天）内执行应用即可续期，无需重启。',
     caHelp: '证书由您自己的 CA 签发。须在首次以 TLS 应用集群之前导入。',
     daily: '每个 server 保留的每日快照数',
     dailyHelp: {

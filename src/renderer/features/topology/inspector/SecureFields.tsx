@@ -3,24 +3,30 @@ import { ChevronDown, ChevronRight, FileKey, KeyRound, LifeBuoy, RefreshCw } fro
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { PlanOptionsInput } from '../../../../shared/ipc/index.js';
-import { SECURE_PARTS, type SecurePart } from '../../../../shared/topology/index.js';
+import {
+  DEFAULT_CERTIFICATE_LIFETIME,
+  SECURE_PARTS,
+  type SecurePart,
+} from '../../../../shared/topology/index.js';
 import { tell, tellError } from '../../../commands/notify.js';
 import { call } from '../../../lib/ipc.js';
 import { useDocument } from '../../../stores/document.js';
 import { useRun } from '../../../stores/run.js';
 import { useUi } from '../../../stores/ui.js';
 import { write } from './edit.js';
-import { SwitchField, useWritten } from './inputs.js';
+import { SwitchField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { useSearching } from './Section.js';
 
 const PATH = ['secure'] as const;
+const LIFETIME = ['certificateLifetime'] as const;
 const TERMS = { gossip: 'gossip-encryption', tls: 'tls', acl: 'acl' } as const;
 
 /** Configures the cluster's security: one switch for everything, one for each part, and actions for the keys. */
 export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }) {
   const { t } = useTranslation('inspector');
   const written = useWritten(PATH);
+  const lifetime = useWritten(LIFETIME);
   const on = (part: SecurePart): boolean =>
     typeof written === 'object' && written !== null && (written as Record<string, unknown>)[part] === true;
   const count = SECURE_PARTS.filter(on).length;
@@ -72,6 +78,16 @@ export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }
           </div>
         </Collapse>
       </div>
+      {(on('tls') || lifetime !== undefined) && (
+        <TextField
+          path={LIFETIME}
+          label={t('cluster.certificateLifetime')}
+          help={t('cluster.certificateLifetimeHelp')}
+          mono
+          optional
+          placeholder={DEFAULT_CERTIFICATE_LIFETIME}
+        />
+      )}
       {count > 0 && <KeyActions on={on} />}
     </>
   );

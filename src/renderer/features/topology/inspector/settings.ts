@@ -1,5 +1,10 @@
 /** The cluster's settings by section, and which of them differ from their defaults. Pure. */
-import { DEFAULT_WORKDIR, type DocumentPath, writtenAt } from '../../../../shared/topology/index.js';
+import {
+  DEFAULT_CERTIFICATE_LIFETIME,
+  DEFAULT_WORKDIR,
+  type DocumentPath,
+  writtenAt,
+} from '../../../../shared/topology/index.js';
 import { fieldKey } from './fields.js';
 
 /** Settings of each section, in the order in which they are shown. */
@@ -7,7 +12,7 @@ export const SECTIONS = {
   image: ['image', 'pull'],
   start: ['bootstrap', 'raftMultiplier', 'workdir', 'agentOptions'],
   network: ['api', 'firewall'],
-  security: ['secure'],
+  security: ['secure', 'certificateLifetime'],
   dns: ['dns'],
   data: ['data', 'dailySnapshots', 'snapshotDays', 'snapshotToken'],
   autopilot: ['autopilot'],
@@ -23,6 +28,7 @@ const DEFAULTS: Readonly<Record<string, unknown>> = {
   workdir: DEFAULT_WORKDIR,
   api: 'loopback',
   firewall: 'open',
+  certificateLifetime: DEFAULT_CERTIFICATE_LIFETIME,
   data: 'volume',
   dailySnapshots: 0,
   snapshotDays: 0,

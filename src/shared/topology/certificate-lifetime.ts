@@ -1,0 +1,41 @@
+/** How long the certificates that Raftyard issues are valid, and when they are renewed. */
+import { msg } from '../text/message.js';
+import { durationMs } from '../values/index.js';
+import type { Draft } from './draft.js';
+import { durationWithin } from './fields.js';
+import type { Report } from './report.js';
+import type { Topology } from './types.js';
+
+const DAY_MS = 86_400_000;
+
+/** One year, like `consul tls cert create`. https://developer.hashicorp.com/consul/commands/tls/cert */
+export const DEFAULT_CERTIFICATE_LIFETIME = '8760h';
+
+/** From one minute to the ten years of a CA that Raftyard creates. */
+export const certificateLifetime = durationWithin('1m', '87600h');
+
+/** Returns the lifetime of a cluster's certificates in milliseconds. */
+export const certificateLifetimeMs = ({
+  certificateLifetime: written = DEFAULT_CERTIFICATE_LIFETIME,
+}: Pick<Topology, 'certificateLifetime'>): number => durationMs(written) ?? 0;
+
+/** Returns how long before its expiry a certificate is renewed, in milliseconds: a third of its lifetime, at most 30 days. */
+export const renewalWindowMs = (lifetimeMs: number): number => Math.min(lifetimeMs / 3, 30 * DAY_MS);
+
+/** A shorter lifetime leaves less than ten days for the apply that renews the certificates. */
+const SHORT_MS = 30 * DAY_MS;
+
+/** Warns of a lifetime that has no effect, or that is short. */
+export function checkCertificateLifetime(draft: Draft, report: Report): void {
+  const { certificateLifetime: written } = draft;
+  if (written === undefined || certificateLifetime(written) !== undefined) return;
+  const path = ['certificateLifetime'];
+  if (!draft.secure.tls)
+    report.warn('certificate-lifetime-unused', path, msg`this has no effect without secure.tls`);
+  else if (certificateLifetimeMs({ certificateLifetime: written }) < SHORT_MS)
+    report.warn(
+      'certificate-lifetime-short',
+      path,
+      msg`certificates expire after ${written}, and only an apply renews them: without one in the last third of that time, the agents can no longer connect to the servers`,
+    );
+}
