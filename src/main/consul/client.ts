@@ -13,6 +13,7 @@ import { type AutopilotApi, autopilotMethods } from './autopilot.js';
 import { execHttp } from './exec-http.js';
 import { type KeyringApi, keyringMethods } from './keyring.js';
 import { type KvApi, kvMethods } from './kv.js';
+import { hasTooManyValues, limitOf, MAX_VALUES } from './limits.js';
 import { type LookupApi, lookupMethods } from './lookup.js';
 import { type MembershipApi, membershipMethods } from './membership.js';
 import { type Metrics, metricsAnswer } from './metrics.js';
@@ -192,6 +193,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
       ...(inside || at.address === '127.0.0.1' ? {} : { address: at.address }),
       port: at.port,
       path,
+      ...limitOf(method, path),
       ...(only === undefined ? {} : { listener: only }),
       ...(token === null ? {} : { headers: { [TOKEN_HEADER]: token } }),
       ...(options.signal === undefined ? {} : { signal: options.signal }),
@@ -227,6 +229,12 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
   }
 
   function read<S extends z.ZodType>(schema: S, path: string, response: HttpResponse): z.output<S> {
+    if (hasTooManyValues(response.body))
+      throw new RaftyardError(
+        'consul-api',
+        msg`Consul's response to ${path} has more than ${MAX_VALUES} values`,
+        { host },
+      );
     let json: unknown;
     try {
       json = parseJson(response.body);

@@ -13,6 +13,7 @@ export async function runInContainer(
   container: string,
   argv: readonly string[],
   signal?: AbortSignal,
+  mostBytes = BOUNDS.mostBytes,
 ): Promise<{ readonly stdout: string; readonly stderr: string }> {
   const docker = await connection.docker();
   const abortable = signal === undefined ? {} : { abortSignal: signal };
@@ -20,7 +21,7 @@ export async function runInContainer(
     .getContainer(container)
     .exec({ Cmd: [...argv], AttachStdout: true, AttachStderr: true, ...abortable });
   const stream = await exec.start({ Tty: false, ...abortable });
-  return await outputOf(stream, { ...BOUNDS, host: connection.host.name, signal });
+  return await outputOf(stream, { ...BOUNDS, mostBytes, host: connection.host.name, signal });
 }
 
 /**
@@ -83,7 +84,7 @@ export async function execHttp(
   argv.push(String(Buffer.byteLength(body)));
   let output: { stdout: string; stderr: string };
   try {
-    output = await runInContainer(connection, container, argv, request.signal);
+    output = await runInContainer(connection, container, argv, request.signal, request.maxBytes);
   } catch (error) {
     if (error instanceof RaftyardError) throw error;
     throw new RaftyardError('consul-api', msg`cannot reach Consul's HTTP API in the container ${container}`, {

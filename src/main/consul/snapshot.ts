@@ -26,7 +26,7 @@ export interface SnapshotApi {
   }): Promise<AsyncIterable<Buffer>>;
   /** Replaces the state of a datacenter with that of an archive. Needs acl:write and a leader. */
   restoreSnapshot(archive: Readable, to?: OtherDatacenter): Promise<void>;
-  /** Returns the number of keys in the KV store. @throws RaftyardError consul-api, also if their names exceed 8 MB */
+  /** Returns the number of keys in the KV store. @throws RaftyardError consul-api */
   countKeys(from?: OtherDatacenter): Promise<number>;
 }
 

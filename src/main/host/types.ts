@@ -62,6 +62,8 @@ export interface HttpRequest {
   readonly signal?: AbortSignal;
   /** Milliseconds until the headers arrive; default 10 000. */
   readonly timeoutMs?: number;
+  /** Size limit of the response body, unless it is streamed; default 8 MiB. */
+  readonly maxBytes?: number;
   /** Absent: any program that listens on the port. */
   readonly listener?: Listener;
 }

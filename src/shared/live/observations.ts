@@ -79,6 +79,10 @@ export interface DatacenterSeen {
   readonly servers: readonly ServerView[];
   readonly readingFrom: string | null;
   readonly checks: readonly CheckSeen[];
+  /** Why the checks cannot be read; `checks` is then empty or outdated. */
+  readonly checksError?: Text | undefined;
+  /** Why the catalog's services cannot be read; `instances` is then null or outdated. */
+  readonly servicesError?: Text | undefined;
   /** null: not read yet. The status reads those of the document's nodes only. */
   readonly instances: readonly InstanceSeen[] | null;
   /** There are more services than the limit. */

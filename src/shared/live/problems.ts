@@ -141,8 +141,9 @@ function nodeProblems(datacenter: string, node: LiveNode, sight: Sight): LivePro
     );
   if (maintenance !== undefined)
     found.push(problem('node-maintenance', place, because(msg`${name} is in maintenance`, maintenance)));
-  const { instances, servicesTruncated } = sight.seen;
-  if (status !== 'alive' || instances === null || servicesTruncated) return found;
+  const { instances, servicesTruncated, servicesError } = sight.seen;
+  if (status !== 'alive' || instances === null || servicesTruncated || servicesError !== undefined)
+    return found;
   const there = new Set(instances.flatMap((one) => (one.node === name ? [one.id] : [])));
   const lacking = (sight.services.get(name) ?? []).filter((id) => !there.has(id));
   return [
@@ -185,6 +186,25 @@ function checkProblem(datacenter: string, check: CheckSeen): LiveProblem[] {
   ];
 }
 
+/** Returns a problem for each listing that cannot be read: it could hide any other problem. */
+function unreadListings({ name, checksError, servicesError }: DatacenterSeen): LiveProblem[] {
+  const unread = (message: Message, why: Text | undefined): LiveProblem[] =>
+    why === undefined
+      ? []
+      : [
+          problem(
+            'unreadable',
+            { datacenter: name },
+            because(message, why),
+            msg`Try again. If it stays so, read the logs of the servers.`,
+          ),
+        ];
+  return [
+    ...unread(msg`the health checks of ${name} cannot be read, so their state is unknown`, checksError),
+    ...unread(msg`the services of ${name} cannot be read`, servicesError),
+  ];
+}
+
 function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProblem[] {
   const { name, staleSince, quorum, nodes } = datacenter;
   const found = (code: LiveProblemCode, message: Message): LiveProblem =>
@@ -221,6 +241,8 @@ function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProbl
           ),
         ]
       : []),
+    // Without a leader, that is the problem.
+    ...(datacenter.leader === null ? [] : unreadListings(sight.seen)),
     ...nodes.flatMap((node) => nodeProblems(name, node, sight)),
     ...checks
       .filter(({ status, node, serviceId }) => status === 'critical' && (serviceId !== '' || own.has(node)))

@@ -212,7 +212,9 @@ describe('its cluster', () => {
   it('is not called healthy while no server reports its checks', async () => {
     const found = await statusOf({ checks: () => ({ status: 500, headers: {}, body: 'rpc error' }) });
     expect(found.healthy).toBe(false);
-    expect(wordsOf(found)).toEqual(['no server of dc1 reports its health checks, so their state is unknown']);
+    expect(wordsOf(found)).toEqual([
+      'the health checks of dc1 cannot be read, so their state is unknown: Consul answered 500 to /v1/health/state/any?stale: rpc error',
+    ]);
   });
 
   it('has quorum where all servers name one leader and are its peers', async () => {

@@ -1,6 +1,7 @@
 /** Queries every agent once and builds the same snapshot as the live view. */
 
 import type { LogCause } from '../../../shared/consul/index.js';
+import { toEnvelope } from '../../../shared/errors.js';
 import {
   buildSnapshot,
   type ClusterSeen,
@@ -19,7 +20,7 @@ import {
   statusOf,
   type WanView,
 } from '../../../shared/live/index.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, type Text } from '../../../shared/text/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
 import { addressOf } from '../../../shared/values/index.js';
 import { type AutopilotHealth, type ConsulApi, Unreadable } from '../../consul/client.js';
@@ -94,7 +95,7 @@ type Tell = (node: string, error: unknown) => boolean;
 async function first<T>(
   tellers: readonly Teller[],
   ask: (teller: Teller) => Promise<T>,
-  tell?: Tell,
+  tell?: (node: string, error: unknown) => void,
 ): Promise<T | null> {
   for (const teller of tellers)
     try {
@@ -114,7 +115,7 @@ interface Look {
   readonly health: AutopilotHealth | null;
   /** Why servers do not answer or know no leader, by node, if their logs say so. */
   readonly causes: readonly (readonly [string, LogCause | undefined])[];
-  /** Answers that could not be parsed, or that no server gave. */
+  /** Answers that could not be parsed. */
   readonly unreadable: readonly LiveProblem[];
 }
 
@@ -141,6 +142,10 @@ async function lookAt(
   // Each server answers from its own copy of the catalog, and a follower's can be behind.
   const leads = ({ node, leader }: (typeof tellers)[number]): boolean => addressOf(leader) === node.address;
   const newestFirst = tellers.toSorted((a, b) => Number(leads(b)) - Number(leads(a)));
+  const errors: { checks?: Text; services?: Text } = {};
+  const noteError = (of: keyof typeof errors) => (_node: string, error: unknown) => {
+    errors[of] = toEnvelope(error).message;
+  };
   const [causes, knowing, wan, checks, selves, silentClients, health] = await Promise.all([
     causesOf(
       lost.map(({ node, problem: why }) => ({ node, answers: why === undefined })),
@@ -148,21 +153,11 @@ async function lookAt(
     ),
     first(tellers, (teller) => membersAndRaft(teller, tell), tell),
     first(tellers, async ({ api }) => toWan(nothing.name, await api.members({ wan: true }))),
-    first(newestFirst, async ({ api }) => (await api.checks()).value.map(toCheck)),
+    first(newestFirst, async ({ api }) => (await api.checks()).value.map(toCheck), noteError('checks')),
     Promise.all(tellers.map((teller) => selfOf(teller, connect, tell))),
     clientsInSilence(places, connect, tell),
     first(tellers, ({ api }) => api.autopilotHealth()),
   ]);
-  // Without a leader, that is the problem.
-  if (checks === null && tellers.some(({ leader }) => leader !== ''))
-    unreadable.push(
-      problem(
-        'unreadable',
-        { datacenter: nothing.name },
-        msg`no server of ${nothing.name} reports its health checks, so their state is unknown`,
-        msg`Try again. If it stays so, read the logs of the servers.`,
-      ),
-    );
   const servers = nothing.servers.map((view): ServerView => {
     const { api, leader = '', problem: why = '' } = asked.find(({ node }) => node.name === view.node) ?? {};
     if (api === undefined) return sawSilence(view, why);
@@ -177,13 +172,16 @@ async function lookAt(
   const alive = new Set(knowing?.members.filter(({ status: is }) => is === 'alive').map(({ name }) => name));
   const nodes = topology.datacenters.find(({ name }) => name === nothing.name)?.nodes ?? [];
   const declared = nodes.filter(({ name, services = [] }) => alive.has(name) && services.length > 0);
+  const instances = await first(newestFirst, ({ api }) => instancesOn(declared, api), noteError('services'));
   return {
     seen: {
       ...nothing,
       servers,
       readingFrom: tellers[0]?.node.name ?? null,
       checks: checks ?? [],
-      instances: await first(newestFirst, ({ api }) => instancesOn(declared, api)),
+      checksError: checks === null ? errors.checks : undefined,
+      instances,
+      servicesError: instances === null ? errors.services : undefined,
       silentClients,
     },
     hasChecks: checks !== null,

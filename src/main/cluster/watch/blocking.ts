@@ -1,5 +1,6 @@
 /** Blocking queries as specified in https://developer.hashicorp.com/consul/api-docs/features/blocking */
 import type { Indexed, Wait } from '../../consul/client.js';
+import { TooLarge } from '../../host/ssh/agent.js';
 import { Poller } from './poller.js';
 
 /** Shorter than the timeout of curl inside the container. */
@@ -10,6 +11,14 @@ const LEAST_MS = 100;
 const WITHOUT_INDEX_MS = 2000;
 const ABSENT_MS = 60_000;
 const LONGEST_BACKOFF_MS = 5000;
+const TOO_LARGE_MS = 60_000;
+
+export interface FollowOptions<T> {
+  /** Called when reading fails twice in a row, or for a reason that will last. One failure is normal when a server restarts. */
+  readonly onFailure?: (error: unknown) => void;
+  /** Returns the pause after a response, in milliseconds, so that large ones are not downloaded back to back. */
+  readonly pauseMs?: (value: T) => number;
+}
 
 /** Returns the next index; undefined if it went backwards (a restored or new cluster), so that everything is read again. */
 export function nextIndex(asked: number | undefined, answered: number): number | undefined {
@@ -24,35 +33,50 @@ export function nextIndex(asked: number | undefined, answered: number): number |
 export function follow<T>(
   ask: (wait: Wait | undefined, signal: AbortSignal) => Promise<Indexed<T> | null>,
   onValue: (value: T | null, signal: AbortSignal) => Promise<void> | void,
+  { onFailure, pauseMs }: FollowOptions<T> = {},
 ): Poller {
   let index: number | undefined;
+  let failures = 0;
+  const read = async (signal: AbortSignal): Promise<number> => {
+    let answer: Indexed<T> | null;
+    const asked = index;
+    try {
+      answer = await ask(asked === undefined ? undefined : { index: asked, waitMs: WAIT_MS }, signal);
+    } catch (error) {
+      // Changes in the meantime are unknown.
+      index = undefined;
+      throw error;
+    }
+    if (signal.aborted) return 0;
+    if (answer === null) {
+      await onValue(null, signal);
+      return ABSENT_MS;
+    }
+    const least = pauseMs?.(answer.value) ?? 0;
+    if (answer.index === null) {
+      index = undefined;
+      await onValue(answer.value, signal);
+      return Math.max(WITHOUT_INDEX_MS, least);
+    }
+    // Read again if processing the response fails.
+    index = undefined;
+    // The same index: the wait time ran out.
+    if (answer.index !== asked) await onValue(answer.value, signal);
+    index = nextIndex(asked, answer.index);
+    return index === undefined ? 0 : Math.max(LEAST_MS, least);
+  };
   return new Poller(
     async (signal) => {
-      let answer: Indexed<T> | null;
-      const asked = index;
       try {
-        answer = await ask(asked === undefined ? undefined : { index: asked, waitMs: WAIT_MS }, signal);
+        const ms = await read(signal);
+        failures = 0;
+        return ms;
       } catch (error) {
-        // Changes in the meantime are unknown.
-        index = undefined;
+        failures += 1;
+        if (!signal.aborted && (failures > 1 || error instanceof TooLarge)) onFailure?.(error);
+        if (error instanceof TooLarge) return TOO_LARGE_MS;
         throw error;
       }
-      if (signal.aborted) return 0;
-      if (answer === null) {
-        await onValue(null, signal);
-        return ABSENT_MS;
-      }
-      if (answer.index === null) {
-        index = undefined;
-        await onValue(answer.value, signal);
-        return WITHOUT_INDEX_MS;
-      }
-      // Read again if processing the response fails.
-      index = undefined;
-      // The same index: the wait time ran out.
-      if (answer.index !== asked) await onValue(answer.value, signal);
-      index = nextIndex(asked, answer.index);
-      return index === undefined ? 0 : LEAST_MS;
     },
     { longestBackoffMs: LONGEST_BACKOFF_MS },
   );

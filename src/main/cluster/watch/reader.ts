@@ -1,4 +1,5 @@
 /** Reads services, checks and coordinates from one server with blocking queries. */
+import { toEnvelope } from '../../../shared/errors.js';
 import type { DatacenterSeen, NodeCoordinate } from '../../../shared/live/index.js';
 import { reuse } from '../../../shared/live/index.js';
 import { readServices, toCheck } from '../sessions/answers.js';
@@ -6,6 +7,8 @@ import { follow } from './blocking.js';
 import type { WatchedServer } from './server.js';
 
 const ANSWER_TIMEOUT_MS = 10_000;
+/** Limits the download of check output to about 4 MB per second. */
+const OUTPUT_PER_MS = 4000;
 
 export type Update = (change: (datacenter: DatacenterSeen) => DatacenterSeen) => void;
 
@@ -17,7 +20,16 @@ export async function readFrom(server: WatchedServer, update: Update, signal: Ab
 
   const checks = follow(
     (wait, own) => ask(own, (api) => api.checks(wait)),
-    (value) => update((seen) => ({ ...seen, checks: reuse(seen.checks, (value ?? []).map(toCheck)) })),
+    (value) =>
+      update((seen) => ({
+        ...seen,
+        checks: reuse(seen.checks, (value ?? []).map(toCheck)),
+        checksError: undefined,
+      })),
+    {
+      onFailure: (error) => update((seen) => ({ ...seen, checksError: toEnvelope(error).message })),
+      pauseMs: (value) => value.reduce((sum, { output }) => sum + output.length, 0) / OUTPUT_PER_MS,
+    },
   );
 
   const coordinates = follow(
@@ -39,8 +51,10 @@ export async function readFrom(server: WatchedServer, update: Update, signal: Ab
         ...seen,
         instances: reuse(seen.instances, sorted),
         servicesTruncated: truncated,
+        servicesError: undefined,
       }));
     },
+    { onFailure: (error) => update((seen) => ({ ...seen, servicesError: toEnvelope(error).message })) },
   );
 
   await Promise.all([checks.run(signal), coordinates.run(signal), services.run(signal)]);

@@ -5,10 +5,24 @@ import { pipeline } from 'node:stream/promises';
 import { inspect } from 'node:util';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
+import { chunksOf } from '../docker/stream.js';
 import type { HttpRequest, HttpResponse } from '../types.js';
 
 const HEADERS_MS = 10_000;
-const MAX_BODY = 8 * 1024 * 1024;
+/** A body that pauses for longer has stalled: a blocking query waits before its headers. */
+const SILENCE_MS = 60_000;
+/** Default size limit of a response body. */
+export const MAX_BODY = 8 * 1024 * 1024;
+
+/** The size limit of each response, from its request. */
+const LIMITS = new WeakMap<IncomingMessage, number>();
+
+/** The response exceeds its size limit; repeating the request would download as much again. */
+export class TooLarge extends RaftyardError {
+  constructor(maxBytes: number, host: string) {
+    super('consul-api', msg`the answer is larger than ${maxBytes / 1024 / 1024} MB`, { host });
+  }
+}
 
 /** Adds no-op versions of the net.Socket methods that Node's HTTP client calls. */
 export function asSocket(channel: Duplex): Duplex {
@@ -111,6 +125,7 @@ export function sendHttp(
       response.once('close', () => request.signal?.removeEventListener('abort', abort));
       // An abort after the headers also ends the body.
       request.signal?.addEventListener('abort', () => response.destroy(), { once: true });
+      if (request.maxBytes !== undefined) LIMITS.set(response, request.maxBytes);
       resolve(response);
     });
     // A request that was aborted before it is sent fails at once.
@@ -129,17 +144,15 @@ export const answerLost = (host: string, cause: unknown): RaftyardError =>
     cause,
   });
 
-/** Returns the whole response, at most 8 MiB. */
+/** Returns the whole response. @throws TooLarge beyond the `maxBytes` of its request; RaftyardError timeout, connection-lost */
 export async function readBody(response: IncomingMessage, host: string): Promise<HttpResponse> {
+  const maxBytes = LIMITS.get(response) ?? MAX_BODY;
   const chunks: Buffer[] = [];
   let size = 0;
   try {
-    for await (const chunk of response as AsyncIterable<Buffer>) {
+    for await (const chunk of chunksOf(response, { from: 'Consul', host, silenceMs: SILENCE_MS })) {
       size += chunk.length;
-      if (size > MAX_BODY)
-        throw new RaftyardError('consul-api', msg`the answer is larger than ${MAX_BODY / 1024 / 1024} MB`, {
-          host,
-        });
+      if (size > maxBytes) throw new TooLarge(maxBytes, host);
       chunks.push(chunk);
     }
   } catch (error) {
