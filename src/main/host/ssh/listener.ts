@@ -73,6 +73,13 @@ async function secured(
   });
 }
 
+/** Returns null if a handshake failed because a certificate has expired; rethrows other errors. */
+function nullIfExpired(error: unknown): null {
+  const cause = error instanceof Error ? error.cause : undefined;
+  if (cause instanceof Error && 'code' in cause && cause.code === 'CERT_HAS_EXPIRED') return null;
+  throw error;
+}
+
 /** Keeps idle connections only briefly. */
 class BriefAgent extends ChannelAgent {
   readonly #idle = new WeakMap<Duplex, NodeJS.Timeout>();
@@ -128,7 +135,11 @@ export class ProvenListeners {
         if (error instanceof RaftyardError && error.code === 'connection-lost') return null;
         throw error;
       });
-      if (channel !== null) return await secured(channel, tls, connection.host.name);
+      // An expired certificate proves nothing: that connection is dropped, and the listener is proven by its socket instead.
+      const socket =
+        channel === null ? null : await secured(channel, tls, connection.host.name).catch(nullIfExpired);
+      if (socket !== null) return socket;
+      channel?.destroy();
     }
     // Connects first, then verifies: a program that takes the port in between does not get this connection.
     const channel = await connection.forward('127.0.0.1', port);
