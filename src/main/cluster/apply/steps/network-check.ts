@@ -10,7 +10,13 @@ import type { StepResult } from '../scheduler.js';
 /** How long to retry: an agent may have just started. */
 const DEADLINE_MS = 10_000;
 const PAUSE_MS = 700;
+/** Gossip tolerates lost datagrams, so a few of them must not fail the check. */
+const ATTEMPTS = 6;
 const CONNECT_MS = 3000;
+/** Limit for one UDP probe, including the start of its shell on a busy host. */
+const PROBE_MS = 60_000;
+/** How long to wait for an agent to listen. */
+const START_MS = 60_000;
 
 /**
  * A gossip `ping` (message type 0, MessagePack {SeqNo: 1, Node: ""}) that every agent answers with an `ack` (type 2), so that an
@@ -30,13 +36,22 @@ export function encryptedPing(key: string): Buffer {
   return Buffer.concat([Buffer.from([1]), nonce, sealed, cipher.getAuthTag()]);
 }
 
-/** Sends the ping. Any answer comes from an agent; agents silently drop packets that are not a valid ping of their pool. */
-const UDP_PING = `
-command -v bash >/dev/null 2>&1 || { echo untested; exit 0; }
-exec bash -c 'exec 3<>"/dev/udp/$0/8301" || { echo blocked; exit 0; }
-printf "$1" >&3
-answer=$(timeout 1 dd bs=65535 count=1 <&3 2>/dev/null | od -An -tx1 -N1 | tr -d " ")
-[ -n "$answer" ] && echo open || echo silent' "$1" "$2"`;
+/**
+ * $1 address, $2 the packet for printf, $3 port. Prints `udp=open`, `udp=silent`, or `udp=untested` if the host lacks the means. Any answer
+ * comes from an agent; agents silently drop packets that are not a valid ping of their pool.
+ *
+ * Under sshd, bash reads ~/.bashrc unless it has --norc. Its printf flushes at each line feed, which would split an encrypted packet, so dd
+ * collects the bytes into one datagram. A bash without /dev/udp cannot open the loopback's either.
+ */
+export const UDP_PING = `
+unset BASH_ENV ENV
+for program in bash timeout dd wc; do command -v "$program" >/dev/null 2>&1 || { echo udp=untested; exit 0; }; done
+timeout 5 true >/dev/null 2>&1 || { echo udp=untested; exit 0; }
+exec bash --norc -c '(exec 3<>"/dev/udp/127.0.0.1/$2") 2>/dev/null || { echo udp=untested; exit 0; }
+exec 3<>"/dev/udp/$0/$2" || { echo udp=silent; exit 0; }
+printf "$1" | dd obs=1400 >&3 2>/dev/null
+size=$(timeout 2 dd bs=65535 count=1 <&3 2>/dev/null | wc -c)
+[ "$size" -gt 0 ] && echo udp=open || echo udp=silent' "$1" "$2" "$3"`;
 
 /** Returns bytes in the octal notation of the shell's `printf`. */
 const octal = (packet: Buffer): string =>
@@ -58,19 +73,37 @@ async function tcpOpen(connection: HostConnection, address: string, port: number
   return (await inTime(CONNECT_MS, dialled)) === true;
 }
 
-async function udpState(
-  connection: HostConnection,
-  address: string,
-  packet: Buffer,
-): Promise<'open' | 'silent' | 'untested'> {
-  const result = await connection.script(UDP_PING, [address, octal(packet)], { timeoutMs: 10_000 });
-  const answer = result.stdout.trim();
-  if (answer === 'open' || answer === 'untested') return answer;
-  return 'silent';
+/** Returns whether a ping was certainly not answered; a probe that fails or says anything else proves nothing. */
+async function udpSilent(connection: HostConnection, address: string, packet: Buffer): Promise<boolean> {
+  const { stdout } = await connection.script(UDP_PING, [address, octal(packet), '8301'], {
+    timeoutMs: PROBE_MS,
+  });
+  return stdout.trimEnd().endsWith('udp=silent');
 }
 
+/** Repeats an attempt until it succeeds, or has failed both for {@link DEADLINE_MS} and {@link ATTEMPTS} times: a busy host makes few. */
 async function repeat(context: StepContext, attempt: () => Promise<boolean>): Promise<boolean> {
-  return await pollInStep(context, { everyMs: PAUSE_MS, withinMs: DEADLINE_MS }, attempt, (open) => open);
+  const deadline = performance.now() + DEADLINE_MS;
+  let made = 0;
+  return await pollInStep(
+    context,
+    { everyMs: PAUSE_MS, withinMs: ATTEMPTS * PROBE_MS },
+    attempt,
+    (open) => open || (++made >= ATTEMPTS && performance.now() > deadline),
+  );
+}
+
+/** Waits until a peer's agent listens: one that has just started may still be restoring its data or waiting for its certificate. */
+async function untilStarted(context: StepContext, host: string, address: string): Promise<void> {
+  const node = [...context.nodes.values()].find((place) => place.host === host);
+  const peer = await context.connectionOf(host).catch(() => null);
+  if (node === undefined || peer === null) return;
+  await pollInStep(
+    context,
+    { everyMs: PAUSE_MS, withinMs: START_MS },
+    async () => context.apply.absent.has(node.name) || (await tcpOpen(peer, address, 8301)),
+    (listens) => listens,
+  );
 }
 
 /**
@@ -98,23 +131,29 @@ export async function checkNetwork(
   const { connection } = context;
   const here = connection.host.name;
   const packet = await pingOf(context);
-  const checks = action.peers.flatMap((peer) => {
-    const tcp = peer.server ? [8300, 8301] : [8301];
-    return [
-      ...tcp.map(async (port): Promise<string | null> => {
-        const open = await repeat(context, () => tcpOpen(connection, peer.address, port));
-        return open ? null : `${here} → ${peer.host} (${peer.address}) ${port}/tcp`;
-      }),
-      (async (): Promise<string | null> => {
-        const open = await repeat(
-          context,
-          async () => packet === null || (await udpState(connection, peer.address, packet())) !== 'silent',
-        );
-        return open ? null : `${here} → ${peer.host} (${peer.address}) 8301/udp`;
-      })(),
+  const checks = action.peers.map(async ({ host, address, server }): Promise<readonly string[]> => {
+    const probes = [
+      ...(server ? [8300, 8301] : [8301]).map((port) => ({
+        port: `${port}/tcp`,
+        open: () => tcpOpen(connection, address, port),
+      })),
+      {
+        port: '8301/udp',
+        open: async () => packet === null || !(await udpSilent(connection, address, packet())),
+      },
     ];
+    let started: Promise<void> | undefined;
+    const closed = await Promise.all(
+      probes.map(async ({ port, open }) => {
+        if (await open()) return [];
+        started ??= untilStarted(context, host, address);
+        await started;
+        return (await repeat(context, open)) ? [] : [`${here} → ${host} (${address}) ${port}`];
+      }),
+    );
+    return closed.flat();
   });
-  const blocked = (await Promise.all(checks)).filter((entry) => entry !== null);
+  const blocked = (await Promise.all(checks)).flat();
   if (blocked.length === 0) return 'done';
   throw new RaftyardError('blocked', msg`no answer: ${blocked}`, {
     host: here,
