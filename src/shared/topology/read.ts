@@ -2,6 +2,7 @@
 
 import { msg } from '../text/message.js';
 import { isIpAddress, MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
+import { checkAgentOptions } from './agent-options.js';
 import { checkCertificateLifetime } from './certificate-lifetime.js';
 import { crossCheck } from './crosscheck.js';
 import { checkDns, dnsFrom } from './dns.js';
@@ -179,6 +180,7 @@ export function checkSource({ value, report, readable }: Source): ReadResult {
   const draft = draftOf(value);
   crossCheck(draft, report);
   checkRisks(draft, report);
+  checkAgentOptions(value, report);
   checkSecure(draft, report);
   checkCertificateLifetime(draft, report);
   checkServices(draft, report);

@@ -1,6 +1,7 @@
 /** The last log lines of agents that do not start or do not join, and their cause if it is known. */
 import type Docker from 'dockerode';
 import { type LogCause, whyNotJoined, whyNotStarted } from '../../../shared/consul/index.js';
+import { FrameSplitter } from '../../host/docker/stream.js';
 import type { ConnectionOf } from '../../host/with-host.js';
 import type { NodePlace } from './servers.js';
 
@@ -17,8 +18,9 @@ const MOST_CHARACTERS = 600;
 async function logOf(container: Docker.Container): Promise<string> {
   try {
     const logs = await container.logs({ stdout: true, stderr: true, tail: TAIL, follow: false });
-    // Remove Docker’s frame headers and terminal codes.
-    return logs
+    const payloads: Buffer[] = [];
+    new FrameSplitter((_stream, bytes) => payloads.push(bytes)).take(logs);
+    return Buffer.concat(payloads)
       .subarray(-MOST_BYTES)
       .toString('utf8')
       .replace(/[^\x20-\x7e\n\u00a0-\uffff]/g, '')
@@ -42,7 +44,13 @@ export async function whyExited(
 ): Promise<{ readonly cause?: LogCause; readonly words: string }> {
   const log = await logOf(container);
   const cause = whyNotStarted(log, name);
-  const words = log.split('\n').slice(-MOST_LINES).join('\n').slice(-MOST_CHARACTERS);
+  const words = log
+    .split('\n')
+    .slice(-MOST_LINES)
+    .join('\n')
+    .slice(-MOST_CHARACTERS)
+    // Callers continue the sentence.
+    .replace(/\.$/, '');
   return cause === undefined ? { words } : { cause, words };
 }
 

@@ -59,6 +59,9 @@ export async function inspectOrNull(
   }
 }
 
+/** A container exited for no known cause; the hint refers to its log. */
+export class UnexplainedExit extends RaftyardError {}
+
 /** Throws if a container does not run. @throws RaftyardError docker-failed, with the cause or its last log lines */
 export async function started(
   context: Pick<StepContext, 'connection'>,
@@ -73,7 +76,7 @@ export async function started(
       host: context.connection.host.name,
       hint: cause.hint,
     });
-  throw new RaftyardError(
+  throw new UnexplainedExit(
     'docker-failed',
     words === ''
       ? msg`${name} does not keep running (exit code ${state.ExitCode})`

@@ -10,7 +10,14 @@ import { pollUntil } from '../../../lib/wait.js';
 import type { Action, StepContext } from '../context.js';
 import { inTurn, isBack, noteServices, proveBack, proveWhole, spare } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
-import { createAndStart, inspectOrNull, started, stopped, unlessAlready } from './containers.js';
+import {
+  createAndStart,
+  inspectOrNull,
+  started,
+  stopped,
+  UnexplainedExit,
+  unlessAlready,
+} from './containers.js';
 import { forget, putBack } from './former-files.js';
 
 /** Returns a container's name without Docker's leading slash. */
@@ -108,6 +115,8 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
 interface Outcome {
   readonly what: Text;
   readonly hint?: Text;
+  /** The successor was removed, and its log with it. */
+  readonly rolledBack?: true;
 }
 
 /** Long enough for an engine restart. */
@@ -139,7 +148,10 @@ function failed(context: StepContext, name: string, error: unknown, end: Outcome
   const host = context.connection.host.name;
   const failure = dockerError(host, msg`cannot re-create ${name}`, error);
   if (end === null) return failure;
-  const hint = end.hint ?? failure.hint;
+  const hint =
+    end.rolledBack === true && error instanceof UnexplainedExit
+      ? msg`The new container and its log were removed. Correct the cause in the document, such as an agent option, and apply again.`
+      : (end.hint ?? failure.hint);
   return new RaftyardError(failure.code, msg`${failure.text}; ${end.what}`, { host, hint, cause: error });
 }
 
@@ -200,6 +212,7 @@ async function keepOrTakeBack(
     });
   const kept = await runAsBefore(context, { old, was, desired });
   return {
+    rolledBack: true,
     what: kept
       ? msg`the old container is running again`
       : msg`the old container is running again, with the new files, because the old ones could not be restored`,

@@ -1,0 +1,39 @@
+/** Warns of agent options that no known version of Consul has: an agent does not start with them. */
+import { msg } from '../text/message.js';
+import { CAPABILITIES } from '../versions/capability-rows.js';
+import { flagName } from '../versions/index.js';
+import { agentOption } from './fields.js';
+import { fields, list } from './lenient.js';
+import type { Path, Report } from './report.js';
+import { didYouMean } from './text.js';
+
+/** Options of `consul agent` whose first version the capability table does not record. */
+const UNVERSIONED = [
+  'default-query-time',
+  'max-query-time',
+  'non-voting-server',
+  'segment',
+  'serf-lan-allowed-cidrs',
+  'serf-wan-allowed-cidrs',
+  'ui-content-path',
+];
+
+const KNOWN = [...CAPABILITIES.flatMap(({ kind, name }) => (kind === 'flag' ? [name] : [])), ...UNVERSIONED];
+
+function checkOptions(owner: unknown, path: Path, report: Report): void {
+  for (const [index, option] of list(fields(owner)['agentOptions']).entries()) {
+    if (typeof option !== 'string' || agentOption(option) !== undefined) continue;
+    const name = flagName(option);
+    if (KNOWN.includes(name)) continue;
+    const message = msg`-${name} is not a known option of consul agent; an agent does not start with an unknown option`;
+    report.warn('unknown-option', [...path, 'agentOptions', index], didYouMean(message, name, KNOWN));
+  }
+}
+
+/** Checks the options of the cluster and of each node. Only a warning: a newer Consul may have more options. */
+export function checkAgentOptions(document: unknown, report: Report): void {
+  checkOptions(document, [], report);
+  for (const [d, datacenter] of list(fields(document)['datacenters']).entries())
+    for (const [n, node] of list(fields(datacenter)['nodes']).entries())
+      checkOptions(node, ['datacenters', d, 'nodes', n], report);
+}
