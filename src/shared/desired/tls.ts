@@ -8,6 +8,10 @@ import type { Settings, Stage } from './types.js';
 /** Names of the cluster's CA in the secret store. */
 export const CA_CERTIFICATE = 'tls-ca';
 export const CA_KEY = 'tls-ca-key';
+/** The certificate of a CA that was replaced at its expiry; hosts that still have it get the new one. */
+export const FORMER_CA = 'tls-ca-former';
+/** Prefix of the names of the agents' certificates; the node's name follows. */
+export const CERTIFICATE_PREFIX = 'tls-cert/';
 
 /** https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#https_port */
 export const HTTPS_PORT = 8501;
@@ -61,7 +65,7 @@ export function certificateOf(agent: TlsAgent): CertificateWish | undefined {
   const name = `${role}.${datacenter}.${domainOf(agent.options)}`;
   return {
     node,
-    certificate: `tls-cert/${node}`,
+    certificate: `${CERTIFICATE_PREFIX}${node}`,
     key: `tls-key/${node}`,
     name,
     names: [name, `${node}.${name}`, 'localhost'],

@@ -7,9 +7,11 @@ import {
   type SecretValues,
   tlsAgents,
 } from '../../../shared/desired/index.js';
+import { CERTIFICATE_PREFIX } from '../../../shared/desired/tls.js';
+import type { CertificateDates } from '../../../shared/plan/security/certificate-dates.js';
 import { certificateLifetimeMs } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { type CertificateOrder, endOf, type KeyPair, whyRenew } from '../../consul/certificates.js';
+import { type CertificateOrder, endOf, type KeyPair, RENEW_MS, whyRenew } from '../../consul/certificates.js';
 
 /** Returns the stored CA with its key; null if there is none. */
 export function caOf({ [CA_CERTIFICATE]: certificate, [CA_KEY]: key }: SecretValues): KeyPair | null {
@@ -51,4 +53,21 @@ export function expiriesOf(
     const ends = endOf(values[certificate] ?? '');
     return ends === undefined ? [] : [{ node, ends }];
   });
+}
+
+/** Returns whether a CA may be replaced: it has expired, or will within the longest renewal window. */
+export const replacesCa = ({ certificate }: KeyPair): boolean =>
+  Date.parse(endOf(certificate) ?? '') - Date.now() < RENEW_MS;
+
+/** Returns the expiry dates that a plan may know. */
+export function certificatesForPlan(values: SecretValues): CertificateDates {
+  const nodes = new Map(
+    Object.entries(values).flatMap(([name, value]) => {
+      const ends = name.startsWith(CERTIFICATE_PREFIX) ? endOf(value) : undefined;
+      return ends === undefined ? [] : [[name.slice(CERTIFICATE_PREFIX.length), ends] as const];
+    }),
+  );
+  const ca = caOf(values);
+  const ends = ca !== null && replacesCa(ca) ? endOf(ca.certificate) : undefined;
+  return ends === undefined ? { nodes } : { nodes, ca: { ends, expired: Date.parse(ends) < Date.now() } };
 }

@@ -247,9 +247,8 @@ export function planNode(
   const firewall = firewallNeed(input);
   for (const issue of leftOpen(input, firewall)) builder.issue(issue);
   const runs = existing?.running === true;
-  // A re-created client starts after the tokens are created, with its own.
-  const hasToken = runs && !(need === 'replace' && node.role === 'client');
-  const secrets = secretNeeds(input, rollOut, options.secrets, hasToken);
+  const agent = !runs ? 'stopped' : need === 'replace' ? 'recreated' : 'stays';
+  const secrets = secretNeeds(input, rollOut, options.secrets, agent);
   // Files that a container reads at start stay unchanged while that container stays.
   const services = held === undefined ? servicesNeed(input, options.secrets) : NO_SERVICES;
   serviceIssues(node, facts, existing, adopted, builder);

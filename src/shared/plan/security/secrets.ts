@@ -10,6 +10,8 @@ import {
   type SecretFile,
   templateOf,
 } from '../../desired/index.js';
+import { FORMER_CA } from '../../desired/tls.js';
+import { sha256Hex } from '../../digest.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
 import { isSecured, SECURE_PARTS, type SecurePart } from '../../topology/index.js';
@@ -17,6 +19,7 @@ import type { Topology } from '../../topology/types.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { Facts, InForce } from '../facts.js';
 import { type HostInput, securedParts } from '../host/steps.js';
+import { type CertificateDates, caIssue } from './certificate-dates.js';
 import type { LegacyTokens } from './legacy-tokens.js';
 import { restartDueOf, restartDuePath } from './restart-due.js';
 import { type RollOut, stagesAt } from './stages.js';
@@ -39,6 +42,7 @@ export interface PlanSecrets {
   readonly legacy?: LegacyTokens;
   /** Hosts that would receive secrets for the first time, of a cluster whose secrets other hosts have. */
   readonly newcomers?: readonly NewHolder[];
+  readonly certificates?: CertificateDates;
 }
 
 /** A host with what distinguishes it from another one of the same name. */
@@ -133,7 +137,8 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
       msg`Restore the recovery kit of this cluster, or use the computer on which it was created.`,
       node.host,
     );
-  else if (kept !== have)
+  // An empty file is damaged, and names no other CA.
+  else if (![kept, secrets.digest(placeOf(FORMER_CA)), sha256Hex('')].includes(have))
     block(
       'other-ca',
       msg`the agent on this host trusts another CA than the one stored for this cluster; certificates of the stored one would disconnect it`,
@@ -163,6 +168,7 @@ export function secretIssues(
     );
     return;
   }
+  if (topology.secure.tls) caIssue(builder, secrets.certificates);
   for (const node of nodes) missingSecrets(node, facts, secrets, block);
   for (const { host, address, hostKey } of secrets.newcomers ?? [])
     if (nodes.some((node) => node.host === host))
@@ -212,12 +218,15 @@ export interface SecretNeed {
   readonly template: string;
 }
 
-/** Returns the secret files that a node lacks, or has with other content; those that the configuration names come first. */
+/**
+ * Returns the secret files that a node lacks, or has with other content; those that the configuration names come first.
+ * @param agent whether its agent keeps running, is re-created while it runs, or does not run
+ */
 export function secretNeeds(
   { node, facts, adopted }: HostInput,
   rollOut: RollOut,
   secrets: PlanSecrets | undefined,
-  runs: boolean,
+  agent: 'stays' | 'recreated' | 'stopped',
 ): SecretNeed[] {
   const { secret } = node;
   if (secret === undefined || secrets === undefined || adopted) return [];
@@ -234,9 +243,12 @@ export function secretNeeds(
   if (!lacks(right) || (have && rollOut.change === 'rotation')) return certificates;
   if (!secret.parts.some(({ part }) => part === 'acl')) return [...certificates, right];
   // A running agent gets its token when that is created: see addAgentTokens. A client starts after that, a server before.
-  if (runs) return certificates;
+  if (agent === 'stays') return certificates;
   if (node.role === 'client') return [...certificates, right];
   const fresh = { path, template: freshTemplateOf(secret) };
+  // A new container must start with the settings of its role and version, and keeps the token that its agent already has.
+  const hasToken = agent === 'recreated' && secrets.digest(right.template) !== undefined;
+  if (hasToken && lacks(fresh)) return [...certificates, right];
   return lacks(fresh) ? [...certificates, fresh] : certificates;
 }
 

@@ -7,4 +7,47 @@ export const certificates: Sentences = [
     'certificates expire after {0}, and only an apply renews them: without one in the last third of that time, the agents can no longer connect to the servers',
     '证书在 {0} 后过期，且只有执行应用才会续期：如果在有效期的最后三分之一内没有应用，agent 将无法再连接 server',
   ],
+  [
+    '-{0} is not a known option of consul agent; an agent does not start with an unknown option',
+    '-{0} 不是 consul agent 的已知选项；带有未知选项的 agent 无法启动',
+  ],
+  [
+    'The new container and its log were removed. Correct the cause in the document, such as an agent option, and apply again.',
+    '新容器及其日志已被删除。请在文档中修正原因（例如某个 agent 选项），然后再次应用。',
+  ],
+  [
+    'the certificate of {0} stays valid for up to {1} after it was issued',
+    '{0} 的证书自签发起最长 {1} 内仍然有效',
+  ],
+  [
+    'the certificate of {0} stays valid for up to 72 hours after its last renewal',
+    '{0} 的证书在最近一次续期后最长 72 小时内仍然有效',
+  ],
+  ['the certificate of {0} is valid until {1}', '{0} 的证书有效期至 {1}'],
+  [
+    'the CA of this cluster expired at {0}: it cannot issue valid certificates',
+    '此集群的 CA 已于 {0} 过期，无法再签发有效的证书',
+  ],
+  [
+    'the CA of this cluster expires at {0}, and all certificates with it',
+    '此集群的 CA 将于 {0} 过期，所有证书也将随之过期',
+  ],
+  [
+    'Create a new CA, import it with raftyard secrets ca FILE --cert ca.pem --key ca-key.pem, and apply. See “Replace the CA” in the guide.',
+    '请创建新的 CA，用 raftyard secrets ca FILE --cert ca.pem --key ca-key.pem 导入，然后应用。参见指南中的“更换 CA”。',
+  ],
+  [
+    'Change the gossip key with: raftyard rotate. Certificates cannot be revoked: {0}.',
+    '请用 raftyard rotate 更换 gossip 密钥。证书无法吊销：{0}。',
+  ],
+  ['Change the gossip key with: raftyard rotate.', '请用 raftyard rotate 更换 gossip 密钥。'],
+  [
+    'Run destroy again when the host is reachable. Until then, {0}.',
+    '请在主机可以连接后再次销毁。在此之前，{0}。',
+  ],
+  ['the network check', '网络检查'],
+  ['the check of the members', '成员检查'],
+  ['the check of the federation', '数据中心互联检查'],
+  ['Repeat {0}, and record that it passed', '重新执行{0}，并记录其已通过'],
+  ['{0} failed in an earlier run', '{0}在之前的运行中未通过'],
 ];

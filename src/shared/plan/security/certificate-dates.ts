@@ -1,0 +1,42 @@
+/** What a plan says about the expiry of the CA, and of certificates that stay on hosts. */
+import { type Message, msg } from '../../text/index.js';
+import { DEFAULT_CERTIFICATE_LIFETIME } from '../../topology/index.js';
+import type { Topology } from '../../topology/types.js';
+import type { PlanBuilder } from '../builder.js';
+
+/** Expiry dates (ISO 8601) from the secret store. */
+export interface CertificateDates {
+  /** Present only if the CA has expired, or is about to. */
+  readonly ca?: { readonly ends: string; readonly expired: boolean };
+  /** The latest certificate that Raftyard issued for each node, including former ones. */
+  readonly nodes: ReadonlyMap<string, string>;
+}
+
+/** Returns how long the certificate on a node's host stays valid. Consul issues those of clients, by default for 72 hours. */
+export function certificateValidity(
+  { certificateLifetime = DEFAULT_CERTIFICATE_LIFETIME }: Topology,
+  node: string,
+  secrets: { readonly certificates?: CertificateDates } | undefined,
+): Message {
+  const dates = secrets?.certificates;
+  if (dates === undefined)
+    return msg`the certificate of ${node} stays valid for up to ${certificateLifetime} after it was issued`;
+  const ends = dates.nodes.get(node);
+  return ends === undefined
+    ? msg`the certificate of ${node} stays valid for up to 72 hours after its last renewal`
+    : msg`the certificate of ${node} is valid until ${ends}`;
+}
+
+/** Blocks a plan whose CA has expired, and warns before that. */
+export function caIssue(builder: PlanBuilder, dates: CertificateDates | undefined): void {
+  if (dates?.ca === undefined) return;
+  const { ends, expired } = dates.ca;
+  builder.issue({
+    severity: expired ? 'blocker' : 'warning',
+    code: expired ? 'ca-expired' : 'ca-expires',
+    message: expired
+      ? msg`the CA of this cluster expired at ${ends}: it cannot issue valid certificates`
+      : msg`the CA of this cluster expires at ${ends}, and all certificates with it`,
+    hint: msg`Create a new CA, import it with raftyard secrets ca FILE --cert ca.pem --key ca-key.pem, and apply. See “Replace the CA” in the guide.`,
+  });
+}
