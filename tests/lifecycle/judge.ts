@@ -150,8 +150,13 @@ export class Judge {
     const wanted: string[] = [];
     await this.#onEachNode('the registration', async (agent, node) => {
       const { Config } = await agent.get<{ Config: { NodeID: string } }>('agent/self');
-      const Check = { TTL: '24h', Status: 'passing' };
-      await agent.put('agent/service/register', { Name: SERVICE, Port: 80, Tags: [tag], Check });
+      await agent.put('agent/service/register', {
+        Name: SERVICE,
+        Port: 80,
+        Tags: [tag],
+        Check: { TTL: '24h' },
+      });
+      await agent.put(`agent/check/update/service:${SERVICE}`, { Status: 'passing' });
       // Under another ID the name is reserved, and the agent's next full sync fails.
       wanted.push(`${placeOf(node)} ${Config.NodeID} ${tag}`);
     });
