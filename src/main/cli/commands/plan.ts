@@ -1,4 +1,5 @@
 import { RaftyardError } from '../../../shared/errors.js';
+import { leftOut } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { writeFileAtomic } from '../../store/atomic.js';
@@ -75,5 +76,8 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
     app.tell(msg`The plan is saved in ${options.out}; apply it with: raftyard apply ${options.out}`);
   }
   if (!applicable) return EXIT.failed;
-  return options.detailedExitcode === true && changes > 0 ? EXIT.changes : EXIT.good;
+  if (options.detailedExitcode !== true) return EXIT.good;
+  if (changes > 0) return EXIT.changes;
+  // A plan that leaves something out, such as an unreachable host, does not show that the hosts match the document.
+  return made.plan.issues.some(leftOut) ? EXIT.failed : EXIT.good;
 }

@@ -48,8 +48,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     .action((file: string, options: SaveOptions) =>
       act(options, async (app) => (await import('../commands/snapshot.js')).saveSnapshot(app, file, options)),
     );
-  snapshot
-    .command('list')
+  vaultOptions(snapshot.command('list'))
     .description(msg`show the snapshots of a cluster, on this computer and on its hosts`.template)
     .argument('<file>', msg`topology document`.template)
     .option(...bucket)
