@@ -261,7 +261,7 @@ describe('a range', () => {
       },
     });
     await expect(work).rejects.toMatchObject({ code: 'cancelled' });
-    expect(titles[0]).toBe('Docker Engine');
+    expect(titles[0]).toBe('Preparing Docker Engine');
   });
 
   it('never takes a container that it did not make', async () => {

@@ -162,7 +162,7 @@ describe('the story of a cluster', () => {
     expect(await go.isDisabled()).toBe(true);
     await dialog.getByLabel(/Type “/).fill((await rangeDocument()).name);
     await go.click();
-    await page.getByRole('heading', { name: 'Plan to destroy' }).waitFor({ timeout: 60_000 });
+    await page.getByRole('heading', { name: 'Destroy plan' }).waitFor({ timeout: 60_000 });
     expect(await plan.apply()).toBe('done');
     const topology = await rangeDocument();
     // containerd's own folder appears with its first container.

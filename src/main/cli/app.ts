@@ -113,11 +113,12 @@ export class App {
   }
 
   /** @throws RaftyardError usage if nobody can be asked, or another name was given */
-  async #confirmName(name: string): Promise<boolean> {
+  async #confirmName(name: string, effects: readonly Message[]): Promise<boolean> {
     const { production, yes } = this.options;
     if (production === name) return true;
     if (production !== undefined)
       throw new RaftyardError('usage', msg`the cluster is called ${name}, not ${production}`);
+    for (const effect of effects) this.err.line(effect);
     if (yes === true || !this.io.interactive)
       throw new RaftyardError(
         'usage',
@@ -192,7 +193,7 @@ export class App {
   cluster(): Promise<ClusterOperations> {
     this.#cluster ??= this.services.cluster({
       prompts: this.prompts,
-      confirmName: (name) => this.#confirmName(name),
+      confirmName: (name, effects) => this.#confirmName(name, effects),
       sshClient: () => this.options.sshClient ?? 'builtin',
       secrets: {
         keyring: null,

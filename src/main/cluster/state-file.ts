@@ -1,9 +1,10 @@
 /** Reads and writes `<workdir>/.raftyard/state.json` on hosts: what Raftyard created there, and the runs that changed it. */
 
 import { z } from 'zod';
-import type { HostState, PastRun } from '../../shared/plan/facts.js';
+import type { HostState } from '../../shared/plan/facts.js';
+import { OPERATIONS } from '../../shared/plan/operation.js';
 import type { RecordedState } from '../../shared/plan/types.js';
-import { withRun } from '../../shared/run/history.js';
+import { type RecordedRun, withRun } from '../../shared/run/history.js';
 import { SECURE_PARTS } from '../../shared/topology/index.js';
 import type { HostConnection } from '../host/types.js';
 import { inTime } from '../lib/wait.js';
@@ -62,6 +63,8 @@ const pastRun = z.object({
   at: text,
   who: text,
   kind: z.enum(['apply', 'destroy']),
+  /** A later version of Raftyard may record operations that this one does not know. */
+  operation: z.enum(OPERATIONS).catch('apply').exactOptional(),
   plan: text,
   image: text,
   what: z.array(text).max(10),
@@ -79,7 +82,7 @@ const pastRun = z.object({
 /** Parses the state file as the preflight's script returns it; `state` is undefined if it is absent or invalid. */
 export function parseStateFile(base64: string | undefined): {
   readonly state: HostState | undefined;
-  readonly runs: readonly PastRun[];
+  readonly runs: readonly RecordedRun[];
 } {
   const { history, ...found } = contentOf(Buffer.from(base64 ?? '', 'base64'));
   return { state: hostState.safeParse(found).data, runs: parseRuns(history) };
@@ -89,7 +92,7 @@ export function parseStateFile(base64: string | undefined): {
 export const parseState = (base64: string | undefined): HostState | undefined => parseStateFile(base64).state;
 
 /** Returns the runs in a list that hosts or a journal recorded; entries that are none are left out. */
-export const parseRuns = (value: unknown): readonly PastRun[] =>
+export const parseRuns = (value: unknown): readonly RecordedRun[] =>
   Array.isArray(value) ? value.flatMap((entry) => pastRun.safeParse(entry).data ?? []) : [];
 
 /** Returns the object in a state file; an empty one if it is absent or broken. */
@@ -106,7 +109,7 @@ export const readState = async (connection: HostConnection, path: string): Promi
   parseState((await connection.readFile(path))?.toString('base64'));
 
 /** Returns the runs recorded on a host; none if there is no state, or a broken one. */
-export const readRuns = async (connection: HostConnection, path: string): Promise<readonly PastRun[]> =>
+export const readRuns = async (connection: HostConnection, path: string): Promise<readonly RecordedRun[]> =>
   parseRuns(contentOf(await connection.readFile(path))['history']);
 
 /**
@@ -118,7 +121,7 @@ export async function writeState(
   connection: HostConnection,
   path: string,
   recorded: RecordedState,
-  run: PastRun,
+  run: RecordedRun,
   signal: AbortSignal,
 ): Promise<void> {
   const { since, history } = contentOf(await connection.readFile(path));
@@ -144,7 +147,7 @@ const WRITE_MS = 10 * 60_000;
 export async function recordRun(
   connecting: Promise<HostConnection>,
   path: string,
-  run: PastRun,
+  run: RecordedRun,
 ): Promise<void> {
   const before = await inTime(
     ANSWER_MS,
@@ -159,7 +162,7 @@ async function write(
   connection: HostConnection,
   path: string,
   state: Readonly<Record<string, unknown>>,
-  run: PastRun,
+  run: RecordedRun,
   options: Parameters<HostConnection['writeFile']>[3],
 ): Promise<void> {
   const history = withRun(parseRuns(state['history']), run);

@@ -1,4 +1,5 @@
 /** Inputs and results of the use cases, shared by the command line and the app. */
+import type { PlannedOperation } from '../../shared/plan/operation.js';
 import type { ProgressEvent } from '../../shared/run/types.js';
 import type { HostConnector } from '../host/types.js';
 import type { ClusterSecrets } from './secrets/index.js';
@@ -27,6 +28,8 @@ export interface ApplyOptions {
   readonly breakLock?: boolean;
   /** The command, for those who find the lock. */
   readonly why?: string;
+  /** What the user asked for, for the history; default: the kind of the plan. */
+  readonly operation?: PlannedOperation;
 }
 
 export interface Interrupted {

@@ -47,7 +47,7 @@ export function clusterHandlers(cluster: ClusterOperations, tasks: Tasks, dialog
       const planned = await cluster.plan(topology, change, { signal, imageArchive });
       held.set(planned.plan.id, planned);
       for (const id of [...held.keys()].slice(0, -HELD)) held.delete(id);
-      return viewOf(planned);
+      return { ...viewOf(planned), operation: cluster.operationOf(planned) };
     });
   return {
     'cluster:preflight': ({ task, text }) =>
@@ -149,7 +149,7 @@ const viewOf = ({
   rehearsal,
   change,
   facts,
-}: PlannedChange): PlanView => ({
+}: PlannedChange): Omit<PlanView, 'operation'> => ({
   plan,
   checks,
   changes,

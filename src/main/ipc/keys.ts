@@ -4,7 +4,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { RaftyardError } from '../../shared/errors.js';
 import type { Request } from '../../shared/ipc/index.js';
 import { type KeyChange, undoing } from '../../shared/live/index.js';
-import { msg } from '../../shared/text/index.js';
+import { msg, named } from '../../shared/text/index.js';
 import type { Topology } from '../../shared/topology/types.js';
 import { type ClusterOperations, Keys } from '../cluster/index.js';
 import { writeFileAtomic } from '../store/atomic.js';
@@ -80,8 +80,11 @@ export function keyHandlers(
       if (planned?.id !== id) throw new RaftyardError('plan-outdated', msg`this plan is no longer available`);
       if (untilFor(planned.keys.topology) === null)
         throw new RaftyardError('usage', msg`keys are read-only: allow changes first`);
-      if (planned.changes.some(({ after }) => after === null))
-        await cluster.confirmProduction(planned.keys.topology);
+      const deleted = planned.changes.filter(({ after }) => after === null).map(({ key }) => key);
+      if (deleted.length > 0)
+        await cluster.confirmProduction(planned.keys.topology, [
+          msg`This deletes from the KV store: ${named(deleted)}`,
+        ]);
       held = undefined;
       const changes: KeyChange[] = [];
       try {

@@ -9,7 +9,6 @@ import {
   type ClusterOperations,
   type ClusterSecrets,
   type ClusterWatch,
-  containerOperation,
   reading,
   readKv,
   readKvValue,
@@ -136,14 +135,7 @@ export class LiveSession {
       },
       'live:operate': ({ task, node, operation, anyway = false }) =>
         this.#tasks.run(task, async (signal) => {
-          const wanted = now();
-          if (operation !== 'start') await this.#cluster.confirmProduction(wanted);
-          // With ACLs, the servers need a token to report whether one of them can be stopped.
-          const secrets =
-            operation === 'start' ? null : await this.#cluster.secrets.forAsking(wanted).catch(() => null);
-          await this.#cluster.connections.use(wanted, signal, (context) =>
-            containerOperation(wanted, node, operation, reading(context, secrets), { anyway }),
-          );
+          await this.#cluster.operateAgent(now(), node, operation, { signal, anyway });
           return undefined;
         }),
       'live:maintenance': ({ task, ...wish }) =>

@@ -94,8 +94,9 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
   const detail = (title: Text, progress: number) => (text: Text) => {
     options.onProgress?.({ title, detail: text, progress });
   };
-  tell({ title: 'Docker Engine', progress: 0 });
-  const engine = await ensureEngine(old?.engine ?? null, { signal, onDetail: detail('Docker Engine', 0.02) });
+  const title = msg`Preparing Docker Engine`;
+  tell({ title, progress: 0 });
+  const engine = await ensureEngine(old?.engine ?? null, { signal, onDetail: detail(title, 0.02) });
   const state: RangeState = old ?? {
     version: 1,
     name,
@@ -288,7 +289,6 @@ export async function rangeDown(
     await dropGiven(await givenInUse());
     if ((await rangeNames()).length === 0) await restoreInotify(inotifyNote());
     if (options.engine !== false) {
-      options.onProgress?.({ title: 'Docker Engine' });
       await stopOwnEngine(async () => (await rangeNames()).length > 0);
     }
     return removed;

@@ -39,14 +39,15 @@ export function TopBar() {
   );
 }
 
-/** Renders Check hosts → Plan → Apply; the next step is the filled button. */
+/** Renders Check hosts → Plan → Review; the next step is the filled button. A plan is run only from its own page. */
 function Actions() {
   const { t } = useTranslation();
   const run = useRun();
   const text = useDocument((state) => state.text);
   const valid = useDocument((state) => state.model.topology !== undefined);
+  const onPlanPage = useUi((state) => state.view === 'plan');
   const current = isCurrent(run, text);
-  const planned = current && run.view !== null && run.view.plan.kind === 'apply' && run.summary === null;
+  const planned = current && !run.superseded && run.view?.operation === 'apply' && run.summary === null;
   const plan = planned ? run.view?.plan : undefined;
   // "0 changes" says that all is well, which a plan that is blocked or reached no host does not know.
   const changes =
@@ -57,7 +58,7 @@ function Actions() {
     return (
       <div className={styles.actions}>
         <Button variant="default" onClick={() => useUi.getState().show('plan')}>
-          {t('bar.applying')}
+          {run.view?.operation === 'destroy' ? t('bar.destroying') : t('bar.applying')}
         </Button>
         <Button color="red" variant="light" loading={run.cancelling} onClick={() => void run.cancel()}>
           {t('bar.cancelRun')}
@@ -85,9 +86,11 @@ function Actions() {
       >
         {changes === null ? t('bar.plan') : t('bar.planChanges', { count: changes })}
       </Button>
-      <Button variant={ready ? 'filled' : 'default'} disabled={!ready} onClick={() => runCommand('apply')}>
-        {t('bar.apply')}
-      </Button>
+      {ready && !onPlanPage && (
+        <Button onClick={() => runCommand('view-plan')} data-testid="review-plan">
+          {t('bar.review')}
+        </Button>
+      )}
     </div>
   );
 }

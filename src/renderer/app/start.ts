@@ -10,9 +10,10 @@ import { i18next } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { listenToSettings, useApp } from '../stores/app.js';
 import { isDirty, useDocument } from '../stores/document.js';
+import { followHostChecks } from '../stores/host-problems.js';
 import { listenToLive } from '../stores/live.js';
 import { listenToQuestions } from '../stores/questions.js';
-import { listenToRuns, unconfirmed, useRun } from '../stores/run.js';
+import { discardOutOfSight, listenToRuns, unconfirmed, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { listenToKeys } from './shortcuts.js';
 
@@ -30,6 +31,8 @@ export async function startApp(): Promise<void> {
   listenToSettings();
   listenToQuestions();
   listenToRuns();
+  discardOutOfSight();
+  followHostChecks();
   listenToLive();
   listenToMenu();
   listenToKeys();

@@ -2,9 +2,10 @@
 import type { MenuCommand } from '../../shared/ipc/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { isDirty, useDocument } from '../stores/document.js';
-import { canApply, unconfirmed, useRun } from '../stores/run.js';
+import { useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { closeDocument, openFile, saveFile, showRequested } from './files.js';
+import { runDisplayedPlan } from './plan-action.js';
 
 type Handler = () => void;
 /** Commands of components that are mounted now, e.g. zoom of the canvas. */
@@ -37,7 +38,7 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
     ui().show('plan');
     void useRun.getState().plan();
   },
-  apply: () => void startApply(),
+  apply: () => void runDisplayedPlan(),
   destroy: () => ui().openDialog({ kind: 'destroy' }),
   export: () => ui().show('export'),
   'view-topology': () => ui().show('topology'),
@@ -52,13 +53,6 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
   shortcuts: () => ui().openDialog({ kind: 'shortcuts' }),
   about: () => ui().openDialog({ kind: 'about' }),
 };
-
-/** Applies the displayed plan once all its confirmations are given. */
-async function startApply(): Promise<void> {
-  const run = useRun.getState();
-  ui().show('plan');
-  if (canApply(run, useDocument.getState().text) && unconfirmed(run).length === 0) await run.apply();
-}
 
 const WITHOUT_DOCUMENT: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
   'new',
@@ -84,12 +78,24 @@ export function listenToMenu(): void {
       ui().openDialog({ kind: 'unsaved', next: close });
     else close();
   });
-  useDocument.subscribe((state) => {
-    void call('app:set-menu-state', {
-      document: state.key !== null,
-      canUndo: state.past.length > 0,
-      canRedo: state.future.length > 0,
+  keepMenuCurrent();
+}
+
+/** Tells the menu which of its items are available, whenever that changes. */
+function keepMenuCurrent(): void {
+  let sent = '';
+  const update = (): void => {
+    const { key, past, future } = useDocument.getState();
+    const state = {
+      document: key !== null,
+      canUndo: past.length > 0,
+      canRedo: future.length > 0,
       selection: ui().selection.length > 0,
-    });
-  });
+    };
+    if (JSON.stringify(state) === sent) return;
+    sent = JSON.stringify(state);
+    void call('app:set-menu-state', state);
+  };
+  useDocument.subscribe(update);
+  useUi.subscribe(update);
 }

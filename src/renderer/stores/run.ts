@@ -6,11 +6,13 @@ import type { PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
 import type { Facts } from '../../shared/plan/facts.js';
 import type { ClusterWay, UpgradeTask } from '../../shared/plan/index.js';
+import type { PlannedOperation } from '../../shared/plan/operation.js';
 import type { PlanIssue, Step } from '../../shared/plan/types.js';
 import type { ApplySummary, ProgressEvent, StepState } from '../../shared/run/types.js';
 import type { Text } from '../../shared/text/index.js';
 import { call, listen, newTask } from '../lib/ipc.js';
 import { useDocument } from './document.js';
+import { useUi } from './ui.js';
 
 export interface StepRun {
   readonly state: StepState;
@@ -26,6 +28,10 @@ export interface StepRun {
 
 export type RunPhase = 'idle' | 'checking' | 'planning' | 'applying';
 
+export interface DestroyOptions {
+  readonly keepData: boolean;
+}
+
 export interface RunState {
   readonly phase: RunPhase;
   readonly task: string | null;
@@ -36,7 +42,11 @@ export interface RunState {
   readonly facts: Facts | null;
   readonly view: PlanView | null;
   readonly rehearsal?: PlanView['rehearsal'];
+  /** Whether the main process refused the plan because the hosts have changed. */
+  readonly superseded: boolean;
   readonly options: PlanOptionsInput;
+  /** Options of the last plan if it was for a destroy. */
+  readonly destroy: DestroyOptions | null;
   /** Keys of the plan's confirmations that the user has given. */
   readonly confirmed: readonly string[];
   /** Steps of the current or last run, by step id. */
@@ -50,14 +60,22 @@ export interface RunState {
 
 interface RunActions {
   check(): Promise<void>;
+  /** @param options absent: an ordinary apply, with the choices made for the last one */
   plan(options?: PlanOptionsInput): Promise<void>;
-  planDestroy(keepData: boolean): Promise<void>;
+  planDestroy(options: DestroyOptions): Promise<void>;
+  /** Plans the same operation as last time. */
+  planAgain(): Promise<void>;
+  /** Forgets the plan, with its options and confirmations. The host checks stay. */
+  discard(): void;
   /** Returns the way to a version of Consul, and what is done on it; null if there is none or the task was cancelled. */
   findUpgrade(
     version: string,
   ): Promise<{ readonly way: ClusterWay; readonly tasks: readonly UpgradeTask[] } | null>;
   apply(breakLock?: boolean): Promise<ApplySummary | null>;
-  /** Plans what has not succeeded again, and applies it unless the document was edited or a new confirmation is needed. */
+  /**
+   * Plans what has not succeeded again, and applies it. The plan is only shown if it is destructive or needs a new confirmation, if the
+   * document was edited, or if the user has left its page.
+   */
   retry(): Promise<void>;
   confirm(key: string, on: boolean): void;
   cancel(): Promise<void>;
@@ -67,20 +85,24 @@ interface RunActions {
 /** Output kept for each step, in characters: bounded for steps that write output for hours. */
 const OUTPUT_LIMIT = 64 * 1024;
 
+/** Operations whose plan is never kept out of sight, and never runs without a click of its own. */
+const DESTRUCTIVE: ReadonlySet<PlannedOperation> = new Set(['destroy', 'recovery', 'token-reset']);
+
+/** Returns whether a plan destroys the cluster, overwrites its Raft state or revokes its tokens. */
+export const isDestructive = ({ operation }: PlanView): boolean => DESTRUCTIVE.has(operation);
+
+const notRun = { superseded: false, confirmed: [], steps: {}, stepsOf: null, summary: null } as const;
+const noPlan = { ...notRun, view: null, options: {}, destroy: null } as const;
+
 const idle: RunState = {
+  ...noPlan,
   phase: 'idle',
   task: null,
   cancelling: false,
   text: null,
   checks: null,
   facts: null,
-  view: null,
-  options: {},
-  confirmed: [],
-  steps: {},
-  stepsOf: null,
   startedAt: null,
-  summary: null,
   error: null,
 };
 
@@ -99,6 +121,9 @@ export const useRun = create<RunState & RunActions>((set, get) => {
     } catch (error) {
       const envelope = toEnvelope(error);
       set({ error: envelope });
+      // The previous plan is not the one that was asked for, and may have been applied already.
+      if (phase === 'planning') set({ view: null });
+      else if (envelope.code === 'plan-outdated') set({ superseded: true });
       return null;
     } finally {
       set({ phase: 'idle', task: null, cancelling: false });
@@ -115,27 +140,34 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       });
     },
     plan: async (options) => {
-      // A recovery, or an image alone, is planned only when asked for; a recovery's confirmations accumulate until then.
-      const { recover: _gone, image: _later, ...before } = get().options;
+      // Options that select another operation count only when they are given.
+      const { recover: _gone, image: _later, rotate: _key, resetAcl: _tokens, ...before } = get().options;
       const chosen = options ?? before;
       // The typed confirmation is valid for one plan only.
       const { withoutLeader: _typed, ...kept } = chosen;
       await during('planning', async (task, text) => {
-        set({ summary: null, steps: {}, stepsOf: null, options: kept, confirmed: [] });
+        set({ ...notRun, options: kept, destroy: null });
         const view = await call('cluster:plan', { task, text, options: chosen });
         set({ view, checks: view.checks, text, rehearsal: view.rehearsal });
       });
     },
-    planDestroy: async (keepData) => {
+    planDestroy: async (destroy) => {
       await during('planning', async (task, text) => {
-        set({ summary: null, steps: {}, stepsOf: null, confirmed: [] });
-        const view = await call('cluster:plan-destroy', { task, text, keepData });
+        set({ ...notRun, destroy });
+        const view = await call('cluster:plan-destroy', { task, text, ...destroy });
         set({ view, checks: view.checks, text });
       });
     },
+    planAgain: async () => {
+      const { destroy, options, plan, planDestroy } = get();
+      await (destroy === null ? plan(options) : planDestroy(destroy));
+    },
+    discard: () => {
+      if (get().phase === 'idle') set({ ...noPlan, error: null });
+    },
     findUpgrade: (version) =>
       during('planning', async (task, text) => {
-        set({ view: null, checks: null, summary: null, steps: {}, stepsOf: null, text });
+        set({ ...noPlan, checks: null, text });
         return await call('cluster:upgrade', { task, text, version });
       }),
     apply: async (breakLock) => {
@@ -159,13 +191,12 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       });
     },
     retry: async () => {
-      const { view, text, options, confirmed, plan, apply } = get();
-      // A failed transfer of images is repeated as such: the document may have changes that nobody has seen planned.
-      await plan(options.image === undefined ? undefined : options);
+      const { text, confirmed, planAgain, apply } = get();
+      await planAgain();
       const next = get().view;
-      if (next === null || next === view || !next.applicable || get().text !== text) return;
+      if (next === null || isDestructive(next) || get().text !== text) return;
       set({ confirmed });
-      if (unconfirmed(get()).length === 0) await apply();
+      if (canRunHere()) await apply();
     },
     confirm: (key, on) =>
       set((state) => ({
@@ -222,15 +253,38 @@ export function unconfirmed(run: RunState): readonly PlanIssue[] {
   return issues.filter((issue) => issue.severity === 'confirm' && !run.confirmed.includes(issueKey(issue)));
 }
 
-/** Returns whether the plan matches the current text, has changes, is not blocked and was not applied yet. */
-export function canApply(run: RunState, text: string): boolean {
+/** Returns whether there is a plan that has changes, is not blocked and was not applied yet. */
+export const isPending = ({ view, summary }: RunState): boolean =>
+  summary === null && view?.applicable === true && view.changes > 0;
+
+/** Returns whether a pending plan still matches the document and the hosts, and nothing else is running. */
+export const canApply = (run: RunState, text: string): boolean =>
+  run.phase === 'idle' && isPending(run) && isCurrent(run, text) && !run.superseded;
+
+/** Returns whether the plan can run now: it is on the screen, current, and has all its confirmations. */
+export function canRunHere(): boolean {
+  const run = useRun.getState();
+  const { view, dialog } = useUi.getState();
   return (
-    run.phase === 'idle' &&
-    isCurrent(run, text) &&
-    run.summary === null &&
-    run.view?.applicable === true &&
-    run.view.changes > 0
+    view === 'plan' &&
+    dialog === null &&
+    canApply(run, useDocument.getState().text) &&
+    unconfirmed(run).length === 0
   );
+}
+
+/** Discards a destructive plan when the user leaves its page, or when it arrives after they have left. Returns a function that ends this. */
+export function discardOutOfSight(): () => void {
+  const check = (): void => {
+    const { view, summary, phase } = useRun.getState();
+    if (useUi.getState().view === 'plan' || phase !== 'idle') return;
+    // The result of a run stays, and so does the error that prevented it.
+    if (view !== null && summary === null && isDestructive(view)) useRun.setState(noPlan);
+  };
+  const stops = [useUi.subscribe(check), useRun.subscribe(check)];
+  return () => {
+    for (const stop of stops) stop();
+  };
 }
 
 /** Returns whether checks and plan match the current text. */

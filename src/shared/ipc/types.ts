@@ -5,9 +5,10 @@ import type { StepResult } from '../lab/types.js';
 import type { Hop, LiveCheck, LiveService, Presence } from '../live/index.js';
 import type { LiveEvent, LiveSnapshot } from '../live/types.js';
 import type { HostCheck } from '../plan/checks/index.js';
+import type { PlannedOperation } from '../plan/operation.js';
 import type { Plan } from '../plan/types.js';
 import type { Rehearsal } from '../run/rehearsal.js';
-import type { Text } from '../text/index.js';
+import type { Message, Text } from '../text/index.js';
 import type { SshClientName } from '../topology/types.js';
 
 export type ThemeChoice = 'system' | 'light' | 'dark';
@@ -101,6 +102,7 @@ export interface PlanOptionsInput {
 /** A plan as the renderer sees it. Main holds the plan itself; `cluster:apply` refers to it by `plan.id`. */
 export interface PlanView {
   readonly plan: Plan;
+  readonly operation: PlannedOperation;
   readonly checks: readonly HostCheck[];
   readonly changes: number;
   /** False if an issue is a blocker or a conflict. */
@@ -116,8 +118,13 @@ export interface PlanView {
 }
 
 export type Question =
-  /** The name of a production cluster has to be typed. */
-  | { readonly id: string; readonly kind: 'production'; readonly cluster: string }
+  /** The name of a production cluster has to be typed; `effects` say what is about to happen. */
+  | {
+      readonly id: string;
+      readonly kind: 'production';
+      readonly cluster: string;
+      readonly effects: readonly Message[];
+    }
   | {
       readonly id: string;
       readonly kind: 'host-key';

@@ -1,16 +1,23 @@
 /** The history of a cluster: who changed it, when, by which plan, and how that ended. Contains no secrets. Pure. */
 
 import type { PastRun } from '../plan/facts.js';
-import { traitsOf } from '../plan/step-kinds.js';
-import type { Plan } from '../plan/types.js';
+import { ON_AGENT, type Operation } from '../plan/operation.js';
+import { changesHost, traitsOf } from '../plan/step-kinds.js';
+import type { Plan, Step } from '../plan/types.js';
 import type { PastUpgrade } from '../plan/upgrade.js';
 import { english, type Message, msg } from '../text/message.js';
 import { reaches, versionNamed } from '../values/index.js';
 import type { Rehearsal } from './rehearsal.js';
 
+/** A run as the history holds it. Its `kind` is `apply` for everything but a destroy, because earlier versions drop records of other kinds. */
+export interface RecordedRun extends PastRun {
+  /** What was done; absent in records that an earlier version wrote or rewrote. `plan` is empty for an operation without a plan. */
+  readonly operation?: Operation;
+}
+
 export interface History {
   /** Latest first. */
-  readonly runs: readonly PastRun[];
+  readonly runs: readonly RecordedRun[];
   /** Those on this computer, latest first; absent if there are none. */
   readonly rehearsals?: readonly Rehearsal[];
   /** Hosts that could not be asked: runs that only they know are missing. */
@@ -20,8 +27,11 @@ export interface History {
 const RESULT = { done: msg`done`, partial: msg`partly done`, failed: msg`failed`, cancelled: msg`cancelled` };
 
 /** Returns how a run ended, in words. */
-export const endOf = ({ end }: PastRun): Message =>
+export const endOf = ({ end }: RecordedRun): Message =>
   end === undefined ? msg`no end recorded` : RESULT[end.result];
+
+/** Returns the operation of a run; earlier versions of Raftyard recorded only its kind. */
+export const operationOf = ({ operation, kind }: RecordedRun): Operation => operation ?? kind;
 
 /** Returns what a history lacks. */
 export const unreadNote = ({ unread }: History): Message =>
@@ -29,21 +39,35 @@ export const unreadNote = ({ unread }: History): Message =>
 
 /** Number of runs that a host keeps: preflight reads them with the rest of its state. */
 const MOST_RUNS = 30;
+/** Operations on single agents are counted separately, so that frequent maintenance does not push out the other runs. */
+const MOST_ON_AGENT = 15;
 const MOST_TITLES = 3;
 
+type Titles = Required<Pick<RecordedRun, 'what' | 'titles'>>;
+
+/** Returns the first few distinct titles in the form that a record holds them. */
+export function recordedTitles(titles: readonly Message[]): Titles {
+  const told = [...new Map(titles.map((title) => [english(title), title]))].slice(0, MOST_TITLES);
+  return { what: told.map(([words]) => words), titles: told.map(([, title]) => title) };
+}
+
 /** Returns the titles of the steps that tell best what a plan does. */
-export function tellingTitles({ steps }: Pick<Plan, 'steps'>): Required<Pick<PastRun, 'what' | 'titles'>> {
-  const titles = new Map(
+export function tellingTitles({ steps }: Pick<Plan, 'steps'>): Titles {
+  return recordedTitles(
     steps
       .flatMap((step) => {
         const rank = traitsOf(step).historyRank;
         return rank === null ? [] : [{ rank, title: step.title }];
       })
       .sort((a, b) => a.rank - b.rank)
-      .map(({ title }) => [english(title), title]),
+      .map(({ title }) => title),
   );
-  const told = [...titles].slice(0, MOST_TITLES);
-  return { what: told.map(([words]) => words), titles: told.map(([, title]) => title) };
+}
+
+/** Returns the titles that describe the completed steps of a run; those of minor changes if there were no others. */
+export function doneTitles(done: readonly Step[]): Titles {
+  const main = tellingTitles({ steps: done });
+  return main.titles.length > 0 ? main : recordedTitles(done.filter(changesHost).map(({ title }) => title));
 }
 
 /** Returns how many agents a plan starts or re-creates. */
@@ -55,7 +79,7 @@ export const agentsIn = ({ steps }: Pick<Plan, 'steps'>): number =>
  * it took only a part of the time.
  * @param runs latest first
  */
-export function lastUpgrade(runs: readonly PastRun[]): PastUpgrade | undefined {
+export function lastUpgrade(runs: readonly RecordedRun[]): PastUpgrade | undefined {
   const ran = runs.flatMap(({ agents = 0, at, image, end }) => {
     const version = versionNamed(image);
     return agents > 0 && version !== undefined ? [{ version, at, end }] : [];
@@ -72,7 +96,7 @@ export function lastUpgrade(runs: readonly PastRun[]): PastUpgrade | undefined {
  * Returns how many milliseconds the last run took that did the same to as many agents; undefined if none is known.
  * @param runs latest first
  */
-export function lastDuration(runs: readonly PastRun[], plan: Plan): number | undefined {
+export function lastDuration(runs: readonly RecordedRun[], plan: Plan): number | undefined {
   const agents = agentsIn(plan);
   const [main] = tellingTitles(plan).titles;
   if (main === undefined) return undefined;
@@ -87,12 +111,26 @@ export function lastDuration(runs: readonly PastRun[], plan: Plan): number | und
 }
 
 /** Returns a host's runs with one added, or changed if it is there; the oldest ones are dropped. */
-export const withRun = (runs: readonly PastRun[], run: PastRun): readonly PastRun[] =>
-  [...runs.filter((other) => other.run !== run.run), run].slice(-MOST_RUNS);
+export function withRun(runs: readonly RecordedRun[], run: RecordedRun): readonly RecordedRun[] {
+  const all = [...runs.filter((other) => other.run !== run.run), run];
+  const onAgent = ({ operation }: RecordedRun): boolean => ON_AGENT.some((one) => one === operation);
+  const kept = new Set([
+    ...all.filter((one) => !onAgent(one)).slice(-MOST_RUNS),
+    ...all.filter(onAgent).slice(-MOST_ON_AGENT),
+  ]);
+  return all.filter((one) => kept.has(one));
+}
+
+/** Ranks copies of one record: a host may have missed the end, and an earlier version of Raftyard drops the operation when it rewrites one. */
+const completeness = ({ end, operation }: RecordedRun): number =>
+  (end === undefined ? 0 : 2) + (operation === undefined ? 0 : 1);
 
 /** Returns the runs that hosts and this computer know, each once, latest first. */
-export function mergedRuns(lists: readonly (readonly PastRun[])[]): readonly PastRun[] {
-  const found = new Map<string, PastRun>();
-  for (const run of lists.flat()) if (found.get(run.run)?.end === undefined) found.set(run.run, run);
+export function mergedRuns(lists: readonly (readonly RecordedRun[])[]): readonly RecordedRun[] {
+  const found = new Map<string, RecordedRun>();
+  for (const run of lists.flat()) {
+    const known = found.get(run.run);
+    if (known === undefined || completeness(run) >= completeness(known)) found.set(run.run, run);
+  }
   return [...found.values()].sort((a, b) => b.at.localeCompare(a.at));
 }

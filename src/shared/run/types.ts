@@ -33,8 +33,8 @@ export interface ApplySummary {
   readonly hosts: Readonly<Record<string, Message>>;
   /** Local problems that did not stop the run. */
   readonly notes?: readonly Text[];
-  /** Milliseconds from the first container creation until all servers agree on a leader, by datacenter. */
+  /** Milliseconds from the first container creation until all servers agree on a leader, by datacenter that the run bootstrapped. */
   readonly quorumMs?: Readonly<Record<string, number>>;
-  /** Node name of the leader, by datacenter. */
+  /** Node name of the leader at the end of the run, by datacenter. */
   readonly leader?: Readonly<Record<string, string>>;
 }

@@ -1,4 +1,4 @@
-import { endOf, unreadNote } from '../../../shared/run/history.js';
+import { endOf, operationOf, unreadNote } from '../../../shared/run/history.js';
 import { verdictOf } from '../../../shared/run/rehearsal.js';
 import { changesIn, msg, type Text } from '../../../shared/text/index.js';
 import type { App } from '../app.js';
@@ -17,12 +17,12 @@ export async function history(app: App, file: string): Promise<number> {
   else if (runs.length === 0) app.tell(msg`Nothing is recorded of ${topology.name}.`);
   else {
     const rows = runs.map((run) => {
-      const { at, who, kind, plan, image, what, titles = what, end } = run;
-      const changed: Text = end === undefined ? '' : changesIn(end.changed);
+      const { at, who, plan, image, what, titles = what, end } = run;
+      const changed: Text = end === undefined || plan === '' ? '' : changesIn(end.changed);
       return [
         timeOf(at),
         who,
-        kind,
+        operationOf(run),
         plan.slice(0, 8),
         say(endOf(run)),
         say(changed),

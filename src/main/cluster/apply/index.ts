@@ -1,12 +1,9 @@
-import { randomUUID } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { RETRY_INTERVAL_SECONDS } from '../../../shared/consul/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import type { PastRun } from '../../../shared/plan/facts.js';
 import { leftOut, statePath, stoppers } from '../../../shared/plan/index.js';
 import { changesHost, STEP_KINDS, traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { agentsIn, tellingTitles } from '../../../shared/run/history.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { withHosts } from '../../host/with-host.js';
@@ -21,7 +18,9 @@ import { describeSnapshots } from './beside-snapshots.js';
 import { type ApplyClock, laterThan } from './context.js';
 import { executeStep } from './executor.js';
 import { Journal } from './journal.js';
+import { currentLeader, leadersAfter } from './leaders.js';
 import { HostLocks } from './locks.js';
+import { operationOfPlan, RunRecord } from './run-record.js';
 import { runSteps, type StepOutcome } from './scheduler.js';
 
 /** Refuses a plan with blockers or conflicts. @throws RaftyardError blocked, conflict */
@@ -60,7 +59,6 @@ function describeHosts(
 function summarise(
   plan: Plan,
   outcomes: readonly StepOutcome[],
-  clock: ApplyClock,
   aborted: boolean,
   locked: ReadonlyMap<string, RaftyardError>,
 ): ApplySummary {
@@ -78,13 +76,6 @@ function summarise(
   const changed = outcomes.filter((outcome) => outcome.state === 'done' && changesHost(outcome.step)).length;
   const unreachable = plan.issues.filter((issue) => issue.code === 'host-unreachable');
   const bad = failed.length > 0 || locked.size > 0 || plan.issues.some(leftOut);
-  const quorumMs: Record<string, number> = {};
-  const leader: Record<string, string> = {};
-  for (const [datacenter, { at, leader: name }] of clock.quorum) {
-    leader[datacenter] = name;
-    const first = clock.firstCreate.get(datacenter);
-    if (first !== undefined) quorumMs[datacenter] = Math.round(at - first);
-  }
   const extra = new Map<string, Message>();
   for (const issue of unreachable)
     if (issue.host !== undefined) extra.set(issue.host, msg`unreachable; nothing was changed there`);
@@ -98,8 +89,6 @@ function summarise(
       ...[...locked].map(([host, error]) => ({ step: 'lock', host, error: error.toEnvelope() })),
     ],
     hosts: describeHosts(plan, outcomes, extra),
-    ...(Object.keys(quorumMs).length > 0 ? { quorumMs } : {}),
-    ...(Object.keys(leader).length > 0 ? { leader } : {}),
   };
 }
 
@@ -178,19 +167,9 @@ export async function applyPlan(
     retryIntervalMs: RETRY_INTERVAL_SECONDS[topology.bootstrap] * 1_000,
   };
   const nodes = new Map(places.map((place) => [place.name, place]));
-  const begun: PastRun = {
-    run: randomUUID(),
-    at: new Date().toISOString(),
-    who: context.holder,
-    kind: plan.kind,
-    plan: plan.id,
-    image: topology.image,
-    ...tellingTitles(plan),
-    agents: agentsIn(plan),
-  };
-  // A run without changes is no part of the history.
+  const operation = operationOfPlan(plan, options.operation);
+  const record = new RunRecord(plan, { who: context.holder, image: topology.image, operation }, journal);
   const changing = changingHosts(plan);
-  if (changing.length > 0) journal.run(begun);
   emit({ type: 'plan', plan: plan.id, steps: plan.steps.length });
 
   const archive =
@@ -221,6 +200,7 @@ export async function applyPlan(
             const node = event.type === 'step' ? starting.get(event.step) : undefined;
             if (node !== undefined && event.type === 'step' && NOT_UP.has(event.state))
               clock.absent.add(node);
+            if (event.type === 'step' && event.state === 'done') record.completed(event.step);
             emit(event);
           },
           run: async (step) =>
@@ -232,7 +212,7 @@ export async function applyPlan(
               cutOff,
               topology,
               connector: context.connector,
-              run: begun,
+              run: record.run,
               archive,
               registry,
               secrets: options.secrets,
@@ -251,10 +231,13 @@ export async function applyPlan(
               nodes,
             }),
         });
-        const ended = summarise(plan, outcomes, clock, signal.aborted, refused);
-        const { result, changed } = ended;
-        const run = { ...begun, end: { at: new Date().toISOString(), result, changed } };
-        if (changing.length > 0) journal.run(run);
+        const ended = {
+          ...summarise(plan, outcomes, signal.aborted, refused),
+          ...(await leadersAfter(plan.steps, places, clock, async (servers) =>
+            signal.aborted ? undefined : await currentLeader(servers, connectionOf),
+          )),
+        };
+        const run = record.end(ended);
         // Root writes nothing where another user could redirect it.
         const changeable = plan.issues.flatMap(({ code, host }) =>
           code === 'workdir-changeable' && host !== undefined ? [host] : [],

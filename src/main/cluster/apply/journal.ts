@@ -4,7 +4,7 @@ import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } fr
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import type { RaftyardError } from '../../../shared/errors.js';
-import type { PastRun } from '../../../shared/plan/facts.js';
+import type { RecordedRun } from '../../../shared/run/history.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
 import { msg, said } from '../../../shared/text/index.js';
 import { fileError } from '../../store/file-error.js';
@@ -81,14 +81,21 @@ export class Journal {
   }
 
   /** Writes the start or the end of a run; before a start, an overlong journal is shortened. */
-  run(run: PastRun): void {
+  run(run: RecordedRun): void {
     if (run.end === undefined) this.#shorten();
     this.#append({ type: 'run', run });
   }
 
-  /** Returns the runs from this computer, oldest first; each has one entry for its start and one for its end. */
-  runs(): readonly PastRun[] {
-    return parseRuns(this.#entries().flatMap(({ type, run }) => (type === 'run' ? [run] : [])));
+  /** Writes what a run has done so far. */
+  progress(run: RecordedRun): void {
+    this.#append({ type: 'run-progress', run });
+  }
+
+  /** Returns the runs from this computer, oldest first; a run has entries for its start, its progress and its end. */
+  runs(): readonly RecordedRun[] {
+    return parseRuns(
+      this.#entries().flatMap(({ type, run }) => (type === 'run' || type === 'run-progress' ? [run] : [])),
+    );
   }
 
   rehearsed(report: Rehearsal): void {

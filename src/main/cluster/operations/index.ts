@@ -9,9 +9,10 @@ import type { Alert } from '../../../shared/live/index.js';
 import type { LookupResult } from '../../../shared/live/lookup.js';
 import { checkHosts } from '../../../shared/plan/checks/index.js';
 import { type Drift, driftOf, needsName } from '../../../shared/plan/index.js';
+import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import type { History } from '../../../shared/run/history.js';
-import { msg } from '../../../shared/text/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { labelKind } from '../../../shared/values/index.js';
 import { Journal } from '../apply/journal.js';
@@ -26,8 +27,12 @@ import { ImageOperations } from './images.js';
 import type { Imported } from './import/index.js';
 import type { LookupOptions } from './lookup.js';
 import type { MaintenanceDone, MaintenanceWish } from './maintenance.js';
+import { AGENT_TITLES, ASKED, effectsOf, plannedOperation } from './naming.js';
+import { placeOf } from './node/container.js';
+import { type ContainerOperation, containerOperation } from './node/operation.js';
 import { Planner } from './planner.js';
 import { scrapeCredentials } from './prometheus.js';
+import { maintenanceTitle, OperationRecord, recordedRestore } from './recorded.js';
 import { SnapshotOperations } from './snapshots.js';
 import type { AskOptions, Caller, ChangeOptions, Looked, PlannedChange, RunOptions } from './types.js';
 import { UpgradeOperations } from './upgrades.js';
@@ -52,8 +57,11 @@ export class ClusterOperations {
     this.#planner = new Planner(caller, this.secrets, use);
     this.images = new ImageOperations(this.connections, use);
     this.upgrades = new UpgradeOperations(this, use);
-    this.snapshots = new SnapshotOperations(this.connections, this.secrets, use, (topology) =>
-      this.confirmProduction(topology),
+    this.snapshots = new SnapshotOperations(
+      this.connections,
+      this.secrets,
+      { ...use, restoreSnapshot: recordedRestore(use.restoreSnapshot) },
+      (topology) => this.confirmProduction(topology, [msg`This deletes a snapshot from its host.`]),
     );
   }
 
@@ -83,6 +91,11 @@ export class ClusterOperations {
     return await this.connections.use(topology, signal, (context) =>
       this.#planner.planned(topology, known, context, secrets, imageArchive),
     );
+  }
+
+  /** Returns the name under which a planned change is offered and recorded. */
+  operationOf(planned: PlannedChange): PlannedOperation {
+    return plannedOperation(planned);
   }
 
   /** Returns what differs from the document: the plan's own findings, by cause. @throws RaftyardError secrets-needed, cancelled */
@@ -115,7 +128,13 @@ export class ClusterOperations {
     // These secrets know the hosts inspected during planning.
     const secrets = agreed.toAgree ? await this.#planner.secretsFor(topology, change, true) : agreed.secrets;
     signal.throwIfAborted();
-    const given = { breakLock, why: change.kind, imageArchive, secrets: secrets ?? undefined };
+    const given = {
+      breakLock,
+      why: change.kind,
+      operation: ASKED[change.kind],
+      imageArchive,
+      secrets: secrets ?? undefined,
+    };
     const begin = async (plan: Plan): Promise<true> => {
       await this.#planner.complete(change, plan, secrets);
       await onBegin?.();
@@ -164,6 +183,7 @@ export class ClusterOperations {
         {
           breakLock,
           why: change.kind,
+          operation: ASKED[change.kind],
           imageArchive,
           secrets: secrets ?? undefined,
           plan: async (locked) => {
@@ -182,14 +202,19 @@ export class ClusterOperations {
     );
   }
 
-  /** Has the user type the name of a cluster with the label `production`. @throws RaftyardError cancelled; errors of the caller */
-  async confirmProduction({ name, label = '' }: Topology): Promise<void> {
-    if (labelKind(label) === 'production' && (await this.#caller.confirmName?.(name)) !== true)
+  /**
+   * Has the user type the name of a cluster with the label `production`.
+   * @param effects what is about to happen
+   * @throws RaftyardError cancelled; errors of the caller
+   */
+  async confirmProduction({ name, label = '' }: Topology, effects: readonly Message[]): Promise<void> {
+    if (labelKind(label) === 'production' && (await this.#caller.confirmName?.(name, effects)) !== true)
       throw new RaftyardError('cancelled', msg`nothing was changed`);
   }
 
-  async #confirmPlan({ topology, plan, toAgree }: PlannedChange): Promise<void> {
-    if (toAgree && needsName(plan)) await this.confirmProduction(topology);
+  async #confirmPlan(planned: PlannedChange): Promise<void> {
+    const { topology, plan, toAgree } = planned;
+    if (toAgree && needsName(plan)) await this.confirmProduction(topology, effectsOf(planned));
   }
 
   /** Returns the last run for this cluster from this computer if it was interrupted; else null. */
@@ -265,9 +290,32 @@ export class ClusterOperations {
     signal: AbortSignal,
   ): Promise<MaintenanceDone> {
     const secrets = await this.secrets.forAsking(topology);
-    return await this.connections.use(topology, signal, (context) =>
-      this.#use.setMaintenance(topology, wish, context, secrets),
-    );
+    return await this.connections.use(topology, signal, async (context) => {
+      const record = new OperationRecord(topology, context, 'maintenance', maintenanceTitle(wish));
+      const done = await this.#use.setMaintenance(topology, wish, context, secrets);
+      if (done.changed) await record.endOn('done', [placeOf(topology, wish.node).host.name]);
+      return done;
+    });
+  }
+
+  /** Starts, stops or restarts a node's agent: see {@link containerOperation}. */
+  async operateAgent(
+    topology: Topology,
+    node: string,
+    operation: ContainerOperation,
+    { signal, anyway }: { readonly signal: AbortSignal; readonly anyway: boolean },
+  ): Promise<void> {
+    const title = AGENT_TITLES[operation](node);
+    if (operation !== 'start') await this.confirmProduction(topology, [title]);
+    // With ACLs, the servers need a token to report whether one of them can be stopped.
+    const secrets = operation === 'start' ? null : await this.secrets.forAsking(topology).catch(() => null);
+    await this.connections.use(topology, signal, (context) => {
+      const record = new OperationRecord(topology, context, operation, title);
+      return containerOperation(topology, node, operation, reading(context, secrets), {
+        anyway,
+        onEnd: (result, connection) => record.endOnLocked(result, connection),
+      });
+    });
   }
 
   /** Returns the files that Prometheus needs for a secured cluster: see {@link scrapeCredentials}. */

@@ -4,6 +4,7 @@ import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
+import type { Message } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { SecretOptions } from '../secrets/access.js';
 import type { Change, KeptSecrets } from '../secrets/change.js';
@@ -12,8 +13,11 @@ import type { ProgressEvent } from '../types.js';
 
 export interface Caller extends ConnectionCaller {
   readonly secrets: SecretOptions;
-  /** Has the user type the name of a production cluster; returns whether it was right. Absent: such a cluster is not interrupted. */
-  readonly confirmName?: (name: string) => Promise<boolean>;
+  /**
+   * Says what is about to happen to a production cluster, and has the user type its name; returns whether it was right. Absent: such a
+   * cluster is not interrupted.
+   */
+  readonly confirmName?: (name: string, effects: readonly Message[]) => Promise<boolean>;
   /** Called when the preflight starts; returns a callback for its end. */
   readonly onLook?: (hosts: number) => () => void;
 }

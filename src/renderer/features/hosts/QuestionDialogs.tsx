@@ -29,7 +29,7 @@ export function QuestionDialogs() {
     return (
       <ProductionDialog
         key={question.id}
-        name={question.cluster}
+        question={question}
         onAnswer={(accept) => void answer(question.id, { accept })}
       />
     );
@@ -64,8 +64,14 @@ export function QuestionDialogs() {
   );
 }
 
-/** Has the name of a production cluster typed. */
-function ProductionDialog({ name, onAnswer }: { readonly name: string; onAnswer(accept: boolean): void }) {
+interface ProductionDialogProps {
+  readonly question: Extract<Question, { kind: 'production' }>;
+  onAnswer(accept: boolean): void;
+}
+
+/** Says what is about to happen to a production cluster, and has its name typed. */
+function ProductionDialog({ question: { cluster: name, effects }, onAnswer }: ProductionDialogProps) {
+  const say = useSay();
   const { t } = useTranslation(['hosts', 'plan']);
   const [typed, setTyped] = useState('');
   return (
@@ -81,7 +87,13 @@ function ProductionDialog({ name, onAnswer }: { readonly name: string; onAnswer(
           if (typed === name) onAnswer(true);
         }}
       >
-        <p className={styles.text}>{t('productionText')}</p>
+        <div data-testid="production-effects">
+          {effects.map(say).map((effect, index) => (
+            <p key={effect} className={styles.text}>
+              {index === 0 ? <strong>{effect}</strong> : effect}
+            </p>
+          ))}
+        </div>
         <TextInput
           data-autofocus
           label={t('plan:typeName', { name })}

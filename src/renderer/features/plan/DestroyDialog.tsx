@@ -25,7 +25,7 @@ export function DestroyDialog() {
   const go = (): void => {
     close();
     show('plan');
-    void useRun.getState().planDestroy(keepData);
+    void useRun.getState().planDestroy({ keepData });
   };
   return (
     <Modal

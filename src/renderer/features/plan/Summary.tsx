@@ -2,22 +2,25 @@ import { Button } from '@mantine/core';
 import { Ban, CircleCheck, TriangleAlert } from 'lucide-react';
 import { useTranslation } from 'react-i18next';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
-import type { Plan } from '../../../shared/plan/types.js';
+import type { PlanView } from '../../../shared/ipc/index.js';
 import { causesOf, GOES_ON, hostStates, NOT_BEGUN } from '../../../shared/run/causes.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
 import { changesIn, msg, named } from '../../../shared/text/index.js';
 import { durationText } from '../../../shared/values/index.js';
-import { runCommand } from '../../commands/commands.js';
+import { runDisplayedPlan } from '../../commands/plan-action.js';
 import { useSay } from '../../i18n/index.js';
-import { useRun } from '../../stores/run.js';
+import { useDocument } from '../../stores/document.js';
+import { canApply, isDestructive, useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { ErrorNote } from '../../ui/parts.js';
 import { OtherImageWays } from './Issues.js';
 import styles from './plan.module.css';
+import { resultKey } from './steps.js';
 
 /** Shows the result of a run: time to quorum, where everything runs and, on failure, what failed and how to continue. */
-export function Summary({ summary, plan }: { readonly summary: ApplySummary; readonly plan: Plan }) {
+export function Summary({ summary, view }: { readonly summary: ApplySummary; readonly view: PlanView }) {
   const { t } = useTranslation('plan');
+  const { plan } = view;
   const destroyed = plan.kind === 'destroy';
   const causes = causesOf(plan.steps, summary.failed);
   const say = useSay();
@@ -28,7 +31,7 @@ export function Summary({ summary, plan }: { readonly summary: ApplySummary; rea
     <section className={styles.summary} data-result={summary.result} data-testid="summary" aria-live="polite">
       <Icon size={22} aria-hidden className={styles.summaryIcon} />
       <div className={styles.issueBody}>
-        <h2>{t(destroyed && good ? 'result.destroyed' : `result.${summary.result}`)}</h2>
+        <h2>{t(`result.${resultKey(view, summary)}`, { name: plan.clusterName })}</h2>
         {Object.entries(summary.quorumMs ?? {}).map(([datacenter, ms]) => (
           <p key={datacenter} data-testid="time-to-quorum">
             {t('quorum', { datacenter, time: durationText(ms), leader: summary.leader?.[datacenter] ?? '–' })}
@@ -64,9 +67,9 @@ export function Summary({ summary, plan }: { readonly summary: ApplySummary; rea
               </Button>
             </>
           )}
-          {!good && !destroyed && (
+          {!good && (
             <Button onClick={() => void retry()} data-testid="retry">
-              {t('retryRest')}
+              {isDestructive(view) ? t('planAgain') : t('retryRest')}
             </Button>
           )}
         </div>
@@ -79,16 +82,17 @@ export function Summary({ summary, plan }: { readonly summary: ApplySummary; rea
 export function RunError({ error }: { readonly error: ErrorEnvelope }) {
   const { t } = useTranslation('plan');
   const run = useRun();
+  const text = useDocument((state) => state.text);
   if (error.code === 'cancelled') return <p className={styles.outdated}>{t('cancelled')}</p>;
   return (
     <ErrorNote error={error} testId="run-error">
       <div className={styles.buttons}>
-        {error.code === 'lock-held' ? (
-          <Button size="compact-sm" color="red" variant="light" onClick={() => void run.apply(true)}>
-            {t('breakLock')}
+        {error.code === 'lock-held' && canApply(run, text) ? (
+          <Button size="compact-sm" color="red" variant="light" onClick={() => void runDisplayedPlan(true)}>
+            {run.view?.operation === 'destroy' ? t('breakLockDestroy') : t('breakLock')}
           </Button>
         ) : (
-          <Button size="compact-sm" variant="default" onClick={() => runCommand('plan')}>
+          <Button size="compact-sm" variant="default" onClick={() => void run.planAgain()}>
             {t('planAgain')}
           </Button>
         )}

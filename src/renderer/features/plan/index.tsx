@@ -7,12 +7,13 @@ import { changesOn, isAsWanted, nothingPlanned, outlineOf, stoppers } from '../.
 import type { Plan } from '../../../shared/plan/types.js';
 import { durationText } from '../../../shared/values/index.js';
 import { runCommand } from '../../commands/commands.js';
+import { actionLabel } from '../../commands/plan-action.js';
 import { useUpgrade } from '../../commands/upgrade.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useNow } from '../../lib/now.js';
 import { useDocument } from '../../stores/document.js';
-import { canApply, isCurrent, unconfirmed, useRun } from '../../stores/run.js';
+import { canApply, isCurrent, isDestructive, isPending, unconfirmed, useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { EmptyState } from '../../ui/parts.js';
 import { RehearsalReport, TwinDialog } from '../../ui/Twin.js';
@@ -63,7 +64,11 @@ export function PlanPage() {
       {outdated && phase === 'idle' && (
         <Note>
           {t('outdated')}
-          <Button size="compact-sm" disabled={!valid} onClick={() => runCommand('plan')}>
+          <Button
+            size="compact-sm"
+            disabled={!valid}
+            onClick={() => (summary === null ? void run.planAgain() : runCommand('plan'))}
+          >
             {t('planAgain')}
           </Button>
         </Note>
@@ -71,7 +76,7 @@ export function PlanPage() {
       {error !== null && <RunError error={error} />}
       {upgrade !== null && <UpgradeSection upgrade={upgrade} />}
       {phase !== 'idle' && phase !== 'applying' && <Looking />}
-      {summary !== null && view !== null && <Summary summary={summary} plan={view.plan} />}
+      {summary !== null && view !== null && <Summary summary={summary} view={view} />}
       {view !== null && (
         <section aria-label={t('plan')}>
           <PlanHead />
@@ -194,10 +199,10 @@ function PlanHead() {
   const { view } = run;
   if (view === null) return null;
   const open = unconfirmed(run).length;
-  const destroy = view.plan.kind === 'destroy';
+  const waiting = !applying && run.summary === null;
   return (
     <div className={styles.planHead}>
-      <h2 className={styles.heading}>{destroy ? t('destroyPlan') : t('plan')}</h2>
+      <h2 className={styles.heading}>{t(`title.${view.operation}`)}</h2>
       <span className="muted" data-testid="plan-counts">
         {say(changesOn(view.plan))}
       </span>
@@ -213,15 +218,28 @@ function PlanHead() {
       {applying && run.startedAt !== null && (
         <span className={styles.time}>{durationText(now - run.startedAt)}</span>
       )}
-      {canApply(run, text) && view.rehearsable === true && <Rehearse plan={view.plan.id} />}
-      {canApply(run, text) && (
+      {waiting && open > 0 && canApply(run, text) && (
+        <span className="muted">{t('confirmFirst', { count: open })}</span>
+      )}
+      {waiting && (
         <Button
-          color={destroy ? 'red' : 'raft'}
-          disabled={open > 0}
+          variant="default"
+          disabled={run.phase !== 'idle'}
+          onClick={run.discard}
+          data-testid="discard-plan"
+        >
+          {t('discard')}
+        </Button>
+      )}
+      {canApply(run, text) && view.rehearsable === true && <Rehearse plan={view.plan.id} />}
+      {waiting && isPending(run) && (
+        <Button
+          color={isDestructive(view) ? 'red' : 'raft'}
+          disabled={open > 0 || !canApply(run, text)}
           onClick={() => runCommand('apply')}
           data-testid="apply-button"
         >
-          {open > 0 ? t('confirmFirst', { count: open }) : destroy ? t('destroy') : t('apply')}
+          {actionLabel(view, t)}
         </Button>
       )}
     </div>

@@ -1,6 +1,8 @@
 /** Groups the plan's steps into lanes, and computes progress and durations. */
+import type { PlanView } from '../../../shared/ipc/index.js';
 import type { UpgradeWay } from '../../../shared/plan/index.js';
 import type { Plan, Step } from '../../../shared/plan/types.js';
+import type { ApplySummary } from '../../../shared/run/types.js';
 import type { Upgrade } from '../../commands/upgrade.js';
 import type { StepRun } from '../../stores/run.js';
 
@@ -55,6 +57,17 @@ export function progressOf(steps: readonly Step[], runs: Runs): number {
     return run.state === 'running' ? (run.progress ?? 0.3) : 1;
   };
   return steps.reduce((sum, step) => sum + share(step), 0) / steps.length;
+}
+
+/** Returns the key of the headline of a run's result, which says what happened. */
+export function resultKey(
+  { operation, looked }: Pick<PlanView, 'operation' | 'looked'>,
+  { result, changed, quorumMs }: Pick<ApplySummary, 'result' | 'changed' | 'quorumMs'>,
+) {
+  if (result !== 'done') return result;
+  if (operation !== 'apply') return operation;
+  if (changed === 0) return 'unchanged';
+  return looked === 'absent' && quorumMs !== undefined ? 'created' : operation;
 }
 
 export interface UpgradePart {

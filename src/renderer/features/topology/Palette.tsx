@@ -8,8 +8,8 @@ import type { DraftHost } from '../../../shared/topology/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { matching } from '../../lib/search.js';
 import { useDocument } from '../../stores/document.js';
+import { useHostChecks } from '../../stores/host-problems.js';
 import { useLive } from '../../stores/live.js';
-import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { Dot, type Tone } from '../../ui/parts.js';
 import { addItem, goTo, nodeOnHost, placeHost } from './canvas/actions.js';
@@ -121,18 +121,18 @@ interface HostItemProps {
   onMenu(x: number, y: number): void;
 }
 
-function reached(checks: readonly HostCheck[] | null, name: string): HostReach | undefined {
-  const login = checks?.find(({ host, check }) => host === name && check === 'reachable');
+function reached(checks: readonly HostCheck[], name: string): HostReach | undefined {
+  const login = checks.find(({ host, check }) => host === name && check === 'reachable');
   return login === undefined ? undefined : login.severity === 'ok' ? 'reachable' : 'unreachable';
 }
 
 const TONE: Readonly<Record<HostReach, Tone>> = { reachable: 'good', unreachable: 'bad', noDocker: 'warn' };
 
-/** Renders a host of the inventory; its dot shows how it answers the live view, or else the last check or plan. */
+/** Renders a host of the inventory; its dot shows how it answers the live view, or else the last check, plan or connection test. */
 const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: HostItemProps) {
   const { t } = useTranslation('topology');
   const name = host.name ?? '';
-  const checked = useRun((state) => reached(state.checks, name));
+  const checked = useHostChecks((state) => reached(state.checks, name));
   const reach =
     useLive(({ watching, snapshot }) =>
       watching && snapshot !== null ? hostReach(snapshot, name, node) : undefined,

@@ -1,6 +1,5 @@
 export const hosts = {
   production: '“{{name}}” is in production',
-  productionText: 'What follows stops an agent, opens a port or destroys something.',
   position: 'question {{number}} of {{all}}',
   keyTitle: 'Do you know this key of {{host}}?',
   keyText:

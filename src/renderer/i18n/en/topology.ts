@@ -98,6 +98,7 @@ export const topology = {
       'file-remove': 'removing files…',
       pulling: 'pulling the image… {{percent}} %',
     },
+    checkFailed: 'host check failed',
     stepFailed: 'a step failed, see the plan',
     ghost: 'not in this topology',
     critical_one: '{{count}} check critical · {{version}}',

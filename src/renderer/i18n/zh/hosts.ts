@@ -1,6 +1,5 @@
 export const hosts = {
   production: '“{{name}}”是生产集群',
-  productionText: '接下来的操作会停止 agent、开放端口或销毁内容。',
   position: '第 {{number}} 个问题，共 {{all}} 个',
   keyTitle: '您认识 {{host}} 的这个密钥吗？',
   keyText:

@@ -96,6 +96,7 @@ export const topology = {
       'file-remove': '正在移除文件…',
       pulling: '正在拉取镜像… {{percent}} %',
     },
+    checkFailed: '主机检查未通过',
     stepFailed: '有步骤失败，见计划',
     ghost: '不在此拓扑中',
     critical_one: '{{count}} 项检查严重 · {{version}}',

@@ -1,7 +1,10 @@
 /** What is applied: only what was planned from this document, and agreed to. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { runDisplayedPlan } from '../../../../src/renderer/commands/plan-action.js';
 import { useDocument } from '../../../../src/renderer/stores/document.js';
-import { canApply, issueKey, useRun } from '../../../../src/renderer/stores/run.js';
+import { canApply, discardOutOfSight, issueKey, useRun } from '../../../../src/renderer/stores/run.js';
+import { useUi } from '../../../../src/renderer/stores/ui.js';
+import type { PlanOptionsInput } from '../../../../src/shared/ipc/index.js';
 import type { PlanIssue } from '../../../../src/shared/plan/types.js';
 import { msg } from '../../../../src/shared/text/index.js';
 
@@ -11,23 +14,49 @@ let asked: unknown[] = [];
 /** Issues of the next plan; null: it is cancelled. */
 let issues: readonly PlanIssue[] | null = [];
 
+/** Error code with which the next apply is refused. */
+let refusal: string | null = null;
+let stopDiscarding: () => void;
+
+function operationOf(options: PlanOptionsInput | undefined): string {
+  if (options === undefined) return 'destroy';
+  if (options.recover !== undefined) return 'recovery';
+  return options.resetAcl === true ? 'token-reset' : 'apply';
+}
+
 beforeEach(() => {
+  refusal = null;
+  useUi.setState({ view: 'plan', dialog: null });
+  stopDiscarding = discardOutOfSight();
   asked = [];
   issues = [];
-  const invoke = async (channel: string, request: { readonly options?: unknown }) => {
-    asked.push(channel === 'cluster:plan' ? request.options : 'applied');
+  const invoke = async (channel: string, request: { readonly options?: PlanOptionsInput }) => {
+    asked.push(channel === 'cluster:apply' ? 'applied' : (request.options ?? channel));
+    if (channel === 'cluster:apply' && refusal !== null)
+      return { ok: false, error: { code: refusal, message: refusal } };
     if (channel === 'cluster:apply')
       return { ok: true, value: { result: 'failed', changed: 0, skipped: 0, failed: [], hosts: {} } };
     if (channel === 'cluster:preflight') return { ok: true, value: { checks: [], facts: {} } };
     if (issues === null) return { ok: false, error: { code: 'cancelled', message: 'cancelled' } };
     const plan = { id: String(asked.length), kind: 'apply', issues, steps: [] };
-    return { ok: true, value: { plan, checks: [], changes: 1, applicable: true, looked: 'present' } };
+    return {
+      ok: true,
+      value: {
+        plan,
+        operation: operationOf(request.options),
+        checks: [],
+        changes: 1,
+        applicable: true,
+        looked: 'present',
+      },
+    };
   };
   vi.stubGlobal('window', { raftyard: { invoke } });
   useRun.getState().reset();
   useDocument.getState().open({ path: null, text: 'name: a', layout: {} });
 });
 afterEach(() => {
+  stopDiscarding();
   vi.unstubAllGlobals();
 });
 
@@ -80,4 +109,72 @@ it('applies nothing when the new plan is cancelled', async () => {
   issues = null;
   await retry();
   expect(asked).toEqual([{}, 'applied', {}]);
+});
+
+const DESTRUCTIVE = {
+  destroy: () => useRun.getState().planDestroy({ keepData: false }),
+  recovery: () => useRun.getState().plan({ recover: ['node2'] }),
+  'token reset': () => useRun.getState().plan({ resetAcl: true }),
+};
+
+it.each(Object.entries(DESTRUCTIVE))(
+  'discards a %s when the user leaves its page, even during planning',
+  async (_name, plan) => {
+    await plan();
+    expect(useRun.getState().view).not.toBeNull();
+    useUi.getState().show('topology');
+    useUi.getState().show('plan');
+    await runDisplayedPlan();
+    const planning = plan();
+    useUi.getState().show('logs');
+    await planning;
+    expect(useRun.getState()).toMatchObject({ view: null, options: {}, destroy: null });
+    expect(asked).not.toContain('applied');
+  },
+);
+
+it.each(Object.entries(DESTRUCTIVE))(
+  'shows a failed %s again without running it, and then plans an ordinary apply',
+  async (_name, plan) => {
+    await plan();
+    await runDisplayedPlan();
+    await useRun.getState().retry();
+    await useRun.getState().plan();
+    expect(asked).toEqual([asked[0], 'applied', asked[0], {}]);
+  },
+);
+
+it('keeps an ordinary plan on other pages, and runs it only on its own with no dialog open', async () => {
+  await useRun.getState().plan();
+  useUi.getState().show('topology');
+  await runDisplayedPlan();
+  useUi.setState({ view: 'plan', dialog: { kind: 'settings' } });
+  await runDisplayedPlan();
+  expect(asked).toEqual([{}]);
+  useUi.getState().closeDialog();
+  await runDisplayedPlan();
+  expect(asked).toEqual([{}, 'applied']);
+});
+
+it('does not run a plan that was discarded, or refused as outdated', async () => {
+  const { plan, discard, check } = useRun.getState();
+  await plan();
+  discard();
+  await runDisplayedPlan();
+  expect(asked).toEqual([{}]);
+  await plan();
+  refusal = 'plan-outdated';
+  await runDisplayedPlan();
+  await check();
+  expect(canApply(useRun.getState(), 'name: a')).toBe(false);
+  await plan();
+  expect(canApply(useRun.getState(), 'name: a')).toBe(true);
+});
+
+it('does not offer an applied destroy again when the next planning fails', async () => {
+  await DESTRUCTIVE.destroy();
+  await runDisplayedPlan();
+  issues = null;
+  await useRun.getState().plan();
+  expect(canApply(useRun.getState(), 'name: a')).toBe(false);
 });

@@ -18,6 +18,13 @@ import { ownContainer, placeOf } from './container.js';
 
 export type ContainerOperation = 'start' | 'stop' | 'restart';
 
+interface OperationOptions {
+  /** Stop a server even if the cluster needs it. */
+  readonly anyway?: boolean;
+  /** Called while the host is still locked, if the container was changed or that was attempted. */
+  readonly onEnd?: (result: 'done' | 'failed', connection: HostConnection) => Promise<void>;
+}
+
 const STOP_SECONDS = 20;
 /** Short, because a user is waiting, but longer than autopilot needs to detect that a server is back. */
 const SPARE_MS = 5_000;
@@ -102,7 +109,6 @@ async function spared(gate: GateContext, node: string): Promise<Spared> {
 /**
  * Starts, stops or restarts a node's container. A server is stopped only if the cluster does not need it; a restart ends when the agent is
  * back. When stopping, the agent has 20 seconds to exit.
- * @param options.anyway stop a server even if the cluster needs it
  * @returns whether anything changed: a running container is not started again
  * @throws RaftyardError lock-held (a run changes this host), blocked (the cluster needs the server), usage, conflict (the container is not
  * this cluster's), docker-failed, quorum-not-reached (the agent is not back), and connection errors
@@ -112,7 +118,7 @@ export async function containerOperation(
   node: string,
   operation: ContainerOperation,
   context: HostContext,
-  { anyway = false }: { readonly anyway?: boolean } = {},
+  { anyway = false, onEnd }: OperationOptions = {},
 ): Promise<{ readonly changed: boolean }> {
   const place = placeOf(topology, node);
   const host = place.host.name;
@@ -123,18 +129,26 @@ export async function containerOperation(
     const { container, info } = await ownContainer(connection, topology, place.node);
     const gate = gateOf(topology, connection, connectionOf, context.signal);
     const mustBeSpared = operation !== 'start' && info.State.Running && !anyway;
-    const operate = async (): Promise<{ readonly changed: boolean }> => {
-      const before = mustBeSpared ? await spared(gate, node) : { index: null };
-      stopIfAborted({ signal: context.signal, host });
+    const change = async (before: Spared): Promise<boolean> => {
       try {
         await OPERATE[operation](container);
       } catch (error) {
-        if (dockerStatus(error) === 304) return { changed: false };
+        if (dockerStatus(error) === 304) return false;
         throw dockerError(host, FAILED[operation](name), error);
       }
       if (operation === 'restart')
         await proveBack(gate, node, before, () => started(gate, container, name), BACK_MS);
-      return { changed: true };
+      return true;
+    };
+    const operate = async (): Promise<{ readonly changed: boolean }> => {
+      const before = mustBeSpared ? await spared(gate, node) : { index: null };
+      stopIfAborted({ signal: context.signal, host });
+      const changed = await change(before).catch(async (error: unknown) => {
+        await onEnd?.('failed', connection);
+        throw error;
+      });
+      if (changed) await onEnd?.('done', connection);
+      return { changed };
     };
     // Without quorum, an agent that is restarted waits for the others: they must not wait for it.
     return mustBeSpared

@@ -16,6 +16,7 @@ interface StatusLine {
     | `doing.${StepKind}`
     | 'doing.pulling'
     | 'stepFailed'
+    | 'checkFailed'
     | 'ghost'
     | 'unseen'
     | 'absent'
@@ -52,7 +53,7 @@ export function untoldLine(
 }
 
 /** Returns the last line of a card, the node's status, as a translation key and its values. */
-export function statusLine({ live, doing, role, ghost, presence }: CardData): StatusLine {
+export function statusLine({ live, doing, role, ghost, presence, checkFailed }: CardData): StatusLine {
   const values = {
     version: live?.version ?? '',
     percent: doing?.percent ?? 0,
@@ -66,6 +67,7 @@ export function statusLine({ live, doing, role, ghost, presence }: CardData): St
       : line('accent', `doing.${doing.kind}`);
   const gone = live === null || live.status !== 'alive';
   if (doing?.state === 'failed' && gone) return line('bad', 'stepFailed');
+  if (checkFailed === true && (live === null || live.status === 'none')) return line('bad', 'checkFailed');
   if (presence === 'absent' || live === null || live.status === 'none')
     return { ...untoldLine(presence, live), values };
   switch (live.status) {

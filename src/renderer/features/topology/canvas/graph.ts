@@ -48,6 +48,8 @@ export interface CardData {
   /** The step that is running on the node, or the last one that failed. */
   readonly doing: Activity | null;
   readonly errors: number;
+  /** Present if a check of the node's host failed. */
+  readonly checkFailed?: true;
   /** Number of services besides the agent: those in the document and those registered with the agent. */
   readonly services: number;
   /** The worst status of their checks; null if there is no live data. */
@@ -76,6 +78,8 @@ export interface View extends Look {
   readonly doing: readonly Activity[];
   /** Number of errors by path, e.g. `datacenters.0.nodes.1`. */
   readonly errors: Readonly<Record<string, number>>;
+  /** Names of the hosts with a failed check. */
+  readonly failedHosts?: readonly string[];
 }
 
 /** Returns the live data of an area; undefined if there is none. */
@@ -147,6 +151,7 @@ export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData
   const [host] = hostsNamed(view.hosts, draft.host);
   const [live] = membersNamed(liveOf(view, area)?.nodes, draft.name);
   const server = draft.role === 'server';
+  const checkFailed = view.failedHosts?.includes(draft.host ?? '') === true;
   return {
     kind: 'card',
     name: draft.name ?? '',
@@ -164,7 +169,8 @@ export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData
       view.doing.findLast((entry) =>
         entry.node === undefined ? entry.host === draft.host : entry.node === draft.name,
       ) ?? null,
-    errors: view.errors[draft.path.join('.')] ?? 0,
+    errors: (view.errors[draft.path.join('.')] ?? 0) + (checkFailed ? 1 : 0),
+    ...(checkFailed ? { checkFailed } : {}),
     ...servicesOf(view, area.draft.name, draft.name, draft.services),
   };
 }

@@ -4,6 +4,7 @@ import { applyNodeChanges, type NodeChange } from '@xyflow/react';
 import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { reuse } from '../../../../shared/live/index.js';
 import { useDocument } from '../../../stores/document.js';
+import { useFailedChecks } from '../../../stores/host-problems.js';
 import { useLive } from '../../../stores/live.js';
 import { useRun } from '../../../stores/run.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
@@ -39,9 +40,18 @@ export function useGraph(): Graph {
   const doing = useActivities();
   const areas = useMemo(() => arrange(model.draft, layout, collapsed), [model, layout, collapsed]);
   const errors = useMemo(() => errorsByNode(model.draft, model.findings), [model]);
+  const failed = useFailedChecks();
   const view: View = useMemo(
-    () => ({ bootstrap: model.draft.bootstrap, hosts: model.draft.hosts, snapshot, looked, doing, errors }),
-    [model, snapshot, looked, doing, errors],
+    () => ({
+      bootstrap: model.draft.bootstrap,
+      hosts: model.draft.hosts,
+      snapshot,
+      looked,
+      doing,
+      errors,
+      failedHosts: failed.map(({ host }) => host),
+    }),
+    [model, snapshot, looked, doing, errors, failed],
   );
   const drawn = useKept(useMemo(() => flowNodes(areas, view), [areas, view]));
   const nodes = useMemo(() => withSelection(drawn, selection), [drawn, selection]);

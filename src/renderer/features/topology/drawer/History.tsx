@@ -1,8 +1,8 @@
 import { Button } from '@mantine/core';
 import { useCallback, useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
-import type { PastRun } from '../../../../shared/plan/facts.js';
-import { endOf, type History as Runs, unreadNote } from '../../../../shared/run/history.js';
+import type { RecordedRun } from '../../../../shared/run/history.js';
+import { endOf, operationOf, type History as Runs, unreadNote } from '../../../../shared/run/history.js';
 import { changesIn } from '../../../../shared/text/index.js';
 import { durationText } from '../../../../shared/values/index.js';
 import { useSay } from '../../../i18n/index.js';
@@ -76,25 +76,27 @@ function Recorded() {
 
 const TONES = { done: 'good', partial: 'warn', failed: 'bad', cancelled: 'muted' } as const;
 
-function Row({ past }: { readonly past: PastRun }) {
+function Row({ past }: { readonly past: RecordedRun }) {
   const { t } = useTranslation('findings');
   const say = useSay();
-  const { at, who, kind, plan, image, what, titles = what, end } = past;
+  const { at, who, plan, image, what, titles = what, end } = past;
   const facts = [
     say(endOf(past)),
     ...(end === undefined
       ? []
-      : [say(changesIn(end.changed)), durationText(Date.parse(end.at) - Date.parse(at))]),
+      : [
+          ...(plan === '' ? [] : [say(changesIn(end.changed))]),
+          durationText(Date.parse(end.at) - Date.parse(at)),
+        ]),
     who,
-    t('history.plan', { id: plan.slice(0, 8) }),
-    image,
+    ...(plan === '' ? [] : [t('history.plan', { id: plan.slice(0, 8) }), image]),
   ];
   return (
     <li className={styles.event}>
       <When at={at} />
       <Dot tone={end === undefined ? 'warn' : TONES[end.result]} />
       <span className={styles.problemText}>
-        <strong>{t(`history.${kind}`)}</strong> {titles.map(say).join(' · ')}
+        <strong>{t(`history.operation.${operationOf(past)}`)}</strong> {titles.map(say).join(' · ')}
         <span className={styles.cause}>{facts.join(' · ')}</span>
       </span>
     </li>

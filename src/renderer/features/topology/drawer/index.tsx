@@ -3,10 +3,12 @@ import { ChevronDown, CircleAlert, FileText, LifeBuoy, Radio, TriangleAlert } fr
 import { lazy, Suspense } from 'react';
 import { Trans, useTranslation } from 'react-i18next';
 import type { LiveProblem } from '../../../../shared/live/index.js';
+import type { HostCheck } from '../../../../shared/plan/checks/index.js';
 import { causeOf, english, folded } from '../../../../shared/text/index.js';
 import type { Finding } from '../../../../shared/topology/index.js';
 import { useSay, useTime } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
+import { useFailedChecks } from '../../../stores/host-problems.js';
 import { useLive } from '../../../stores/live.js';
 import { useRun } from '../../../stores/run.js';
 import { type DrawerTab, useUi } from '../../../stores/ui.js';
@@ -31,6 +33,7 @@ export function Drawer() {
   const { drawer, openDrawer, toggleDrawer } = useUi();
   const problems = useDocument((state) => state.model.findings.length);
   const live = useLive((state) => state.snapshot?.problems.length ?? 0);
+  const failed = useFailedChecks().length;
   return (
     <Tabs
       value={drawer}
@@ -40,7 +43,7 @@ export function Drawer() {
     >
       <Tabs.List aria-label={t('drawer.tabs')}>
         <Tabs.Tab value="problems" data-testid="tab-problems">
-          {t('drawer.problems', { number: problems + live })}
+          {t('drawer.problems', { number: problems + live + failed })}
         </Tabs.Tab>
         <Tabs.Tab value="events" data-testid="tab-events">
           {common('drawer.events')}
@@ -81,17 +84,25 @@ export function Drawer() {
   );
 }
 
-/** Lists errors and risks: live ones from Consul, and findings in the document. */
+/** Lists errors and risks: live ones from Consul, failed host checks, and findings in the document. */
 function Problems() {
   const { t } = useTranslation('findings');
   const findings = useDocument((state) => state.model.findings);
   const live = useLive((state) => state.snapshot?.problems);
-  if (findings.length === 0 && (live === undefined || live.length === 0))
+  const failed = useFailedChecks();
+  if (findings.length + failed.length === 0 && (live === undefined || live.length === 0))
     return <EmptyState title={t('drawer.noProblems')} text={t('drawer.noProblemsText')} />;
   return (
     <ul className={styles.list} data-testid="problems">
       {folded(live ?? [], causeOf).map(([problem, ...others]) => (
         <LiveRow key={JSON.stringify(problem)} problem={problem} others={others} />
+      ))}
+      {folded(failed, causeOf).map(([check, ...others]) => (
+        <CheckRow
+          key={`${check.host}/${check.check}/${english(check.message)}`}
+          check={check}
+          others={others}
+        />
       ))}
       {inOrder(findings).map((finding) => (
         <FindingRow
@@ -129,6 +140,32 @@ function FindingRow({ finding }: { readonly finding: Finding }) {
           <FileText size={13} aria-hidden /> {t('drawer.line', { line })}
         </button>
       )}
+    </li>
+  );
+}
+
+/** Shows a failed host check; leads to the host's form. */
+function CheckRow({ check, others }: { readonly check: HostCheck; readonly others: readonly HostCheck[] }) {
+  const { t } = useTranslation(['findings', 'plan']);
+  const say = useSay();
+  const { host, message, hint } = check;
+  const index = useDocument((state) => state.shown.draft.hosts.findIndex(({ name }) => name === host));
+  return (
+    <li className={styles.problem} data-severity="error" data-testid={`check-${host}-${check.check}`}>
+      <button
+        type="button"
+        className={styles.problemMain}
+        onClick={() => useUi.getState().goToField(['hosts', index])}
+        title={t('drawer.goTo')}
+      >
+        <CircleAlert size={15} className={styles.problemIcon} aria-label={t('severity.error')} role="img" />
+        <span className={styles.problemText}>
+          {say(message)}
+          {hint === undefined ? null : <span className={styles.cause}>{say(hint)}</span>}
+        </span>
+        <span className={styles.place}>{`${host} · ${t(`plan:check.${check.check}`)}`}</span>
+      </button>
+      <Alike others={others} />
     </li>
   );
 }

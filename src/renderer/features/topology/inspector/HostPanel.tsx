@@ -7,6 +7,7 @@ import { isIpAddress } from '../../../../shared/values/index.js';
 import { runCommand } from '../../../commands/commands.js';
 import { useDocument } from '../../../stores/document.js';
 import { rename, write } from './edit.js';
+import { FailedChecks } from './FailedChecks.js';
 import { asList, fieldKey, isFreeName } from './fields.js';
 import { NumberField, SwitchField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
@@ -54,6 +55,7 @@ export function HostPanel({ index }: { readonly index: number }) {
       <p className={styles.note}>
         {node === undefined ? t('host.free') : t('host.runs', { node: node.name ?? '' })}
       </p>
+      <FailedChecks host={name} />
       <HostName index={index} />
       <TextField path={own('address')} label={t('host.address')} help={t('host.addressHelp')} mono />
       <TextField

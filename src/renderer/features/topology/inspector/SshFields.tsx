@@ -9,6 +9,7 @@ import type { DocumentPath } from '../../../../shared/topology/index.js';
 import { writtenAt } from '../../../../shared/topology/index.js';
 import { testFacts, testHost } from '../../../lib/login.js';
 import { useDocument } from '../../../stores/document.js';
+import { noteHostTest } from '../../../stores/host-problems.js';
 import { ChooseKeyFile, ErrorNote } from '../../../ui/parts.js';
 import { useDraft, write } from './edit.js';
 import {
@@ -159,12 +160,13 @@ export function TestConnection({ index }: { readonly index: number }) {
     if (host === undefined) return;
     setTesting(true);
     setResult(null);
-    setResult(
-      await testHost(
-        host,
-        hosts.flatMap((entry) => hostInputOf(entry) ?? []),
-      ),
+    const { key } = useDocument.getState();
+    const tested = await testHost(
+      host,
+      hosts.flatMap((entry) => hostInputOf(entry) ?? []),
     );
+    setResult(tested);
+    if (useDocument.getState().key === key) noteHostTest(tested);
     setTesting(false);
   };
   return (

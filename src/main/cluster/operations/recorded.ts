@@ -1,0 +1,130 @@
+/** Records operations that have no plan in the history: restores, maintenance mode, and starting or stopping an agent. */
+import { randomUUID } from 'node:crypto';
+import { statePath } from '../../../shared/plan/index.js';
+import type { Operation } from '../../../shared/plan/operation.js';
+import type { RecordedRun } from '../../../shared/run/history.js';
+import { recordedTitles } from '../../../shared/run/history.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { HostConnection } from '../../host/types.js';
+import { withHost } from '../../host/with-host.js';
+import { Journal } from '../apply/journal.js';
+import { locked } from '../apply/lock.js';
+import { placesOf } from '../sessions/servers.js';
+import { recordRun } from '../state-file.js';
+import type { UseCaseContext } from '../types.js';
+import type { MaintenanceWish } from './maintenance.js';
+import type { restoreSnapshot } from './restore.js';
+
+/** A host that does not answer within this time is left without the record. */
+const CONNECT_MS = 5_000;
+
+type Result = 'done' | 'failed';
+
+/** The record of one operation. Writing it never fails the operation: a host that cannot be written to is left out. */
+export class OperationRecord {
+  readonly #topology: Topology;
+  readonly #context: UseCaseContext;
+  readonly #journal: Journal;
+  readonly #run: RecordedRun;
+
+  /** Notes the time; nothing is written yet. */
+  constructor(topology: Topology, context: UseCaseContext, operation: Operation, title: Message) {
+    this.#topology = topology;
+    this.#context = context;
+    this.#journal = new Journal(context.journalDir, topology.id);
+    this.#run = {
+      run: randomUUID(),
+      at: new Date().toISOString(),
+      who: context.holder,
+      kind: 'apply',
+      operation,
+      plan: '',
+      image: topology.image,
+      ...recordedTitles([title]),
+      agents: 0,
+    };
+  }
+
+  /** Writes the start to the journal, where it remains if the process is killed. */
+  begin(): void {
+    this.#journal.run(this.#run);
+  }
+
+  /** Writes the result to the journal and to a host whose lock the caller holds. */
+  async endOnLocked(result: Result, connection: HostConnection): Promise<void> {
+    await this.#write(connection, this.#end(result)).catch(() => undefined);
+  }
+
+  /** Writes the result to the journal and to these hosts, each under its lock. */
+  async endOn(result: Result, names: readonly string[]): Promise<void> {
+    const run = this.#end(result);
+    const { hosts, id } = this.#topology;
+    // Not the operation's signal: what was done is recorded even after a cancellation.
+    const context = { connector: this.#context.connector, signal: AbortSignal.timeout(CONNECT_MS) };
+    await Promise.allSettled(
+      hosts
+        .filter(({ name }) => names.includes(name))
+        .map((host) =>
+          withHost(host, context, (connection) =>
+            locked(connection, id, 'history', () => this.#write(connection, run)),
+          ),
+        ),
+    );
+  }
+
+  #end(result: Result): RecordedRun {
+    const changed = result === 'done' ? 1 : 0;
+    const run = { ...this.#run, end: { at: new Date().toISOString(), result, changed } };
+    this.#journal.run(run);
+    return run;
+  }
+
+  #write(connection: HostConnection, run: RecordedRun): Promise<void> {
+    return recordRun(Promise.resolve(connection), statePath(this.#topology.workdir), run);
+  }
+}
+
+/** Describes a change of maintenance mode. The reason is left out: it is free text, and the state file is readable by all users. */
+export function maintenanceTitle({ node, service, on }: MaintenanceWish): Message {
+  if (service === undefined)
+    return on ? msg`Enable maintenance mode on ${node}` : msg`Disable maintenance mode on ${node}`;
+  return on
+    ? msg`Enable maintenance mode for ${service} on ${node}`
+    : msg`Disable maintenance mode for ${service} on ${node}`;
+}
+
+/** Returns a restore that is recorded on the datacenter's servers once the snapshot is being sent; until then nothing has changed. */
+export function recordedRestore(restore: typeof restoreSnapshot): typeof restoreSnapshot {
+  return async (topology, planned, context, secrets, options) => {
+    const { datacenter, record: saved } = planned;
+    const title =
+      saved === null
+        ? msg`Restore a snapshot into ${datacenter}`
+        : msg`Restore the snapshot of ${saved.takenAt} into ${datacenter}`;
+    const record = new OperationRecord(topology, context, 'restore', title);
+    const servers = placesOf(topology).filter(
+      (one) => one.datacenter === datacenter && one.role === 'server',
+    );
+    let sent = false;
+    let result: Result = 'failed';
+    try {
+      const restored = await restore(topology, planned, context, secrets, {
+        ...options,
+        onSend: (before) => {
+          sent = true;
+          record.begin();
+          options.onSend?.(before);
+        },
+      });
+      result = 'done';
+      return restored;
+    } finally {
+      if (sent)
+        await record.endOn(
+          result,
+          servers.map(({ host }) => host),
+        );
+    }
+  };
+}

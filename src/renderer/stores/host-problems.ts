@@ -1,0 +1,81 @@
+/** Host checks that failed, kept until a later check, plan or connection test shows that the host is fine. */
+import { useMemo } from 'react';
+import { create } from 'zustand';
+import type { HostTest } from '../../shared/ipc/index.js';
+import { hostReach, type LiveSnapshot } from '../../shared/live/index.js';
+import type { HostCheck } from '../../shared/plan/checks/index.js';
+import { msg } from '../../shared/text/index.js';
+import { useDocument } from './document.js';
+import { useLive } from './live.js';
+import { useRun } from './run.js';
+
+/** The latest results for each host: those of the last check or plan, updated by connection tests. */
+export const useHostChecks = create<{ readonly checks: readonly HostCheck[] }>(() => ({ checks: [] }));
+
+const isLogin = ({ check }: HostCheck): boolean => check === 'reachable';
+
+/** Replaces what was known of a host's login with the result of a connection test. Its other checks are not tested, and stay. */
+export function noteHostTest({ host, error }: HostTest): void {
+  if (error?.code === 'cancelled') return;
+  const login: HostCheck =
+    error === undefined
+      ? { host, check: 'reachable', severity: 'ok', message: msg`The connection test passed` }
+      : {
+          host,
+          check: 'reachable',
+          severity: 'blocker',
+          message: msg`${error.message}`,
+          ...(error.hint === undefined ? {} : { hint: msg`${error.hint}` }),
+        };
+  useHostChecks.setState(({ checks }) => ({
+    checks: [...checks.filter((one) => one.host !== host || !isLogin(one)), login],
+  }));
+}
+
+/** Keeps the results current. Returns a function that ends this. */
+export function followHostChecks(): () => void {
+  const stops = [
+    useRun.subscribe(({ checks, summary }, before) => {
+      if (checks !== before.checks && checks !== null) useHostChecks.setState({ checks });
+      // A run that succeeded has dealt with what was in its way, for example by adopting a container.
+      if (summary !== before.summary && summary?.result === 'done')
+        useHostChecks.setState((state) => ({ checks: state.checks.filter(isLogin) }));
+    }),
+    useDocument.subscribe(({ key }, before) => {
+      if (key !== before.key) useHostChecks.setState({ checks: [] });
+    }),
+  ];
+  return () => {
+    for (const stop of stops) stop();
+  };
+}
+
+/**
+ * Returns the failed checks of hosts that are still in the document.
+ * @param live a watched cluster, which has newer information on whether a host and its Docker answer
+ */
+export function failedChecks(
+  checks: readonly HostCheck[],
+  { hosts, datacenters }: ReturnType<typeof useDocument.getState>['shown']['draft'],
+  live: LiveSnapshot | null,
+): readonly HostCheck[] {
+  const isWatched = (host: string): boolean => {
+    const node = datacenters.flatMap(({ nodes }) => nodes).find((one) => one.host === host);
+    return live !== null && hostReach(live, host, node?.name) !== undefined;
+  };
+  return checks.filter(
+    (one) =>
+      one.severity === 'blocker' &&
+      hosts.some(({ name }) => name === one.host) &&
+      !((isLogin(one) || one.check === 'docker') && isWatched(one.host)),
+  );
+}
+
+/** Returns the failed checks of the open document's hosts. */
+export function useFailedChecks(): readonly HostCheck[] {
+  const checks = useHostChecks((state) => state.checks);
+  const draft = useDocument((state) => state.shown.draft);
+  const any = useMemo(() => checks.some(({ severity }) => severity === 'blocker'), [checks]);
+  const live = useLive(({ watching, snapshot }) => (any && watching ? snapshot : null));
+  return useMemo(() => failedChecks(checks, draft, live), [checks, draft, live]);
+}

@@ -1,0 +1,12 @@
+/** The names under which changes to a cluster are offered, confirmed and recorded. Pure. */
+
+/** Operations that run a plan. */
+const PLANNED = ['apply', 'destroy', 'recovery', 'upgrade', 'images', 'key-rotation', 'token-reset'] as const;
+
+/** Operations on a single agent. */
+export const ON_AGENT = ['start', 'stop', 'restart', 'maintenance'] as const;
+
+export const OPERATIONS = [...PLANNED, 'restore', ...ON_AGENT] as const;
+
+export type PlannedOperation = (typeof PLANNED)[number];
+export type Operation = (typeof OPERATIONS)[number];

@@ -1,0 +1,53 @@
+/** A plan runs only from the page that shows it, and the window reports what happened. */
+import { beforeEach, expect } from 'vitest';
+import { setField } from '../../src/shared/topology/index.js';
+import { afterEarlierTests } from '../integration/steps.js';
+import { rangeDocument, rootScript } from '../integration/support.js';
+import { appOnRange } from './fixture.js';
+
+const it = appOnRange(() => ({
+  change: (text) => setField(setField(text, ['name'], 'shop'), ['hosts', 1, 'ssh', 'user'], 'nobody-here'),
+}));
+beforeEach(afterEarlierTests);
+
+it('shows a failed host check until a connection test passes', async ({ page, main }) => {
+  await page.getByTestId('check-hosts').click();
+  await page.getByTestId('checks').waitFor({ timeout: 60_000 });
+  await main.show('Topology');
+  await page.getByText('host check failed').waitFor();
+  const problem = page.getByTestId('check-docker02-reachable');
+  await problem.getByRole('button').click();
+  await page.getByTestId('failed-check').waitFor();
+  await page.getByLabel('User', { exact: true }).fill('root');
+  await page.keyboard.press('Tab');
+  await page.getByTestId('test-connection').click();
+  await page.getByTestId('host-test-ok').waitFor({ timeout: 60_000 });
+  expect(
+    await problem.or(page.getByTestId('failed-check')).or(page.getByText('host check failed')).count(),
+  ).toBe(0);
+});
+
+it('runs a plan only from its page', async ({ app, page, main, plan }) => {
+  await plan.make();
+  await plan.confirmAll();
+  expect(await plan.applyButton.textContent()).toMatch(/^Apply \d+ changes$/);
+  await main.show('Topology');
+  await app.menu('apply');
+  await page.getByTestId('review-plan').click();
+  expect(await plan.apply()).toBe('done');
+  await page.getByRole('heading', { name: 'The cluster is up' }).waitFor();
+});
+
+it('discards a destroy when its page is left', async ({ app, page, main, plan }) => {
+  await app.menu('destroy');
+  await page.getByLabel('Type “shop”').fill('shop');
+  await page.getByTestId('plan-destroy').click();
+  await plan.applyButton.filter({ hasText: 'Destroy shop' }).waitFor({ timeout: 60_000 });
+  await plan.confirmAll();
+  await main.show('Topology');
+  await app.menu('apply');
+  await main.show('Plan');
+  await app.menu('apply');
+  expect(await plan.counts.count()).toBe(0);
+  expect(await rootScript(await rangeDocument(), 'docker01', 'docker ps -q')).toMatch(/^\w{12}$/);
+});

@@ -1,0 +1,114 @@
+/** The history and the summary of a run say what happened, not what was planned. */
+import { expect, it } from 'vitest';
+import { Journal } from '../../../src/main/cluster/apply/journal.js';
+import { leadersAfter } from '../../../src/main/cluster/apply/leaders.js';
+import { operationOfPlan, RunRecord } from '../../../src/main/cluster/apply/run-record.js';
+import { recordedRestore } from '../../../src/main/cluster/operations/recorded.js';
+import { placesOf } from '../../../src/main/cluster/sessions/servers.js';
+import { parseRuns } from '../../../src/main/cluster/state-file.js';
+import type { UseCaseContext } from '../../../src/main/cluster/types.js';
+import { planApply } from '../../../src/shared/plan/index.js';
+import type { Step } from '../../../src/shared/plan/types.js';
+import { mergedRuns, operationOf, type RecordedRun, withRun } from '../../../src/shared/run/history.js';
+import type { PlannedRestore, Restored, SavedSnapshot } from '../../../src/shared/snapshots/index.js';
+import { english, msg } from '../../../src/shared/text/index.js';
+import { temporaryFolder } from '../../temporary.js';
+import { bareFacts, threeServers } from '../plan/fixture.js';
+
+const topology = threeServers();
+const plan = planApply(topology, bareFacts(topology));
+const starts = plan.steps.filter(({ action }) => action.kind === 'container-run');
+const released = {
+  run: '1',
+  at: '1',
+  who: 'ann@laptop',
+  kind: 'apply',
+  plan: 'p',
+  image: 'consul',
+  what: [],
+} as const;
+
+it('lists only completed steps, also for a run that is killed', () => {
+  const journal = new Journal(temporaryFolder('raftyard-journal-'), topology.id);
+  const record = new RunRecord(plan, { who: 'ann', image: topology.image, operation: 'recovery' }, journal);
+  expect(mergedRuns([journal.runs()])).toMatchObject([{ what: [], agents: 0 }]);
+  const last = starts.slice(-1);
+  for (const { id } of last) record.completed(id);
+  const done = {
+    kind: 'apply',
+    operation: 'recovery',
+    what: last.map(({ title }) => english(title)),
+    agents: 1,
+  };
+  expect(mergedRuns([journal.runs()])).toMatchObject([done]);
+  record.end({ result: 'partial', changed: 1, skipped: 0, failed: [], hosts: {} });
+  expect(mergedRuns([journal.runs()])).toMatchObject([{ ...done, end: { result: 'partial' } }]);
+});
+
+it('calls an apply that changes the version of Consul an upgrade', () => {
+  const issues = [{ severity: 'note', code: 'upgrade', message: msg`done` }] as const;
+  expect([operationOfPlan(plan), operationOfPlan({ ...plan, issues })]).toEqual(['apply', 'upgrade']);
+});
+
+it('reads records of earlier and later versions, and prefers the copy that names its operation', () => {
+  const runs = parseRuns([released, { ...released, kind: 'destroy' }, { ...released, operation: 'unknown' }]);
+  expect(runs.map(operationOf)).toEqual(['apply', 'destroy', 'apply']);
+  expect(runs[0]).toStrictEqual(released);
+  expect(mergedRuns([[{ ...released, operation: 'restore' }], [released]]).map(operationOf)).toEqual([
+    'restore',
+  ]);
+});
+
+it('keeps an apply on a host however often maintenance mode is changed', () => {
+  let runs: readonly RecordedRun[] = [released];
+  for (let n = 0; n < 50; n += 1)
+    runs = withRun(runs, { ...released, run: `m${n}`, operation: 'maintenance' });
+  expect([runs[0], runs.length, runs.at(-1)?.run]).toEqual([released, 16, 'm49']);
+});
+
+it.each([
+  { sends: true, fails: false, recorded: [['restore', 'done']] },
+  { sends: true, fails: true, recorded: [['restore', 'failed']] },
+  { sends: false, fails: true, recorded: [] },
+])(
+  'records a restore once it is sent, even if no host takes the record: %j',
+  async ({ sends, fails, recorded }) => {
+    const context: UseCaseContext = {
+      journalDir: temporaryFolder('raftyard-journal-'),
+      holder: 'ann',
+      connector: { connect: () => Promise.reject(new Error('host is down')), close: async () => undefined },
+    };
+    const restore = recordedRestore(async (_topology, _planned, _context, _secrets, { onSend }) => {
+      if (sends) onSend?.({} as SavedSnapshot);
+      if (fails) throw new Error('refused');
+      return {} as Restored;
+    });
+    const planned = { datacenter: 'dc1', record: null } as PlannedRestore;
+    const [outcome] = await Promise.allSettled([
+      restore(topology, planned, context, undefined, { onPart: () => undefined }),
+    ]);
+    expect(outcome.status).toBe(fails ? 'rejected' : 'fulfilled');
+    const runs = mergedRuns([new Journal(context.journalDir, topology.id).runs()]);
+    expect(runs.map(({ operation, end }) => [operation, end?.result])).toEqual(recorded);
+  },
+);
+
+it('gives the time to quorum only after a bootstrap, and never a leader that has left', async () => {
+  const clock = {
+    quorum: new Map([['dc1', { at: 3000, leader: 'node1' }]]),
+    firstCreate: new Map([['dc1', 1000]]),
+    away: new Map(),
+  };
+  const after = (steps: readonly Step[], now?: string) =>
+    leadersAfter(steps, placesOf(topology), clock, async () => now);
+  expect(await after(plan.steps)).toEqual({ leader: { dc1: 'node1' }, quorumMs: { dc1: 2000 } });
+  expect(await after(starts.slice(1))).toEqual({ leader: { dc1: 'node1' } });
+  const leaves = starts.map(
+    (step): Step => ({
+      ...step,
+      action: { kind: 'leave', datacenter: 'dc1', member: 'old', address: '192.0.2.9', server: true },
+    }),
+  );
+  expect(await after([...starts, ...leaves], 'node2')).toEqual({ leader: { dc1: 'node2' } });
+  expect(await after(leaves)).toEqual({});
+});
