@@ -149,6 +149,14 @@ describe('drift', () => {
   });
 });
 
+it('plan --detailed-exitcode does not exit with 0 while a host is unreachable', async () => {
+  const error = new RaftyardError('host-unreachable', msg`gone`).toEnvelope();
+  const services = cluster({ facts: { ...done, docker03: { host: 'docker03', reachable: false, error } } });
+  const exitOf = async (...more: string[]) =>
+    (await raftyard(['plan', document, ...more], fakeIo(), services)).code;
+  expect([await exitOf(), await exitOf('--detailed-exitcode')]).toEqual([0, 1]);
+});
+
 describe('history', () => {
   it('prints a line for each run, and says which hosts it lacks', async () => {
     const run = {
