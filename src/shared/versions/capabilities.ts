@@ -13,10 +13,16 @@ const BY_ID: ReadonlyMap<string, Capability> = new Map(
 export const capability = (kind: CapabilityKind, name: string): Capability | undefined =>
   BY_ID.get(idOf(kind, name));
 
-function within({ since, until, unknown }: Capability, version: string | undefined): boolean {
+/** Returns whether a version is that patch, or a later one of the same release line. */
+const hasPatch = (version: string | undefined, patch: string): boolean =>
+  reaches(version, patch) === true && reaches(patch.replace(/\.\d+$/, ''), version ?? '') === true;
+
+function within({ since, backports = [], until, unknown }: Capability, version: string | undefined): boolean {
   if (parseVersion(version ?? '') === undefined) return unknown ?? until === undefined;
   return (
-    (since === undefined || reaches(version, since) === true) &&
+    (since === undefined ||
+      reaches(version, since) === true ||
+      backports.some((patch) => hasPatch(version, patch))) &&
     (until === undefined || reaches(version, until) === false)
   );
 }

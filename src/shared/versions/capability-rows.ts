@@ -15,6 +15,8 @@ export interface Capability {
   readonly name: string;
   /** First version that has it; absent: available since 0.5.2 or earlier. */
   readonly since?: string;
+  /** First patches of earlier release lines that have it too. */
+  readonly backports?: readonly string[];
   /** First version without it: the agent does not start with it, or answers 404. */
   readonly until?: string;
   /** Still accepted, with a warning in the log; `instead` is the replacement. */
@@ -29,6 +31,9 @@ export interface Capability {
 
 const rows = (kind: CapabilityKind, since: string | undefined, names: string): Capability[] =>
   names.split(' ').map((name) => ({ kind, name, ...(since === undefined ? {} : { since }) }));
+
+/** Script checks from local configuration files only: GH-4711 in Consul's changelog. */
+const LOCAL_SCRIPT_CHECKS = { since: '1.3.0', backports: ['0.9.4', '1.0.8', '1.1.1', '1.2.4'] };
 
 /** Agent options. https://developer.hashicorp.com/consul/commands/agent */
 const FLAGS: readonly Capability[] = [
@@ -58,13 +63,14 @@ const FLAGS: readonly Capability[] = [
   ...rows('flag', '0.8.2', 'disable-keyring-file'),
   ...rows('flag', '0.9.0', 'enable-script-checks'),
   ...rows('flag', '1.0.0', 'hcl config-format'),
-  ...rows('flag', '1.0.4', 'enable-local-script-checks'),
-  ...rows('flag', '1.2.0', 'server-port allow-write-http-from'),
-  ...rows('flag', '1.3.0', 'grpc-port https-port serf-lan-port serf-wan-port'),
+  ...rows('flag', '1.2.2', 'server-port serf-lan-port serf-wan-port'),
+  { kind: 'flag', name: 'enable-local-script-checks', ...LOCAL_SCRIPT_CHECKS },
+  ...rows('flag', '1.3.0', 'grpc-port'),
   ...rows('flag', '1.4.0', 'log-file log-rotate-bytes log-rotate-duration'),
+  ...rows('flag', '1.4.1', 'allow-write-http-from'),
   ...rows('flag', '1.5.2', 'alt-domain'),
   ...rows('flag', '1.5.3', 'log-rotate-max-files'),
-  ...rows('flag', '1.7.0', 'log-json'),
+  ...rows('flag', '1.7.0', 'https-port log-json'),
   ...rows('flag', '1.8.0', 'primary-gateway'),
   ...rows('flag', '1.9.0', 'read-replica'),
   ...rows('flag', '1.12.0', 'auto-reload-config'),
@@ -89,14 +95,14 @@ const KEYS: readonly Capability[] = [
     (kind): Capability => ({
       kind: 'key',
       name: `services.checks.${kind}`,
-      since: '1.0.4',
+      ...LOCAL_SCRIPT_CHECKS,
       note: 'before it, only together with checks that the HTTP API registers',
     }),
   ),
   // Consul's changelog of 1.1.0, GH-4014.
   ...rows('key', '1.1.0', 'telemetry.prometheus_retention_time'),
   ...rows('key', '1.4.0', 'acl'),
-  ...rows('key', '1.5.0', 'auto_encrypt'),
+  ...rows('key', '1.5.2', 'auto_encrypt'),
   // https://github.com/hashicorp/consul/pull/6654, which was backported to 1.6.
   { kind: 'key', name: 'autopilot.min_quorum', since: '1.6.2', note: 'the API’s MinQuorum' },
   ...rows('key', '1.9.0', 'ui_config read_replica'),

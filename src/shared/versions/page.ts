@@ -17,8 +17,9 @@ const TITLES: Readonly<Record<CapabilityKind, string>> = {
 const cell = (text: string): string => text.replaceAll('|', '\\|');
 const row = (cells: readonly string[]): string => `| ${cells.map(cell).join(' | ')} |`;
 
-function remarks({ deprecated, only, unknown, note }: Capability): string {
+function remarks({ backports, deprecated, only, unknown, note }: Capability): string {
   return [
+    backports === undefined ? '' : `backported to ${backports.join(', ')}`,
     deprecated === undefined ? '' : `from ${deprecated.since} on \`${deprecated.instead}\` instead`,
     only === undefined ? '' : `from ${only.since} on only ${only.values.join(', ')}`,
     note ?? '',

@@ -37,7 +37,7 @@ export const RELEASES: readonly Release[] = [
   { line: '1.12', patch: '1.12.9', ended: true },
   { line: '1.13', patch: '1.13.9', ended: true },
   { line: '1.14', patch: '1.14.11', ended: true },
-  { line: '1.15', patch: '1.15.11', ended: true },
+  { line: '1.15', patch: '1.15.10', enterprise: '1.15.11', ended: true },
   { line: '1.16', patch: '1.16.6', ended: true },
   { line: '1.17', patch: '1.17.3', ended: true },
   { line: '1.18', patch: '1.18.2', ended: true },
@@ -68,6 +68,7 @@ export interface Fault {
 }
 
 export const FAULTS: readonly Fault[] = [
+  { from: '1.6.0', to: '1.6.0', reason: msg`clients that use auto-encrypt do not start` },
   {
     from: '1.10.0',
     to: '1.10.4',

@@ -159,3 +159,16 @@ describe('the table of capabilities', () => {
     expect(portsOf({ family: 'hashicorp', version: '0.7.5' }).map(({ port }) => port)).toContain(8400);
   });
 });
+
+it.each([
+  ['key', 'auto_encrypt', ['1.5.1'], ['1.5.2']],
+  ['flag', 'https-port', ['1.6.10'], ['1.7.0']],
+  ['flag', 'allow-write-http-from', ['1.4.0'], ['1.4.1']],
+  ['flag', 'server-port', ['1.2.1'], ['1.2.2']],
+  ['key', 'services.checks.script', ['1.0.7', '1.1.0', '1.2.3'], ['0.9.4', '1.0.8', '1.1.1', '1.2', '1.3.0']],
+] as const)(
+  'the %s %s begins where the changelog says, with its backports',
+  (kind, name, without, having) => {
+    expect([...without, ...having].filter((version) => has(version, kind, name))).toEqual(having);
+  },
+);
