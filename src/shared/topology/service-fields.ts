@@ -92,21 +92,40 @@ export const duration: Rule = (v) => {
 
 const META_KEY = /^[a-zA-Z0-9_-]{1,128}$/;
 const MOST_META = 64;
+/** Consul's documentation and error message say characters, but it counts bytes. */
+const META_VALUE_BYTES = 512;
+
+/** A value of service or node metadata. */
+export const metaValue: Rule = (v) => {
+  const bytes = new TextEncoder().encode(v).length;
+  return bytes <= META_VALUE_BYTES
+    ? undefined
+    : problem(
+        'too-long',
+        msg`must not be longer than ${META_VALUE_BYTES} bytes in UTF-8, and has ${bytes} (a Chinese character takes 3)`,
+      );
+};
+
+const isMetaKey = (key: string): boolean => META_KEY.test(key) && !key.startsWith('consul-');
+
+const badMetaKey = (key: string): Problem =>
+  problem(
+    'bad-meta',
+    hasControlCharacters(key)
+      ? msg`the key contains a line break, a control character or an invisible character`
+      : msg`Consul does not accept the key "${show(key)}": use letters, digits, _ and -, and do not begin with consul-`,
+  );
+
+/** An agent option; for `-node-meta=key:value`, the limits of service metadata apply. */
+export const nodeMetaOption: Rule = (v) => {
+  const [, key, value = ''] = /^--?node-meta=([^:]*)(?::(.*))?$/.exec(v) ?? [];
+  if (key === undefined) return undefined;
+  return isMetaKey(key) ? metaValue(value) : badMetaKey(key);
+};
 
 /** https://developer.hashicorp.com/consul/docs/reference/service#meta */
 export function metaKeys(meta: Readonly<Record<string, string>>, context: z.RefinementCtx): void {
   const keys = Object.keys(meta);
   if (keys.length > MOST_META) refuse(context, problem('too-many', tooMany(MOST_META)));
-  for (const key of keys)
-    if (!META_KEY.test(key) || key.startsWith('consul-'))
-      refuse(
-        context,
-        problem(
-          'bad-meta',
-          hasControlCharacters(key)
-            ? msg`the key contains a line break, a control character or an invisible character`
-            : msg`Consul does not accept the key "${show(key)}": use letters, digits, _ and -, and do not begin with consul-`,
-        ),
-        [key],
-      );
+  for (const key of keys) if (!isMetaKey(key)) refuse(context, badMetaKey(key), [key]);
 }

@@ -31,8 +31,8 @@ export const service = z.strictObject({
   port: z.int().min(1).max(65535).optional(),
   address: text(rule.serviceAddress).optional(),
   tags: z.array(text(rule.anyText)).max(64).optional(),
-  // At most 64 pairs, keys of 128 and values of 512 characters: https://developer.hashicorp.com/consul/docs/reference/service
-  meta: z.record(z.string(), text(rule.anyText, 512)).superRefine(rule.metaKeys).optional(),
+  // At most 64 pairs, keys of 128 and values of 512 bytes: https://developer.hashicorp.com/consul/docs/reference/service
+  meta: z.record(z.string(), text(rule.metaValue, 512)).superRefine(rule.metaKeys).optional(),
   checks: z.array(check).max(16).optional(),
 });
 

@@ -2,6 +2,7 @@
  * Previous versions of the files that an agent restart replaces: an old container that is restored starts with its old files. Kept in
  * memory only, since they include secrets; an interrupted apply does not roll back either.
  */
+import { traitsOf } from '../../../../shared/plan/step-kinds.js';
 import type { StepAction } from '../../../../shared/plan/types.js';
 import type { FormerFile, StepContext } from '../context.js';
 import { must } from './files.js';
@@ -14,12 +15,20 @@ function pathOf(action: StepAction): string | undefined {
     : undefined;
 }
 
-/** Saves a file before a step of an agent's restart overwrites or removes it. */
-export async function remember({ step, apply, connection }: StepContext): Promise<void> {
+/** Returns the key of the services files that a node's agent has not reloaded yet. */
+export const servicesKey = ({ step }: StepContext): string => `services of ${step.node ?? ''}`;
+
+/** Saves a file before a step of an agent's restart overwrites or removes it, and a services file that the agent is to reload. */
+export async function remember(context: StepContext): Promise<void> {
+  const { step, apply, connection } = context;
+  // An agent that starts reads the new services file.
+  if (traitsOf(step).changes === 'container') apply.former.delete(servicesKey(context));
   const path = pathOf(step.action);
-  if (path === undefined || step.turn === undefined || step.node === undefined) return;
-  const files = apply.former.get(step.node) ?? new Map<string, FormerFile>();
-  apply.former.set(step.node, files);
+  if (path === undefined || step.node === undefined) return;
+  if (step.turn === undefined && !path.endsWith('/services.json')) return;
+  const key = step.turn === undefined ? servicesKey(context) : step.node;
+  const files = apply.former.get(key) ?? new Map<string, FormerFile>();
+  apply.former.set(key, files);
   if (files.has(path)) return;
   const content = await connection.readFile(path);
   if (content === null) {
@@ -37,10 +46,10 @@ export const forget = ({ step, apply }: StepContext): boolean => apply.former.de
  * Restores the saved files, including the state file.
  * @throws RaftyardError for the first file that cannot be restored
  */
-export async function putBack(context: StepContext): Promise<void> {
-  const { step, apply, connection } = context;
-  for (const [path, was] of apply.former.get(step.node ?? '') ?? [])
+export async function putBack(context: StepContext, key = context.step.node ?? ''): Promise<void> {
+  const { apply, connection } = context;
+  for (const [path, was] of apply.former.get(key) ?? [])
     if (was === null) await must(connection, ['rm', '-f', path]);
     else await connection.writeFile(path, was.content, was.mode, { signal: context.cutOff });
-  forget(context);
+  apply.former.delete(key);
 }
