@@ -1,6 +1,7 @@
 /** The key/value store, and the sessions that lock its keys: https://developer.hashicorp.com/consul/api-docs/kv */
 import { z } from 'zod';
 import type { KeyChange, KeyContent, KeySession, StoredKey } from '../../shared/live/index.js';
+import { TRANSACTION_OPERATIONS } from '../../shared/live/keys.js';
 import type { Asking } from './acl.js';
 import { datacenterQuery, type OtherDatacenter, placeQuery } from './other-datacenter.js';
 import { integers, keysAnswer, parseJson } from './schemas.js';
@@ -10,6 +11,8 @@ export interface KvApi {
   kvKeys(prefix: string, from?: OtherDatacenter, deep?: boolean): Promise<string[]>;
   /** Returns the stored value; null if the key does not exist. */
   kvRead(key: string, from?: OtherDatacenter): Promise<StoredKey | null>;
+  /** Returns those of the keys that exist, with their values. Reads no other key. */
+  kvReadMany(keys: readonly string[], from?: OtherDatacenter): Promise<ReadonlyMap<string, StoredKey>>;
   /** Returns all keys below a prefix with their values. */
   kvTree(prefix: string, from?: OtherDatacenter): Promise<ReadonlyMap<string, StoredKey>>;
   /** Writes all changes or none, from Consul 0.7 on. @returns false if a key is no longer as `before` says */
@@ -18,24 +21,25 @@ export interface KvApi {
 }
 
 const text = z.string();
-const entriesAnswer = z
-  .array(
-    z
-      .object({
-        Key: text.default(''),
-        Value: text.nullable(),
-        ModifyIndex: z.number(),
-        Flags: integers,
-        Session: text.optional(),
-      })
-      .transform(
-        ({ Key, Value, ModifyIndex: modifyIndex, Flags: flags, Session: session }): [string, StoredKey] => [
-          Key,
-          { base64: Value ?? '', modifyIndex, flags, ...(session ? { session } : {}) },
-        ],
-      ),
-  )
-  .min(1);
+const entry = z
+  .object({
+    Key: text.default(''),
+    Value: text.nullable(),
+    ModifyIndex: z.number(),
+    Flags: integers,
+    Session: text.optional(),
+  })
+  .transform(
+    ({ Key, Value, ModifyIndex: modifyIndex, Flags: flags, Session: session }): [string, StoredKey] => [
+      Key,
+      { base64: Value ?? '', modifyIndex, flags, ...(session ? { session } : {}) },
+    ],
+  );
+const entriesAnswer = z.array(entry).min(1);
+const transactionAnswer = z.object({
+  Results: z.array(z.object({ KV: entry })).nullable(),
+  Errors: z.array(z.object({ OpIndex: z.number(), What: text })).nullable(),
+});
 const sessionsAnswer = z
   .array(z.object({ ID: text, Name: text, Node: text, TTL: text.default('') }))
   .nullable();
@@ -53,7 +57,44 @@ export function kvMethods({ send, get, read, refuse }: Asking): KvApi {
     if (response.status === 404) return [];
     return response.status === 200 ? read(schema, path, response) : refuse(path, response);
   }
+  /** Reads keys in one transaction; null if that does not account for each of them. */
+  async function readTogether(
+    keys: readonly string[],
+    from?: OtherDatacenter,
+  ): Promise<[string, StoredKey][] | null> {
+    if (keys.length === 0) return [];
+    const path = `/v1/txn?${placeQuery(from)}`;
+    const response = await send(
+      'PUT',
+      path,
+      JSON.stringify(keys.map((Key) => ({ KV: { Verb: 'get', Key } }))),
+    );
+    if (response.status !== 200 && response.status !== 409) return null;
+    const { Results, Errors } = read(transactionAnswer, path, response);
+    // Keys that the token may not read are left out without an error.
+    if (response.status === 200) return Results?.length === keys.length ? Results.map(({ KV }) => KV) : null;
+    // A missing key fails the whole transaction, which names all that are missing.
+    const missing = new Set(
+      Errors?.flatMap(({ OpIndex, What }) => (What.endsWith("doesn't exist") ? OpIndex : [])),
+    );
+    const others = keys.filter((_key, index) => !missing.has(index));
+    return others.length < keys.length ? await readTogether(others, from) : null;
+  }
   return {
+    async kvReadMany(keys, from) {
+      const found = new Map<string, StoredKey>();
+      for (let at = 0; at < keys.length; at += TRANSACTION_OPERATIONS) {
+        const some = keys.slice(at, at + TRANSACTION_OPERATIONS);
+        // Large values can exceed the limit of one response. Single reads then succeed, or report the real error.
+        const together = some.length === 1 ? null : await readTogether(some, from).catch(() => null);
+        for (const [key, stored] of together ?? []) found.set(key, stored);
+        for (const key of together === null ? some : []) {
+          const [one] = await listed(entriesAnswer, `${keyPath(key)}?${placeQuery(from)}`);
+          if (one !== undefined) found.set(key, one[1]);
+        }
+      }
+      return found;
+    },
     kvKeys: (prefix, from, deep = false) =>
       listed(keysAnswer, `${keyPath(prefix)}?keys${deep ? '' : '&separator=%2F'}&${placeQuery(from)}`),
     kvRead: async (key, from) =>

@@ -64,8 +64,11 @@ export const keyChanges = (
 export const undoing = (changes: readonly KeyChange[]): KeyWish[] =>
   changes.map(({ key, before, after }) => ({ key, after: before, seen: after?.base64 ?? null }));
 
+/** The most operations that every version of Consul accepts in one transaction. */
+export const TRANSACTION_OPERATIONS = 64;
+
 /** Limits of a transaction, with room for its JSON. https://developer.hashicorp.com/consul/api-docs/txn */
-const MOST = { operations: 64, bytes: 400_000 };
+const MOST = { operations: TRANSACTION_OPERATIONS, bytes: 400_000 };
 
 /** Splits changes into as few transactions as Consul takes. */
 export function inTransactions(changes: readonly KeyChange[]): KeyChange[][] {

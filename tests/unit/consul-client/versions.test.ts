@@ -102,6 +102,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     ],
     kvKeys: [(consul) => consul.kvKeys(''), '/v1/kv/', [0]],
     kvRead: [(consul) => consul.kvRead('app/name'), '/v1/kv/app/name', [0, 'ModifyIndex']],
+    kvReadMany: [(consul) => consul.kvReadMany(['app/name']), '/v1/kv/app/name', [0, 'ModifyIndex']],
     kvTree: [(consul) => consul.kvTree('app/name'), '/v1/kv/app/name', [0, 'ModifyIndex']],
     countKeys: [(consul) => consul.countKeys(), '/v1/kv/', [0]],
     aclPolicies: [(consul) => consul.aclPolicies(), '/v1/acl/policies', [0, 'ID']],

@@ -31,16 +31,8 @@ export class Keys {
 
   /** Returns what these wishes change. */
   plan(wishes: readonly KeyWish[]): Promise<readonly KeyChange[]> {
-    let prefix = wishes[0]?.key ?? '';
-    for (const { key } of wishes) while (!key.startsWith(prefix)) prefix = prefix.replace(/[^/]*\/?$/, '');
-    return this.#read(async (api) =>
-      keyChanges(
-        wishes,
-        wishes.length === 1
-          ? new Map([[prefix, await api.kvRead(prefix, this.#place)]])
-          : await api.kvTree(prefix, this.#place),
-      ),
-    );
+    const keys = wishes.map(({ key }) => key);
+    return this.#read(async (api) => keyChanges(wishes, await api.kvReadMany(keys, this.#place)));
   }
 
   /** Returns what a file of `consul kv export` changes; it deletes nothing. @throws RaftyardError usage if it is none */
