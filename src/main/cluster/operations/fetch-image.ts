@@ -23,8 +23,8 @@ export interface FetchOptions {
   readonly login?: RegistryLogin | undefined;
   /** Architecture of the hosts in Docker's naming: `amd64`, `arm64` … */
   readonly architecture: string;
-  /** Returns the archive's path for an image ID; an existing archive is reused. */
-  readonly target: (id: string) => string;
+  /** Returns the archive's path for a key of image ID and architecture; an existing archive is reused. */
+  readonly target: (key: string) => string;
   /** Overwrite an existing archive once the new one is complete. */
   readonly replace?: boolean;
   readonly signal: AbortSignal;
@@ -45,28 +45,60 @@ function refuse(reference: string, reason: Text, cause?: unknown): RaftyardError
   });
 }
 
-/** Returns the image's ID if Docker has it for this architecture; else null. */
-async function present(
+/**
+ * Sends a request about one architecture of the image, which dockerode's own methods cannot. containerd's image store keeps several under
+ * one name and ID, and prefers the engine's own. Engines before API 1.48 (`get`) and 1.49 (`json`) ignore the parameter.
+ */
+function forPlatform<T>(
+  docker: Docker,
+  endpoint: 'json' | 'get',
+  { reference, from = reference, architecture }: FetchOptions,
+): Promise<T> {
+  return new Promise((resolve, reject) =>
+    docker.modem.dial(
+      {
+        path: `/images/${from}/${endpoint}?`,
+        method: 'GET',
+        options: { platform: JSON.stringify({ os: 'linux', architecture }) },
+        isStream: endpoint === 'get',
+        statusCodes: { 200: true, 404: 'no such image', 500: 'server error' },
+      },
+      (error, result) => (error === null ? resolve(result as T) : reject(error)),
+    ),
+  );
+}
+
+/** Returns why a pulled image is not there for the architecture. */
+async function whyMissing(
   docker: Docker,
   { reference, from = reference, architecture }: FetchOptions,
-): Promise<string | null> {
+): Promise<Text> {
+  const { DriverStatus } = (await docker.info().catch(() => ({}))) as { DriverStatus?: string[][] | null };
+  // With containerd's store, the pull itself fails if the registry lacks the architecture.
+  return DriverStatus?.flat().includes('io.containerd.snapshotter.v1') === true
+    ? msg`this Docker cannot select ${architecture} among the architectures of an image: upgrade to Docker 28.1 or later, or run docker image rm ${from} first`
+    : msg`the registry does not have it for ${architecture}`;
+}
+
+/** Returns the image's ID if Docker has it for this architecture; else null. */
+async function present(docker: Docker, options: FetchOptions): Promise<string | null> {
   try {
-    const info = await docker.getImage(from).inspect();
-    return info.Architecture === architecture ? info.Id : null;
+    const info = await forPlatform<Docker.ImageInspectInfo>(docker, 'json', options);
+    return info.Architecture === options.architecture ? info.Id : null;
   } catch {
     return null;
   }
 }
 
-/** Returns the archive paths for an image in a folder, one per image ID; deletes archives unused for a week. */
+/** Returns the archive paths for an image in a folder, one per image ID and architecture; deletes archives unused for a week. */
 export async function imageFolder(folder: string, reference: string): Promise<FetchOptions['target']> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   for (const name of await readdir(folder)) {
     const path = join(folder, name);
     if (Date.now() - (await stat(path)).mtimeMs > KEPT_MS) await rm(path, { force: true });
   }
-  return (id) =>
-    join(folder, `${createHash('sha256').update(`${reference}\n${id}`).digest('hex').slice(0, 24)}.tar`);
+  return (key) =>
+    join(folder, `${createHash('sha256').update(`${reference}\n${key}`).digest('hex').slice(0, 24)}.tar`);
 }
 
 /**
@@ -98,9 +130,9 @@ export async function fetchImage(options: FetchOptions): Promise<string> {
       throw refuse(from, toEnvelope(error).message, error);
     }
     id = await present(docker, options);
-    if (id === null) throw refuse(from, msg`the registry does not have it for ${architecture}`);
+    if (id === null) throw refuse(from, await whyMissing(docker, options));
   }
-  const path = target(id);
+  const path = target(`${id} ${architecture}`);
   if (options.replace !== true && existsSync(path)) {
     await utimes(path, new Date(), new Date());
     return path;
@@ -109,11 +141,8 @@ export async function fetchImage(options: FetchOptions): Promise<string> {
   return path;
 }
 
-async function save(
-  docker: Docker,
-  path: string,
-  { reference, from = reference, signal, onNote }: FetchOptions,
-): Promise<void> {
+async function save(docker: Docker, path: string, options: FetchOptions): Promise<void> {
+  const { reference, signal, onNote } = options;
   const title = msg`Saving ${reference}`;
   const part = `${path}.${process.pid}.part`;
   let written = 0;
@@ -125,7 +154,7 @@ async function save(
     },
   });
   try {
-    const image = await docker.getImage(from).get();
+    const image = await forPlatform<NodeJS.ReadableStream>(docker, 'get', options);
     await pipeline(image, count, createWriteStream(part, { mode: 0o600 }), { signal });
     await rename(part, path);
   } catch (error) {

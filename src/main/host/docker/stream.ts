@@ -161,6 +161,7 @@ const progressLine = z.object({
   status: text,
   stream: text,
   error: text,
+  errorDetail: z.object({ message: text }).optional().catch(undefined),
   progressDetail: z.object({ current: amount, total: amount }).optional().catch(undefined),
 });
 export type ProgressLine = z.infer<typeof progressLine>;
@@ -198,7 +199,10 @@ export async function* progressOf(
     for (const line of found) {
       if (line.trim() === '') continue;
       const progress = parseProgress(line, bounds.host);
-      if (progress.error !== undefined) throw new Error(progress.error);
+      // API 1.48 deprecates `error` in favour of `errorDetail`.
+      const { error, errorDetail } = progress;
+      if (error !== undefined || errorDetail !== undefined)
+        throw new Error(error ?? errorDetail?.message ?? line);
       yield progress;
     }
   };
