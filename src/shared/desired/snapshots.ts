@@ -4,7 +4,7 @@ import type { ImageFamily } from '../consul/index.js';
 import { API_PORT } from '../consul/index.js';
 import { sha256Hex } from '../digest.js';
 import { LISTENER_PROOF } from '../shell/listener.js';
-import { quote } from '../shell/quote.js';
+import { quote, SEARCH_PATH } from '../shell/quote.js';
 import type { Host, Node, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import { placeOf, secretRoot } from './places.js';
@@ -71,7 +71,38 @@ export function withTokenOf(file: string, inside: string): string {
 docker exec -i -u 0 "$container" sh -c ${quote(reading)} < ${quote(file)}`;
 }
 
+/** Attempts of a timer's run: at boot, the container and a leader can take minutes. */
+const ATTEMPTS = 40;
+const RETRY_SECONDS = 15;
+
+/** Returns the lines that save the output of a command as an archive, as Raftyard's first release with timers wrote them. */
+const savedOnce = (command: string): string => `trap 'rm -f -- "$new"' EXIT
+${command} > "$new"
+gzip -t < "$new"`;
+
+/** Like {@link savedOnce}, with retries. Users other than root learn the time of the last snapshot from the folder, so a failure keeps it. */
+const savedWithRetries = (command: string): string => `${SEARCH_PATH}
+keep_time() {
+  latest=$(find "$folder" -maxdepth 1 -name '${DAILY_SNAPSHOTS}' | sort | tail -n 1)
+  if [ -n "$latest" ]; then touch -c -r "$latest" "$folder"; else TZ=UTC0 touch -c -t 197001010000 "$folder"; fi
+}
+trap 'rm -f -- "$new"; keep_time' EXIT
+trap 'exit 1' HUP INT TERM
+: > "$new"
+keep_time
+command -v docker > /dev/null || { echo "The docker program is not installed." >&2; exit 127; }
+save() (
+${command}
+)
+attempts=\${1:-1}
+until save > "$new" && gzip -t < "$new"; do
+  attempts=$((attempts - 1))
+  [ "$attempts" -gt 0 ] && [ -f "$0" ] || exit 1
+  sleep ${RETRY_SECONDS}
+done`;
+
 const script = (
+  saved: (command: string) => string,
   topology: Topology,
   { container }: Node,
   keep: number,
@@ -94,9 +125,7 @@ container=${quote(container)}
 keep=${keep}
 mkdir -p -- "$folder"
 new=$folder/.new
-trap 'rm -f -- "$new"' EXIT
-${secure.acl ? withTokenOf(token, save) : `docker exec "$container" sh -c ${quote(save)}`} > "$new"
-gzip -t < "$new"
+${saved(secure.acl ? withTokenOf(token, save) : `docker exec "$container" sh -c ${quote(save)}`)}
 mv -- "$new" "$folder/$(date -u +%Y-%m-%dT%H-%M-%SZ).snap"
 
 # Only what this script has saved; the newest one always stays.
@@ -142,21 +171,32 @@ export function desiredSnapshots(
     keep,
     at,
     ...(topology.secure.acl ? { token: `${placeOf(snapshotToken(node.name))}\n` } : {}),
+    released: {
+      [places.script]: script(savedOnce, topology, node, keep, httpApi),
+      [places.service]: `[Unit]
+Description=Snapshot of Consul's state (Raftyard)
+
+[Service]
+Type=oneshot
+ExecStart=/bin/sh ${unitQuote(places.script)}
+`,
+    },
     files: [
       {
         path: places.script,
         mode: 0o755,
-        content: script(topology, node, keep, httpApi),
+        content: script(savedWithRetries, topology, node, keep, httpApi),
       },
       {
         path: places.service,
         mode: 0o644,
         content: `[Unit]
 Description=Snapshot of Consul's state (Raftyard)
+After=docker.service snap.docker.dockerd.service
 
 [Service]
 Type=oneshot
-ExecStart=/bin/sh ${unitQuote(places.script)}
+ExecStart=/bin/sh ${unitQuote(places.script)} ${ATTEMPTS}
 `,
       },
       {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { foundBy, signsOf } from '../../../src/main/cluster/sessions/warnings.js';
@@ -69,7 +69,9 @@ describe('a host', () => {
     const gone = [{ node: 'node3', id: 'old-3', since: '2026-01-01' }];
     mkdirSync(join(workdir, '.raftyard'));
     mkdirSync(join(workdir, 'snapshots'));
-    utimesSync(join(workdir, 'snapshots'), 1_700_000_000, 1_700_000_000);
+    // The folder itself has just changed, as after a failed run.
+    for (const name of ['2023-11-13T22-13-20Z.snap', '2023-11-14T22-13-20Z.snap', 'mine.snap'])
+      writeFileSync(join(workdir, 'snapshots', name), '');
     const state = {
       ...{ version: 1, clusterId: topology.id, clusterName: 'shop', node: 'node1', since: '', updated: '' },
       ...{ lastPlan: '', rules: [], firewallDisabled: false, files: [], madeWorkdir: true, gone },

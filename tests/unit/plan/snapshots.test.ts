@@ -7,6 +7,7 @@ import {
   existsSync,
   mkdirSync,
   readdirSync,
+  readFileSync,
   statSync,
   utimesSync,
   writeFileSync,
@@ -121,10 +122,47 @@ describe('the timer for daily snapshots', () => {
     );
   });
 
-  it('has the script that versions without tokens wrote, so that an update plans no change', () => {
-    expect(sha256Hex(desiredNodes(daily)[0]?.snapshots?.files[0]?.content ?? '')).toBe(
+  it('accepts the script that versions without tokens wrote, so that an update plans no change', () => {
+    expect(sha256Hex(Object.values(desiredNodes(daily)[0]?.snapshots?.released ?? {})[0] ?? '')).toBe(
       '6737974f405c4a18811eea08045639d312d935f26b503e8d6d3deaf55c70106f',
     );
+  });
+
+  const released = JSON.parse(
+    readFileSync(join(import.meta.dirname, '../../fixtures/released-snapshot-timers.json'), 'utf8'),
+  ) as { form: string; document: string; files: { path: string; content: string }[] }[];
+
+  it.each(released)('accepts the files of the last release: $form', ({ document, files }) => {
+    const { snapshots } = desiredNodes(readTopology(document).topology as Topology)[0] ?? {};
+    expect(snapshots?.files.map(({ path, content }) => snapshots.released[path] ?? content)).toEqual(
+      files.map(({ content }) => content),
+    );
+  });
+
+  it('replaces those files only with another change on their host', () => {
+    const facts = raised(daily);
+    const { workdir, containers } = facts['docker01'] as ReachableFacts;
+    const files = workdir.files.map((file) => {
+      const content = released[0]?.files.find(({ path }) => path === file.path)?.content;
+      return content === undefined ? file : { ...file, sha256: sha256Hex(content) };
+    });
+    const old = { ...(facts['docker01'] as ReachableFacts), workdir: { ...workdir, files } };
+    expect(changeCount(planApply(daily, { ...facts, docker01: old }))).toBe(0);
+    const stopped = { ...old, containers: containers.map((container) => ({ ...container, running: false })) };
+    const { script, service } = snapshotPlaces(daily.id, daily.workdir);
+    const { steps } = planApply(daily, { ...facts, docker01: stopped });
+    expect(steps.flatMap(({ action }) => (action.kind === 'file' ? action.path : []))).toEqual([
+      script,
+      service,
+    ]);
+  });
+
+  it('warns of a host without the docker program', () => {
+    const bare = bareFacts(daily);
+    const host = bare['docker01'] as ReachableFacts;
+    const docker01 = { ...host, docker: { ...host.docker, noProgram: true } } as ReachableFacts;
+    const { issues } = planApply(daily, { ...bare, docker01 });
+    expect(issues.filter(({ code }) => code === 'no-snapshot-timer')).toMatchObject([{ host: 'docker01' }]);
   });
 
   it('is missing where systemd is, and the plan says so', () => {
@@ -192,7 +230,7 @@ describe('its script', () => {
   mkdirSync(folder);
   copyFileSync(REAL, join(workdir, 'real'));
   writeFileSync(join(workdir, 'run.sh'), script?.content ?? '');
-  const run = (docker: string): void => {
+  const run = (docker: string, ...args: string[]): void => {
     writeFileSync(join(tools, 'docker'), `#!/bin/sh\n${docker}\n`);
     chmodSync(join(tools, 'docker'), 0o755);
     const env = {
@@ -200,7 +238,7 @@ describe('its script', () => {
       PATH: `${tools}:${process.env['PATH'] ?? ''}`,
       REAL: join(workdir, 'real'),
     };
-    execFileSync('sh', [join(workdir, 'run.sh')], { env, stdio: 'pipe' });
+    execFileSync('sh', [join(workdir, 'run.sh'), ...args], { env, stdio: 'pipe' });
   };
   const names = ['2026-01-01T03-00-00Z', '2026-01-02T03-00-00Z', '2026-01-03T03-00-00Z'].map(
     (name) => `${name}.snap`,
@@ -232,5 +270,24 @@ describe('its script', () => {
     expect(() => run('head -c 2000 "$REAL"')).toThrow();
     expect(readdirSync(folder).sort()).toEqual(before);
     expect(existsSync(join(folder, '.new'))).toBe(false);
+  });
+
+  it.skipIf(process.platform === 'win32')(
+    'leaves the folder at the time of the last snapshot when it fails',
+    () => {
+      for (const name of readdirSync(folder)) utimesSync(join(folder, name), 1_700_000_000, 1_700_000_000);
+      expect(() => run('exit 1')).toThrow();
+      expect(statSync(folder).mtimeMs).toBe(1_700_000_000_000);
+    },
+  );
+
+  it.skipIf(process.platform === 'win32')('waits for Docker and a leader when systemd runs it', () => {
+    const unit = node?.snapshots?.files[1]?.content ?? '';
+    expect(unit).toContain('After=docker.service');
+    writeFileSync(join(tools, 'sleep'), '#!/bin/sh\n', { mode: 0o755 });
+    const third = 'echo >> "$REAL.tries"; [ "$(wc -l < "$REAL.tries")" -ge 3 ] && cat "$REAL"';
+    run(third, /^ExecStart=.* (\d+)$/m.exec(unit)?.[1] ?? '');
+    expect(statSync(folder).mtimeMs).toBeGreaterThan(Date.now() - 60_000);
+    expect(() => run('exit 1', '3')).toThrow();
   });
 });

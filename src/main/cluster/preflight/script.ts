@@ -76,8 +76,16 @@ export const SIGNS_SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
 state=$1
 [ ! -r "$state" ] || ${PRINT_STATE}
 ${PRINT_DISK}
-systemctl show -p Result "$2.service" 2>/dev/null | sed -n 's/^Result=/snapshot=/p'
-stat -c 'snapshots=%Y' -- "$3" 2>/dev/null
+result=$(systemctl show -p Result "$2.service" 2>/dev/null | sed -n 's/^Result=//p')
+[ -z "$result" ] || echo "snapshot=$result"
+if [ "\${result:-success}" != success ]; then stat -c 'snapshots=%Z' -- "$3" 2>/dev/null
+elif [ -r "$3" ]; then
+  # systemd forgets a failure at a reboot, so the newest archive decides. Its name is its time.
+  newest=$(ls -1 -- "$3" | sed -n 's/^\\(20..-..-..\\)T\\(..\\)-\\(..\\)-\\(..\\)Z[.]snap$/\\1 \\2:\\3:\\4/p' | sort | tail -n 1)
+  [ -z "$newest" ] || date -u -d "$newest" +snapshots=%s 2>/dev/null
+# Only root can read the folder; the timer's script gives it the time of the newest archive.
+else stat -c 'snapshots=%Y' -- "$3" 2>/dev/null
+fi
 ${SECTION}
 ${asFunction('look_at_listeners', LISTENERS_SCRIPT)}look_at_listeners
 exit 0

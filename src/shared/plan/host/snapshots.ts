@@ -13,6 +13,7 @@ import { commandLine, quote } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { ReachableFacts } from '../facts.js';
+import { changesHost } from '../step-kinds.js';
 import type { PlanIssue } from '../types.js';
 import { existingContainer } from './compare.js';
 
@@ -38,6 +39,15 @@ const digestAt = ({ workdir }: ReachableFacts, path: string): string | undefined
 const hasTimerFiles = ({ node, facts }: OnHost): boolean =>
   timerFiles(node.clusterId, node.workdir).some((path) => digestAt(facts, path) !== undefined);
 
+/** Returns the timer's files that differ from what this Raftyard writes. */
+const outdatedFiles = ({ node, facts }: OnHost): readonly DesiredFile[] =>
+  (node.snapshots?.files ?? []).filter(({ path, content }) => digestAt(facts, path) !== sha256Hex(content));
+
+function isAsReleased({ node, facts }: OnHost, path: string): boolean {
+  const content = node.snapshots?.released[path];
+  return content !== undefined && digestAt(facts, path) === sha256Hex(content);
+}
+
 /** What a host's timer needs. */
 export type TimerNeed =
   | { readonly kind: 'none' }
@@ -54,14 +64,13 @@ export function timerNeed(
     return hasTimerFiles({ node, facts }) && isRecorded(node, facts) ? { kind: 'off' } : { kind: 'none' };
   }
   if (!facts.systemd) return { kind: 'none' };
-  const files = node.snapshots.files.filter(
-    ({ path, content }) => digestAt(facts, path) !== sha256Hex(content),
-  );
+  const files = outdatedFiles({ node, facts });
+  const differs = files.some((file) => !isAsReleased({ node, facts }, file.path));
   const { token } = node.snapshots;
   const have = digestAt(facts, path);
   if (token !== undefined && (have === undefined || have !== digest?.(token)))
     return { kind: 'on', files, token };
-  return files.length > 0 || digestAt(facts, link) === undefined ? { kind: 'on', files } : { kind: 'none' };
+  return differs || digestAt(facts, link) === undefined ? { kind: 'on', files } : { kind: 'none' };
 }
 
 /** Returns whether the host's record says that there are snapshots of Raftyard's. It stays there until destroy: a removed timer leaves them. */
@@ -76,16 +85,22 @@ export const foreignTimerFiles = (input: OnHost): readonly string[] => {
 };
 
 /** Returns the warning for a host that cannot save snapshots by itself. */
-export const timerIssue = (node: DesiredNode, facts: ReachableFacts): PlanIssue | null =>
-  node.snapshots === undefined || facts.systemd
-    ? null
-    : {
-        severity: 'warning',
-        code: 'no-snapshot-timer',
-        host: node.host,
-        message: msg`${node.host} has no systemd: it saves no daily snapshots`,
-        hint: msg`Save them from another computer, for example with cron: raftyard snapshot save FILE.`,
-      };
+export function timerIssue({ host, snapshots }: DesiredNode, facts: ReachableFacts): PlanIssue | null {
+  if (snapshots === undefined) return null;
+  const warning = { severity: 'warning', code: 'no-snapshot-timer', host } as const;
+  if (!facts.systemd)
+    return {
+      ...warning,
+      message: msg`${host} has no systemd: it saves no daily snapshots`,
+      hint: msg`Save them from another computer, for example with cron: raftyard snapshot save FILE.`,
+    };
+  if (facts.docker?.noProgram !== true) return null;
+  return {
+    ...warning,
+    message: msg`${host} has no \`docker\` program: its daily snapshots fail without it`,
+    hint: msg`Install it: on Debian 13 and later, \`apt-get install docker-cli\`.`,
+  };
+}
 
 const hasToken = ({ node, facts }: OnHost): boolean => digestAt(facts, placesOf(node).token) !== undefined;
 
@@ -93,6 +108,15 @@ const hasToken = ({ node, facts }: OnHost): boolean => digestAt(facts, placesOf(
 interface TimerTokens {
   make(): readonly string[];
   remove(node: string): readonly string[];
+}
+
+/** Replaces the files that an earlier release wrote, but only on a host that the plan changes as root anyway. */
+function addRefresh(builder: PlanBuilder, host: OnHost): void {
+  const { node, facts } = host;
+  const files = outdatedFiles(host).filter(({ path }) => isAsReleased(host, path));
+  const own = builder.steps.filter((step) => step.host === node.host);
+  if (files.length > 0 && own.some(changesHost) && own.some(({ needsRoot }) => needsRoot))
+    addTimer(builder.lane(node), facts, { kind: 'on', files }, []);
 }
 
 /** Adds the steps that start or remove timers. @param tokens null without a leader: timers with a token then stay as they are */
@@ -103,7 +127,10 @@ export function addTimers(
 ): void {
   const first: string[] = [];
   for (const { node, facts, timer } of hosts) {
-    if (timer === undefined) continue;
+    if (timer === undefined) {
+      if (tokens !== null) addRefresh(builder, { node, facts });
+      continue;
+    }
     const [has, wants] = [hasToken({ node, facts }), node.snapshots?.token !== undefined];
     if ((has || wants) && tokens === null) continue;
     const needs = wants ? tokens?.make() : has ? tokens?.remove(node.node) : [];
