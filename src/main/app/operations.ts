@@ -18,10 +18,12 @@ import { Tasks, taskHandlers } from '../ipc/tasks.js';
 import { raftyardHome } from '../store/paths.js';
 import { KeyringStore } from '../store/secrets/keyring.js';
 import type { SettingsStore } from '../store/settings.js';
+import { setWebClient } from '../store/web.js';
 import { ConsulUi, consulUiHandlers } from './consul-ui/index.js';
 import type { MainWindow } from './main-window.js';
 import { hasKeyring } from './secrets.js';
 import type { Texts } from './texts.js';
+import { systemWebClient } from './web-client.js';
 
 interface OperationsDeps {
   readonly folder: string;
@@ -44,6 +46,7 @@ export function setupOperations({
   texts,
   learn,
 }: OperationsDeps) {
+  setWebClient(systemWebClient);
   const cluster = new ClusterOperations({
     prompts: questions,
     confirmName: questions.confirmName,

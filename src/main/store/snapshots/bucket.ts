@@ -7,12 +7,14 @@ import { createHash } from 'node:crypto';
 import { createReadStream, openAsBlob } from 'node:fs';
 import { basename, join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { AwsV4Signer } from 'aws4fetch';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { BucketAccess } from '../../../shared/snapshots/index.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import { writeStreamAtomic } from '../atomic.js';
 import { fileError } from '../file-error.js';
+import { webRequest } from '../web.js';
 import { kitPath, PRIVATE, recordPath } from './index.js';
 
 /** Of a record, a recovery kit, or a page of a list. */
@@ -21,6 +23,30 @@ const MOST_TEXT_BYTES = 8 * 1024 ** 2;
 const MOST_ARCHIVE_BYTES = 5 * 1024 ** 3;
 const MOST_PAGES = 100;
 const NAME = /^[\w-]+\.snap\.enc$/;
+/** Milliseconds before each retry, to which up to as much again is added at random. */
+const RETRY_PAUSES_MS = [200, 800, 3000];
+const TRANSIENT_STATUS: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504]);
+const REGION = /^[\w-]{1,64}$/;
+
+/** An error response of the storage, or a lost connection (no `s3Code`). */
+class RequestError extends RaftyardError {
+  constructor(
+    text: Text,
+    hint: Message,
+    readonly details: {
+      readonly transient: boolean;
+      readonly s3Code?: string;
+      readonly region?: string | undefined;
+    },
+  ) {
+    super('io', text, { hint });
+  }
+}
+
+interface Upload {
+  readonly body: Blob;
+  readonly digest: string;
+}
 
 async function digestOf(content: AsyncIterable<Uint8Array>): Promise<string> {
   const hash = createHash('sha256');
@@ -36,54 +62,92 @@ const textsOf = (xml: string, element: string): string[] =>
 export class Bucket {
   readonly #access: BucketAccess;
   readonly #signal: AbortSignal;
+  readonly #origin: string;
+  /** The origin and the first segment of the path, if there is one: the bucket, unless the host name contains that. */
   readonly #root: string;
+  /** The cluster's folder below the root. */
   readonly #prefix: string;
+  /** The region that the storage asked for. */
+  #region: string | undefined;
 
   /** @param cluster its id @throws RaftyardError usage for an address that names no bucket */
   constructor(access: BucketAccess, cluster: string, signal: AbortSignal) {
-    const [, root, folder = ''] =
-      /^(https?:\/\/[\w.:[\]-]+\/[\w.-]+)((?:\/\w[\w.-]*)*)\/?$/.exec(access.url) ?? [];
+    const [, origin, first = '', folder = ''] =
+      /^(https?:\/\/[\w.:[\]-]+)(?:(\/[\w.-]+)((?:\/\w[\w.-]*)*))?\/?$/.exec(access.url) ?? [];
     // The address is not repeated: it may contain a password.
-    if (root === undefined || !URL.canParse(root))
+    if (origin === undefined || !URL.canParse(origin))
       throw new RaftyardError(
         'usage',
-        msg`the address of a bucket is https://SERVER/BUCKET, optionally with a folder`,
+        msg`the address of a bucket is https://SERVER/BUCKET or https://BUCKET.SERVER, optionally with a folder`,
       );
     this.#access = access;
     this.#signal = signal;
-    this.#root = root;
+    this.#origin = origin;
+    this.#root = `${origin}${first}`;
     this.#prefix = `${folder}/${cluster}/`.slice(1);
   }
 
   /** Returns the names of the archives, by datacenter and time. @throws RaftyardError io, cancelled */
   async list(): Promise<readonly string[]> {
+    // Objects have the same URL whether the path begins with the bucket or with a folder; only the request for a list differs.
+    const virtualHosted = (): Promise<readonly string[]> =>
+      this.#list(`${this.#origin}/`, `${this.#root}/${this.#prefix}`.slice(this.#origin.length + 1));
+    if (this.#root === this.#origin) return await virtualHosted();
+    try {
+      return await this.#list(this.#root, this.#prefix);
+    } catch (first) {
+      const details = first instanceof RequestError ? first.details : undefined;
+      if (this.#signal.aborted || details?.transient === true) throw first;
+      return await virtualHosted().catch((second: unknown) => {
+        throw details?.s3Code === 'NoSuchKey' || this.#signal.aborted ? second : first;
+      });
+    }
+  }
+
+  async #list(bucket: string, prefix: string): Promise<readonly string[]> {
     const keys: string[] = [];
     for (let page = 0; page < MOST_PAGES; page++) {
       const last = keys.at(-1);
       const query = new URLSearchParams({
         'list-type': '2',
-        prefix: this.#prefix,
+        prefix,
         ...(last === undefined ? {} : { 'start-after': last }),
       });
-      const xml = await this.#text(await this.#send(`${this.#root}?${query}`));
+      const xml = await this.#request(`${bucket}?${query}`, (response) => this.#text(response));
       if (!xml.includes('<ListBucketResult')) break;
       for (const key of textsOf(xml, 'Key')) keys.push(key);
       if (textsOf(xml, 'IsTruncated')[0] !== 'true')
-        return keys.map((key) => key.slice(this.#prefix.length)).filter((name) => NAME.test(name));
+        return keys.map((key) => key.slice(prefix.length)).filter((name) => NAME.test(name));
     }
     throw this.#error(msg`the answer is not a complete list of a bucket`);
   }
 
-  /** Sends an encrypted archive with what is beside it, and reads all back. @returns its address @throws RaftyardError io, cancelled */
+  /** Sends an encrypted archive with what is beside it, reads all back, and finds it in the list. @returns its address @throws RaftyardError io, cancelled */
   async put(archive: string): Promise<string> {
     // The archive comes last: none is ever listed without its recovery kit.
     for (const path of [kitPath(archive), recordPath(archive), archive]) {
       const digest = await digestOf(createReadStream(path));
       const url = this.#url(path);
-      await this.#text(await this.#send(url, { body: await openAsBlob(path), digest }));
-      if ((await digestOf(this.#content(await this.#send(url), MOST_ARCHIVE_BYTES))) !== digest)
-        throw this.#error(msg`${basename(path)} differs from what was written`);
+      await this.#request(url, (response) => this.#text(response), { body: await openAsBlob(path), digest });
+      const stored = await this.#request(url, (response) =>
+        digestOf(this.#content(response, MOST_ARCHIVE_BYTES)),
+      );
+      if (stored !== digest) throw this.#error(msg`${basename(path)} differs from what was written`);
     }
+    // Otherwise a list that does not work is first noticed when a snapshot is needed.
+    const name = basename(archive);
+    const names = await this.list().catch((error: unknown) => {
+      if (!(error instanceof RaftyardError) || error.code === 'cancelled') throw error;
+      throw new RaftyardError(
+        'io',
+        msg`${name} was uploaded, but the bucket cannot be listed: ${error.text}`,
+        {
+          hint: error.hint,
+        },
+      );
+    });
+    if (!names.includes(name))
+      throw this.#error(msg`${name} was uploaded, but is missing from the list of the bucket`);
     return this.#url(archive);
   }
 
@@ -92,13 +156,14 @@ export class Bucket {
     if (!NAME.test(name)) throw new RaftyardError('io', msg`there is no snapshot ${name}`);
     const archive = join(folder, name);
     for (const path of [kitPath(archive), recordPath(archive), archive]) {
-      const content = this.#content(
-        await this.#send(this.#url(path)),
-        path === archive ? MOST_ARCHIVE_BYTES : MOST_TEXT_BYTES,
+      const mostBytes = path === archive ? MOST_ARCHIVE_BYTES : MOST_TEXT_BYTES;
+      await this.#request(this.#url(path), (response) =>
+        writeStreamAtomic(path, this.#content(response, mostBytes), PRIVATE, async () => undefined).catch(
+          (error: unknown) => {
+            throw error instanceof RaftyardError ? error : fileError(msg`${path} cannot be written`, error);
+          },
+        ),
       );
-      await writeStreamAtomic(path, content, PRIVATE, async () => undefined).catch((error: unknown) => {
-        throw fileError(msg`${path} cannot be written`, error);
-      });
     }
     return archive;
   }
@@ -107,30 +172,69 @@ export class Bucket {
     return `${this.#root}/${this.#prefix}${basename(path)}`;
   }
 
-  async #send(url: string, put?: { readonly body: Blob; readonly digest: string }): Promise<Response> {
+  /** Sends a request and reads its response. Repeats both after a transient failure, and once for the region that the storage names. */
+  async #request<T>(url: string, read: (response: Response) => Promise<T>, put?: Upload): Promise<T> {
+    const pauses = [...RETRY_PAUSES_MS];
+    for (;;) {
+      try {
+        return await read(await this.#send(url, put));
+      } catch (error) {
+        if (!(error instanceof RequestError)) throw error;
+        const { region, transient } = error.details;
+        if (!transient && region !== undefined && this.#region === undefined) {
+          this.#region = region;
+          continue;
+        }
+        const ms = pauses.shift();
+        if (!transient || ms === undefined) throw error;
+        await sleep(ms * (1 + Math.random()), undefined, { signal: this.#signal }).catch(
+          (aborted: unknown) => {
+            throw this.#lost(aborted);
+          },
+        );
+      }
+    }
+  }
+
+  async #send(url: string, put: Upload | undefined): Promise<Response> {
     const method = put === undefined ? 'GET' : 'PUT';
     const { headers } = await new AwsV4Signer({
       ...this.#access,
+      ...(this.#region === undefined ? {} : { region: this.#region }),
       url,
       method,
       service: 's3',
       headers: put === undefined ? {} : { 'x-amz-content-sha256': put.digest },
     }).sign();
-    const response = await fetch(url, {
-      method,
-      headers,
-      body: put?.body ?? null,
-      redirect: 'manual',
-      signal: this.#signal,
-    }).catch((error: unknown) => {
-      throw this.#lost(error);
-    });
-    if (response.ok) return response;
-    const [code = response.statusText] = textsOf(await this.#text(response), 'Code');
-    throw this.#error(
-      `${response.status} ${code}`,
-      msg`Check the name, the region, and that the access key may list, read and write there.`,
+    const response = await webRequest(url, { method, headers, body: put?.body, signal: this.#signal }).catch(
+      (error: unknown) => {
+        throw this.#lost(error);
+      },
     );
+    if (response.ok) return response;
+    throw await this.#refusal(response);
+  }
+
+  async #refusal(response: Response): Promise<RequestError> {
+    const { status, statusText, headers } = response;
+    const xml = await this.#text(response);
+    const [s3Code = statusText] = textsOf(xml, 'Code');
+    const region = [...textsOf(xml, 'Region'), headers.get('x-amz-bucket-region') ?? ''].find((named) =>
+      REGION.test(named),
+    );
+    const transient = TRANSIENT_STATUS.has(status) || s3Code === 'RequestTimeout';
+    const hint = transient
+      ? msg`The storage is busy or out of order. Try again later.`
+      : /DomainForbidden$/.test(s3Code)
+        ? msg`This storage needs the bucket in the host name: https://BUCKET.SERVER.`
+        : region !== undefined && status < 400
+          ? msg`The bucket is in the region ${region}: use the address of that region.`
+          : msg`Check the name, the region, and that the access key may list, read and write there.`;
+    return new RequestError(msg`${this.#root}: ${`${status} ${s3Code}`}`, hint, {
+      transient,
+      s3Code,
+      region,
+    });
   }
 
   async *#content({ body }: Response, mostBytes: number): AsyncGenerator<Uint8Array> {
@@ -155,13 +259,14 @@ export class Bucket {
     if (this.#signal.aborted) return new RaftyardError('cancelled', msg`cancelled`);
     // fetch itself says only that it failed.
     const { cause = error } = error as Error;
-    return this.#error(
-      (cause as Error).message || String(error),
+    return new RequestError(
+      msg`${this.#root}: ${(cause as Error).message || String(error)}`,
       msg`Check the address and the network, and try again.`,
+      { transient: true },
     );
   }
 
-  #error(why: Text, hint?: Message): RaftyardError {
-    return new RaftyardError('io', msg`${this.#root}: ${why}`, { hint });
+  #error(why: Text): RaftyardError {
+    return new RaftyardError('io', msg`${this.#root}: ${why}`);
   }
 }

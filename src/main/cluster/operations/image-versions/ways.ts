@@ -3,6 +3,7 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { parseHttp } from '../../../consul/exec-http.js';
 import { curlConfig, type HostConnection, socketReason } from '../../../host/index.js';
+import { webRequest } from '../../../store/web.js';
 import { type Ask, MOST_BYTES, noAnswer } from './answer.js';
 
 /** Milliseconds for the complete response. */
@@ -38,7 +39,7 @@ function reasonOf(error: unknown): Text {
     : socketReason(error as Error & { code?: unknown });
 }
 
-/** Sends requests directly from this computer, without a proxy. */
+/** Sends requests from this computer. */
 export const fromHere =
   (signal?: AbortSignal, withinMs = WITHIN_MS, whole = AbortSignal.timeout(ALL_PAGES * withinMs)): Ask =>
   async (url, headers) => {
@@ -50,9 +51,8 @@ export const fromHere =
       ...(signal === undefined ? [] : [signal]),
     ]);
     try {
-      const response = await fetch(url, {
-        headers: { ...ACCEPT, ...headers },
-        redirect: 'manual',
+      const response = await webRequest(url.href, {
+        headers: new Headers({ ...ACCEPT, ...headers }),
         signal: limit,
       });
       return {

@@ -1,0 +1,57 @@
+/** Requests through Chromium's network stack, which uses the system's proxy and certificate store. */
+import { Readable } from 'node:stream';
+import { net, session } from 'electron';
+import type { WebClient } from '../store/web.js';
+
+const WITHOUT_BODY: ReadonlySet<number> = new Set([204, 205, 304]);
+
+const headersOf = (received: Record<string, string | string[]>): Headers =>
+  new Headers(
+    Object.entries(received).map(([name, value]): [string, string] => [name, [value].flat().join(', ')]),
+  );
+
+/** Uses `net.request`, on which `net.fetch` is built: `net.fetch` fails on a manual redirect instead of returning it. */
+export const systemWebClient: WebClient = async (url, { method = 'GET', headers, body, signal }) => {
+  // In one piece: S3 needs the length, which Electron sends only for a body that it holds in memory.
+  const bytes = body === undefined ? undefined : Buffer.from(await body.arrayBuffer());
+  signal.throwIfAborted();
+  return await new Promise<Response>((resolve, reject) => {
+    const request = net.request({
+      url,
+      method,
+      session: session.fromPartition('web-requests', { cache: false }),
+      credentials: 'omit',
+      redirect: 'manual',
+    });
+    for (const [name, value] of headers) request.setHeader(name, value);
+    let content: Readable | undefined;
+    const abort = (): void => {
+      reject(signal.reason);
+      content?.destroy(signal.reason as Error);
+      request.abort();
+    };
+    const answer = (status: number, received: Record<string, string | string[]>): void => {
+      try {
+        const stream = content === undefined || WITHOUT_BODY.has(status) ? null : Readable.toWeb(content);
+        resolve(new Response(stream as ReadableStream | null, { status, headers: headersOf(received) }));
+      } catch (error) {
+        // A status or header that HTTP does not allow.
+        reject(error);
+        request.abort();
+      }
+    };
+    signal.addEventListener('abort', abort, { once: true });
+    request.on('error', reject);
+    request.on('redirect', (status, _method, _to, received) => {
+      answer(status, received);
+      request.abort();
+    });
+    request.on('response', (response) => {
+      // Electron's response is a Readable, although its type does not say so.
+      content = response as unknown as Readable;
+      content.on('error', reject).once('close', () => signal.removeEventListener('abort', abort));
+      answer(response.statusCode, response.headers);
+    });
+    request.end(bytes);
+  });
+};
