@@ -4,7 +4,7 @@ import { connect } from 'node:tls';
 import { HTTPS_PORT } from '../../shared/desired/index.js';
 import type { LiveSecurity } from '../../shared/live/index.js';
 import type { HostConnection } from '../host/types.js';
-import { RENEW_MS } from './certificates.js';
+import { isDue } from './certificates.js';
 import type { Self } from './client.js';
 
 const HANDSHAKE_MS = 5000;
@@ -47,8 +47,9 @@ export function securityOf(
   return {
     gossip: gossip.encrypted,
     tls: tls.configured && tls.verifyOutgoing,
-    ...(Number.isNaN(ends)
+    ...(certificate === null || Number.isNaN(ends)
       ? {}
-      : { certificateEnds: new Date(ends).toISOString(), endsSoon: ends - now < RENEW_MS }),
+      : { certificateEnds: new Date(ends).toISOString(), endsSoon: isDue(certificate, now) }),
+    ...(ends <= now ? { expired: true } : {}),
   };
 }

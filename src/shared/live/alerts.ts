@@ -25,7 +25,12 @@ export const hasError = (problems: readonly LiveProblem[]): boolean =>
 
 /** What a host says of itself. */
 const OF_HOSTS: readonly LiveProblemCode[] = ['clock-apart', 'disk-filling', 'port-open', 'snapshot-old'];
-const OF_LEADERS: readonly LiveProblemCode[] = ['autopilot-unhealthy', 'quorum-at-risk'];
+const OF_LEADERS: readonly LiveProblemCode[] = [
+  'autopilot-unhealthy',
+  'quorum-at-risk',
+  'node-id-differs',
+  'token-rejected',
+];
 const SILENT: readonly LiveProblemCode[] = ['node-failed', 'node-unreachable'];
 const BLIND: readonly LiveProblemCode[] = ['stale', 'token-needed'];
 

@@ -54,6 +54,8 @@ export interface ServerView {
   readonly locked: boolean;
   /** ID of its data in Raft; absent if it has not told it. */
   readonly id?: string | undefined;
+  /** The datacenter that its agent runs in; absent if it has not told it. */
+  readonly datacenter?: string | undefined;
 }
 
 export interface CheckSeen {

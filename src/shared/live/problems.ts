@@ -1,8 +1,16 @@
 /** Derives the problems of a cluster from what is seen of it. The window and `raftyard status` show the same ones. Pure. */
 import { type Message, msg, type Text } from '../text/index.js';
+import { canonicalAddress, isIpAddress } from '../values/index.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
-import { isAgreed } from './merge.js';
-import type { CheckSeen, ClusterSeen, DatacenterSeen, PlannedCluster } from './observations.js';
+import { isAgreed, mergedMembers } from './merge.js';
+import type {
+  CheckSeen,
+  ClusterSeen,
+  DatacenterSeen,
+  MemberSeen,
+  PlannedCluster,
+  PlannedNode,
+} from './observations.js';
 import { quorumLoss } from './quorum.js';
 import type {
   ContainerState,
@@ -35,6 +43,11 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'check-critical': 'error',
   'service-missing': 'error',
   'wan-cut': 'error',
+  'node-id-differs': 'error',
+  'node-differs': 'error',
+  'token-rejected': 'error',
+  'certificate-expired': 'error',
+  unchecked: 'note',
   'quorum-at-risk': 'warning',
   'autopilot-unhealthy': 'warning',
   'certificate-ends': 'warning',
@@ -79,17 +92,49 @@ interface Sight {
   readonly causes: ClusterSeen['causes'];
   /** Nodes on hosts that cannot be reached, which is a problem of its own. */
   readonly cutOff: ReadonlySet<string>;
-  /** IDs of the services in the document, by node. */
-  readonly services: ReadonlyMap<string, readonly string[]>;
+  /** The document's nodes, by name. */
+  readonly planned: ReadonlyMap<string, PlannedNode>;
+  readonly members: ReadonlyMap<string, MemberSeen>;
+  /** A leader that answers and names itself; null if there is none. */
+  readonly confirmed: string | null;
+}
+
+/** Returns how a running agent differs from its node in the document. */
+function difference(
+  datacenter: string,
+  name: string,
+  { seen, planned, members }: Sight,
+): LiveProblem | undefined {
+  const found = (message: Message, hint = msg`Run raftyard apply, or correct the document.`): LiveProblem =>
+    problem('node-differs', { datacenter, node: name }, message, hint);
+  const runsIn =
+    seen.servers.find(({ node, answering }) => node === name && answering === true)?.datacenter ?? '';
+  if (runsIn !== '' && runsIn !== datacenter.toLowerCase())
+    return found(
+      msg`${name} runs in datacenter ${runsIn}, but the document has it in ${datacenter}`,
+      msg`A datacenter cannot be renamed. Give it its original name in the document, and run raftyard apply.`,
+    );
+  const [node, member] = [planned.get(name), members.get(name)];
+  if (node === undefined || member?.status !== 'alive') return undefined;
+  if (member.server !== (node.role === 'server'))
+    return found(
+      member.server
+        ? msg`${name} runs as a server, but is a client in the document`
+        : msg`${name} runs as a client, but is a server in the document`,
+    );
+  return isIpAddress(node.address) && canonicalAddress(member.address) !== node.address
+    ? found(msg`the cluster knows ${name} at ${member.address}, but the document has ${node.address}`)
+    : undefined;
 }
 
 /** Returns what keeps an agent from its work: the first cause only. @param stale what Consul says of it is outdated */
 function agentProblem(
   datacenter: string,
   { name, container, status, role, voter }: LiveNode,
-  { seen, causes, cutOff }: Sight,
+  sight: Sight,
   stale: boolean,
 ): LiveProblem | undefined {
+  const { seen, causes, cutOff, confirmed } = sight;
   const view = seen.servers.find(({ node }) => node === name);
   const silence = cutOff.has(name) || view?.answering !== false ? undefined : (view.silence ?? '');
   const cause = causes?.[name];
@@ -104,6 +149,8 @@ function agentProblem(
           cause?.message ?? STOPPED[container](name),
           cause?.hint,
         );
+  const differs = stale ? undefined : difference(datacenter, name, sight);
+  if (differs !== undefined) return differs;
   if (!stale && status === 'failed') return found('node-failed', msg`${name} has failed`);
   if (!stale && (status === 'left' || status === 'leaving'))
     return found('node-left', msg`${name} has left the cluster`);
@@ -113,6 +160,8 @@ function agentProblem(
     return found('node-unreachable', msg`${name} does not answer`);
   if (cause !== undefined)
     return problem('not-joined', { datacenter, node: name }, cause.message, cause.hint);
+  if (confirmed !== null && view?.answering === true && view.leader === '')
+    return found('not-joined', msg`${name} knows no leader, although ${confirmed} leads`);
   return !stale && status === 'alive' && role === 'server' && voter === false
     ? problem(
         'not-a-voter',
@@ -127,11 +176,11 @@ function nodeProblems(datacenter: string, node: LiveNode, sight: Sight): LivePro
   const { name, address, status, security, maintenance } = node;
   const place = { datacenter, node: name };
   if (!node.inTopology)
-    return status === 'left'
+    return status === 'left' || status === 'leaving'
       ? []
       : [problem('not-in-topology', place, msg`${name} (${address}) is a member but not in the document`)];
   const found = [agentProblem(datacenter, node, sight, false) ?? []].flat();
-  if (security?.endsSoon === true)
+  if (security?.endsSoon === true && security.expired !== true)
     found.push(
       problem(
         'certificate-ends',
@@ -145,7 +194,7 @@ function nodeProblems(datacenter: string, node: LiveNode, sight: Sight): LivePro
   if (status !== 'alive' || instances === null || servicesTruncated || servicesError !== undefined)
     return found;
   const there = new Set(instances.flatMap((one) => (one.node === name ? [one.id] : [])));
-  const lacking = (sight.services.get(name) ?? []).filter((id) => !there.has(id));
+  const lacking = (sight.planned.get(name)?.services ?? []).filter((id) => !there.has(id));
   return [
     ...found,
     ...lacking.map((id) =>
@@ -215,7 +264,10 @@ function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProbl
       ...nodes.flatMap((node) => (node.inTopology ? (agentProblem(name, node, sight, true) ?? []) : [])),
     ];
   const { servers, checks, servicesTruncated } = sight.seen;
-  const disputed = !isAgreed(servers);
+  // A server without a leader does not dispute one that confirms itself: it has a problem of its own.
+  const disputed = !isAgreed(
+    sight.confirmed === null ? servers : servers.filter((view) => view.leader !== ''),
+  );
   const leader = disputed ? null : datacenter.leader;
   // A leader that confirms itself has a quorum, whatever others say that cannot reach it.
   const loss = quorumLoss(datacenter, datacenter.leader);
@@ -267,7 +319,7 @@ export function problemsOf(
   const cutOff = new Set(nodes.flatMap(({ name, host }) => (lost.has(host) ? [name] : [])));
   // Nothing is applied yet.
   const absent = datacenters.every((entry) => entry.nodes.every(({ container }) => container === 'missing'));
-  const services = new Map(nodes.map((node) => [node.name, node.services ?? []]));
+  const byName = new Map(nodes.map((node) => [node.name, node]));
   const found = [
     ...datacenters.flatMap((entry) => {
       const own = seen.datacenters.find(({ name }) => name === entry.name);
@@ -277,7 +329,12 @@ export function problemsOf(
             seen: own,
             causes: seen.causes,
             cutOff,
-            services,
+            planned: byName,
+            members: new Map((mergedMembers(own) ?? []).map((member) => [member.name, member])),
+            confirmed:
+              own.servers.find(
+                ({ node, answering, leader }) => node === entry.leader && answering === true && leader !== '',
+              )?.node ?? null,
           });
     }),
     ...wan

@@ -12,6 +12,7 @@ import type {
   PlannedCluster,
   PlannedNode,
   RaftSeen,
+  RaftServerSeen,
 } from './observations.js';
 import { problemsOf } from './problems.js';
 import type {
@@ -101,15 +102,33 @@ function nameOf(address: string, nodes: readonly PlannedNode[], members: readonl
   );
 }
 
+/** Returns the name of a Raft server. Consul takes it from any member with that address, also from one that left long ago. */
+function raftName(
+  { node, address }: RaftServerSeen,
+  nodes: readonly PlannedNode[],
+  members: readonly MemberSeen[],
+): string {
+  const ip = addressOf(address);
+  const present = members.filter(
+    (member) => member.address === ip && member.server && member.status !== 'left',
+  );
+  if (present.some(({ name }) => name === node)) return node;
+  return (
+    present[0]?.name ??
+    nodes.find((planned) => planned.address === ip && planned.role === 'server')?.name ??
+    (node === '' || node === '(unknown)' ? nameOf(ip, nodes, members) : node)
+  );
+}
+
 function raftServers(
   raft: RaftSeen | null,
   leader: string | null,
-  resolve: (address: string) => string,
+  nameFor: (server: RaftServerSeen) => string,
 ): LiveRaftServer[] | null {
   if (raft === null) return null;
   return raft.servers
     .map((server): LiveRaftServer => {
-      const node = server.node === '' || server.node === '(unknown)' ? resolve(server.address) : server.node;
+      const node = nameFor(server);
       // The leader is polled more often than the Raft configuration, which may be outdated.
       return { ...server, node, leader: node === leader };
     })
@@ -172,7 +191,7 @@ function toDatacenter(
       isServer,
     ),
     quorum: raft === null ? null : quorumOf(count, voters.filter((node) => node.status === 'alive').length),
-    raft: raftServers(raft, leader, resolve),
+    raft: raftServers(raft, leader, (server) => raftName(server, nodes, members ?? [])),
   };
 }
 

@@ -1,4 +1,6 @@
 /** Result of `status`: the live view's snapshot after querying every agent once. Pure. */
+import { maintenanceOf } from './maintenance.js';
+import type { DatacenterSeen } from './observations.js';
 import type {
   LiveNode,
   LiveProblem,
@@ -30,6 +32,13 @@ export interface DatacenterStatus {
   /** Node name; null if the reachable servers do not agree on a leader. */
   readonly leader: string | null;
   readonly nodes: readonly NodeStatus[];
+  /** Service instances in maintenance; a node in maintenance has its own `maintenance`. */
+  readonly maintenance: readonly {
+    readonly node: string;
+    readonly service: string;
+    readonly id: string;
+    readonly reason: string;
+  }[];
 }
 
 export interface ClusterStatus {
@@ -40,7 +49,7 @@ export interface ClusterStatus {
   readonly problems: readonly LiveProblem[];
   /** What is going to be a problem; the cluster is healthy all the same. */
   readonly warnings: readonly LiveProblem[];
-  /** What is intentional: maintenance. */
+  /** What is intentional (maintenance), and what could not be checked. */
   readonly notes: readonly LiveProblem[];
   readonly asOf: string;
 }
@@ -71,8 +80,12 @@ function nodeOf(node: LiveNode, leader: string | null): NodeStatus {
 /**
  * Returns the status of a cluster. Healthy: in each datacenter all answering servers agree on one leader, all servers are voters, all nodes
  * are alive, no check is critical, and the datacenters reach each other.
+ * @param seen the checks of each datacenter: a snapshot has only those of the services that were read
  */
-export function statusOf({ cluster, asOf, ...snapshot }: LiveSnapshot): ClusterStatus {
+export function statusOf(
+  { cluster, asOf, ...snapshot }: LiveSnapshot,
+  seen: readonly Pick<DatacenterSeen, 'name' | 'checks'>[] = [],
+): ClusterStatus {
   const found = (severity: LiveProblem['severity']): readonly LiveProblem[] =>
     snapshot.problems.filter((problem) => problem.severity === severity);
   const problems = found('error');
@@ -83,6 +96,11 @@ export function statusOf({ cluster, asOf, ...snapshot }: LiveSnapshot): ClusterS
       name,
       leader,
       nodes: nodes.filter(({ inTopology }) => inTopology).map((node) => nodeOf(node, leader)),
+      maintenance: (seen.find((one) => one.name === name)?.checks ?? []).flatMap((check) => {
+        const { node, service, serviceId: id } = check;
+        const reason = maintenanceOf([check]);
+        return reason === undefined || id === '' ? [] : [{ node, service, id, reason }];
+      }),
     };
   });
   return {

@@ -25,6 +25,8 @@ export interface LiveSecurity {
   readonly certificateEnds?: string;
   /** The certificate expires soon enough for the next apply to renew it. */
   readonly endsSoon?: boolean;
+  /** Present if the certificate has expired. */
+  readonly expired?: true;
 }
 
 export interface LiveNode {
@@ -121,7 +123,7 @@ export interface LiveWanLink {
   readonly ms: number | null;
 }
 
-/** `error`: the cluster is not healthy; `warning`: it is, and this can become a problem; `note`: it is intentional. */
+/** `error`: the cluster is not healthy; `warning`: it is, and this can become a problem; `note`: it is intentional, or was not checked. */
 export type ProblemSeverity = 'error' | 'warning' | 'note';
 
 export type LiveProblemCode =
@@ -155,7 +157,12 @@ export type LiveProblemCode =
   | 'clock-apart'
   | 'disk-filling'
   | 'port-open'
-  | 'snapshot-old';
+  | 'snapshot-old'
+  | 'node-id-differs'
+  | 'node-differs'
+  | 'token-rejected'
+  | 'certificate-expired'
+  | 'unchecked';
 
 export interface LiveProblem {
   readonly code: LiveProblemCode;

@@ -45,6 +45,7 @@ const STATUS: ClusterStatus = {
     {
       name: 'dc1',
       leader: null,
+      maintenance: [],
       nodes: [
         { ...node, name: 'node1', status: 'alive', maintenance: 'disk' },
         { ...node, name: 'node2', status: 'unreachable', voter: null },

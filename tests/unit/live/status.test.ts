@@ -40,13 +40,12 @@ describe('the status', () => {
     });
   });
 
-  it('has no leader as long as one server that answers names another, or none', () => {
+  it('has no leader as long as one server that answers names another', () => {
     const problem = 'the servers of dc1 that answer do not agree on a leader';
-    for (const other of [leaderAt('node3'), '']) {
-      const seen = inServer(healthy(), 'dc1', 'node3', (view) => sawLeader(view, other, 1000));
-      const status = statusAfter(seen);
-      expect([status.datacenters[0]?.leader, status.healthy, said(status)]).toEqual([null, false, [problem]]);
-    }
+    const status = statusAfter(
+      inServer(healthy(), 'dc1', 'node3', (view) => sawLeader(view, leaderAt('node3'), 1000)),
+    );
+    expect([status.datacenters[0]?.leader, status.healthy, said(status)]).toEqual([null, false, [problem]]);
     // The same address, in another way.
     const same = inServer(healthy(), 'dc1', 'node3', (view) =>
       sawLeader(view, '[::ffff:10.0.0.1]:8300', 1000),
@@ -82,7 +81,7 @@ describe('the status', () => {
       sawMembers(view, [member('node1'), member('node2', 'failed'), member('node3'), member('node4')], 1500),
     );
     const codes = statusAfter(seen).problems.map(({ code }) => code);
-    expect(codes).toEqual(['leader-disputed', 'node-failed', 'node-unreachable']);
+    expect(codes).toEqual(['node-failed', 'node-unreachable']);
   });
 
   it('says why a server is silent, and what Consul says of it', () => {

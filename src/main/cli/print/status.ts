@@ -80,5 +80,9 @@ export function statusLines(raw: ClusterStatus, style: Style): string[] {
   );
   list(style('red', msg`problem:`), raw.problems);
   list(style('yellow', msg`warning:`), raw.warnings);
+  list(
+    style('yellow', msg`not checked:`),
+    raw.notes.filter(({ code }) => code === 'unchecked'),
+  );
   return lines;
 }

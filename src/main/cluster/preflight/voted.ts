@@ -41,7 +41,10 @@ async function votedIn(docker: Docker, { id, image }: ContainerFacts): Promise<b
 const NODE_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 /** Returns the ID that a container's data gives to its server; undefined if unknown. */
-async function nodeIdIn(docker: Docker, { id, image }: ContainerFacts): Promise<string | undefined> {
+export async function nodeIdIn(
+  docker: Docker,
+  { id, image }: Pick<ContainerFacts, 'id' | 'image'>,
+): Promise<string | undefined> {
   const path = `${imageFamily(image).dataDir}/node-id`;
   const file = await fileIn(docker, { id, path, limit: 1024, timeoutMs: TIMEOUT_MS }).catch(() => null);
   const text = file instanceof Buffer ? file.toString('utf8').trim() : '';

@@ -27,14 +27,19 @@ import { type AutopilotHealth, type ConsulApi, Unreadable } from '../../consul/c
 import { presentedCertificate, securityOf } from '../../consul/security.js';
 import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
 import { listSnapshots } from '../../store/snapshots/index.js';
+import { containerOf } from '../watch/containers.js';
 import { toCheck, toMember, toRaft, toWan } from './answers.js';
+import { containersOn } from './host-faults.js';
+import type { WithSecrets } from './identities.js';
 import { causesOf } from './last-log-lines.js';
 import { agentApi, type NodePlace, placesOf, plannedOf, viewOf } from './servers.js';
+import { usabilityProblems } from './usability.js';
 import { foundBy, lastSaved, signsOf } from './warnings.js';
 
 /** Returns the cluster's status from every agent, queried over SSH. Unreachable hosts are reported in the status and never throw. */
-export async function status(topology: Topology, context: HostContext): Promise<ClusterStatus> {
-  return statusOf((await lookOnce(topology, context)).snapshot);
+export async function status(topology: Topology, context: HostContext & WithSecrets): Promise<ClusterStatus> {
+  const { snapshot, datacenters } = await lookOnce(topology, context);
+  return statusOf(snapshot, datacenters);
 }
 
 /**
@@ -43,9 +48,10 @@ export async function status(topology: Topology, context: HostContext): Promise<
  */
 export async function lookOnce(
   topology: Topology,
-  context: HostContext,
+  context: HostContext & WithSecrets,
 ): Promise<{
   readonly snapshot: LiveSnapshot;
+  readonly datacenters: readonly DatacenterSeen[];
   readonly savedAt: string | undefined;
   readonly unchecked: readonly string[];
 }> {
@@ -67,15 +73,27 @@ export async function lookOnce(
       }),
     );
     const [ofHosts, here] = [(await Promise.all(signs)).flat(), await saved];
+    const datacenters = looks.map((look) => look.seen);
+    const unusable = await usabilityProblems(topology, {
+      ...context,
+      datacenters,
+      signs: ofHosts,
+      on: async (host, work) => await work(await connect(host), context.signal),
+    });
     const seen: ClusterSeen = {
       ...nothing,
-      datacenters: looks.map((look) => look.seen),
+      datacenters,
       wanViews: looks.flatMap(({ wan }) => wan),
       causes: Object.fromEntries(looks.flatMap(({ causes }) => causes)),
-      found: [...looks.flatMap(({ unreadable }) => unreadable), ...foundBy(topology, ofHosts, looks, here)],
+      found: [
+        ...looks.flatMap(({ unreadable }) => unreadable),
+        ...unusable,
+        ...foundBy(topology, ofHosts, looks, here),
+      ],
     };
     return {
       snapshot: buildSnapshot(planned, seen, null, Date.now()),
+      datacenters,
       savedAt: lastSaved(ofHosts, here),
       unchecked: looks.flatMap((look) => (look.hasChecks ? [] : look.seen.name)),
     };
@@ -172,6 +190,12 @@ async function lookAt(
   const alive = new Set(knowing?.members.filter(({ status: is }) => is === 'alive').map(({ name }) => name));
   const nodes = topology.datacenters.find(({ name }) => name === nothing.name)?.nodes ?? [];
   const declared = nodes.filter(({ name, services = [] }) => alive.has(name) && services.length > 0);
+  const silent = places.filter(
+    ({ name }) =>
+      silentClients.includes(name) ||
+      servers.some(({ node, answering }) => node === name && answering === false),
+  );
+  const missing = await Promise.all(silent.map((place) => missingContainer(topology, place, connect)));
   const instances = await first(newestFirst, ({ api }) => instancesOn(declared, api), noteError('services'));
   return {
     seen: {
@@ -187,9 +211,30 @@ async function lookAt(
     hasChecks: checks !== null,
     wan: wan === null ? [] : [wan],
     health,
-    causes: lost.map(({ node }, index) => [node.name, causes[index]]),
+    causes: [...lost.map(({ node }, index) => [node.name, causes[index]] as const), ...missing.flat()],
     unreadable,
   };
+}
+
+/** Returns the cause for a silent agent whose container does not exist; nothing if it does, or if Docker cannot be asked. */
+async function missingContainer(
+  { id }: Topology,
+  node: NodePlace,
+  connect: ConnectionOf,
+): Promise<Look['causes']> {
+  const listed = await connect(node.host)
+    .then(containersOn)
+    .catch(() => null);
+  if (listed === null || containerOf(listed, id, node) !== undefined) return [];
+  return [
+    [
+      node.name,
+      {
+        message: msg`${node.name} has no container`,
+        hint: msg`Run raftyard apply: it creates the container.`,
+      },
+    ],
+  ];
 }
 
 interface Knowing {
@@ -212,12 +257,17 @@ async function selfOf(
   { node, api }: Teller,
   connect: ConnectionOf,
   tell: Tell,
-): Promise<Pick<ServerView, 'node' | 'security' | 'id'>> {
+): Promise<Pick<ServerView, 'node' | 'security' | 'id' | 'datacenter'>> {
   try {
     const self = await api.self();
     const certificate =
       self.tls?.configured === true ? await presentedCertificate(await connect(node.host)) : null;
-    return { node: node.name, security: securityOf(self, certificate, Date.now()), id: self.tags['id'] };
+    return {
+      node: node.name,
+      security: securityOf(self, certificate, Date.now()),
+      id: self.tags['id'],
+      datacenter: self.datacenter,
+    };
   } catch (error) {
     tell(node.name, error);
     return { node: node.name, security: null };

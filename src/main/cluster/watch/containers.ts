@@ -22,7 +22,7 @@ export function containerState(docker: string): ContainerState {
 export function containerOf(
   listed: readonly Docker.ContainerInfo[],
   cluster: string,
-  node: Node,
+  node: Pick<Node, 'name' | 'container'>,
 ): Docker.ContainerInfo | undefined {
   const named = listed.find((entry) => entry.Names.includes(`/${node.container}`));
   return (

@@ -13,6 +13,7 @@ import { msg, type Text } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { HostConnector } from '../../host/types.js';
+import type { WithSecrets } from '../sessions/identities.js';
 import { plannedOf } from '../sessions/servers.js';
 import { containerPoller } from './containers.js';
 import { DatacenterWatch } from './datacenter.js';
@@ -25,7 +26,7 @@ import { wanPoller } from './wan.js';
 
 export type { WatchHandlers } from './snapshots.js';
 
-export interface WatchContext {
+export interface WatchContext extends WithSecrets {
   readonly connector: HostConnector;
   /** Aborting it closes the watch. */
   readonly signal?: AbortSignal;
@@ -72,16 +73,16 @@ class Watch implements ClusterWatch {
     const planned = plannedOf(topology);
     this.#seen = nothingSeen(planned, Date.now());
     this.#snapshots = new Snapshots(planned, () => this.#seen, handlers);
-    for (const { host } of places)
-      if (!this.#links.has(host.name))
-        this.#links.set(
-          host.name,
-          new HostLink(host, {
-            connector: context.connector,
-            onRequest: (name) => options.onRequest?.(name),
-            onProblem: (name, problem) => this.#host(name, { problem }),
-          }),
-        );
+    // Also hosts without a node: a former server may run there.
+    for (const host of topology.hosts)
+      this.#links.set(
+        host.name,
+        new HostLink(host, {
+          connector: context.connector,
+          onRequest: (name) => options.onRequest?.(name),
+          onProblem: (name, problem) => this.#host(name, { problem }),
+        }),
+      );
     this.#datacenters = topology.datacenters.map(({ name }) => {
       const servers = places.flatMap(({ node, host, datacenter }) => {
         const link = this.#links.get(host.name);
@@ -97,21 +98,24 @@ class Watch implements ClusterWatch {
       });
     });
     this.#containers = new Map(
-      [...this.#links].map(([name, link]) => [
-        name,
-        containerPoller(
-          link,
-          topology.id,
-          places.filter((place) => place.host.name === name).map((place) => place.node),
-          {
-            problem: (host, dockerProblem) => this.#host(host, { dockerProblem }),
-            states: (_host, states, causes) => this.#containerStates(states, causes),
-          },
-        ),
-      ]),
+      [...this.#links]
+        .filter(([name]) => places.some(({ host }) => host.name === name))
+        .map(([name, link]) => [
+          name,
+          containerPoller(
+            link,
+            topology.id,
+            places.filter((place) => place.host.name === name).map((place) => place.node),
+            {
+              problem: (host, dockerProblem) => this.#host(host, { dockerProblem }),
+              states: (_host, states, causes) => this.#containerStates(states, causes),
+            },
+          ),
+        ]),
     );
     const readers = () => this.#datacenters.flatMap((datacenter) => datacenter.reader() ?? []);
     this.#signs = signsPoller(topology, {
+      ...context,
       links: [...this.#links.values()],
       seen: () => this.#seen,
       readers,

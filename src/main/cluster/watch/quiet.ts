@@ -6,6 +6,7 @@ import type { Host, Topology } from '../../../shared/topology/types.js';
 import type { HostConnector } from '../../host/types.js';
 import type { HostContext } from '../../host/with-host.js';
 import { pause, stopIfAborted } from '../../lib/wait.js';
+import type { WithSecrets } from '../sessions/identities.js';
 import { lookOnce } from '../sessions/status.js';
 import { HostLink, REFUSALS } from './link.js';
 
@@ -93,7 +94,7 @@ class Pulse {
 /** Watches a cluster until the signal aborts, and reports problems that begin and end. @throws RaftyardError cancelled, its only end */
 export async function watchAlerts(
   topology: Topology,
-  context: HostContext,
+  context: HostContext & WithSecrets,
   onAlert: (alert: Alert) => void,
   { alerts = new Alerts(), onGlance }: QuietOptions = {},
 ): Promise<never> {
@@ -115,7 +116,11 @@ export async function watchAlerts(
       const hasCause = pulse !== last.pulse || alerts.unsettled;
       if (performance.now() - last.at < (hasCause ? topology.hosts.length * REST_PER_HOST_MS : last.holdsMs))
         continue;
-      const { snapshot: found, savedAt, unchecked } = await lookOnce(topology, { connector, signal });
+      const {
+        snapshot: found,
+        savedAt,
+        unchecked,
+      } = await lookOnce(topology, { ...context, connector, signal });
       // After an interruption hosts appear unreachable.
       stopIfAborted(context);
       const unrefuted = alerts.told.filter(

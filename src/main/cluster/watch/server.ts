@@ -158,6 +158,7 @@ export class ServerWatch {
     const before = this.hooks.view();
     const seen = {
       id: self.tags['id'],
+      datacenter: self.datacenter,
       stats: reuse(
         before.stats,
         raft === null ? null : Object.fromEntries(Object.entries(raft).filter(([, value]) => value !== null)),
@@ -165,7 +166,10 @@ export class ServerWatch {
       security: reuse(before.security, securityOf(self, this.#certificate, Date.now())),
     };
     const material =
-      seen.id !== before.id || seen.stats !== before.stats || seen.security !== before.security;
+      seen.id !== before.id ||
+      seen.datacenter !== before.datacenter ||
+      seen.stats !== before.stats ||
+      seen.security !== before.security;
     if (material) this.hooks.update((view) => ({ ...view, ...seen }), true);
     return STATS_MS;
   }

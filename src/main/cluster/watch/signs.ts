@@ -1,7 +1,12 @@
 /** Reads what hosts and autopilot say before a fault. */
+import { RaftyardError } from '../../../shared/errors.js';
+import { keyOf } from '../../../shared/live/alerts.js';
 import type { ClusterSeen, LiveProblem } from '../../../shared/live/index.js';
+import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { listSnapshots } from '../../store/snapshots/index.js';
+import type { WithSecrets } from '../sessions/identities.js';
+import { usabilityProblems } from '../sessions/usability.js';
 import { foundBy, signsOf } from '../sessions/warnings.js';
 import type { HostLink } from './link.js';
 import { Poller } from './poller.js';
@@ -10,9 +15,11 @@ import type { WatchedServer } from './server.js';
 /** The first seconds belong to the view itself. */
 const FIRST_MS = 5_000;
 const POLL_MS = 60_000;
+/** While there is an error: to confirm it, and to notice its repair soon. */
+const RECHECK_MS = 15_000;
 const TIMEOUT_MS = 5_000;
 
-export interface SignsHooks {
+export interface SignsHooks extends WithSecrets {
   readonly links: readonly HostLink[];
   seen(): ClusterSeen;
   /** Returns the server that each datacenter is read from. */
@@ -21,8 +28,10 @@ export interface SignsHooks {
 }
 
 /** Asks every host once a minute, by one script, and one server of each datacenter. */
-export function signsPoller(topology: Topology, { links, seen, readers, update }: SignsHooks): Poller {
+export function signsPoller(topology: Topology, hooks: SignsHooks): Poller {
+  const { links, seen, readers, update } = hooks;
   let begun = false;
+  let suspected: ReadonlySet<string> = new Set();
   return new Poller(
     async (signal) => {
       if (!begun) {
@@ -44,13 +53,26 @@ export function signsPoller(topology: Topology, { links, seen, readers, update }
       }));
       const saved = await listSnapshots(topology.id).catch(() => []);
       const [found, told] = [(await Promise.all(signs)).flat(), await Promise.all(health)];
+      const unusable = await usabilityProblems(topology, {
+        ...hooks,
+        datacenters: seen().datacenters,
+        signs: found,
+        on: async (host, work) => {
+          const link = links.find((one) => one.host.name === host);
+          if (link === undefined) throw new RaftyardError('internal', msg`no host ${host} in the document`);
+          return await link.use(signal, work);
+        },
+      });
       if (signal.aborted) return POLL_MS;
+      // An apply passes through such states, as when an agent starts before its token is created: an error counts when it is seen twice.
+      const confirmed = unusable.filter((one) => one.severity !== 'error' || suspected.has(keyOf(one)));
+      suspected = new Set(unusable.filter(({ severity }) => severity === 'error').map(keyOf));
       const datacenters = seen().datacenters.map((datacenter) => ({
         seen: datacenter,
         health: told.find(({ name }) => name === datacenter.name)?.health ?? null,
       }));
-      update(foundBy(topology, found, datacenters, saved));
-      return POLL_MS;
+      update([...confirmed, ...foundBy(topology, found, datacenters, saved)]);
+      return suspected.size > 0 ? RECHECK_MS : POLL_MS;
     },
     { longestBackoffMs: POLL_MS },
   );

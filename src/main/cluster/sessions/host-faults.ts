@@ -1,0 +1,114 @@
+/** Faults that only a host can reveal: expired certificates, and former servers that still run. */
+
+import type Docker from 'dockerode';
+import { CLUSTER_LABEL, NODE_LABEL, secretDirectory, tlsPaths } from '../../../shared/desired/index.js';
+import { type LiveProblem, problem } from '../../../shared/live/index.js';
+import { hasReturned, WIPE_HINT } from '../../../shared/plan/cluster/returned.js';
+import type { GoneServer } from '../../../shared/plan/facts.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { endOf } from '../../consul/certificates.js';
+import { presentedCertificate } from '../../consul/security.js';
+import type { HostConnection } from '../../host/types.js';
+import { fileIn } from '../preflight/file-in.js';
+import { nodeIdIn } from '../preflight/voted.js';
+import type { NodePlace } from './servers.js';
+
+const TIMEOUT_MS = 10_000;
+const PEM_BYTES = 64 * 1024;
+
+/** Returns all containers of a host. @throws Docker's errors, and those of the connection */
+export async function containersOn(connection: HostConnection): Promise<readonly Docker.ContainerInfo[]> {
+  const docker = await connection.docker();
+  return await docker.listContainers({ all: true, abortSignal: AbortSignal.timeout(TIMEOUT_MS) });
+}
+
+/** Returns a problem if a node's CA or certificate has expired, in its files or on its HTTPS port. */
+export async function certificateProblems(
+  { workdir }: Topology,
+  { name, datacenter, container, role }: NodePlace,
+  connection: HostConnection,
+): Promise<readonly LiveProblem[]> {
+  const paths = tlsPaths(secretDirectory(workdir));
+  // Through Docker, which needs no root and also reads a stopped container. Clients with auto-encrypt have no certificate file.
+  const endOfFile = async (path: string): Promise<string | undefined> => {
+    const file = await connection
+      .docker()
+      .then((docker) => fileIn(docker, { id: container, path, limit: PEM_BYTES, timeoutMs: TIMEOUT_MS }))
+      .catch(() => null);
+    return file instanceof Buffer ? endOf(file.toString('utf8')) : undefined;
+  };
+  const [ca, stored, presented] = await Promise.all([
+    endOfFile(paths.ca),
+    endOfFile(paths.certificate),
+    role === 'server' ? presentedCertificate(connection) : null,
+  ]);
+  const served = presented === null ? undefined : endOf(presented.toString());
+  const isPast = (end: string | undefined): end is string =>
+    end !== undefined && Date.parse(end) <= Date.now();
+  const place = { datacenter, node: name };
+  if (isPast(ca))
+    return [
+      problem(
+        'certificate-expired',
+        place,
+        msg`the CA certificate on ${name} expired at ${ca}: the agents reject each other's TLS connections`,
+        msg`Run raftyard plan: it explains how to replace the CA.`,
+      ),
+    ];
+  const message = isPast(served)
+    ? msg`${name} serves a certificate that expired at ${served}: other agents reject its TLS connections`
+    : isPast(stored)
+      ? msg`the certificate file of ${name} expired at ${stored}: other agents reject it once the agent has loaded it`
+      : undefined;
+  return message === undefined
+    ? []
+    : [
+        problem(
+          'certificate-expired',
+          place,
+          message,
+          msg`Run raftyard apply: it installs a valid certificate.`,
+        ),
+      ];
+}
+
+/**
+ * Returns a problem for each server of this cluster that runs on a host where the document does not have it.
+ * @param own the document's node on this host, if any
+ * @param known `gone`: servers that a recovery gave up; `isMember`: whether this host's agent of that name is in the cluster's gossip
+ * pool, as during a migration, where it is reported as a member that is not in the document
+ */
+export async function formerServerProblems(
+  topology: Topology,
+  own: NodePlace | undefined,
+  connection: HostConnection,
+  known: { readonly gone: readonly GoneServer[]; readonly isMember: (node: string) => boolean },
+): Promise<readonly LiveProblem[]> {
+  const host = connection.host.name;
+  const former = (await containersOn(connection)).filter(
+    ({ Labels, Names, State, Command }) =>
+      State === 'running' &&
+      Labels?.[CLUSTER_LABEL] === topology.id &&
+      / -server(=true)?( |$)/.test(Command) &&
+      (own === undefined || (Labels[NODE_LABEL] !== own.name && !Names.includes(`/${own.container}`))),
+  );
+  const found = former.map(async ({ Id, Image, Labels }): Promise<LiveProblem[]> => {
+    const node = Labels[NODE_LABEL] ?? '';
+    const place = { datacenter: own?.datacenter ?? '', host };
+    const id = await nodeIdIn(await connection.docker(), { id: Id, image: Image });
+    const gone = known.gone.find((server) => server.id === id);
+    if (gone !== undefined)
+      return [problem('returned', place, msg`${host}: ${hasReturned(gone)}`, WIPE_HINT)];
+    if (known.isMember(node)) return [];
+    return [
+      problem(
+        'returned',
+        place,
+        msg`the former server ${node} still runs on ${host}, outside the cluster: applications that reach it get outdated data`,
+        msg`Run raftyard apply: it removes the former server from this host.`,
+      ),
+    ];
+  });
+  return (await Promise.all(found)).flat();
+}

@@ -1,0 +1,115 @@
+/** Checks that Consul accepts who the agents and this computer claim to be: their node IDs and their ACL tokens. */
+
+import {
+  agentToken,
+  MANAGEMENT_TOKEN,
+  primaryDatacenter,
+  READ_TOKEN,
+  REPLICATION_TOKEN,
+  WRITE_TOKEN,
+} from '../../../shared/desired/index.js';
+import { type LiveProblem, problem } from '../../../shared/live/index.js';
+import { msg, type Text } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ConsulApi } from '../../consul/client.js';
+import type { HostConnection } from '../../host/types.js';
+import type { ClusterSecrets } from '../secrets/index.js';
+import { provenAgent } from './proven-agent.js';
+import { inWords, type NodePlace } from './servers.js';
+
+/** Gives a look at a cluster access to its secrets; absent if the vault is missing or locked. */
+export interface WithSecrets {
+  readonly secrets?: () => Promise<ClusterSecrets | null | undefined> | ClusterSecrets | null | undefined;
+}
+
+/** Returns a problem for each running agent whose name the catalog has under another node ID: Consul rejects all its updates. */
+export async function nodeIdProblems(datacenter: string, api: ConsulApi): Promise<readonly LiveProblem[]> {
+  const [members, catalog] = await Promise.all([api.members(), api.catalogNodes()]);
+  const registered = new Map(catalog.map(({ name, id }) => [name, id]));
+  return members.flatMap(({ name, status, tags: { id = '' } }) => {
+    const known = registered.get(name) ?? '';
+    if (status !== 'alive' || id === '' || known === '' || known === id) return [];
+    return [
+      problem(
+        'node-id-differs',
+        { datacenter, node: name },
+        msg`${name} cannot update its services and checks: its node ID is ${id}, but the catalog has ${known}`,
+        msg`Run raftyard apply: it removes the outdated entry from the catalog.`,
+      ),
+    ];
+  });
+}
+
+/** Returns the note that the tokens were not checked. */
+export const tokensUnchecked = (topology: Topology, why: Text): LiveProblem =>
+  problem(
+    'unchecked',
+    { datacenter: primaryDatacenter(topology) },
+    msg`whether Consul accepts the ACL tokens: ${why}`,
+  );
+
+/** Returns the note on what cannot be checked without the cluster's tokens. */
+export const withoutVault = (topology: Topology): LiveProblem =>
+  problem(
+    'unchecked',
+    { datacenter: primaryDatacenter(topology) },
+    msg`ACL tokens, Raft voters, autopilot and encryption settings: this computer does not have the cluster's tokens`,
+    msg`Unlock the vault with the cluster’s keys (--vault), or restore its recovery kit.`,
+  );
+
+/**
+ * Returns a problem for each token in the vault that Consul rejects. Tokens are sent only to a server that proves its identity.
+ * @param server of the primary datacenter: the others learn of a new token later
+ * @param running names of the nodes whose agents run; a node that is not applied yet has no token
+ * @throws RaftyardError consul-api, and errors of the connection
+ */
+export async function tokenProblems(
+  topology: Topology,
+  secrets: ClusterSecrets,
+  server: { readonly node: NodePlace; readonly connection: HostConnection },
+  running: readonly Pick<NodePlace, 'name' | 'datacenter'>[],
+  signal?: AbortSignal,
+): Promise<readonly LiveProblem[]> {
+  const { node, connection } = server;
+  if (!(await secrets.heldBy(connection)))
+    return [tokensUnchecked(topology, msg`${node.host} is not known to have the cluster's secrets`)];
+  const rejects = async (name: string): Promise<boolean> =>
+    secrets.token(name) !== null &&
+    (await provenAgent(connection, node, secrets, name, signal).aclSelf()) === null;
+  const place = { datacenter: node.datacenter };
+  // Without it, apply cannot repair the others.
+  if (await rejects(MANAGEMENT_TOKEN))
+    return [
+      problem(
+        'token-rejected',
+        place,
+        msg`Consul rejects this computer's management token`,
+        msg`Run raftyard acl-reset. If someone else has reset the tokens, restore their recovery kit instead.`,
+      ),
+    ];
+  const hint = msg`Run raftyard apply: it creates the missing tokens.`;
+  const found: LiveProblem[] = [];
+  // One at a time, so that all requests share one verified connection.
+  for (const name of [
+    READ_TOKEN,
+    WRITE_TOKEN,
+    ...(topology.datacenters.length > 1 ? [REPLICATION_TOKEN] : []),
+  ])
+    if (await rejects(name))
+      found.push(problem('token-rejected', place, msg`Consul rejects Raftyard's token ${name}`, hint));
+  for (const { name, datacenter } of running)
+    if (await rejects(agentToken(name)))
+      found.push(
+        problem(
+          'token-rejected',
+          { datacenter, node: name },
+          msg`${name} cannot update its services and checks: Consul rejects its agent token`,
+          hint,
+        ),
+      );
+  return found;
+}
+
+/** Returns the note that the node IDs of a datacenter were not checked. */
+export const nodeIdsUnchecked = (datacenter: string, error: unknown): LiveProblem =>
+  problem('unchecked', { datacenter }, msg`the node IDs in the catalog of ${datacenter}: ${inWords(error)}`);

@@ -1,0 +1,114 @@
+/** Finds what keeps applications from using a cluster although its agents are alive: read by `status` once, and by the live view regularly. */
+
+import { MANAGEMENT_TOKEN, primaryDatacenter, READ_TOKEN } from '../../../shared/desired/index.js';
+import { type DatacenterSeen, type LiveProblem, mergedMembers } from '../../../shared/live/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { canonicalAddress } from '../../../shared/values/index.js';
+import { consulApi } from '../../consul/client.js';
+import type { HostConnection } from '../../host/types.js';
+import { certificateProblems, formerServerProblems } from './host-faults.js';
+import {
+  nodeIdProblems,
+  nodeIdsUnchecked,
+  tokenProblems,
+  tokensUnchecked,
+  type WithSecrets,
+  withoutVault,
+} from './identities.js';
+import { inWords, type NodePlace, placesOf } from './servers.js';
+import type { HostSigns } from './warnings.js';
+
+/** What is already known of a cluster, and how to ask for more. */
+export interface Survey extends WithSecrets {
+  readonly datacenters: readonly DatacenterSeen[];
+  /** Of the hosts that answer. */
+  readonly signs: readonly Pick<HostSigns, 'host' | 'gone'>[];
+  /** Runs `work` with the connection to a host. */
+  on<T>(host: string, work: (connection: HostConnection, signal?: AbortSignal) => Promise<T>): Promise<T>;
+}
+
+/** Returns the servers of a datacenter that answer and know a leader. */
+const ledServers = (places: readonly NodePlace[], { servers }: DatacenterSeen): readonly NodePlace[] =>
+  places.filter(({ name }) =>
+    servers.some(({ node, answering, leader }) => node === name && answering === true && leader !== ''),
+  );
+
+/** Returns the result of the first server that gives one; nothing without servers, because the missing leader is the problem then. */
+async function fromAny(
+  servers: readonly NodePlace[],
+  ask: (server: NodePlace) => Promise<readonly LiveProblem[]>,
+  failed: (error: unknown) => LiveProblem,
+): Promise<readonly LiveProblem[]> {
+  let failure: readonly LiveProblem[] = [];
+  for (const server of servers)
+    try {
+      return await ask(server);
+    } catch (error) {
+      failure = [failed(error)];
+    }
+  return failure;
+}
+
+const aliveIn = (seen: DatacenterSeen) =>
+  (mergedMembers(seen) ?? []).filter(({ status }) => status === 'alive');
+
+async function aboutTokens(
+  topology: Topology,
+  places: readonly NodePlace[],
+  survey: Survey,
+): Promise<readonly LiveProblem[]> {
+  const primary = survey.datacenters.find(({ name }) => name === primaryDatacenter(topology));
+  if (!topology.secure.acl || primary === undefined) return [];
+  const servers = ledServers(places, primary);
+  if (servers.length === 0) return [];
+  const secrets = await survey.secrets?.();
+  if (secrets == null || secrets.token(READ_TOKEN) === null) return [withoutVault(topology)];
+  // The vault has its tokens before the first apply creates them in Consul.
+  if (secrets.token(MANAGEMENT_TOKEN) === null) return [withoutVault(topology)];
+  const alive = new Set(survey.datacenters.flatMap(aliveIn).map(({ name }) => name));
+  const running = places.filter(({ name }) => alive.has(name));
+  return await fromAny(
+    servers,
+    (node) =>
+      survey.on(node.host, (connection, signal) =>
+        tokenProblems(topology, secrets, { node, connection }, running, signal),
+      ),
+    (error) => tokensUnchecked(topology, inWords(error)),
+  );
+}
+
+/** Returns expired certificates, former servers that run, outdated node IDs and rejected tokens, and notes on what could not be checked. */
+export async function usabilityProblems(topology: Topology, survey: Survey): Promise<readonly LiveProblem[]> {
+  const places = placesOf(topology);
+  const gone = survey.signs.flatMap((one) => one.gone);
+  const alive = survey.datacenters.flatMap(aliveIn);
+  const ofHosts = survey.signs.flatMap(({ host }) => {
+    const own = places.find((place) => place.host === host);
+    const former = survey.on(host, (connection) => {
+      const here = canonicalAddress(connection.host.advertise);
+      const isMember = (node: string): boolean =>
+        alive.some(({ name, address }) => name === node && address === here);
+      return formerServerProblems(topology, own, connection, { gone, isMember });
+    });
+    const certificates =
+      own === undefined || !topology.secure.tls
+        ? []
+        : [survey.on(host, (connection) => certificateProblems(topology, own, connection))];
+    // A host without a node, such as a jump host, need not have Docker; one with a node is reported through its agent.
+    return [...certificates, former].map((found) => found.catch(() => []));
+  });
+  const ofCatalogs = survey.datacenters.map((seen) =>
+    fromAny(
+      ledServers(places, seen),
+      ({ host, container }) =>
+        survey.on(host, (connection, signal) =>
+          nodeIdProblems(
+            seen.name,
+            consulApi(connection, { container, ...(signal === undefined ? {} : { signal }) }),
+          ),
+        ),
+      (error) => nodeIdsUnchecked(seen.name, error),
+    ),
+  );
+  return (await Promise.all([...ofHosts, ...ofCatalogs, aboutTokens(topology, places, survey)])).flat();
+}
