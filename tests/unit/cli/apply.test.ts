@@ -462,7 +462,7 @@ describe('status', () => {
   const now = {
     cluster: 'shop',
     healthy: false,
-    datacenters: [{ name: 'dc1', leader: null, nodes: [] }],
+    datacenters: [{ name: 'dc1', leader: null, nodes: [], maintenance: [] }],
     problems: [problem('no-leader', { datacenter: 'dc1' }, msg`${'no leader \x1b[2J'}`)],
     warnings: [problem('disk-filling', { datacenter: 'dc1', host: 'docker01' }, msg`going to fail`)],
     notes: [],
