@@ -67,7 +67,14 @@ export class LiveSession {
     this.#release = release;
     this.#topology = topology;
     // Read for each query: the vault may be unlocked, and tokens created, during the watch.
-    const asking = reading({ connector }, () => this.#secrets);
+    const asking = {
+      ...reading({ connector }, () => this.#secrets),
+      // Read from the store again before the tokens are checked: a run may have replaced them.
+      secrets: async () => {
+        await this.#learn((of) => this.#cluster.secrets.readily(of));
+        return this.#secrets;
+      },
+    };
     this.#watch = watchCluster(
       topology,
       asking,

@@ -38,7 +38,8 @@ export function reading<C extends { readonly connector: HostConnector }>(
   if (secrets == null) return context;
   const now = typeof secrets === 'function' ? secrets : (): Known => secrets;
   const token = forHolders(now, (known) => known.token(READ_TOKEN));
-  return { ...context, connector: authorised(meeting(context.connector, now), token) };
+  // `secrets` lets status and watch ask Consul whether it accepts the other tokens.
+  return { ...context, secrets: now, connector: authorised(meeting(context.connector, now), token) };
 }
 
 /**
