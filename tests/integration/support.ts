@@ -175,7 +175,10 @@ export async function planFor(
   options: PlanOptions = {},
   secrets?: ClusterSecrets,
 ): Promise<Plan> {
-  return planApply(topology, await preflight(topology, reading(sharedContext(topology), secrets)), options);
+  return planApply(topology, await preflight(topology, reading(sharedContext(topology), secrets)), {
+    snapshot: false,
+    ...options,
+  });
 }
 
 export async function applyTo(
@@ -198,6 +201,8 @@ export async function applyTo(
   });
   const known = secrets?.forPlan();
   const plan = planApply(topology, await preflight(topology, reading(context, secrets)), {
+    // A snapshot would be saved in the home folder of whoever runs the tests.
+    snapshot: false,
     ...options,
     ...(known === undefined
       ? {}
@@ -233,7 +238,7 @@ export async function cancelledAt(
 
 export async function destroyAll(topology: Topology, keepData = false): Promise<Said<ApplySummary>> {
   const context = sharedContext(topology);
-  const plan = planDestroy(topology, await preflight(topology, context), { keepData });
+  const plan = planDestroy(topology, await preflight(topology, context), { keepData, snapshot: false });
   return said(await applyPlan(topology, plan, context));
 }
 

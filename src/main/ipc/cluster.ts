@@ -53,7 +53,8 @@ export function clusterHandlers(cluster: ClusterOperations, tasks: Tasks, dialog
     'cluster:preflight': ({ task, text }) =>
       tasks.run(task, (signal) => cluster.look(topologyOf(text), signal)),
     'cluster:plan': ({ task, text, options }) => plan(task, text, changeOf(options), options),
-    'cluster:plan-destroy': ({ task, text, keepData }) => plan(task, text, { kind: 'destroy', keepData }),
+    'cluster:plan-destroy': ({ task, text, keepData, snapshot }) =>
+      plan(task, text, { kind: 'destroy', keepData, snapshot }),
     'cluster:apply': ({ task, plan: id, breakLock }) =>
       tasks.run(task, (signal) =>
         cluster.apply(heldPlan(id), {
@@ -114,7 +115,8 @@ function changeOf({
   ...options
 }: PlanOptionsInput): Change {
   if (image !== undefined) return { kind: 'images', options: {} };
-  if (gone !== undefined) return { kind: 'recover', options: { gone, at: new Date().toISOString() } };
+  if (gone !== undefined)
+    return { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } };
   if (resetAcl === true) return { kind: 'reset-acl' };
   return rotate === true ? { kind: 'rotate' } : { kind: 'apply', options };
 }

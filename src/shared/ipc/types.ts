@@ -88,6 +88,8 @@ export interface PlanOptionsInput {
   readonly minQuorum?: boolean | undefined;
   /** Keep the data volumes of nodes that leave. */
   readonly keepData?: boolean | undefined;
+  /** false: save no snapshot before servers are upgraded or their data is deleted. */
+  readonly snapshot?: boolean | undefined;
   /** The cluster's name, typed by the user to confirm that agents are re-created although there is no leader. */
   readonly withoutLeader?: string | undefined;
   /** Recover datacenters that have lost their quorum; contains the servers that the user has declared gone for good, each by typing its name. */

@@ -268,6 +268,7 @@ export function driftOf(topology: Topology, facts: Facts, plan: Plan): Drift {
   const stopping = new Set(stoppers(plan));
   for (const issue of plan.issues) {
     if (DIFFERS.has(issue.code)) found.push({ ...toldBy(issue), cause: 'foreign' });
+    else if (issue.code === 'returned-removed') found.push({ ...toldBy(issue), cause: 'former' });
     else if (stopping.has(issue) || leftOut(issue)) unseen.push(toldBy(issue));
   }
   const groups = (Object.keys(CAUSES) as DriftCause[]).flatMap((cause): readonly DriftGroup[] => {

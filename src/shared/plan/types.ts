@@ -7,6 +7,7 @@ import type { ManagedFirewall, OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/message.js';
 import type { HostState, InForce } from './facts.js';
+import type { SnapshotSource } from './snapshot-source.js';
 
 export type Risk = 'none' | 'low' | 'medium' | 'high';
 
@@ -216,7 +217,7 @@ export type StepAction =
       /** Recorded digest of our file; a file with another digest was edited, and stays. */
       readonly sha256?: string;
     }
-  /** Saves a snapshot on this computer before servers get a newer Consul. */
+  /** Saves a snapshot on this computer before servers get a newer Consul, or before a server's data is deleted. */
   | {
       readonly kind: 'snapshot';
       readonly datacenter: string;
@@ -224,6 +225,8 @@ export type StepAction =
       readonly image: string;
       /** Whether ACLs are in force. */
       readonly acl: boolean;
+      /** Absent before an upgrade, where any server of the document is asked. */
+      readonly source?: SnapshotSource;
     }
   /** Starts the systemd timer that saves snapshots, or removes it; with `folder` its snapshots too. */
   | {

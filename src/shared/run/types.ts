@@ -31,7 +31,16 @@ export interface ApplySummary {
   readonly failed: readonly { readonly step: string; readonly host: string; readonly error: ErrorEnvelope }[];
   /** Final state of each host, one sentence each. */
   readonly hosts: Readonly<Record<string, Message>>;
-  /** Local problems that did not stop the run. */
+  /** Snapshots that the run saved on this computer before an upgrade or a deletion. */
+  readonly snapshots?: readonly {
+    readonly datacenter: string;
+    readonly path: string;
+    /** Taken from one server's own state, without a leader. */
+    readonly stale: boolean;
+    /** Taken from servers that had split off from the datacenter. */
+    readonly diverged: boolean;
+  }[];
+  /** Local problems that did not stop the run, and how to restore its snapshots. */
   readonly notes?: readonly Text[];
   /** Milliseconds from the first container creation until all servers agree on a leader, by datacenter that the run bootstrapped. */
   readonly quorumMs?: Readonly<Record<string, number>>;

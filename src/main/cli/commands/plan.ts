@@ -17,6 +17,8 @@ export interface PlanCommandOptions extends VaultOptions {
   readonly imageArchive?: string;
   /** Keep the data volumes of nodes that leave. */
   readonly keepData?: boolean;
+  /** false: save no snapshot before servers are upgraded or their data is deleted. */
+  readonly snapshot?: boolean;
   readonly verbose?: boolean;
   /** Show only the steps of this host. */
   readonly host?: string;
@@ -55,6 +57,7 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
     keepData: options.keepData === true,
     archive: options.imageArchive !== undefined,
     withoutLeader: options.withoutLeader,
+    ...(options.snapshot === false ? { snapshot: false } : {}),
   };
   const cluster = await app.cluster();
   const made = await cluster.plan(

@@ -26,7 +26,7 @@ import { letRejoin } from './steps/rejoin.js';
 import { replaceContainer } from './steps/replace.js';
 import { changeKeyring, promoteSecret, reloadAgent, writeSecretFile } from './steps/secrets.js';
 import { waitForServices } from './steps/services.js';
-import { saveBeforeUpgrade, setSnapshotTimer } from './steps/snapshots.js';
+import { saveRunSnapshot, setSnapshotTimer } from './steps/snapshots.js';
 
 const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   record: writeRecord,
@@ -97,7 +97,7 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   'engine-dns': tellEngine,
   'engine-dns-undo': untellEngine,
   'host-resolver': setHostResolver,
-  snapshot: saveBeforeUpgrade,
+  snapshot: saveRunSnapshot,
   'snapshot-timer': setSnapshotTimer,
   'dns-check': checkDnsAnswer,
 };

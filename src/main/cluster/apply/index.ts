@@ -4,6 +4,7 @@ import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { leftOut, statePath, stoppers } from '../../../shared/plan/index.js';
 import { changesHost, STEP_KINDS, traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
+import { withSavedSnapshots } from '../../../shared/run/snapshots.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { withHosts } from '../../host/with-host.js';
@@ -148,7 +149,9 @@ export async function applyPlan(
     }
   });
   const places = placesOf(topology);
+  const snapshots = new Map<string, string>();
   const clock: ApplyClock = {
+    snapshots,
     absent: new Set(),
     clients: new Set(
       plan.steps.flatMap(({ node, action }) =>
@@ -251,7 +254,8 @@ export async function applyPlan(
             ? [inTime(BESIDE_MS, describeSnapshots(topology, left, connectionOf, options.secrets))]
             : []),
         ]);
-        return { ...ended, ...(journal.failure === undefined ? {} : { notes: [journal.failure.text] }) };
+        const notes = journal.failure === undefined ? {} : { notes: [journal.failure.text] };
+        return withSavedSnapshots({ ...ended, ...notes }, plan, snapshots, topology.datacenters);
       },
     );
     emit({ type: 'summary', summary });

@@ -18,6 +18,8 @@ export interface SnapshotWish {
   readonly datacenter?: string | undefined;
   /** From the state of the server that is furthest, without a leader. */
   readonly stale?: boolean | undefined;
+  /** Document kept beside the archive; default: the one whose servers are asked. */
+  readonly document?: Topology | undefined;
   /** File to write; absent: a new one in the store. */
   readonly out?: string | undefined;
   /** Encrypt the archive for the cluster's recovery kit. */
@@ -60,7 +62,7 @@ async function furthestServer(
  */
 export async function saveSnapshot(
   topology: Topology,
-  { datacenter: wanted, stale = false, out, encrypt = false, keys }: SnapshotWish,
+  { datacenter: wanted, stale = false, out, encrypt = false, keys, document = topology }: SnapshotWish,
   context: HostContext,
   secrets: ClusterSecrets | undefined | null,
 ): Promise<SavedSnapshot> {
@@ -85,7 +87,7 @@ export async function saveSnapshot(
       nodes,
       ...(management === null ? {} : { managementToken: management.accessor }),
       ...(keys === undefined ? {} : { keys: keys.names }),
-      document: serialiseTopology(topology),
+      document: serialiseTopology(document),
     };
     const content = await api.snapshot({ stale, ...(place === undefined ? {} : { from: place }) });
     return await keepSnapshot(out ?? newSnapshotPath(record, encrypt), content, record, {

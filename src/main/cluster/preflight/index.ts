@@ -2,6 +2,7 @@
 
 import PQueue from 'p-queue';
 import { desiredNodes, resolverPath } from '../../../shared/desired/index.js';
+import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
@@ -141,7 +142,12 @@ async function hostFacts(
   const names = sections((all.get(NAMES) ?? []).join('\n'));
   const changeable = first(all, 'workdir-changeable');
   const silent = answer.docker !== undefined && agent.agent === undefined;
-  const servers = nodes.some(({ role }) => role === 'server');
+  // A former server may have returned to a host that has no node, or another one.
+  const servers =
+    nodes.some(({ role }) => role === 'server') ||
+    answer.containers.some(
+      ({ labels, command }) => labels[CLUSTER_LABEL] === topology.id && command.includes('-server'),
+    );
   const [disk, dns, seen] = await Promise.all([
     elsewhere ? diskElsewhere(connection, answer.rootDirectory ?? '/', signal) : all,
     dnsFacts(answer.docker === undefined ? undefined : await engine, nodes[0], { names, addresses, state }),

@@ -16,6 +16,7 @@ import { addDnsRules } from '../dns/steps.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
 import { addReload, addSecretFiles, type PlanSecrets, secretNeeds } from '../security/secrets.js';
 import { inForceBefore, type RollOut, reachedOf } from '../security/stages.js';
+import type { SnapshotAccess } from '../snapshot-source.js';
 import type { PlanIssue } from '../types.js';
 import { existingContainer, isOurs } from './compare.js';
 import { addFirewall, leftOpen } from './firewall.js';
@@ -58,8 +59,10 @@ export interface PlanOptions {
   readonly secrets?: PlanSecrets;
   /** From now on autopilot's MinQuorum follows the number of servers. */
   readonly minQuorum?: boolean | undefined;
-  /** false: save no snapshot before servers get a newer Consul. */
+  /** false: save no snapshot before servers are upgraded or their data is deleted. */
   readonly snapshot?: boolean | undefined;
+  /** Absent: every server that answers can give a snapshot. */
+  readonly snapshotAccess?: SnapshotAccess | undefined;
   /** Keep the data volumes of nodes that leave. */
   readonly keepData?: boolean | undefined;
   /** The cluster's name, typed by a user: agents are re-created without a leader that could confirm that they can be spared. */

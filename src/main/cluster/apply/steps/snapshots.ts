@@ -12,7 +12,7 @@ import { must } from './files.js';
  * Saves and verifies a snapshot of a datacenter on this computer. The document kept with it has the image and the ACLs of that moment.
  * @throws RaftyardError with the reason, and how to continue without a snapshot; cancelled
  */
-export async function saveBeforeUpgrade(
+export async function saveRunSnapshot(
   { datacenter, image, acl }: Action<'snapshot'>,
   context: StepContext,
 ): Promise<StepResult> {

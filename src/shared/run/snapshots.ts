@@ -1,0 +1,48 @@
+/** What the summary of a run says about the snapshots that it saved. */
+import type { Plan, StepAction } from '../plan/types.js';
+import { type Message, msg } from '../text/index.js';
+import type { ApplySummary } from './types.js';
+
+type Saving = Extract<StepAction, { kind: 'snapshot' }>;
+
+/** @param restorable whether the datacenter is still there after the run */
+function noteOf({ datacenter, source }: Saving, path: string, restorable: boolean): Message {
+  if (source?.diverged === true)
+    return msg`The diverged data of ${source.server.node} is saved in ${path}. Restoring it would replace the current data of ${datacenter}: to read it, apply a separate cluster with a datacenter of that name, and run: raftyard snapshot restore OTHER-FILE ${path}`;
+  return restorable
+    ? msg`A snapshot of ${datacenter} is saved in ${path}. To restore it, run: raftyard snapshot restore FILE ${path}`
+    : msg`A snapshot of ${datacenter} is saved in ${path}. To restore it, create ${datacenter} again with raftyard apply FILE, then run: raftyard snapshot restore FILE ${path}`;
+}
+
+/**
+ * Adds to a summary where the snapshots of the run are, and how to restore them.
+ * @param paths by step ID
+ * @param datacenters those of the document
+ */
+export function withSavedSnapshots(
+  summary: ApplySummary,
+  plan: Plan,
+  paths: ReadonlyMap<string, string>,
+  datacenters: readonly { readonly name: string }[],
+): ApplySummary {
+  const saved = plan.steps.flatMap(({ id, action }) => {
+    const path = paths.get(id);
+    return action.kind === 'snapshot' && path !== undefined ? [{ action, path }] : [];
+  });
+  if (saved.length === 0) return summary;
+  const remains = ({ datacenter }: Saving): boolean =>
+    plan.kind !== 'destroy' && datacenters.some(({ name }) => name === datacenter);
+  return {
+    ...summary,
+    snapshots: saved.map(({ action: { datacenter, source }, path }) => ({
+      datacenter,
+      path,
+      stale: source?.stale === true,
+      diverged: source?.diverged === true,
+    })),
+    notes: [
+      ...(summary.notes ?? []),
+      ...saved.map(({ action, path }) => noteOf(action, path, remains(action))),
+    ],
+  };
+}
