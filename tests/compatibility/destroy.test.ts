@@ -9,6 +9,6 @@ it('goes, and the hosts are as they were', async () => {
   const before = await on.life.traced();
   on.life.write({ secure: WHOLLY_SECURED });
   await on.life.apply();
-  await run(0, 'destroy', on.life.file, '--yes');
+  await run(0, 'destroy', on.life.file, '--yes', '--no-snapshot');
   expect(await on.life.traced()).toEqual(before);
 });

@@ -24,6 +24,6 @@ it('is imported as the tutorial’s reader raised it by hand, and taken over as 
   await on.life.adopted(imported);
   // What Raftyard did not start stays.
   const containers = await on.life.containers();
-  await run(0, 'destroy', imported, '--yes');
+  await run(0, 'destroy', imported, '--yes', '--no-snapshot');
   expect(await on.life.containers()).toEqual(containers);
 });

@@ -87,7 +87,7 @@ describe('import of a cluster that was made by hand', () => {
     expect((await raftyard('plan', file, '--detailed-exitcode')).code).toBe(0);
 
     // Destroy takes away what Raftyard made: its records. The adopted containers stay.
-    expect((await raftyard('destroy', file, '--yes')).code).toBe(0);
+    expect((await raftyard('destroy', file, '--yes', '--no-snapshot')).code).toBe(0);
     expect(await rootScript(topology, 'docker01', 'docker ps --no-trunc -q; docker volume ls -q')).toBe(
       before,
     );

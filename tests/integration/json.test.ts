@@ -56,7 +56,7 @@ more.describe('--json', { timeout: 400_000 }, () => {
     [0, 'snapshot list @file'],
     [0, 'snapshot delete @a.snap --yes'],
     [0, 'history @file'],
-    [0, 'destroy @file --yes'],
+    [0, 'destroy @file --yes --no-snapshot'],
   ])('exits with %i: %s', async (code, line) => {
     const argv = [...line.split(' ').map((word) => word.replace(/^@/, `${folder}/`)), '--json'];
     const ran = await raftyard('--accept-new-host-keys', '--allow-secret-references', ...argv);

@@ -290,7 +290,7 @@ describe('secrets that are planted everywhere', () => {
   });
 
   it('are gone from the hosts after destroy', async () => {
-    expect(await raftyard('destroy', document, '--yes'), told).toBe(0);
+    expect(await raftyard('destroy', document, '--yes', '--no-snapshot'), told).toBe(0);
     const all = Object.values(made).flatMap(secretLines);
     for (const { name } of topology.hosts) expect(await holding(name, all), name).toEqual([]);
   });

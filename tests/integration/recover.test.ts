@@ -2,11 +2,12 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type RangeStatus, rangeDown, rangeTopology, rangeUp } from '../../src/main/range/index.js';
+import { snapshotFolder } from '../../src/main/store/snapshots/index.js';
 import { imageFamily } from '../../src/shared/consul/index.js';
 import { readTopology, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
@@ -54,6 +55,7 @@ describe('three servers, of which two are gone', () => {
     await rootScript(topology, 'docker01', 'docker exec consul01 consul kv put kept yes');
   });
   afterAll(async () => {
+    rmSync(snapshotFolder(topology.id), { recursive: true, force: true });
     await Promise.all(
       LOST.map((name) =>
         machineOf(name)
@@ -75,6 +77,9 @@ describe('three servers, of which two are gone', () => {
     const { code, stdout, stderr } = await raftyard('recover', file, '--yes', '--gone', 'node2', 'node3');
     expect({ code, stdout, stderr }).toMatchObject({ code: 0 });
     expect(stdout).toMatch(/node1 has the longest Raft log \(last index \d+\)/);
+    expect(existsSync(/A snapshot of dc1 is saved in (.+?\.snap)\./.exec(stdout)?.[1] ?? ''), stdout).toBe(
+      true,
+    );
     expect(await kept()).toBe('yes');
     const copy = /consul01:(\S+raft-before-\S+)/.exec(stderr)?.[1] ?? '';
     const log = has(imageFamily(CONSUL).version, 'data', 'raft/wal') ? 'wal' : 'raft.db';
@@ -130,7 +135,7 @@ more.it(
     await until('the quorum is lost', 60_000, async () =>
       /lost its quorum|no leader/.test((await raftyard('status', life.file, ...life.unlock)).stdout),
     );
-    await run(0, 'recover', life.file, '--yes', ...life.unlock);
+    await run(0, 'recover', life.file, '--yes', '--no-snapshot', ...life.unlock);
     await life.apply();
     await life.valueKept();
     await life.nothingLeft();
@@ -144,7 +149,7 @@ more.describe('five servers, of which three are gone', () => {
   const file = join(temporaryFolder('raftyard-recover-'), 'five.raftyard');
   let own: RangeStatus;
   let five: Topology;
-  const gone = ['--gone', 'node3', 'node4', 'node5'];
+  const gone = ['--no-snapshot', '--gone', 'node3', 'node4', 'node5'];
 
   beforeAll(async () => {
     own = await rangeUp({ name, hosts: 5, consul: givenConsul() });

@@ -197,7 +197,9 @@ describe('the right sudo password', () => {
   });
 
   it('destroys it all, and the hosts are as they were', async () => {
-    const run = await runOf(topology, (facts) => planDestroy(topology, facts, { keepData: false }));
+    const run = await runOf(topology, (facts) =>
+      planDestroy(topology, facts, { keepData: false, snapshot: false }),
+    );
     expect(run.summary?.failed).toEqual([]);
     expect(run.summary?.result).toBe('done');
     expect(told(run)).not.toContain(passwordOfPw());

@@ -80,7 +80,7 @@ describe('the story of a cluster on hosts', () => {
   });
 
   it('is destroyed, and the hosts are as they were', async () => {
-    await run(0, 'destroy', life.file, '--yes');
+    await run(0, 'destroy', life.file, '--yes', '--no-snapshot');
     expect(await life.traced()).toEqual(before);
   });
 
@@ -94,7 +94,7 @@ describe('the story of a cluster on hosts', () => {
   });
 
   it('ends with what Raftyard did not start still there, and with what it started gone', async () => {
-    await run(0, 'destroy', life.file, '--yes');
+    await run(0, 'destroy', life.file, '--yes', '--no-snapshot');
     expect(await life.everywhere('docker ps -aq')).toEqual(['', '', '']);
   });
 });

@@ -110,7 +110,7 @@ function asSavedPlan(
       hint: msg`Use that version, or plan again.`,
     });
   const plan = saved.plan as { id?: unknown; kind?: unknown } | null | undefined;
-  const options = (saved.options ?? {}) as { adopt?: unknown; archive?: unknown; keepData?: unknown };
+  const options = (saved.options ?? {}) as Partial<Record<keyof PlanOptions, unknown>>;
   if (typeof saved.file !== 'string' || typeof saved.document !== 'string' || typeof plan?.id !== 'string')
     throw new RaftyardError('usage', msg`${file} is not a complete plan`, { hint: msg`Plan again.` });
   return {
@@ -120,6 +120,7 @@ function asSavedPlan(
       adopt: options.adopt === true,
       archive: options.archive === true,
       keepData: options.keepData === true,
+      snapshot: options.snapshot !== false,
     },
     id: plan.id,
   };

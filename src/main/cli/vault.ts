@@ -6,6 +6,7 @@ import { type Message, msg } from '../../shared/text/index.js';
 import type { SecretOptions } from '../cluster/types.js';
 import { fileError } from '../store/file-error.js';
 import { raftyardHome } from '../store/paths.js';
+import { NoPassphrase } from '../store/secrets/no-passphrase.js';
 
 export interface VaultOptions {
   readonly vault?: string;
@@ -85,15 +86,11 @@ export function passphrases(options: VaultOptions, terminal: Terminal): SecretOp
     // Retrying with the same file or descriptor would not help.
     if (given && wrong !== null) throw wrong;
     if (!given && !terminal.interactive)
-      throw new RaftyardError(
-        'secrets-needed',
-        msg`${path} requires a passphrase, and there is no terminal`,
-        {
-          hint: of.endsWith('kit')
-            ? msg`Use --kit-passphrase-file or --kit-passphrase-fd.`
-            : msg`Use --vault-passphrase-file or --vault-passphrase-fd.`,
-        },
-      );
+      throw new NoPassphrase(msg`${path} requires a passphrase, and there is no terminal`, {
+        hint: of.endsWith('kit')
+          ? msg`Use --kit-passphrase-file or --kit-passphrase-fd.`
+          : msg`Use --vault-passphrase-file or --vault-passphrase-fd.`,
+      });
     if (of === 'new-vault') terminal.tell(msg`The keys of clusters are stored in the new vault ${path}.`);
     const passphrase =
       fd !== undefined

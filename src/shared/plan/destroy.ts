@@ -7,13 +7,18 @@ import type { Facts } from './facts.js';
 import { type DestroyOptions, removeNode } from './host/removal.js';
 import { addRevocation } from './host/snapshots.js';
 import { finishPlan } from './plan.js';
+import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js';
 import type { Plan } from './types.js';
 
 /**
  * Plans the removal of a cluster: only what Raftyard labelled or recorded. A firewall is restored only if it is still as Raftyard left it.
  * Adopted containers stay.
  */
-export function planDestroy(topology: Topology, facts: Facts, options: DestroyOptions = {}): Plan {
+export function planDestroy(
+  topology: Topology,
+  facts: Facts,
+  options: DestroyOptions & SnapshotOptions = {},
+): Plan {
   const builder = new PlanBuilder();
   const nodes = desiredNodes(topology);
   const needs = addRevocation(
@@ -35,9 +40,10 @@ export function planDestroy(topology: Topology, facts: Facts, options: DestroyOp
       });
       continue;
     }
-    removeNode(node, found, { ...options, needs }, builder);
+    removeNode(node, found, { ...options, needs, role: node.role }, builder);
   }
   for (const { node, facts: found } of formerHosts(topology, facts))
     removeNode(node, found, options, builder);
-  return finishPlan('destroy', topology, facts, builder);
+  const saving = withSafetySnapshots(builder, topology, facts, options);
+  return finishPlan('destroy', topology, facts, new PlanBuilder(saving));
 }

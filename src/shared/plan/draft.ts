@@ -1,10 +1,12 @@
 /** A plan under construction: its inputs, and what the phases have computed and added so far. */
 import { desiredNodes } from '../desired/index.js';
 import type { DesiredNode } from '../desired/types.js';
+import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { NOTHING, PlanBuilder, type Written } from './builder.js';
 import type { Datacenter } from './cluster/datacenter.js';
 import { type Membership, membershipOf } from './cluster/former-nodes.js';
+import { withoutReturnedAgents } from './cluster/gone.js';
 import type { Ordered } from './cluster/order.js';
 import type { Facts } from './facts.js';
 import { foundOf } from './found.js';
@@ -15,7 +17,10 @@ import { type RollOut, rollOutOf } from './security/stages.js';
 
 export interface Draft extends Written {
   readonly topology: Topology;
+  /** Without the answers of returned servers that the plan removes. */
   readonly facts: Facts;
+  /** As preflight found them. */
+  readonly observed: Facts;
   readonly options: PlanOptions;
   readonly nodes: readonly DesiredNode[];
   /** Progress of the TLS, gossip and ACL roll-out, and what this plan does about it. */
@@ -37,7 +42,9 @@ export type Phase = (draft: Draft) => Draft;
  * Returns the draft that the first phase starts from.
  * @returns a draft without steps and issues
  */
-export function draftOf(topology: Topology, facts: Facts, options: PlanOptions = {}): Draft {
+export function draftOf(topology: Topology, observed: Facts, options: PlanOptions = {}): Draft {
+  const placed = new Set(allNodes(topology).map(({ host }) => host.name));
+  const facts = withoutReturnedAgents(topology.id, observed, placed);
   const nodes = desiredNodes(topology, foundOf(topology, facts)).map((node) =>
     withScriptThere(node, facts[node.host]),
   );
@@ -45,6 +52,7 @@ export function draftOf(topology: Topology, facts: Facts, options: PlanOptions =
   return {
     topology,
     facts,
+    observed,
     options,
     nodes,
     rollOut,

@@ -1,6 +1,8 @@
 /** What matters most of a plan, before its steps. Pure. */
 import { type Message, type MessageValue, msg, named } from '../text/index.js';
 import { durationText } from '../values/index.js';
+import { OLD_HOST } from './cluster/old-hosts.js';
+import { NO_SNAPSHOT } from './safety-snapshots.js';
 import { STEP_KINDS, type StepTraits, traitsOf } from './step-kinds.js';
 import type { Plan, StepAction, StepKind } from './types.js';
 
@@ -31,8 +33,17 @@ const does =
  * @param lastMs duration of the last run of this kind; undefined if unknown
  */
 export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly OutlineLine[] {
+  const old = issues.filter(({ code }) => code === OLD_HOST);
+  // What happens on a node's old host does not happen to the node.
+  const ofNodes = steps.filter(
+    (step) => !old.some(({ host, node }) => host === step.host && node === step.node),
+  );
   const where = (test: (action: StepAction) => boolean, name: 'host' | 'node'): readonly string[] => [
-    ...new Set(steps.flatMap((step) => (test(step.action) ? [step[name] ?? step.host] : []))),
+    ...new Set(
+      (name === 'node' ? ofNodes : steps).flatMap((step) =>
+        test(step.action) ? [step[name] ?? step.host] : [],
+      ),
+    ),
   ];
   const begun = where(does('create', 'start'), 'node');
   // An old container that gives way to its successor has no running agent.
@@ -55,13 +66,30 @@ export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly Ou
   const lost = where((action) => action.kind === 'snapshot-timer' && action.folder !== undefined, 'host');
   const line = (names: readonly string[], text: Message, lasting = false): readonly OutlineLine[] =>
     names.length === 0 ? [] : [{ text, lasting }];
+  const emptied = where(isOne('volume-remove'), 'host');
   return [
+    ...issues.flatMap(({ code, message }) =>
+      code === NO_SNAPSHOT ? [{ text: msg`${message}.`, lasting: true }] : [],
+    ),
+    ...steps.flatMap(({ action, title }) =>
+      action.kind === 'snapshot' && action.source !== undefined
+        ? [{ text: msg`First: ${title}.`, lasting: false }]
+        : [],
+    ),
     ...line(others(begun), msg`Starts ${agentsNamed(others(begun))}.`),
     ...line(restarted, msg`Restarts ${agentsNamed(restarted)}.`),
     ...line(others(ended), msg`Stops ${agentsNamed(others(ended))}.`),
     ...line(docker, msg`Restarts Docker, with all its containers, on ${named(docker)}.`),
     ...line(open, msg`Turns the firewall off on ${named(open)}.`),
     ...line(wiped, msg`Deletes the data of ${agentsNamed(wiped)}: this cannot be undone.`, true),
+    ...old.map(({ host = '', node = '' }) =>
+      emptied.includes(host)
+        ? {
+            text: msg`Clears ${host}, the old host of ${node}, and deletes the data there: this cannot be undone.`,
+            lasting: true,
+          }
+        : { text: msg`Clears ${host}, the old host of ${node}.`, lasting: false },
+    ),
     ...line(lost, msg`Deletes the daily snapshots on ${named(lost)}: this cannot be undone.`, true),
     ...(issues.some(({ code }) => code === 'upgrade')
       ? [{ text: msg`The upgrade of Consul cannot be undone.`, lasting: true }]

@@ -9,8 +9,9 @@ import { addLeaving, addMoves } from './cluster/leaving.js';
 import { leavingIssues } from './cluster/leaving-issues.js';
 import { isLeaderless, sayLeaderless } from './cluster/life.js';
 import { addAsideRemovals } from './cluster/old-containers.js';
+import { noteOldHosts } from './cluster/old-hosts.js';
 import { addInOrder, type MakeTokens } from './cluster/order.js';
-import { refuseReturned } from './cluster/returned.js';
+import { reportReturned } from './cluster/returned.js';
 import { addNames } from './dns/steps.js';
 import { documentIssues } from './document-issues.js';
 import { type Draft, findingPhase, type Phase, phase, worksOf } from './draft.js';
@@ -19,6 +20,7 @@ import { archiveBlocker, pullWarning } from './host/image.js';
 import { addServices } from './host/services.js';
 import { addTimers } from './host/snapshots.js';
 import { addSnapshots, refuseLegacyTokens, upgradeNote, versionIssues } from './host/versions.js';
+import { withSafetySnapshots } from './safety-snapshots.js';
 import { addTokens } from './security/acl.js';
 import { askedIssue } from './security/asked.js';
 import { addRounds } from './security/roll-out.js';
@@ -28,11 +30,6 @@ import { changesHost } from './step-kinds.js';
 
 /** Reports risky choices in the document. */
 const document = phase((builder, { topology, nodes }) => documentIssues(topology, nodes, builder));
-
-/** Refuses to go on with servers that were given up, and are back with their old data. */
-const returned = phase((builder, { topology, facts }) => {
-  refuseReturned(builder, topology.id, facts);
-});
 
 /** Reports issues of the Consul versions that are to run. */
 const versions = phase((builder, { topology, nodes, facts }) =>
@@ -228,10 +225,21 @@ const leaderless = phase((builder, draft) => {
     sayLeaderless(builder, datacenter, { restarts, alone, cluster: draft.topology.name });
 });
 
-/** Phases in order; each appends its steps and issues. */
+/** Reports servers that a recovery gave up and that are back, and the hosts that nodes have left behind. */
+const returned = phase((builder, { topology, observed }) => {
+  reportReturned(builder, topology, observed);
+  noteOldHosts(builder, topology);
+});
+
+/** Puts snapshots first if any step deletes a server's data. */
+const safety: Phase = (draft) => ({
+  ...draft,
+  ...withSafetySnapshots(draft, draft.topology, draft.observed, draft.options),
+});
+
+/** Phases in order; each appends its steps and issues, except the last one, whose steps come first. */
 export const APPLY = {
   document,
-  returned,
   versions,
   images,
   secrets,
@@ -251,4 +259,6 @@ export const APPLY = {
   formerRights,
   consequences,
   leaderless,
+  returned,
+  safety,
 } satisfies Readonly<Record<string, Phase>>;

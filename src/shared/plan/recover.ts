@@ -9,6 +9,7 @@ import type { Topology } from '../topology/types.js';
 import { firstWith, has } from '../versions/index.js';
 import { PlanBuilder } from './builder.js';
 import { lifeOf } from './cluster/life.js';
+import { noteOldHosts } from './cluster/old-hosts.js';
 import { type MissingServer, type Outage, outageOf, peersText, type Survivor } from './cluster/outage.js';
 import { dataDirectory } from './cluster/rejoin-age.js';
 import { addWipes } from './cluster/returned.js';
@@ -18,15 +19,14 @@ import { foundOf } from './found.js';
 import { changeableBlockers } from './host/issues.js';
 import { addRecord } from './host/steps.js';
 import { finishPlan } from './plan.js';
+import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js';
 import type { Plan, PlanIssue } from './types.js';
 
-export interface RecoverOptions {
+export interface RecoverOptions extends SnapshotOptions {
   /** Names of servers that a person has declared gone for good. */
   readonly gone: readonly string[];
   /** Time of the recovery, ISO 8601: names the copies. */
   readonly at: string;
-  /** false: save no snapshot first. */
-  readonly snapshot?: boolean | undefined;
 }
 
 const isUnconfirmed =
@@ -126,7 +126,6 @@ function addIssues(builder: PlanBuilder, { datacenter, missing, survivors }: Out
       severity: 'note',
       code: 'furthest',
       message: msg`${best.node.node} has the longest Raft log (last index ${best.lastIndex})`,
-      hint: msg`raftyard snapshot save --stale saves its state on this computer first.`,
     });
   const unknown = missing.filter(({ id }) => id === undefined).map(({ name }) => name);
   if (unknown.length > 0)
@@ -221,16 +220,21 @@ function addRecovery(builder: PlanBuilder, outage: Outage, at: string): void {
 }
 
 /** Plans the recovery of all datacenters that have lost their quorum. Pure, like {@link planApply}. */
-export function planRecover(topology: Topology, facts: Facts, { gone, at }: RecoverOptions): Plan {
+export function planRecover(topology: Topology, facts: Facts, options: RecoverOptions): Plan {
+  const { gone, at } = options;
   const builder = new PlanBuilder();
   const outages = outagesOf(topology, facts, gone);
-  if (outages.length === 0 && !addWipes(builder, desiredNodes(topology), facts))
+  // A returned server blocks the apply that such an outage needs. It is kept if it may have the last data.
+  const waits = (outage: Outage): boolean =>
+    outage.survivors.length > 0 && obstacles(topology, outage).length > 0;
+  const wipes = outages.every(waits) && addWipes(builder, topology, facts);
+  if (outages.length === 0 && !wipes)
     builder.issue({
       severity: 'blocker',
       code: 'led',
       message: msg`every datacenter has a leader, or never had one: there is nothing to recover`,
     });
-  for (const outage of outages) {
+  for (const outage of wipes ? [] : outages) {
     const found = obstacles(topology, outage);
     const unconfirmed = found.length > 0 ? [] : outage.missing.filter(isUnconfirmed(gone));
     for (const issue of found) builder.issue(issue);
@@ -246,5 +250,7 @@ export function planRecover(topology: Topology, facts: Facts, { gone, at }: Reco
     addIssues(builder, outage);
     addRecovery(builder, outage, at);
   }
-  return finishPlan('apply', topology, facts, builder);
+  noteOldHosts(builder, topology);
+  const saving = withSafetySnapshots(builder, topology, facts, options);
+  return finishPlan('apply', topology, facts, new PlanBuilder(saving));
 }

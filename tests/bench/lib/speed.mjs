@@ -204,7 +204,7 @@ async function life(hosts, document, start, folder) {
   await everywhere(hosts, 'docker start $(docker ps -aq) >/dev/null');
   const back = hosts.observe();
   await back.agreed;
-  const destroy = await run('destroy', document, '--yes', '--json');
+  const destroy = await run('destroy', document, '--yes', '--no-snapshot', '--json');
   return { times: { floor: floorMs, apply, plan, again, stop, destroy }, phases };
 }
 

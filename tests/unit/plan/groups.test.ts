@@ -68,6 +68,7 @@ it('says first what is restarted, what cannot be undone, and how long it took la
     'Last time, this took 1 min 12 s.',
   ]);
   expect(said(outlineOf(planDestroy(topology, now, {})))).toEqual([
+    'First: Save a snapshot of dc1 on this computer.',
     'Stops 12 agents (node1 … node12).',
     'Deletes the data of 12 agents (node1 … node12): this cannot be undone.',
   ]);

@@ -420,6 +420,7 @@ describe('planDestroy', () => {
   it('takes away exactly what was made', () => {
     const plan = planDestroy(topology, after);
     expect(kinds(plan, 'docker01')).toEqual([
+      'snapshot',
       'container-remove',
       'volume-remove',
       'firewall-close',

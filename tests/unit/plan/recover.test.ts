@@ -32,6 +32,7 @@ describe('a datacenter that lost most of its servers', () => {
     const plan = recover(three, facts, 'node2', 'node3');
     expect(codes(plan)).toEqual([]);
     expect(plan.steps.map(({ action }) => action.kind)).toEqual([
+      'snapshot',
       'record',
       'container-stop',
       'raft-peers',
@@ -39,7 +40,8 @@ describe('a datacenter that lost most of its servers', () => {
       'quorum',
       'raft-index',
     ]);
-    expect(plan.steps[0]?.action).toMatchObject({
+    expect(plan.steps[0]?.action).toMatchObject({ source: { server: { node: 'node1' }, stale: true } });
+    expect(plan.steps[1]?.action).toMatchObject({
       state: {
         gone: [
           { node: 'node2', id: idOf(2), since: AT },
@@ -47,7 +49,7 @@ describe('a datacenter that lost most of its servers', () => {
         ],
       },
     });
-    expect(plan.steps[2]?.action).toMatchObject({
+    expect(plan.steps[3]?.action).toMatchObject({
       list: JSON.stringify([{ id: idOf(1), address: '192.0.2.1:8300', non_voter: false }]),
       copy: 'raft-before-2026-12-23T010203Z',
     });
@@ -102,7 +104,7 @@ describe('a datacenter that lost most of its servers', () => {
   it('gives up the old data of servers that have new disks, without a question', () => {
     const facts = after(three, 'alone', 'wiped', 'wiped');
     expect(asked(three, facts)).toEqual([]);
-    expect(recover(three, facts).steps[0]?.action).toMatchObject({
+    expect(recover(three, facts).steps[1]?.action).toMatchObject({
       state: { gone: [{ id: idOf(2) }, { id: idOf(3) }] },
     });
   });
@@ -150,6 +152,7 @@ describe('a server that was given up', () => {
     const wipe = planRecover(three, facts, { gone: [], at: AT });
     expect(codes(wipe)).toEqual([]);
     expect(wipe.steps.map(({ host, action }) => [host, action.kind])).toEqual([
+      ['docker01', 'snapshot'],
       ['docker02', 'leave'],
       ['docker02', 'container-remove'],
       ['docker02', 'volume-remove'],

@@ -78,7 +78,7 @@ describe('a path that another user can change', () => {
     const raised = appliedFacts(topology, bare, planApply(topology, bare));
     const { steps, issues } = planDestroy(topology, opened(raised));
     const kinds = steps.flatMap(({ host, action }) => (host === 'docker01' ? [action.kind] : []));
-    expect(kinds).toEqual(['container-remove', 'volume-remove']);
+    expect(kinds).toEqual(['snapshot', 'container-remove', 'volume-remove']);
     expect(issues).toContainEqual(
       expect.objectContaining({ severity: 'warning', code: 'workdir-changeable', host: 'docker01' }),
     );

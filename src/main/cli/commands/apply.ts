@@ -10,7 +10,7 @@ import { refuseOtherName } from './plan.js';
 export interface ApplyCommandOptions extends ExecuteOptions, VaultOptions {
   readonly adopt?: boolean;
   readonly exposeApi?: boolean;
-  /** false: save no snapshot before servers get a newer Consul. */
+  /** false: save no snapshot before servers are upgraded or their data is deleted. */
   readonly snapshot?: boolean;
   /** Keep the data volumes of nodes that leave. */
   readonly keepData?: boolean;
@@ -30,7 +30,7 @@ export async function apply(app: App, file: string, options: ApplyCommandOptions
     keepData: options.keepData === true || input.options.keepData === true,
     archive: options.imageArchive !== undefined,
     withoutLeader,
-    snapshot: options.snapshot,
+    snapshot: options.snapshot !== false && input.options.snapshot !== false,
   };
   if (input.options.archive === true && !chosen.archive)
     throw new RaftyardError('usage', msg`this plan loads images from an archive`, {

@@ -1,17 +1,20 @@
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../app.js';
 import { loadTopology } from '../documents.js';
+import type { VaultOptions } from '../vault.js';
 import { changeCluster, type ExecuteOptions } from './execute.js';
 
-export interface DestroyCommandOptions extends ExecuteOptions {
+export interface DestroyCommandOptions extends ExecuteOptions, VaultOptions {
   readonly keepData?: boolean;
+  /** false: save no snapshot first. */
+  readonly snapshot?: boolean;
 }
 
 /** `raftyard destroy FILE` */
 export async function destroy(app: App, file: string, options: DestroyCommandOptions): Promise<number> {
   app.needAnswer(options.yes, 'destroy');
   return await changeCluster(app, await loadTopology(file), options, {
-    change: { kind: 'destroy', keepData: options.keepData === true },
+    change: { kind: 'destroy', keepData: options.keepData === true, snapshot: options.snapshot },
     question: msg`Remove all of this from the hosts?`,
     comesToNothing: ({ plan, changes, applicable }) => {
       const unreachable = plan.issues.some((issue) => issue.code === 'host-unreachable');

@@ -11,6 +11,8 @@ import { changeCluster, declined, type ExecuteOptions } from './execute.js';
 export interface RecoverCommandOptions extends ExecuteOptions, VaultOptions {
   /** Names of servers that are gone for good. */
   readonly gone?: readonly string[];
+  /** false: save no snapshot first. */
+  readonly snapshot?: boolean;
 }
 
 /** Asks for each missing server whether it is gone for good: its name has to be typed. @throws RaftyardError cancelled */
@@ -45,7 +47,7 @@ export async function recover(app: App, file: string, options: RecoverCommandOpt
   const gone = [...given, ...(app.io.interactive ? await askWhoIsGone(app, topology, given) : [])];
   let copies: readonly string[] = [];
   const code = await changeCluster(app, topology, options, {
-    change: { kind: 'recover', options: { gone, at: new Date().toISOString() } },
+    change: { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } },
     question: msg`Recover the cluster like this?`,
     shown: (plan) => {
       copies = copiesIn(plan);

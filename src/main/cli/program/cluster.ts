@@ -39,6 +39,7 @@ export function addClusterCommands(program: Command, act: Act): void {
     .option(...ADOPT)
     .option(...KEEP_DATA)
     .option(...WITHOUT_LEADER)
+    .option(...NO_SNAPSHOT)
     .option(...ARCHIVE)
     .option(...VERBOSE)
     .option(...JSON_OPTION)
@@ -84,11 +85,11 @@ export function addClusterCommands(program: Command, act: Act): void {
     .action((file: string, options: StatusOptions) =>
       act(options, async (app) => (await import('../commands/status.js')).status(app, file, options)),
     );
-  program
-    .command('destroy')
+  vaultOptions(program.command('destroy'))
     .description(msg`remove everything that Raftyard created on the hosts`.template)
     .argument('<file>', msg`topology document`.template)
     .option('--keep-data', msg`keep the data volumes`.template)
+    .option(...NO_SNAPSHOT)
     .option(...YES)
     .option(...BREAK_LOCK)
     .option(...VERBOSE)
@@ -107,6 +108,7 @@ export function addClusterCommands(program: Command, act: Act): void {
       msg`servers that are gone for good; on a terminal, Raftyard asks for each. --yes does not cover this`
         .template,
     )
+    .option(...NO_SNAPSHOT)
     .option(...YES)
     .option(...BREAK_LOCK)
     .option(...VERBOSE)

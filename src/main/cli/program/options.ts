@@ -39,7 +39,7 @@ export const KEEP_DATA = [
 ] as const;
 export const NO_SNAPSHOT = [
   '--no-snapshot',
-  msg`save no snapshot before servers get a newer Consul`.template,
+  msg`save no snapshot before servers are upgraded or their data is deleted`.template,
 ] as const;
 export const EXPOSE = [
   '--expose-api',

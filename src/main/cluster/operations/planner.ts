@@ -1,17 +1,21 @@
 /** The steps that planning and applying share: secrets for a change, facts, and the plan. */
+
 import { RaftyardError } from '../../../shared/errors.js';
 import { checkHosts } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import { changeCount, NEW_HOLDER, stoppers } from '../../../shared/plan/index.js';
+import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { lastDuration, mergedRuns } from '../../../shared/run/history.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { NoPassphrase } from '../../store/secrets/no-passphrase.js';
 import { ArchiveSource } from '../apply/archive-source.js';
 import { Journal } from '../apply/journal.js';
 import type { SecretAccess } from '../secrets/access.js';
 import { type Change, type KeptSecrets, planChange, refuseChange } from '../secrets/change.js';
 import { reading } from '../secrets/tokens.js';
+import { snapshotRefusals } from '../sessions/snapshot-access.js';
 import type { UseCaseContext } from '../types.js';
 import type { Caller, PlannedChange } from './types.js';
 import { tokensEnding } from './upgrade.js';
@@ -19,6 +23,20 @@ import type { UseCases } from './use-cases.js';
 
 /** Changes that create the secret store if there is none. */
 const CREATES: ReadonlySet<Change['kind']> = new Set(['apply', 'reset-acl']);
+
+type Refused = SnapshotAccess['refused'];
+
+/** Plans again without the servers that refuse a snapshot, until another one gives it or the plan says that none does. */
+async function withWorkingSnapshots(
+  make: (refused: Refused) => Plan,
+  check: (plan: Plan) => Promise<Refused>,
+  refused: Refused = {},
+): Promise<Plan> {
+  const plan = make(refused);
+  const found = stoppers(plan).length === 0 ? await check(plan) : {};
+  if (Object.keys(found).every((host) => host in refused)) return plan;
+  return await withWorkingSnapshots(make, check, { ...refused, ...found });
+}
 
 /** Plans changes for one caller. */
 export class Planner {
@@ -49,7 +67,10 @@ export class Planner {
     const legacy = await tokensEnding(topology, facts, () =>
       this.use.legacyTokens(topology, context, secrets),
     );
-    const plan = planChange(change, topology, facts, secrets, legacy);
+    const plan = await withWorkingSnapshots(
+      (refused) => planChange(change, topology, facts, secrets, legacy, refused),
+      (made) => snapshotRefusals(topology, made, context, secrets),
+    );
     const changes = changeCount(plan);
     const applicable = stoppers(plan).length === 0;
     const journal = new Journal(context.journalDir, topology.id);
@@ -84,7 +105,10 @@ export class Planner {
 
   /** A secured cluster needs a secret store before it is created; a key rotation needs the existing secrets. */
   async secretsFor(topology: Topology, change: Change, create: boolean): Promise<KeptSecrets> {
-    if (change.kind === 'destroy' || change.kind === 'images') return undefined;
+    if (change.kind === 'images') return undefined;
+    if (change.kind === 'destroy') return await this.#secretsToDestroy(topology, change);
+    // A recovery only asks the agents, so it needs no keys without ACLs.
+    if (change.kind === 'recover') return await this.secrets.forAsking(topology);
     refuseChange(topology, change);
     const secrets = await this.secrets.of(topology, { create: create && CREATES.has(change.kind) });
     if (change.kind === 'rotate' && secrets === null)
@@ -92,6 +116,27 @@ export class Planner {
         hint: msg`Apply the document first, or restore its recovery kit.`,
       });
     return secrets;
+  }
+
+  /**
+   * A destroy needs secrets only for its snapshot. If nobody can be asked for the passphrase it goes on without them, and its plan says so;
+   * a wrong passphrase is an error.
+   */
+  async #secretsToDestroy(
+    topology: Topology,
+    { keepData, snapshot }: Extract<Change, { kind: 'destroy' }>,
+  ): Promise<KeptSecrets> {
+    if (snapshot === false || (keepData && topology.data !== 'anonymous')) return undefined;
+    try {
+      return await this.secrets.forAsking(topology);
+    } catch (error) {
+      if (error instanceof NoPassphrase) return null;
+      if (!(error instanceof RaftyardError) || error.code === 'cancelled') throw error;
+      throw new RaftyardError(error.code, error.text, {
+        hint: msg`The vault is needed only for the snapshot. To go on without one, use --no-snapshot.`,
+        cause: error,
+      });
+    }
   }
 
   /** Creates the secrets unless the plan is blocked; applyPlan reports that before it changes anything. */

@@ -1,4 +1,5 @@
 /** Changes to a cluster, planned in the same way for the command line and the app. */
+import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import {
@@ -11,6 +12,7 @@ import {
   planRecover,
   type RecoverOptions,
 } from '../../../shared/plan/index.js';
+import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -46,18 +48,29 @@ export function refuseChange({ secure, name }: Topology, { kind }: Change): void
     });
 }
 
-/** Plans a change with the secrets available now. @param legacy see {@link PlanSecrets} */
+/**
+ * Plans a change with the secrets available now.
+ * @param legacy see {@link PlanSecrets}
+ * @param refused hosts whose servers give no snapshot
+ */
 export function planChange(
   change: Change,
   topology: Topology,
   facts: Facts,
   secrets: KeptSecrets,
   legacy?: LegacyTokens,
+  refused: SnapshotAccess['refused'] = {},
 ): Plan {
-  if (change.kind === 'destroy') return planDestroy(topology, facts, { keepData: change.keepData });
+  const snapshotAccess = { token: (secrets?.token(MANAGEMENT_TOKEN) ?? null) !== null, refused };
+  if (change.kind === 'destroy')
+    return planDestroy(topology, facts, {
+      keepData: change.keepData,
+      snapshot: change.snapshot,
+      snapshotAccess,
+    });
   if (change.kind === 'images') return planImages(topology, facts, change.options);
-  if (change.kind === 'recover') return planRecover(topology, facts, change.options);
-  const options = change.kind === 'apply' ? change.options : {};
+  if (change.kind === 'recover') return planRecover(topology, facts, { ...change.options, snapshotAccess });
+  const options = { ...(change.kind === 'apply' ? change.options : {}), snapshotAccess };
   if (secrets === undefined) return planApply(topology, facts, options);
   const known = {
     ...(secrets?.forPlan() ?? NOTHING_YET),

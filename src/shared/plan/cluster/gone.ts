@@ -1,4 +1,5 @@
-import type { Facts, GoneServer } from '../facts.js';
+/** Servers that a recovery gave up. */
+import type { ContainerFacts, Facts, GoneServer, ReachableFacts } from '../facts.js';
 
 /** Returns the servers that recoveries of this cluster gave up, as its hosts have recorded them. */
 export function recordedGone(clusterId: string, facts: Facts): readonly GoneServer[] {
@@ -7,4 +8,36 @@ export function recordedGone(clusterId: string, facts: Facts): readonly GoneServ
     return state?.clusterId === clusterId ? (state.gone ?? []) : [];
   });
   return [...new Map(all.map((one) => [one.id, one])).values()];
+}
+
+export interface Returned {
+  readonly gone: GoneServer;
+  readonly facts: ReachableFacts;
+  readonly container: ContainerFacts;
+}
+
+/** Returns the servers that were given up, and whose old data is on a host again. */
+export function returnedServers(clusterId: string, facts: Facts): readonly Returned[] {
+  const recorded = recordedGone(clusterId, facts);
+  return Object.values(facts).flatMap((found) => {
+    if (!found.reachable) return [];
+    const { agent, containers } = found;
+    return recorded.flatMap((gone): Returned[] => {
+      const container = containers.find(({ nodeId, running }) =>
+        agent?.nodeId === gone.id ? running : nodeId === gone.id,
+      );
+      return container === undefined ? [] : [{ gone, facts: found, container }];
+    });
+  });
+}
+
+/**
+ * Returns the facts without the answers of returned servers on hosts that have no node: their leader and members are not the cluster's.
+ * @param placed names of the hosts that have a node
+ */
+export function withoutReturnedAgents(clusterId: string, facts: Facts, placed: ReadonlySet<string>): Facts {
+  const silenced = returnedServers(clusterId, facts).flatMap(({ facts: { agent: _agent, ...found } }) =>
+    placed.has(found.host) ? [] : [[found.host, found] as const],
+  );
+  return { ...facts, ...Object.fromEntries(silenced) };
 }

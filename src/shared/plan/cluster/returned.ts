@@ -1,13 +1,17 @@
 /** Servers that a recovery gave up, and that are back with their old data. */
-import { CLUSTER_LABEL } from '../../desired/labels.js';
+import { desiredNodes } from '../../desired/index.js';
+import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg } from '../../text/index.js';
+import type { Topology } from '../../topology/types.js';
+import { addressOf, sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
-import type { ContainerFacts, Facts, GoneServer, ReachableFacts } from '../facts.js';
-import { isOurs } from '../host/compare.js';
+import type { AgentFacts, Facts, GoneServer } from '../facts.js';
 import { changeableBlockers } from '../host/issues.js';
 import { addVolumeRemoval } from '../host/removal.js';
-import { recordedGone } from './gone.js';
+import { dataVolumeOf } from '../server-data.js';
+import { formerHosts } from './former-hosts.js';
+import { type Returned, returnedServers } from './gone.js';
 import { addLeave } from './leaving.js';
 import { addRemoval } from './steps.js';
 
@@ -16,75 +20,103 @@ export const hasReturned = ({ node, since }: Pick<GoneServer, 'node' | 'since'>)
   msg`${node} was given up for good by the recovery of ${since}, and is back with its old data: together with others like it, it can elect a second leader`;
 
 /** What to do about it. */
-export const WIPE_HINT = msg`raftyard recover deletes its old data. Then apply again: it joins like a new server.`;
+export const WIPE_HINT = msg`raftyard recover deletes its old data. Then apply again.`;
 
-export interface Returned {
-  readonly gone: GoneServer;
-  readonly facts: ReachableFacts;
-  readonly container: ContainerFacts;
+/**
+ * Reports the returned servers in an apply. One on a host without a node is removed like any former node; one on the host of a node blocks
+ * the plan, which would take it for that node.
+ */
+export function reportReturned(builder: PlanBuilder, topology: Topology, facts: Facts): void {
+  const placed = new Set(desiredNodes(topology).map(({ host }) => host));
+  for (const { gone, facts: found, container } of returnedServers(topology.id, facts)) {
+    const { host } = found;
+    const removed = builder.steps.some(
+      (step) =>
+        step.host === host && step.action.kind === 'container-remove' && step.action.id === container.id,
+    );
+    const told = { host, message: hasReturned(gone) };
+    if (removed && !placed.has(host))
+      builder.issue({
+        ...told,
+        severity: 'confirm',
+        code: 'returned-removed',
+        hint: msg`raftyard apply stops it and removes it from ${host}.`,
+      });
+    else
+      builder.issue({
+        ...told,
+        severity: placed.has(host) ? 'blocker' : 'warning',
+        code: 'returned',
+        hint: WIPE_HINT,
+      });
+  }
 }
 
-/** Returns the servers that were given up, and whose old data is on a host again. */
-export function returnedServers(clusterId: string, facts: Facts): readonly Returned[] {
-  const recorded = recordedGone(clusterId, facts);
-  return Object.values(facts).flatMap((found) => {
-    if (!found.reachable) return [];
-    const { agent, containers } = found;
-    return recorded.flatMap((gone): Returned[] => {
-      const container = containers.find(({ nodeId, running }) =>
-        agent?.nodeId === gone.id ? running : nodeId === gone.id,
-      );
-      return container === undefined ? [] : [{ gone, facts: found, container }];
-    });
-  });
-}
-
-/** Refuses to go on with servers that were given up and are back. */
-export function refuseReturned(builder: PlanBuilder, clusterId: string, facts: Facts): void {
-  for (const { gone, facts: found } of returnedServers(clusterId, facts))
-    builder.issue({
-      severity: 'blocker',
-      code: 'returned',
-      host: found.host,
-      message: hasReturned(gone),
-      hint: WIPE_HINT,
-    });
-}
-
-/** Adds the steps that make a returned server leave, and delete its container and data. @returns the last step's ID */
-function addWipe(
-  builder: PlanBuilder,
-  node: DesiredNode,
-  { facts, container }: Returned,
-  needs: readonly string[],
-): readonly string[] {
-  const { node: name, advertise: address, datacenter } = node;
-  const lane = builder.lane(node);
-  addLeave(
-    builder,
-    { name, address, datacenter, server: true, alive: true, moved: false, at: { node, facts, container } },
-    [],
-    needs,
-  );
-  addRemoval(lane, container, { risk: 'high', note: msg`Its anonymous volumes are deleted with it.` });
-  const { volume } = facts;
-  if (volume?.labels[CLUSTER_LABEL] === node.clusterId) addVolumeRemoval(lane, volume.name);
-  return lane.last === undefined ? [] : [lane.last];
+/** Returns the named volume that Raftyard created for a returned server; undefined if it has none. */
+function volumeOf({ facts: { volume }, container }: Returned, clusterId: string): string | undefined {
+  const mounted = dataVolumeOf(container);
+  if (volume !== undefined && volume.name === mounted)
+    return volume.labels[CLUSTER_LABEL] === clusterId ? mounted : undefined;
+  // Preflight reads only the volume of the node that the host has now.
+  return mounted === `raftyard-${clusterId.slice(0, 8)}-${container.labels[NODE_LABEL]}`
+    ? mounted
+    : undefined;
 }
 
 /**
- * Adds the steps that wipe all returned servers, one after the other: the cluster may count on them already.
- * @param nodes servers in the document
+ * Adds the steps that delete the container and the data of a returned server.
+ * @param node the server, on the host where it has returned
+ * @param leavesFrom datacenter that may count on it again; undefined: it is only stopped, because its name may belong to another agent now
+ * @returns the last step's ID
+ */
+function addWipe(
+  builder: PlanBuilder,
+  node: DesiredNode,
+  returned: Returned,
+  leavesFrom: string | undefined,
+  needs: readonly string[],
+): readonly string[] {
+  const { facts, container } = returned;
+  const { node: name, advertise: address } = node;
+  const lane = builder.lane(node);
+  if (leavesFrom !== undefined) {
+    const at = { node, facts, container };
+    const member = { name, address, datacenter: leavesFrom, server: true, alive: true, moved: false, at };
+    addLeave(builder, member, [], needs);
+  }
+  addRemoval(lane, container, { risk: 'high', note: msg`Its anonymous volumes are deleted with it.` });
+  const volume = volumeOf(returned, node.clusterId);
+  if (volume !== undefined) addVolumeRemoval(lane, volume, 'server');
+  return lane.last === undefined ? [] : [lane.last];
+}
+
+const counts = ({ peers, members = [] }: AgentFacts, address: string): boolean =>
+  peers.some((peer) => sameAddress(addressOf(peer), address)) ||
+  members.some((member) => member.alive && sameAddress(member.address, address));
+
+/**
+ * Adds the steps that wipe all returned servers, on any host of the document. They leave one after the other where the cluster may count on
+ * them again.
  * @returns whether there are any
  */
-export function addWipes(builder: PlanBuilder, nodes: readonly DesiredNode[], facts: Facts): boolean {
-  const returned = returnedServers(nodes[0]?.clusterId ?? '', facts);
+export function addWipes(builder: PlanBuilder, topology: Topology, facts: Facts): boolean {
+  const returned = returnedServers(topology.id, facts);
+  const nodes = desiredNodes(topology);
+  const former = formerHosts(topology, facts).map(({ node }) => node);
+  const led = nodes.flatMap(({ host }) => {
+    const found = facts[host];
+    const agent = found?.reachable === true ? found.agent : undefined;
+    return agent === undefined || agent.leader === '' || returned.some((one) => one.facts === found)
+      ? []
+      : [agent];
+  });
   let turn: readonly string[] = [];
   for (const one of returned) {
     const { gone, container } = one;
     const { host } = one.facts;
-    const node = nodes.find((planned) => planned.host === host);
-    const ours = node !== undefined && isOurs(container, node);
+    const placed = nodes.find((node) => node.host === host);
+    const there = placed ?? former.find((node) => node.host === host);
+    const ours = there !== undefined && container.labels[CLUSTER_LABEL] === topology.id;
     builder.issue({
       severity: ours ? 'confirm' : 'blocker',
       code: 'returned',
@@ -95,8 +127,12 @@ export function addWipes(builder: PlanBuilder, nodes: readonly DesiredNode[], fa
         : msg`Raftyard did not create ${container.name}: stop it, and delete raft, serf and node-id in its data directory yourself.`,
     });
     if (!ours) continue;
+    const node = { ...there, node: container.labels[NODE_LABEL] ?? there.node };
+    // With its name and address still in the document, it can rejoin at any moment.
+    const expected = placed?.node === node.node ? placed.datacenter : undefined;
+    const cluster = led.find((agent) => agent.datacenter === expected || counts(agent, node.advertise));
     for (const issue of changeableBlockers(node, one.facts)) builder.issue(issue);
-    turn = addWipe(builder, node, one, turn);
+    turn = addWipe(builder, node, one, cluster?.datacenter, turn);
   }
   return returned.length > 0;
 }

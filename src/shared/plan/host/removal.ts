@@ -1,17 +1,18 @@
 /** Removes from a host what Raftyard created there for a cluster, and restores what was there before. */
-import { imageFamily } from '../../consul/index.js';
 import { provenPath } from '../../desired/index.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { enableCommands, isManaged } from '../../shell/firewall.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, rulesIn } from '../../text/index.js';
+import type { Role } from '../../topology/types.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import { addRemoval } from '../cluster/steps.js';
 import { restartIssue } from '../dns/issues.js';
 import { addDnsRules, addEngineUndo, addResolverUndo } from '../dns/steps.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import { restartDuePath } from '../security/restart-due.js';
+import { hasAnonymousData, runsServer } from '../server-data.js';
 import { addClosing } from './closing.js';
 import { RESTORE_CHAINS } from './firewall.js';
 import { addTimerRemoval } from './snapshots.js';
@@ -20,37 +21,36 @@ import { uploadPath } from './steps.js';
 export interface DestroyOptions {
   /** Keep the data volumes on the hosts. */
   readonly keepData?: boolean;
-  /** false: save no snapshot before a server's data is deleted. */
-  readonly snapshot?: boolean | undefined;
 }
 
 /** How the remains of one node are removed. */
 interface Removal extends DestroyOptions {
   /** Steps that must succeed before its container is removed. */
   readonly needs?: readonly string[];
+  /** Role of the node, for a volume whose container is gone; absent if unknown. */
+  readonly role?: Role;
 }
 
-/** Adds the step that deletes a data volume. */
-export function addVolumeRemoval(lane: Lane, name: string): void {
+/** Adds the step that deletes a data volume. @param role of its agent; undefined if unknown */
+export function addVolumeRemoval(lane: Lane, name: string, role: Role | undefined): void {
+  const contents = {
+    server: msg`contains the Raft state, the KV store and the catalog`,
+    client: msg`contains the client’s node ID and the services registered through its API`,
+    unknown: msg`contains the data of a former agent`,
+  };
   lane.add(
     { kind: 'volume-remove', name },
     {
       title: msg`Remove the data volume ${name}`,
-      before: msg`contains the Raft state, the KV store and the catalog`,
+      before: contents[role ?? 'unknown'],
       after: msg`permanently deleted`,
-      risk: 'high',
+      risk: role === 'client' ? 'low' : 'high',
       commands: [commandLine(['docker', 'volume', 'rm', name])],
     },
   );
 }
 
-/** Returns whether Docker deletes a container's data with it: nothing but the container names such a volume. */
-function hasAnonymousData({ image, mounts }: ContainerFacts): boolean {
-  const { dataDir } = imageFamily(image);
-  return mounts.some(
-    ({ type, source, target }) => target === dataDir && type === 'volume' && /^[0-9a-f]{64}$/.test(source),
-  );
-}
+const roleOf = (container: ContainerFacts): Role => (runsServer(container) ? 'server' : 'client');
 
 /** Adds the steps that remove from a host what Raftyard created there for a cluster. */
 export function removeNode(
@@ -60,8 +60,8 @@ export function removeNode(
   builder: PlanBuilder,
 ): void {
   const lane = builder.lane(node);
-  for (const container of facts.containers) {
-    if (container.labels[CLUSTER_LABEL] !== node.clusterId) continue;
+  const own = facts.containers.filter(({ labels }) => labels[CLUSTER_LABEL] === node.clusterId);
+  for (const container of own) {
     if (hasAnonymousData(container))
       builder.issue({
         severity: options.keepData === true ? 'confirm' : 'note',
@@ -69,7 +69,10 @@ export function removeNode(
         host: node.host,
         message: msg`The data of ${node.node} is on an anonymous volume, and is deleted with its container`,
       });
-    addRemoval(lane, container, { risk: 'high', needs: options.needs ?? [] });
+    addRemoval(lane, container, {
+      risk: runsServer(container) ? 'high' : 'medium',
+      needs: options.needs ?? [],
+    });
   }
   const { volume } = facts;
   if (volume !== undefined && volume.labels[CLUSTER_LABEL] === node.clusterId) {
@@ -80,7 +83,7 @@ export function removeNode(
         host: node.host,
         message: msg`The data volume ${volume.name} is kept`,
       });
-    else addVolumeRemoval(lane, volume.name);
+    else addVolumeRemoval(lane, volume.name, own.map(roleOf)[0] ?? options.role);
   }
   const { state, changeable } = facts.workdir;
   if (state?.clusterId !== node.clusterId) return;

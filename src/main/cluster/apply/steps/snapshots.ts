@@ -1,31 +1,55 @@
-/** Steps for snapshots of Consul's state: the one before an upgrade, and the hosts' own timers. */
+/** Steps for snapshots of Consul's state: those before an upgrade or a deletion, and the hosts' own timers. */
+import { basename, dirname, join } from 'node:path';
 import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
+import type { RunningServer, SnapshotSource } from '../../../../shared/plan/snapshot-source.js';
 import { msg } from '../../../../shared/text/index.js';
+import type { Topology } from '../../../../shared/topology/types.js';
+import { newSnapshotPath } from '../../../store/snapshots/index.js';
 import { saveSnapshot } from '../../operations/snapshot.js';
 import { inWords } from '../../sessions/servers.js';
 import { type Action, type StepContext, stopIfCancelled } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { must } from './files.js';
 
+/** Returns a document in which the servers of a source are the only nodes, so that no other agent is asked. */
+function onlySource(topology: Topology, { server, through }: SnapshotSource): Topology {
+  const datacenters = [...(through === undefined ? [] : [through]), server].map(
+    ({ datacenter, node, host, container }) => ({
+      name: datacenter,
+      nodes: [{ name: node, host, container, role: 'server' as const, bootstrap: false, agentOptions: [] }],
+    }),
+  );
+  return { ...topology, datacenters };
+}
+
+/** Returns the file for diverged data: in a folder of its own, so that it never counts as the cluster's latest snapshot. */
+function divergedPath({ id, name }: Topology, { node, datacenter }: RunningServer): string {
+  const path = newSnapshotPath({ cluster: { id, name }, datacenter, takenAt: new Date().toISOString() });
+  // The name comes from a label on the host.
+  return join(dirname(path), 'diverged', `${node.replace(/[^\w-]/g, '_')}-${basename(path)}`);
+}
+
 /**
  * Saves and verifies a snapshot of a datacenter on this computer. The document kept with it has the image and the ACLs of that moment.
  * @throws RaftyardError with the reason, and how to continue without a snapshot; cancelled
  */
 export async function saveRunSnapshot(
-  { datacenter, image, acl }: Action<'snapshot'>,
+  { datacenter, image, acl, source }: Action<'snapshot'>,
   context: StepContext,
 ): Promise<StepResult> {
   const { topology, connector, signal, connection, secrets } = context;
-  const running = { ...topology, image, secure: { ...topology.secure, acl } };
+  const document = { ...topology, image, secure: { ...topology.secure, acl } };
   try {
     const keys = await secrets?.forSnapshot().catch(() => undefined);
+    const out = source?.diverged === true ? divergedPath(topology, source.server) : undefined;
     const saved = await saveSnapshot(
-      running,
-      { datacenter, keys },
+      source === undefined ? document : onlySource(document, source),
+      { datacenter, keys, document, out, stale: source?.stale },
       { connector, signal },
       acl ? secrets : undefined,
     );
+    context.apply.snapshots?.set(context.step.id, saved.path);
     context.output(`${saved.path}\n`);
     return 'done';
   } catch (error) {
@@ -35,7 +59,10 @@ export async function saveRunSnapshot(
       msg`no snapshot of ${datacenter} could be saved, so no agent was stopped: ${inWords(error)}`,
       {
         host: connection.host.name,
-        hint: msg`Solve this, and apply again. To upgrade without a way back, use --no-snapshot.`,
+        hint:
+          source === undefined
+            ? msg`Solve this, and apply again. To upgrade without a way back, use --no-snapshot.`
+            : msg`Nothing was deleted. Fix this and run the command again, or use --no-snapshot to go on without a snapshot.`,
         cause: error,
       },
     );

@@ -1,0 +1,9 @@
+import { RaftyardError } from '../../../shared/errors.js';
+import type { Text } from '../../../shared/text/index.js';
+
+/** A vault or kit stays locked because no passphrase was given and nobody can be asked; unlike a wrong one, callers may go on without it. */
+export class NoPassphrase extends RaftyardError {
+  constructor(text: Text, options: { readonly hint: Text }) {
+    super('secrets-needed', text, options);
+  }
+}

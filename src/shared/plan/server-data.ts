@@ -1,0 +1,84 @@
+/** The servers found on the hosts, and the steps that delete their data. */
+import { imageFamily, parseAgentCommand } from '../consul/index.js';
+import { CLUSTER_LABEL, NODE_LABEL } from '../desired/labels.js';
+import { allNodes } from '../topology/index.js';
+import type { Topology } from '../topology/types.js';
+import { returnedServers } from './cluster/gone.js';
+import type { AgentFacts, ContainerFacts, Facts, ReachableFacts } from './facts.js';
+import { STEP_KINDS } from './step-kinds.js';
+import type { StepAction } from './types.js';
+
+/** A server with data on a host, whether or not the document has it there. */
+export interface FoundServer {
+  readonly host: string;
+  readonly node: string;
+  /** Undefined if only its volume is left, and the document no longer has the node. */
+  readonly datacenter: string | undefined;
+  readonly container: ContainerFacts | undefined;
+  /** Undefined if it does not answer. */
+  readonly agent: AgentFacts | undefined;
+  /** The document has a node on its host. */
+  readonly placed: boolean;
+  /** A recovery gave it up. */
+  readonly returned: boolean;
+}
+
+const ANONYMOUS = /^[0-9a-f]{64}$/;
+
+/** Returns the name of the volume with a container's data; undefined if it has none. */
+export function dataVolumeOf({ image, mounts }: ContainerFacts): string | undefined {
+  const { dataDir } = imageFamily(image);
+  return mounts.find(({ type, target }) => target === dataDir && type === 'volume')?.source;
+}
+
+/** Returns whether a container's data is on an anonymous volume, which no later container uses. */
+export const hasAnonymousData = (container: ContainerFacts): boolean =>
+  ANONYMOUS.test(dataVolumeOf(container) ?? '');
+
+/** Returns whether a container's command starts a server. */
+export const runsServer = ({ command }: ContainerFacts): boolean =>
+  parseAgentCommand(command).some(({ name, value }) => name === 'server' && value !== 'false');
+
+const datacenterIn = ({ command }: ContainerFacts): string | undefined =>
+  parseAgentCommand(command).findLast(({ name }) => name === 'datacenter' || name === 'dc')?.value;
+
+/** Returns whether a server never belonged to a Raft cluster. */
+const isBlank = (container: ContainerFacts | undefined, agent: AgentFacts | undefined): boolean =>
+  agent === undefined ? container?.voted === false : agent.leader === '' && agent.peers.length === 0;
+
+function serverOn(topology: Topology, found: ReachableFacts): Omit<FoundServer, 'returned'> | undefined {
+  const nodes = allNodes(topology);
+  const placed = nodes.find(({ host }) => host.name === found.host);
+  const own = found.containers.filter(
+    ({ name, labels }) => labels[CLUSTER_LABEL] === topology.id || name === placed?.node.container,
+  );
+  const container = own.find(({ running }) => running) ?? own[0];
+  const agent = container?.running === true ? found.agent : undefined;
+  const node = (container ?? found.volume)?.labels[NODE_LABEL] ?? placed?.node.name;
+  if (node === undefined || (container ?? found.volume) === undefined || isBlank(container, agent))
+    return undefined;
+  const written = nodes.find((one) => one.node.name === node);
+  // A volume of unknown origin counts as a server's.
+  const server = container === undefined ? written?.node.role !== 'client' : runsServer(container);
+  if (!server && agent?.server !== true) return undefined;
+  const datacenter = agent?.datacenter ?? (container && datacenterIn(container)) ?? written?.datacenter.name;
+  return { host: found.host, node, datacenter, container, agent, placed: placed !== undefined };
+}
+
+/** Returns the servers that have data on the reachable hosts, in the order of the document's hosts. */
+export function serversOn(topology: Topology, facts: Facts): readonly FoundServer[] {
+  const returned = new Set(returnedServers(topology.id, facts).map((one) => one.facts.host));
+  return topology.hosts.flatMap(({ name }) => {
+    const found = facts[name];
+    const server = found?.reachable === true ? serverOn(topology, found) : undefined;
+    return server === undefined ? [] : [{ ...server, returned: returned.has(name) }];
+  });
+}
+
+/** Returns whether a step on a server's host deletes, abandons or rewrites its Raft data. */
+export function losesData(action: StepAction, { container }: FoundServer): boolean {
+  const losesWith = (id: string): boolean => container?.id === id && hasAnonymousData(container);
+  if (action.kind === 'container-replace') return losesWith(action.oldId);
+  if (action.kind === 'container-remove') return action.successor === undefined && losesWith(action.id);
+  return STEP_KINDS[action.kind].deletesData;
+}

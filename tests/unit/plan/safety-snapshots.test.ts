@@ -1,0 +1,191 @@
+/** A plan that deletes a server's data begins with a snapshot, or says first that none can be saved. */
+import { describe, expect, it } from 'vitest';
+import type { AgentFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
+import {
+  driftOf,
+  outlineOf,
+  planApply,
+  planDestroy,
+  planRecover,
+  stoppers,
+} from '../../../src/shared/plan/index.js';
+import type { Plan } from '../../../src/shared/plan/types.js';
+import { withSavedSnapshots } from '../../../src/shared/run/snapshots.js';
+import { english, said } from '../../../src/shared/text/index.js';
+import { NOT_SECURED, newTopology } from '../../../src/shared/topology/index.js';
+import type { Node, Topology } from '../../../src/shared/topology/types.js';
+import { appliedFacts, bareFacts, threeServers } from './fixture.js';
+import { afterLoss, idOf } from './outage.js';
+import { before, of } from './secured.js';
+
+const AT = '2026-12-23T01:02:03.456Z';
+const hosts = [1, 2, 3, 4, 5].map((n) => ({ name: `docker0${n}`, address: `192.0.2.${n}` }));
+const five = {
+  ...newTopology({ name: 'shop', hosts, servers: 3, image: 'hashicorp/consul:1.20.1' }),
+  id: '11111111-2222-4333-8444-555555555555',
+};
+const having = (topology: Topology, change: (nodes: readonly Node[]) => readonly Node[]): Topology => ({
+  ...topology,
+  datacenters: topology.datacenters.map((one) => ({ ...one, nodes: change(one.nodes) })),
+});
+const without = (name: string): Topology =>
+  having(five, (nodes) => nodes.filter((node) => node.name !== name));
+
+function raised(topology: Topology): Facts {
+  const bare = bareFacts(topology);
+  return { ...bare, ...appliedFacts(topology, bare, planApply(topology, bare)) };
+}
+const on = (facts: Facts, host: string, change: (found: ReachableFacts) => ReachableFacts): Facts => {
+  const found = facts[host];
+  return found?.reachable === true ? { ...facts, [host]: change(found) } : facts;
+};
+const saying = (facts: Facts, host: string, change: Partial<AgentFacts>): Facts =>
+  on(facts, host, (found) =>
+    found.agent === undefined ? found : { ...found, agent: { ...found.agent, ...change } },
+  );
+const outline = (plan: Plan): string[] => outlineOf(plan).map(({ text }) => english(text));
+const sources = (plan: Plan) =>
+  plan.steps.flatMap(({ action }) => (action.kind === 'snapshot' ? [action.source] : []));
+const facts = raised(five);
+
+describe('the snapshot before a deletion', () => {
+  const anonymous = { ...five, data: 'anonymous' as const };
+  const onAnonymous = on(raised(anonymous), 'docker02', (found) => ({
+    ...found,
+    containers: found.containers.map((one) => ({
+      ...one,
+      mounts: [{ type: 'volume', source: 'a'.repeat(64), target: '/consul/data', readOnly: false }],
+    })),
+  }));
+
+  it.each<[string, (options: { snapshot?: false }) => Plan]>([
+    ['destroy', (options) => planDestroy(five, facts, options)],
+    [
+      'destroy that cannot keep the data',
+      (options) => planDestroy(anonymous, onAnonymous, { ...options, keepData: true }),
+    ],
+    ['removal of a server', (options) => planApply(without('node3'), facts, options)],
+    [
+      'recovery',
+      (options) =>
+        planRecover(threeServers(), afterLoss(threeServers(), 'alone', 'lost', 'lost'), {
+          ...options,
+          gone: ['node2', 'node3'],
+          at: AT,
+        }),
+    ],
+  ])('precedes every step of a %s, unless it is declined', (_what, make) => {
+    const plan = make({});
+    const [first, ...rest] = plan.steps;
+    expect(of(plan, 'snapshot')).toEqual([first]);
+    for (const step of rest) expect(before(plan, step)).toContain(first?.id);
+    expect(make({ snapshot: false }).steps.map(({ id }) => id)).toEqual(rest.map(({ id }) => id));
+  });
+
+  it('is the only one if the servers are upgraded as well', () => {
+    const plan = planApply({ ...without('node3'), image: 'hashicorp/consul:1.21.0' }, facts);
+    expect(sources(plan)).toMatchObject([{ stale: false }]);
+    const ids = plan.steps.map(({ id }) => id);
+    expect(ids).toEqual(expect.arrayContaining([...new Set(plan.steps.flatMap(({ needs }) => needs))]));
+  });
+
+  it('is left out where no server loses data', () => {
+    expect(sources(planDestroy(five, facts, { keepData: true }))).toEqual([]);
+    expect(sources(planApply(without('node3'), facts, { keepData: true }))).toEqual([]);
+    const plan = planApply(without('node5'), facts);
+    expect(sources(plan)).toEqual([]);
+    expect(said(of(plan, 'volume-remove'))).toMatchObject([
+      { risk: 'low', before: expect.not.stringContaining('Raft') },
+    ]);
+  });
+
+  it('comes from a former server if no node of the document runs', () => {
+    const moved = having(five, (nodes) =>
+      nodes.slice(0, 1).map((node) => ({ ...node, name: 'new1', host: 'docker05' })),
+    );
+    const old = raised(having(five, (nodes) => nodes.slice(0, 1)));
+    expect(sources(planDestroy(moved, old))).toMatchObject([{ server: { node: 'node1', host: 'docker01' } }]);
+  });
+
+  it('comes from another server if one refuses', () => {
+    const snapshotAccess = { token: true, refused: { docker01: 'no-forwarding' } } as const;
+    expect(sources(planDestroy(five, facts, { snapshotAccess }))).toMatchObject([
+      { server: { node: 'node2' } },
+    ]);
+  });
+
+  it.each<[string, Plan]>([
+    ['no server with that data answers', planDestroy(five, afterLoss(five, 'stopped', 'stopped', 'lost'))],
+    [
+      'this computer has no management token, or its vault is locked',
+      planDestroy(
+        { ...five, secure: { ...NOT_SECURED, acl: true } },
+        saying(facts, 'docker01', { acl: { enabled: true, deny: true } }),
+        { snapshotAccess: { token: false, refused: {} } },
+      ),
+    ],
+  ])('is replaced by a question in the first line if %s', (why, plan) => {
+    expect(sources(plan)).toEqual([]);
+    expect(stoppers(plan)).toEqual([]);
+    expect(plan.issues[0]).toMatchObject({ severity: 'confirm', code: 'no-snapshot' });
+    expect(outline(plan)[0]).toBe(`No snapshot of dc1 can be saved first: ${why}.`);
+  });
+
+  it('is named in the summary, with the way to restore it', () => {
+    const plan = planDestroy(five, facts);
+    const done = { result: 'done', changed: 1, skipped: 0, failed: [], hosts: {} } as const;
+    const paths = new Map([[plan.steps[0]?.id ?? '', '/x.snap']]);
+    expect(said(withSavedSnapshots(done, plan, paths, five.datacenters))).toMatchObject({
+      snapshots: [{ datacenter: 'dc1', path: '/x.snap' }],
+      notes: [
+        expect.stringMatching(/raftyard apply FILE, then run: raftyard snapshot restore FILE \/x\.snap$/),
+      ],
+    });
+    expect(withSavedSnapshots(done, plan, new Map(), five.datacenters)).toBe(done);
+  });
+});
+
+describe('servers that return after they were given up and replaced', () => {
+  const three = having(five, (nodes) => nodes.slice(0, 3));
+  const places: Readonly<Record<string, string>> = { node2: 'docker04', node3: 'docker05' };
+  const replaced = having(three, (nodes) =>
+    nodes.map((node) => ({ ...node, host: places[node.name] ?? node.host })),
+  );
+  const gone = [2, 3].map((n) => ({ node: `node${n}`, id: idOf(n), since: AT }));
+  const recorded = on(raised(replaced), 'docker01', ({ workdir, ...found }) => ({
+    ...found,
+    workdir: workdir.state === undefined ? workdir : { ...workdir, state: { ...workdir.state, gone } },
+  }));
+  const peers = [1, 4, 5].map((n) => `192.0.2.${n}:8300`);
+  const back: Facts = {
+    ...['docker01', 'docker04', 'docker05'].reduce((all, host) => saying(all, host, { peers }), recorded),
+    ...Object.fromEntries(
+      [2, 3].flatMap((n) =>
+        Object.entries(
+          saying(raised(three), `docker0${n}`, { nodeId: idOf(n), leader: '192.0.2.2:8300' }),
+        ).filter(([host]) => host === `docker0${n}`),
+      ),
+    ),
+  };
+
+  it.each<[string, Plan]>([
+    ['apply', planApply(replaced, back)],
+    ['recover', planRecover(replaced, back, { gone: [], at: AT })],
+  ])('are removed by %s, after a snapshot of their own data, and without leaving', (_what, plan) => {
+    expect(stoppers(plan)).toEqual([]);
+    expect(sources(plan)).toMatchObject([{ server: { host: 'docker02' }, diverged: true, stale: false }]);
+    expect(of(plan, 'leave')).toEqual([]);
+    expect(of(plan, 'volume-remove').map(({ host }) => host)).toEqual(['docker02', 'docker03']);
+    expect(outline(plan)).toEqual([
+      'First: Save a snapshot of the diverged data of node2, node3 on this computer.',
+      'Clears docker02, the old host of node2, and deletes the data there: this cannot be undone.',
+      'Clears docker03, the old host of node3, and deletes the data there: this cannot be undone.',
+    ]);
+  });
+
+  it('are named by drift', () => {
+    const { groups } = said(driftOf(replaced, back, planApply(replaced, back)));
+    const told = groups.flatMap(({ differences }) => differences.map(({ what }) => what));
+    expect(told.filter((what) => what.includes('was given up'))).toHaveLength(2);
+  });
+});
