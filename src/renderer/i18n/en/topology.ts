@@ -68,6 +68,7 @@ export const topology = {
       'acl-token-remove': 'deleting tokens…',
       leave: 'leaving the cluster…',
       'agent-token': 'getting its token…',
+      'node-register': 'repairing the catalog…',
       rejoin: 'allowing it to start after a long downtime…',
       autopilot: 'setting autopilot…',
       'agent-reload': 'reloading its configuration…',

@@ -66,6 +66,7 @@ export const topology = {
       'acl-token-remove': '正在删除令牌…',
       leave: '正在离开集群…',
       'agent-token': '正在设置令牌…',
+      'node-register': '正在修复服务目录…',
       rejoin: '正在允许它在长时间离线后启动…',
       autopilot: '正在设置 autopilot…',
       'agent-reload': '正在重新读取文件…',
