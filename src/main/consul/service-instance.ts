@@ -37,7 +37,8 @@ export const serviceEntry = z.object({
   ID: text,
   Service: text,
   Address: text,
-  Port: z.number(),
+  /** Consul omits it for a service without a port. */
+  Port: z.number().default(0),
   Ports: portsAnswer,
   /** Go encodes an empty list as `null`. */
   Tags: z
