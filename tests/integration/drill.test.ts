@@ -78,7 +78,7 @@ more.describe('a snapshot of a secured cluster', () => {
     const out = join(temporaryFolder('raftyard-drill-'), 'shop.snap');
     const { path: archive } = await saveSnapshot(topology, { out }, sharedContext(topology), secrets);
     await ranges.rangeUp({ name: 'restore-drill', hosts: 1, isolated: true });
-    const report = await drill({ ...quiet, ...given, cluster: topology, archive, secrets }, services);
+    const report = await drill({ ...quiet, ...given, cluster: topology, archive }, services);
     expect(report.returned.filter(({ good }) => !good)).toEqual([]);
     expect(report).toMatchObject({ good: true, servers: 3, services: ['consul'] });
     expect(recordOf(archive)?.drill).toMatchObject({ good: true });

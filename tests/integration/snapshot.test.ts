@@ -189,7 +189,7 @@ describe('daily snapshots of a cluster with ACLs', () => {
 });
 
 more.describe('a secured cluster', () => {
-  it('is restored although its tokens have changed since, and gets new ones', async () => {
+  it('is restored although its tokens have changed since, and keeps the current ones', async () => {
     const topology = await rangeDocument(ALL);
     await bareHosts(topology);
     const secrets = await secretsFor(topology);
@@ -205,8 +205,7 @@ more.describe('a secured cluster', () => {
 
     expect((await applyTo(topology, { secrets, asked: 'reset-acl' })).summary.failed).toEqual([]);
     await put('red');
-    expect(await restore(topology, saved, secrets)).toMatchObject({ tokens: false, found: null });
-    expect((await applyTo(topology, { secrets, asked: 'reset-acl' })).summary.failed).toEqual([]);
+    expect(await restore(topology, saved, secrets)).toMatchObject({ tokens: false, found: { keys: 1 } });
     expect((await statusOf(topology, secrets)).problems).toEqual([]);
     expect(await changesWith(topology, secrets)).toBe(0);
     const token = secrets.token(MANAGEMENT_TOKEN);

@@ -1,5 +1,5 @@
 /** ACLs over the HTTP API: https://developer.hashicorp.com/consul/api-docs/acl */
-import type { z } from 'zod';
+import { z } from 'zod';
 import type { AclPolicy } from '../../shared/desired/index.js';
 import type { HttpRequest, HttpResponse } from '../host/types.js';
 import { datacenterQuery, type OtherDatacenter } from './other-datacenter.js';
@@ -39,6 +39,7 @@ export interface AclApi {
   aclBootstrap(proposed: string): Promise<AclBootstrapAnswer>;
   /** Returns policy IDs by name. */
   aclPolicies(): Promise<Readonly<Record<string, string>>>;
+  aclPolicy(id: string): Promise<AclPolicy>;
   aclPutPolicy(policy: AclPolicy, id: string | undefined): Promise<void>;
   /** Reads a token by its accessor ID; null if there is none. `from` reads tokens that are local to another datacenter. */
   aclToken(accessor: string, from?: OtherDatacenter): Promise<AclTokenAnswer | null>;
@@ -46,6 +47,8 @@ export interface AclApi {
   aclSelf(): Promise<AclTokenAnswer | null>;
   aclTokens(): Promise<z.output<typeof tokensAnswer>>;
   aclPutToken(token: AclTokenWish, exists: boolean, to?: OtherDatacenter): Promise<void>;
+  /** Adds a policy to a token, which keeps its other policies, its roles and its identities. Does nothing if there is no such token. */
+  aclGrant(accessor: string, policy: string): Promise<void>;
   aclDeleteToken(accessor: string, from?: OtherDatacenter): Promise<void>;
   /** Sets one of the agent's tokens immediately; it lasts until the agent stops. */
   setAgentToken(kind: 'agent' | 'replication', token: string): Promise<void>;
@@ -65,6 +68,16 @@ export interface Asking {
   refuse(path: string, response: HttpResponse): never;
 }
 
+const policyAnswer = z
+  .object({ Name: z.string(), Description: z.string().default(''), Rules: z.string().default('') })
+  .transform(({ Name, Description, Rules }) => ({ name: Name, description: Description, rules: Rules }));
+
+/** An update replaces the whole token, so fields that Raftyard does not know are sent back unchanged. */
+const wholeToken = z.looseObject({ Policies: z.array(z.looseObject({ Name: z.string() })).nullish() });
+
+/** Before 1.9 a missing token is reported as an ordinary error. */
+const isMissing = ({ status, body }: HttpResponse): boolean => status === 404 || /ACL not found/i.test(body);
+
 /** Returns the client's ACL methods; they throw RaftyardError consul-api when Consul refuses. */
 export function aclMethods({ send, get, put, read, refuse }: Asking): AclApi {
   return {
@@ -80,6 +93,7 @@ export function aclMethods({ send, get, put, read, refuse }: Asking): AclApi {
       const found = await get(policiesAnswer, '/v1/acl/policies');
       return Object.fromEntries(found.map(({ Name, ID }) => [Name, ID]));
     },
+    aclPolicy: (id) => get(policyAnswer, `/v1/acl/policy/${id}`),
     async aclPutPolicy({ name, description, rules }, id) {
       const body = {
         ...(id === undefined ? {} : { ID: id }),
@@ -92,8 +106,7 @@ export function aclMethods({ send, get, put, read, refuse }: Asking): AclApi {
     async aclToken(accessor, from) {
       const path = `/v1/acl/token/${accessor}${datacenterQuery(from)}`;
       const response = await send('GET', path);
-      // Before 1.9 a missing token is reported as an ordinary error.
-      if (response.status === 404 || /ACL not found/i.test(response.body)) return null;
+      if (isMissing(response)) return null;
       return response.status === 200 ? read(tokenAnswer, path, response) : refuse(path, response);
     },
     async aclSelf() {
@@ -115,6 +128,17 @@ export function aclMethods({ send, get, put, read, refuse }: Asking): AclApi {
         Local: local,
       });
       const path = `/v1/acl/token${exists ? `/${accessor}` : ''}${datacenterQuery(to)}`;
+      const response = await send('PUT', path, body, { secret: true });
+      if (response.status !== 200) refuse(path, response);
+    },
+    async aclGrant(accessor, policy) {
+      const path = `/v1/acl/token/${accessor}`;
+      const found = await send('GET', path);
+      if (isMissing(found)) return;
+      const token = found.status === 200 ? read(wholeToken, path, found) : refuse(path, found);
+      const policies = token.Policies ?? [];
+      if (policies.some(({ Name }) => Name === policy)) return;
+      const body = JSON.stringify({ ...token, Policies: [...policies, { Name: policy }] });
       const response = await send('PUT', path, body, { secret: true });
       if (response.status !== 200) refuse(path, response);
     },

@@ -26,12 +26,18 @@ export interface MembershipApi {
    * Source: https://developer.hashicorp.com/consul/api-docs/catalog#deregister-entity
    */
   deregisterNode(node: string, from?: OtherDatacenter): Promise<void>;
+  /** Returns the IDs of the Connect CA roots, by which servers verify auto-encrypt clients. Fails if Connect is off. */
+  connectRoots(from?: OtherDatacenter): Promise<readonly string[]>;
 }
 
 export interface CatalogNode {
   readonly name: string;
   readonly id: string;
 }
+
+const rootsAnswer = z
+  .object({ Roots: z.array(z.object({ ID: z.string() })).nullish() })
+  .transform(({ Roots }) => (Roots ?? []).map(({ ID }) => ID));
 
 const nodesAnswer = z.array(
   z
@@ -54,6 +60,7 @@ export function membershipMethods({ send, get, put, refuse }: Asking): Membershi
       if (response.status !== 200) refuse(path, response);
     },
     catalogNodes: (from) => get(nodesAnswer, `/v1/catalog/nodes${datacenterQuery(from)}`),
+    connectRoots: (from) => get(rootsAnswer, `/v1/connect/ca/roots${datacenterQuery(from)}`),
     async deregisterNode(node, from) {
       const place = from === undefined ? {} : { Datacenter: from.datacenter };
       await put('/v1/catalog/deregister', JSON.stringify({ Node: node, ...place }));

@@ -13,7 +13,7 @@ import { twinServices } from './range.js';
 import type { Tasks } from './tasks.js';
 import { topologyOf } from './topology-of.js';
 
-export function snapshotHandlers({ snapshots, secrets: store }: ClusterOperations, tasks: Tasks) {
+export function snapshotHandlers({ snapshots }: ClusterOperations, tasks: Tasks) {
   /** The window confirms what was planned, and sends no archive of its own. `place`: where the archive is. */
   let held: {
     readonly topology: Topology;
@@ -58,7 +58,6 @@ export function snapshotHandlers({ snapshots, secrets: store }: ClusterOperation
           cluster,
           original,
           signal,
-          secrets: await store.forAsking(cluster),
           onProgress: tasks.note(asked.task),
           ...(consul && { consul }),
         };

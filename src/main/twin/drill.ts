@@ -1,13 +1,12 @@
 /** Restores a snapshot into a twin of the cluster, and compares what Consul has then with what the archive contains. */
 
 import { join } from 'node:path';
-import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../shared/desired/index.js';
 import { RaftyardError } from '../../shared/errors.js';
 import type { DrillReport, Returned, SnapshotContent, StoredSnapshot } from '../../shared/snapshots/index.js';
 import { type Message, msg } from '../../shared/text/index.js';
 import type { Topology } from '../../shared/topology/types.js';
 import { upgradeProblem } from '../../shared/versions/index.js';
-import { type ClusterSecrets, clusterPrefix, datacenterOf, needManagement } from '../cluster/index.js';
+import { datacenterOf } from '../cluster/index.js';
 import { readSnapshot, recordDrill, recordOf } from '../store/snapshots/index.js';
 import { TWINS } from './leftovers.js';
 import { type Twin, type TwinServices, type TwinWish, withTwin } from './twin.js';
@@ -17,8 +16,6 @@ export interface DrillWish extends Pick<TwinWish, 'consul' | 'consulImages' | 's
   readonly archive: string;
   /** The snapshot that `archive` is a copy of, if it is one: the result is recorded there. */
   readonly original?: string;
-  /** Secrets of the cluster, with the management token that the archive knows. */
-  readonly secrets: ClusterSecrets | undefined | null;
 }
 
 /** Kinds of records by Consul's names. Those that servers write for themselves, such as autopilot's, are not compared. */
@@ -78,42 +75,30 @@ export function leftOut({ services, records, caProvider = 'consul' }: SnapshotCo
 
 /** Restores the archive into the twin, and returns what Consul has right afterwards. */
 async function restoreInto(
-  { topology, operations, secrets, folder }: Twin,
+  { topology, operations, folder }: Twin,
   { archive, signal, onProgress }: DrillWish,
-  archiveToken: string | undefined,
   attempt: number,
 ): Promise<SnapshotContent & Pick<StoredSnapshot, 'consul'>> {
   const planned = await operations.snapshots.planRestore(topology, archive, undefined, signal);
-  const { tokens } = await operations.snapshots.restore(topology, planned, {
+  await operations.snapshots.restore(topology, planned, {
     signal,
     onPart: (title) => onProgress({ title }),
     before: join(folder, `before-${attempt}.snap`),
-    archiveToken,
   });
-  if (tokens === false)
-    throw new RaftyardError(
-      'secrets-needed',
-      msg`the snapshot is restored, but its management token is not the one that this computer has: Consul cannot be asked what came back`,
-      { hint: msg`After a restore into the cluster, Raftyard creates new tokens.` },
-    );
-  // The twin's own tokens are not in the archive.
-  if (archiveToken !== undefined)
-    await secrets.write({ [`${clusterPrefix(topology.id)}${READ_TOKEN}`]: archiveToken });
   return await operations.snapshots.save(topology, { out: join(folder, `after-${attempt}.snap`) }, signal);
 }
 
 /**
  * Restores a snapshot on practice hosts, which are removed afterwards with everything on them, and records the result beside the archive.
- * Of the cluster itself, it needs only the secrets that this computer has.
+ * It needs nothing of the cluster itself: as in any restore onto new machines, the twin keeps its own tokens.
  * @throws RaftyardError io for a damaged archive; secrets-needed; blocked if no Consul at hand can read it; lock-held, cancelled, and errors
  *   of the practice range
  */
 export async function drill(wish: DrillWish, services: TwinServices): Promise<DrillReport> {
-  const { cluster, archive, original = archive, secrets, signal, onProgress } = wish;
+  const { cluster, archive, original = archive, signal, onProgress } = wish;
   const content = await readSnapshot(archive, signal);
   const record = recordOf(archive);
   const datacenter = datacenterOf(cluster, record?.datacenter);
-  const token = cluster.secure.acl ? needManagement(cluster, secrets).value(MANAGEMENT_TOKEN) : undefined;
   const report = await withTwin({ ...wish, ...TWINS.drill, datacenter }, services, async (twin) => {
     const { version = '' } = twin;
     const problem = record === null || record.consul === '' ? null : upgradeProblem(record.consul, version);
@@ -124,7 +109,7 @@ export async function drill(wish: DrillWish, services: TwinServices): Promise<Dr
     onProgress({ title: msg`Creating the cluster` });
     await twin.apply();
     const attempt = async (number: number) => {
-      const back = await restoreInto(twin, wish, token, number);
+      const back = await restoreInto(twin, wish, number);
       return { back, returned: compare(content, back) };
     };
     let { back, returned } = await attempt(1);

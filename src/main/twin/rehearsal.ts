@@ -100,12 +100,11 @@ async function restoreLatest(
           throw error;
         });
       if ('code' in restore) return [msg`the cluster’s data: ${restore.message}`];
-      const { tokens } = await snapshots.restore(before, restore, {
+      await snapshots.restore(before, restore, {
         signal,
         onPart: (title) => onProgress({ title }),
         before: join(twin.folder, 'before.snap'),
       });
-      if (tokens === false) await twin.apply(before, { change: { kind: 'reset-acl' } });
       return [
         msg`data that is newer than the snapshot of ${latest.takenAt}`,
         ...leftOut({ ...restore.content, services: {} }),

@@ -19,6 +19,11 @@ export const REPLICATION_TOKEN = 'acl-replication';
 /** Returns the name, in the secret store, of the token of a node’s agent. */
 export const agentToken = (node: string): string => `acl-agent/${node}`;
 
+/** Returns the name of a replaced token that stays valid until no agent depends on it. Only Consul stores it. */
+export const formerToken = (name: string): string => `${name}/former`;
+/** Ends the description of such a token. */
+export const REPLACED = ' (replaced)';
+
 /** Returns the primary datacenter, which manages ACLs: the document's first. */
 export const primaryDatacenter = (topology: Topology): string => topology.datacenters[0]?.name ?? '';
 

@@ -71,6 +71,10 @@ const CAUSES = {
     title: msg`Services in the catalog`,
     ways: [{ by: 'apply', what: msg`apply registers those of the document, and no others of its own` }],
   },
+  identity: {
+    title: msg`Node IDs in the catalog`,
+    ways: [{ by: 'apply', what: msg`apply removes the outdated entries, and the agents register again` }],
+  },
   security: {
     title: msg`Keys, tokens and encryption`,
     ways: [{ by: 'apply', what: msg`apply completes them` }],
@@ -134,12 +138,19 @@ const DIFFERS: ReadonlySet<string> = new Set([
   'acl-off',
   'other-key',
   'other-ca',
+  'other-tokens',
   NO_LEADER,
   'restarts-wait',
 ]);
 
 /** Issues of a computer without the right secrets: its plan would write them all anew, which says nothing about the hosts. */
-const BLIND: ReadonlySet<string> = new Set(['secrets-missing', 'secrets-needed', 'other-key', 'other-ca']);
+const BLIND: ReadonlySet<string> = new Set([
+  'secrets-missing',
+  'secrets-needed',
+  'other-key',
+  'other-ca',
+  'other-tokens',
+]);
 
 /** Names of the options that two commands have differently; never their values, among which may be a key. */
 function optionsApart(have: readonly string[], want: readonly string[]): readonly string[] {
@@ -203,12 +214,15 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     }
     case 'keyring':
     case 'secret-promote':
-    case 'acl-bootstrap':
-    case 'acl-tokens':
-    case 'acl-token-remove':
     case 'agent-token':
     case 'container-restart':
       return { cause: 'security', what: msg`${node}: ${step.before}` };
+    case 'acl-bootstrap':
+    case 'acl-tokens':
+    case 'acl-token-remove':
+      return { cause: 'security', what: step.before };
+    case 'node-register':
+      return { cause: 'identity', what: step.before };
     case 'autopilot':
       return { cause: 'autopilot', what: msg`${action.datacenter}: ${step.before}` };
     case 'leave':
@@ -261,7 +275,7 @@ export function driftOf(topology: Topology, facts: Facts, plan: Plan): Drift {
     if (blind && STEP_KINDS[step.action.kind].needsSecrets) continue;
     const difference = differenceOf(step, plan, facts);
     if (difference === null) continue;
-    const cause = placed.has(step.host) ? difference.cause : 'former';
+    const cause = placed.has(step.host) || step.action.kind === 'acl-tokens' ? difference.cause : 'former';
     found.push({ ...difference, cause, host: step.host });
   }
   const unseen: Difference[] = [];

@@ -6,7 +6,10 @@ import type { OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/index.js';
 import type { SecurePart } from '../topology/index.js';
+import type { AclFacts } from './acl-facts.js';
 import type { DnsFacts, DnsRecord } from './dns/facts.js';
+
+export type { AclFacts, TokenFacts } from './acl-facts.js';
 
 export type RootAccess = 'root' | 'sudo' | 'sudo-password' | 'none';
 export type FirewallKind = 'firewalld' | 'ufw' | 'nftables' | 'iptables' | 'none';
@@ -296,6 +299,8 @@ export interface ReachableFacts {
   readonly agent?: AgentFacts;
   /** Why the agent's response cannot be parsed, if `agent` is absent for that reason. */
   readonly agentProblem?: ErrorEnvelope;
+  /** The cluster's ACLs; on the host of one server of the primary datacenter, and only while that has a leader. */
+  readonly acl?: AclFacts;
 }
 
 export interface MemberFacts {
@@ -336,6 +341,8 @@ export interface AgentFacts {
   readonly services?: readonly RegisteredService[];
   /** LAN gossip pool as the leader reports it; absent on other agents, or if the leader did not answer. */
   readonly members?: readonly MemberFacts[];
+  /** Live members, with their own IDs, whose names the catalog has with another ID; only on the leader, and absent if there are none. */
+  readonly reserved?: readonly { readonly name: string; readonly id: string }[];
   /** Autopilot's settings as the leader reports them; absent on other agents, or if unknown. */
   readonly autopilot?: AutopilotValues;
   /** Absent if this Consul does not report it. */

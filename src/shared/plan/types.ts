@@ -93,15 +93,33 @@ export type StepAction =
       readonly key: string;
     }
   /** Creates the management token and stores it. */
-  | { readonly kind: 'acl-bootstrap'; readonly reset: boolean }
+  | { readonly kind: 'acl-bootstrap'; readonly reset: boolean; readonly container?: string }
   /** Creates or updates the policies and tokens that the document needs. */
   | {
       readonly kind: 'acl-tokens';
       readonly policies: readonly AclPolicy[];
       readonly tokens: readonly AclToken[];
+      /** Server on the step's host; absent: that of the step's node. */
+      readonly container?: string;
+      /** Tokens that get a new secret first. */
+      readonly renew?: readonly string[];
+      /** Tokens whose previous secret stays valid until a later step revokes it. */
+      readonly keepFormer?: readonly string[];
+      /** Also replaces the token of Prometheus, and revokes Raftyard's tokens that are not listed. */
+      readonly reset?: true;
     }
   /** Deletes tokens of former agents and timers, by their names in the secret store. */
-  | { readonly kind: 'acl-token-remove'; readonly tokens: readonly string[] }
+  | {
+      readonly kind: 'acl-token-remove';
+      readonly tokens: readonly string[];
+      /** Earlier management tokens, which have no name. */
+      readonly accessors?: readonly string[];
+    }
+  /** Removes catalog entries that have these names with other IDs, and waits until the agents have registered again. */
+  | {
+      readonly kind: 'node-register';
+      readonly nodes: readonly { readonly name: string; readonly id: string }[];
+    }
   /** Makes an agent leave its cluster, and waits until neither gossip nor Raft lists it. */
   | {
       readonly kind: 'leave';

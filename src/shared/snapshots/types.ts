@@ -94,10 +94,12 @@ export interface PlannedRestore {
 export interface Restored {
   /** The state before the restore. */
   readonly before: SavedSnapshot;
-  /** Whether this computer has the management token of the archive; null if the cluster has no ACLs. */
+  /** Whether the archive had this computer's management token, which is valid afterwards in any case; null without ACLs. */
   readonly tokens: boolean | null;
-  /** What Consul reports afterwards; null if this computer has no token for it. */
+  /** What Consul reports afterwards; null if it could not be read. */
   readonly found: { readonly services: readonly string[]; readonly keys: number } | null;
+  /** What else was done, or is left to do. */
+  readonly notes: readonly Message[];
 }
 
 /** A bucket of S3-compatible storage. Given by the user each time, never by a document. */

@@ -1,5 +1,6 @@
 /** Ages, and what is said about a restore. */
 import { type Language, type Message, msg } from '../text/index.js';
+import type { Topology } from '../topology/types.js';
 import type { DrillReport, PlannedRestore, Restored } from './types.js';
 
 const UNITS = [
@@ -17,18 +18,27 @@ export function ago(at: string, now: number, language: Language): string {
 
 /** Returns what a restore replaces by what. @param cluster the one that the snapshot is restored into */
 export function restoreWords(
-  cluster: { readonly id: string; readonly name: string },
+  cluster: Pick<Topology, 'id' | 'name' | 'secure' | 'datacenters'>,
   { datacenter, content, record, to }: PlannedRestore,
   now: number,
   language: Language,
 ): { readonly lines: readonly Message[]; readonly notes: readonly Message[] } {
   const of = record?.cluster;
+  const clients = cluster.datacenters.some(
+    ({ name, nodes }) => name === datacenter && nodes.some(({ role }) => role === 'client'),
+  );
   return {
     lines: [
       record === null
         ? msg`Snapshot with index ${content.index}.`
         : msg`Snapshot of ${record.cluster.name}, ${record.datacenter}, taken ${ago(record.takenAt, now, language)} (${record.takenAt}), index ${content.index}, Consul ${record.consul || '?'}.`,
       msg`It replaces all keys, services, sessions, ACLs and settings that Consul has in ${datacenter} of ${cluster.name}. What they are now is saved first.`,
+      ...(cluster.secure.acl
+        ? [msg`Raftyard’s own tokens stay valid. Tokens of applications become those of the snapshot.`]
+        : []),
+      ...(cluster.secure.tls && clients
+        ? [msg`If the snapshot has another Connect CA, the client agents are restarted for new certificates.`]
+        : []),
       ...(to === null
         ? []
         : [
@@ -37,7 +47,9 @@ export function restoreWords(
     ],
     notes: [
       ...(record === null
-        ? [msg`Raftyard did not save this archive: its Consul version and its datacenter are not known.`]
+        ? [
+            msg`This archive has no .json file from Raftyard beside it: its Consul version and its datacenter are not known.`,
+          ]
         : []),
       ...(of !== undefined && of.id !== cluster.id ? [msg`It is a snapshot of another cluster.`] : []),
     ],
@@ -45,13 +57,17 @@ export function restoreWords(
 }
 
 /** Returns what Consul has after a restore. */
-export function restoredWords({ content }: PlannedRestore, { before, found }: Restored): readonly Message[] {
+export function restoredWords(
+  { content }: PlannedRestore,
+  { before, found, notes }: Restored,
+): readonly Message[] {
   const keys = content.records?.['KVS'] ?? (content.records === null ? '?' : 0);
   return [
     msg`Restored. The state before is in ${before.path}`,
     ...(found === null
       ? []
       : [msg`Consul has ${found.keys} keys; the snapshot has ${keys}.`, msg`Services: ${found.services}`]),
+    ...notes,
   ];
 }
 

@@ -77,11 +77,11 @@ const use: Partial<UseCases> = {
     record: null,
     to: null,
   }),
-  restoreSnapshot: async (_topology, _planned, _context, _secrets, { archiveToken, before }) => {
-    tokens.push(archiveToken);
+  restoreSnapshot: async (_topology, _planned, _context, secrets, { before }) => {
+    tokens.push(secrets?.token(MANAGEMENT_TOKEN));
     expect(dirname(before ?? '')).toBe(join(home, 'range', 'restore-drill'));
     restore();
-    return { tokens: archiveToken === undefined ? null : true, found: null } as unknown as Restored;
+    return { tokens: false, found: null, notes: [] } as unknown as Restored;
   },
   saveSnapshot: async (_topology, _wish, { signal }, secrets: ClusterSecrets | undefined | null) => {
     signal?.throwIfAborted();
@@ -139,23 +139,28 @@ describe('a restore drill', () => {
     expect(stdout).toMatch(/service instances +1 of 2\n.*Not everything came back/s);
   });
 
-  it('asks with the cluster’s token, which is never written to disk', async () => {
+  it('leaves the cluster’s token in its vault', async () => {
     await saved(secured);
     const vault = join(home, 'vault.json');
     await Vault.create(vault, PASSPHRASE, { [`cluster/${secured.id}/${MANAGEMENT_TOKEN}`]: TOKEN });
     const passphrase = join(home, 'passphrase');
     writeFileSync(passphrase, PASSPHRASE, { mode: 0o600 });
     expect(await drill('--vault-passphrase-file', passphrase)).toMatchObject({ code: 0 });
-    expect(tokens).toEqual([TOKEN, TOKEN]);
+    expect(tokens).toHaveLength(2);
+    expect(tokens).not.toContain(TOKEN);
     for (const name of readdirSync(home, { recursive: true, encoding: 'utf8' })) {
       const path = join(home, name);
       if (statSync(path).isFile()) expect(readFileSync(path, 'latin1'), name).not.toContain(TOKEN);
     }
   });
 
-  it('raises nothing without the cluster’s token, or for a damaged archive', async () => {
+  it('needs no vault, as a restore onto new machines does not', async () => {
+    await saved(secured);
+    expect(await drill()).toMatchObject({ code: 0 });
+  });
+
+  it('raises nothing for a damaged archive', async () => {
     const path = await saved(secured);
-    expect((await drill()).stderr).toContain('does not have its tokens');
     await saved(threeServers({ id: '22222222-2222-4333-8444-555555555555' }));
     writeFileSync(path, 'broken');
     expect((await drill('--snapshot', path)).stderr).toContain('is not a good snapshot');

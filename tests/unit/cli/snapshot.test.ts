@@ -54,7 +54,7 @@ const services = fakeServices({
     onArchive();
     signal?.throwIfAborted();
     const found = { services: ['consul', 'web'], keys: 40 };
-    return { before: { path: '/before.snap' }, tokens: null, found } as unknown as Restored;
+    return { before: { path: '/before.snap' }, tokens: null, found, notes: [] } as unknown as Restored;
   },
 });
 beforeEach(() => {

@@ -3,10 +3,12 @@ import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { planRestore, restoreSnapshot } from '../../../src/main/cluster/operations/restore.js';
-import type { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
+import { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
+import { accessorOf } from '../../../src/main/cluster/secrets/tokens.js';
 import type { UseCaseContext } from '../../../src/main/cluster/types.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
-import { MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
+import { memoryStore } from '../../../src/main/store/secrets/memory.js';
+import { agentToken, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
 import { type ErrorCode, RaftyardError } from '../../../src/shared/errors.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Host, Topology } from '../../../src/shared/topology/types.js';
@@ -14,12 +16,15 @@ import { temporaryFolder } from '../../temporary.js';
 import { answer } from '../consul-client/stand-in.js';
 import { threeServers } from '../plan/fixture.js';
 import { REAL } from '../store/real-snapshot.js';
+import { StandInApi } from './stand-in-api.js';
 
 const home = temporaryFolder('raftyard-restore-');
 afterAll(() => void vi.unstubAllEnvs());
 
 const plain = threeServers();
 const secured: Topology = { ...plain, secure: { ...plain.secure, acl: true } };
+
+const MANAGEMENT = 'management-secret';
 
 /** Hosts on which an agent answers, and what they were sent. */
 class Hosts {
@@ -28,13 +33,26 @@ class Hosts {
   hostKey = 'SHA256:first';
   /** `GET /v1/… acl-read` for each request after that. */
   readonly after: string[] = [];
-  /** Tokens that the restored state does not have. */
-  readonly unknown = new Set<string>();
+  readonly #acls = new StandInApi('1.22.0', []);
+  /** Listing the keys fails, as with very many of them. */
+  tooManyKeys = false;
   /** Errors of hosts that cannot be locked. */
   readonly unlocked = new Map<string, ErrorCode>();
 
   /** Called when an archive arrives. */
   onArchive = (): void => undefined;
+
+  /** Sends an ACL request with the management token, and returns the body of the response. */
+  acl(method: HttpRequest['method'], path: string, body: object = {}): string {
+    const request = {
+      method,
+      port: 8500,
+      path,
+      body: JSON.stringify(body),
+      headers: { 'x-consul-token': MANAGEMENT },
+    };
+    return this.#acls.answer(request)?.body ?? '';
+  }
 
   context(topology: Topology, signal?: AbortSignal): UseCaseContext {
     const form = topology.secure.acl ? 'secured' : 'plain';
@@ -51,9 +69,11 @@ class Hosts {
           const { method, path, headers } = request;
           const token = Object.values(headers ?? {}).join();
           if (this.sent.length > 0) this.after.push(`${method} ${path.replace(/\?.*/, '')} ${token}`);
-          return this.unknown.has(token)
-            ? { status: 403, headers: {}, body: 'ACL not found' }
-            : answer('1.22.0', form, request);
+          if (this.tooManyKeys && path.startsWith('/v1/kv/'))
+            throw new RaftyardError('consul-api', 'too large');
+          const changes = path.startsWith('/v1/acl/') || method === 'PUT';
+          const own = changes ? this.#acls.answer(request) : undefined;
+          return own === undefined ? answer('1.22.0', form, request) : { status: 200, headers: {}, ...own };
         },
         httpStream: async ({ method }: HttpRequest, body?: Readable) => {
           if (body !== undefined) for await (const _ of body);
@@ -81,17 +101,18 @@ class Hosts {
 }
 
 /** The secrets of a cluster that only some hosts have. */
-const heldBy = (...hosts: readonly string[]) =>
-  ({
-    token: (name: string) => name,
-    proofOf: () => null,
-    meet: async () => undefined,
-    heldBy: async ({ host }: HostConnection) => hosts.includes(host.name),
-  }) as unknown as ClusterSecrets;
+async function heldBy(...holders: readonly string[]): Promise<ClusterSecrets> {
+  const secrets = await ClusterSecrets.of(secured, memoryStore());
+  await secrets.make();
+  await secrets.keepManagementToken(MANAGEMENT);
+  vi.spyOn(secrets, 'heldBy').mockImplementation(async ({ host }) => holders.includes(host.name));
+  return secrets;
+}
 
 let hosts: Hosts;
 beforeEach(() => {
   hosts = new Hosts();
+  hosts.acl('PUT', '/v1/acl/bootstrap', { BootstrapSecret: MANAGEMENT });
   // Snapshots of the same second have the same name.
   vi.stubEnv('RAFTYARD_HOME', temporaryFolder('raftyard-restore-'));
 });
@@ -104,11 +125,12 @@ describe('the archive of a restore', () => {
     { has: [], sent: [] },
     { has: ['docker02'], sent: ['docker02'] },
   ])('of a cluster with ACLs is sent only to hosts that have its secrets: $has', async ({ has, sent }) => {
-    const secrets = heldBy(...has);
-    const planned = await plan(secured, secrets);
-    const restored = await restoreSnapshot(secured, planned, hosts.context(secured), secrets, {
-      onPart: () => undefined,
-    }).catch(String);
+    const secrets = await heldBy(...has);
+    const restored = await plan(secured, secrets)
+      .then((planned) =>
+        restoreSnapshot(secured, planned, hosts.context(secured), secrets, { onPart: () => undefined }),
+      )
+      .catch(String);
     expect(hosts.sent).toEqual(sent);
     if (sent.length === 0) expect(restored).toContain('never had the keys of this cluster');
     else expect(restored).toMatchObject({ tokens: true });
@@ -155,18 +177,55 @@ describe('a restore', () => {
     expect(await run('archive')).toMatchObject({ found: { keys: 1 } });
   });
 
-  it.each([
-    { unknown: [], read: READ_TOKEN, write: WRITE_TOKEN },
-    { unknown: [READ_TOKEN, WRITE_TOKEN], read: MANAGEMENT_TOKEN, write: MANAGEMENT_TOKEN },
-  ])('reads what came back with $read, and frees names with $write', async ({ unknown, read, write }) => {
-    const secrets = heldBy('docker01');
-    const planned = await plan(secured, secrets);
+  const restoreSecured = async (secrets: ClusterSecrets) =>
+    restoreSnapshot(secured, await plan(secured, secrets), hosts.context(secured), secrets, {
+      onPart: () => undefined,
+    });
+
+  it('reads what came back with the read token, and frees names with the write token', async () => {
+    const secrets = await heldBy('docker01');
+    await restoreSecured(secrets);
+    expect(hosts.after).toContain(`GET /v1/catalog/services ${secrets.value(READ_TOKEN)}`);
+    expect(hosts.after).toContain(`GET /v1/kv/ ${secrets.value(READ_TOKEN)}`);
+    expect(hosts.after).toContain(`GET /v1/catalog/nodes ${secrets.value(WRITE_TOKEN)}`);
+  });
+
+  it('leaves exactly the stored tokens, and those of applications with their roles', async () => {
+    const secrets = await heldBy('docker01');
+    const anonymous = '00000000-0000-0000-0000-000000000002';
+    const put = (token: object) => hosts.acl('PUT', '/v1/acl/token', token);
     hosts.onArchive = () => {
-      for (const token of unknown) hosts.unknown.add(token);
+      const own = (name: string) => ({
+        AccessorID: accessorOf(secured.id, name),
+        SecretID: `revoked ${name}`,
+      });
+      put({ ...own(agentToken('node9')), Description: 'Raftyard: the agent node9' });
+      put(own(WRITE_TOKEN));
+      put({ SecretID: 'revoked management', Description: 'Raftyard: management' });
+      put({ SecretID: 'a copy by a user', Description: 'Raftyard: the agent node9' });
+      put({ AccessorID: anonymous, SecretID: 'anonymous', Roles: [{ Name: 'guests' }] });
     };
-    await restoreSnapshot(secured, planned, hosts.context(secured), secrets, { onPart: () => undefined });
-    expect(hosts.after).toContain(`GET /v1/catalog/services ${read}`);
-    expect(hosts.after).toContain(`GET /v1/kv/ ${read}`);
-    expect(hosts.after).toContain(`GET /v1/catalog/nodes ${write}`);
+    const sent = vi.spyOn(StandInApi.prototype, 'answer');
+    await restoreSecured(secrets);
+    const valid = (JSON.parse(hosts.acl('GET', '/v1/acl/tokens')) as { SecretID: string }[]).map(
+      ({ SecretID }) => SecretID,
+    );
+    expect(valid.sort()).toEqual([...secrets.all, 'a copy by a user', 'anonymous'].sort());
+    const [update] =
+      sent.mock.calls.find(([{ method, path }]) => method === 'PUT' && path.endsWith(anonymous)) ?? [];
+    expect(JSON.parse(update?.body ?? '{}')).toMatchObject({
+      Roles: [{ Name: 'guests' }],
+      Policies: [{ Name: 'raftyard-dns' }],
+    });
+  });
+
+  it('succeeds although the keys cannot be listed', async () => {
+    hosts.tooManyKeys = true;
+    const { found, notes } = await restore();
+    expect([found, notes.map((note) => english(note))]).toEqual([
+      null,
+      ['The keys were not counted: too large'],
+    ]);
+    expect(hosts.after).toContain('GET /v1/catalog/nodes ');
   });
 });

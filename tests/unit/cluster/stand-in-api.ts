@@ -32,6 +32,8 @@ export class StandInApi {
   readonly #servers: readonly DesiredNode[];
   readonly #tokens = new Map<string, Token>();
   readonly #policies = new Map<string, string>([[MANAGEMENT, randomUUID()]]);
+  /** Policies as they were written, by ID. */
+  readonly #rules = new Map<string, object>();
   /** The one in use first. */
   #keys: readonly string[] = [];
   #leader = 0;
@@ -109,8 +111,11 @@ export class StandInApi {
     if (id === 'self') return own === undefined ? refused('ACL not found') : json(own);
     if (own?.Policies.some(({ Name }) => Name === MANAGEMENT) !== true) return refused('Permission denied');
     if (what === 'policies') return json([...this.#policies].map(([Name, ID]) => ({ ID, Name })));
+    if (what === 'policy' && method === 'GET') return json(this.#rules.get(id));
     if (what === 'policy') {
-      this.#policies.set(wish.Name ?? '', id || randomUUID());
+      const policy = id || randomUUID();
+      this.#policies.set(wish.Name ?? '', policy);
+      this.#rules.set(policy, wish);
       return json({});
     }
     if (what === 'tokens') return json([...this.#tokens.values()]);
@@ -143,6 +148,12 @@ export class StandInApi {
         return json(`${this.#servers[this.#leader]?.advertise}:8300`);
       case 'GET /v1/status/peers':
         return json(this.#servers.map(({ advertise }) => `${advertise}:8300`));
+      case 'GET /v1/catalog/nodes':
+        return json(
+          (JSON.parse(this.#members().body) as { Name: string; Tags: { id: string } }[]).map(
+            ({ Name, Tags }) => ({ Node: Name, ID: Tags.id }),
+          ),
+        );
       case 'GET /v1/agent/members':
         return this.#members();
       case 'GET /v1/operator/raft/configuration':

@@ -13,8 +13,8 @@ import {
   templateOf,
 } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
-import type { Facts } from '../../../src/shared/plan/facts.js';
-import { changeCount, planApply } from '../../../src/shared/plan/index.js';
+import type { AclFacts, Facts, TokenFacts } from '../../../src/shared/plan/facts.js';
+import { changeCount, type PlanSecrets, planApply } from '../../../src/shared/plan/index.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
@@ -171,9 +171,62 @@ describe('ACLs', () => {
     const reset = planApply(acl, there, { secrets: { ...knowing({}), asked: 'reset-acl' } });
     expect(blockers(reset)).toEqual([]);
     expect(of(reset, 'acl-bootstrap').map(({ action }) => action)).toEqual([
-      { kind: 'acl-bootstrap', reset: true },
+      { kind: 'acl-bootstrap', reset: true, container: 'consul01' },
     ]);
     expect(of(reset, 'agent-token')).toHaveLength(3);
+  });
+
+  describe('that were compared with Consul', () => {
+    const wanted = aclObjects(acl);
+    const all: TokenFacts = {
+      tokens: Object.fromEntries(
+        wanted.tokens.map(({ secret, policies }) => [secret, { stored: true, policies }]),
+      ),
+      rules: Object.fromEntries(wanted.policies.map(({ name, rules }) => [name, rules])),
+      earlier: [],
+      dns: true,
+      storeAhead: false,
+    };
+    const there = facts(true, true, (file) => templateOf(file));
+    const planned = (found: AclFacts['found'], secrets: PlanSecrets = known) =>
+      planApply(
+        acl,
+        {
+          ...there,
+          docker01: { ...there['docker01'], acl: { node: 'node1', container: 'consul01', found } },
+        } as Facts,
+        { secrets },
+      );
+    const name = agentToken('node3');
+    const { [name]: own = { stored: true, policies: [] }, ...others } = all.tokens;
+
+    it('get only what is missing, and lose what a snapshot brought back', () => {
+      expect(changeCount(planned(all))).toBe(0);
+      const plan = planned({ ...all, tokens: { ...others, [agentToken('node9')]: own }, earlier: ['old'] });
+      expect(changeCount(plan)).toBe(2);
+      expect(of(plan, 'acl-tokens')).toMatchObject([
+        { action: { policies: [], tokens: [{ secret: name }] } },
+      ]);
+      expect(of(plan, 'acl-token-remove')).toMatchObject([
+        { action: { tokens: [agentToken('node9')], accessors: ['old'] } },
+      ]);
+    });
+
+    it('block an outdated store, but not one whose own change was interrupted', () => {
+      const other = { ...all, tokens: { ...others, [name]: { ...own, stored: false } } };
+      expect(blockers(planned('rejected'))).toEqual(['other-tokens']);
+      expect(blockers(planned(other))).toEqual(['other-tokens']);
+      const resumed = planned({ ...other, storeAhead: true });
+      expect([blockers(resumed), of(resumed, 'acl-tokens').length]).toEqual([[], 1]);
+    });
+
+    it('are all replaced by a reset, before any file is written', () => {
+      const plan = planned(all, { ...known, asked: 'reset-acl' });
+      const [tokens] = of(plan, 'acl-tokens');
+      expect(tokens?.action).toMatchObject({ renew: wanted.tokens.map(({ secret }) => secret) });
+      expect(of(plan, 'secret-file')).toHaveLength(3);
+      for (const step of of(plan, 'secret-file')) expect(before(plan, step)).toContain(tokens?.id);
+    });
   });
 });
 

@@ -4,7 +4,7 @@ import { loadTopology } from '../documents.js';
 import type { VaultOptions } from '../vault.js';
 import { changeCluster, type ExecuteOptions } from './execute.js';
 
-/** `raftyard acl-reset FILE`: creates a new management token, and with it any missing tokens. */
+/** `raftyard acl-reset FILE`: replaces every token that Raftyard created. */
 export async function resetAcl(
   app: App,
   file: string,
@@ -13,6 +13,6 @@ export async function resetAcl(
   app.needAnswer(options.yes, 'acl-reset');
   return await changeCluster(app, await loadTopology(file), options, {
     change: { kind: 'reset-acl' },
-    question: msg`Create a new management token?`,
+    question: msg`Replace all tokens that Raftyard created?`,
   });
 }

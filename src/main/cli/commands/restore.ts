@@ -7,7 +7,6 @@ import type { App } from '../app.js';
 import { loadTopology } from '../documents.js';
 import { EXIT } from '../exit.js';
 import type { VaultOptions } from '../vault.js';
-import { resetAcl } from './acl-reset.js';
 import { declined } from './execute.js';
 
 export interface RestoreSnapshotOptions extends VaultOptions {
@@ -46,7 +45,7 @@ export async function restoreSnapshot(
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
   const { signal } = app;
-  const tokens = await cluster.snapshots.open(wanted, topology, signal, async (archive) => {
+  await cluster.snapshots.open(wanted, topology, signal, async (archive) => {
     const planned = await cluster.snapshots.planRestore(topology, archive, options.datacenter, signal);
     show(app, topology, planned);
     await confirm(app, topology, options.replace);
@@ -61,14 +60,10 @@ export async function restoreSnapshot(
     });
     app.completing = false;
     const { before, found } = restored;
-    // An event: those of the ACL reset may follow.
-    if (app.json) app.event({ type: 'restored', before: before.path, tokens: restored.tokens, found });
-    else for (const line of restoredWords(planned, restored)) app.out.line(line);
-    return restored.tokens;
+    if (app.json) {
+      app.event({ type: 'restored', before: before.path, tokens: restored.tokens, found });
+      for (const note of restored.notes) app.note(note);
+    } else for (const line of restoredWords(planned, restored)) app.out.line(line);
   });
-  if (tokens !== false) return EXIT.good;
-  app.tell(
-    msg`The tokens of the snapshot are valid now, and this computer does not have them: creating new ones.`,
-  );
-  return await resetAcl(app, file, { ...options, yes: true });
+  return EXIT.good;
 }

@@ -57,8 +57,7 @@ export async function drillSnapshot(app: App, file: string, options: DrillOption
     });
   app.tell(msg`Restoring ${wanted} on practice hosts, which are removed afterwards with everything on them.`);
   if (options.yes !== true) await agreeToHosts(app);
-  const { secrets: access, snapshots } = await app.cluster();
-  const secrets = await access.forAsking(cluster);
+  const { snapshots } = await app.cluster();
   const original = await snapshots.placeOf(wanted);
   const report = await snapshots.open(wanted, cluster, app.signal, (archive) =>
     drill(
@@ -66,7 +65,6 @@ export async function drillSnapshot(app: App, file: string, options: DrillOption
         cluster,
         archive,
         original,
-        secrets,
         ...twinOptions(app, options),
       },
       app.services,

@@ -22,6 +22,7 @@ import { waitForMembers } from './steps/members.js';
 import { checkNetwork } from './steps/network-check.js';
 import { waitForQuorum } from './steps/quorum.js';
 import { checkIndex, stopServer, writePeers } from './steps/recover.js';
+import { registerNodes } from './steps/register.js';
 import { letRejoin } from './steps/rejoin.js';
 import { replaceContainer } from './steps/replace.js';
 import { changeKeyring, promoteSecret, reloadAgent, writeSecretFile } from './steps/secrets.js';
@@ -75,6 +76,7 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   'acl-token-remove': removeTokens,
   leave: makeLeave,
   'agent-token': giveAgentToken,
+  'node-register': registerNodes,
   autopilot: setAutopilot,
   rejoin: letRejoin,
   keyring: changeKeyring,

@@ -9,20 +9,18 @@ import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
 import type { HostContext } from '../../host/with-host.js';
+import { putToken, scrapeToken } from '../acl/write.js';
 import type { KeptSecrets } from '../secrets/change.js';
 import { accessorOf } from '../secrets/tokens.js';
 import { askManager } from '../sessions/manager.js';
 
 /** Consul keeps the token, under an accessor that follows from the cluster's ID: every computer gets the same one. */
-async function scrapeToken(api: ConsulApi, clusterId: string, renew: boolean): Promise<string> {
-  const { name, description } = PROMETHEUS_POLICY;
-  const accessor = accessorOf(clusterId, name);
+async function scrapeSecret(api: ConsulApi, clusterId: string, renew: boolean): Promise<string> {
+  const { name } = PROMETHEUS_POLICY;
   await api.aclPutPolicy(PROMETHEUS_POLICY, (await api.aclPolicies())[name]);
-  const found = await api.aclToken(accessor);
-  if (found !== null && renew) await api.aclDeleteToken(accessor);
-  const kept = renew ? undefined : found?.secret;
-  const secret = kept ?? randomUUID();
-  await api.aclPutToken({ accessor, secret, description, policies: [name] }, kept !== undefined);
+  const found = renew ? null : await api.aclToken(accessorOf(clusterId, name));
+  const secret = found?.secret ?? randomUUID();
+  await putToken(api, clusterId, scrapeToken(secret));
   return secret;
 }
 
@@ -56,7 +54,7 @@ export async function scrapeCredentials(
     { datacenter: primaryDatacenter(topology) },
     context,
     secrets,
-    ({ api }) => scrapeToken(api, topology.id, renew),
+    ({ api }) => scrapeSecret(api, topology.id, renew),
   );
   return [...files, { path: scrapeFiles(topology).token, mode: 0o600, content: `${token}\n` }];
 }

@@ -1,6 +1,6 @@
 /** Restores a snapshot into a running cluster. */
 import { createReadStream } from 'node:fs';
-import { READ_TOKEN, WRITE_TOKEN } from '../../../shared/desired/index.js';
+import { primaryDatacenter, READ_TOKEN, WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { type ErrorCode, RaftyardError } from '../../../shared/errors.js';
 import type { PlannedRestore, Receiver, Restored, SavedSnapshot } from '../../../shared/snapshots/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
@@ -9,23 +9,27 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { upgradeProblem } from '../../../shared/versions/index.js';
 import { type ConsulApi, consulApi } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
-import type { HostContext } from '../../host/with-host.js';
+import { type HostContext, withHosts } from '../../host/with-host.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';
 import { readSnapshot, recordOf, type SnapshotKeys } from '../../store/snapshots/index.js';
+import { acceptedManagement } from '../acl/outdated.js';
+import { type Carried, restoreTokens, tokensToCarry } from '../acl/restore.js';
 import { HostLocks } from '../apply/locks.js';
+import { persistently } from '../apply/steps/acl.js';
+import { freeNames } from '../apply/steps/register.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { reading } from '../secrets/tokens.js';
 import { askAgent, datacenterOf } from '../sessions/chosen-agent.js';
-import { askManager, type Manager, needManagement } from '../sessions/manager.js';
+import { askManager, needManagement } from '../sessions/manager.js';
 import { provenAgent } from '../sessions/proven-agent.js';
+import { inWords, placesOf } from '../sessions/servers.js';
 import type { UseCaseContext } from '../types.js';
+import { reconnectAgents } from './restore-agents.js';
 import { saveSnapshot } from './snapshot.js';
 
 const EVERY_MS = 500;
 /** After a restore, the leader needs up to a minute. */
 const LEADER_WITHIN_MS = 120_000;
-/** Followers receive the restored tokens within a moment. */
-const TOKEN_WITHIN_MS = 15_000;
 
 /** Errors of hosts that are down: no other run changes those either. */
 const DOWN: ReadonlySet<ErrorCode> = new Set(['host-unreachable', 'timeout', 'connection-lost']);
@@ -39,8 +43,6 @@ export interface RestoreOptions {
   readonly breakLock?: boolean;
   /** File for the snapshot of the present state; absent: a new one in the store. */
   readonly before?: string;
-  /** Management token that is valid in the archive, if it is another than the cluster's. */
-  readonly archiveToken?: string | undefined;
   /** Kept beside the snapshot of the present state. */
   readonly keys?: SnapshotKeys | undefined;
 }
@@ -63,6 +65,11 @@ export async function planRestore(
   const datacenter = datacenterOf(topology, wanted ?? record?.datacenter);
   if (record !== null && record.datacenter !== datacenter)
     throw new RaftyardError('usage', msg`this is a snapshot of ${record.datacenter}, not of ${datacenter}`);
+  if (topology.secure.acl)
+    await askManager(topology, { datacenter }, context, secrets, async ({ api, asked }) => {
+      await refuseStranger(asked.connection, null, secrets);
+      if ((await api.leader()) !== '') await acceptedManagement(api);
+    });
   const { consul, leader, to } = await askAgent(
     topology,
     { datacenter },
@@ -109,80 +116,105 @@ async function refuseStranger(
     });
 }
 
-/**
- * Removes catalog entries of agents that now have another id, as on new machines: their names would stay reserved, and the agents could not
- * register. Source: https://developer.hashicorp.com/consul/docs/manage/disaster-recovery/federation
- */
-async function freeNames(
-  api: ConsulApi,
-  place: Parameters<ConsulApi['catalogNodes']>[0],
-  ids: ReadonlyMap<string, string>,
-): Promise<void> {
-  for (const { name, id } of await api.catalogNodes(place)) {
-    const now = ids.get(name);
-    if (now !== undefined && now !== '' && id !== '' && now !== id) await api.deregisterNode(name, place);
-  }
+/** What the cluster has before a restore, and needs again afterwards. */
+interface Present {
+  /** null without ACLs. */
+  readonly carried: Carried | null;
+  /** IDs of the Connect CA roots; empty if no client depends on them. */
+  readonly roots: readonly string[];
 }
 
-/** Returns the API with a token that can do less than the management token, if this computer has one that the restored state knows. */
-async function lesser(
-  { api, asked }: Manager,
-  token: string,
-  secrets: ClusterSecrets | undefined | null,
-): Promise<ConsulApi> {
-  if (secrets == null || secrets.token(token) === null) return api;
-  const narrow = provenAgent(asked.connection, asked, secrets, token);
-  return (await narrow.aclSelf().catch(() => null)) === null ? api : narrow;
-}
-
-/** Waits until Consul answers again with the restored tokens, and returns what it has. */
-async function whatCameBack(
+/** Reads what a restore must not lose. @throws RaftyardError secrets-needed if the store is outdated */
+async function readPresent(
   topology: Topology,
   datacenter: string,
-  ids: ReadonlyMap<string, string>,
   context: HostContext,
   secrets: ClusterSecrets | undefined | null,
-): Promise<Pick<Restored, 'tokens' | 'found'>> {
+): Promise<Present> {
+  const clients = placesOf(topology).some((node) => node.role === 'client' && node.datacenter === datacenter);
+  return await askManager(topology, { datacenter }, context, secrets, async ({ api, place, asked }) => {
+    if (topology.secure.acl) await refuseStranger(asked.connection, null, secrets);
+    return {
+      carried: topology.secure.acl
+        ? await tokensToCarry(api, topology, needManagement(topology, secrets))
+        : null,
+      roots: topology.secure.tls && clients ? await api.connectRoots(place).catch(() => []) : [],
+    };
+  });
+}
+
+/** Waits for a leader, puts the tokens back, lets the agents register again, and returns what Consul has. */
+async function settle(
+  topology: Topology,
+  { datacenter, record }: PlannedRestore,
+  { carried, roots, nodes }: Present & Pick<SavedSnapshot, 'nodes'>,
+  context: HostContext,
+  secrets: ClusterSecrets | undefined | null,
+  onPart: RestoreOptions['onPart'],
+): Promise<Omit<Restored, 'before'>> {
   const led = await pollUntil(
     { everyMs: EVERY_MS, withinMs: LEADER_WITHIN_MS },
     () => askAgent(topology, { datacenter }, context, ({ api }) => api.leader()).catch(() => ''),
     (leader) => leader !== '',
   );
-  if (led === '')
-    throw new RaftyardError('quorum-not-reached', msg`the snapshot is restored, but there is no leader yet`, {
-      hint: msg`Check with: raftyard status.`,
-    });
-  return await askManager(topology, { datacenter }, context, secrets, async (manager) => {
-    const { api, place } = manager;
-    const { acl } = topology.secure;
-    const good =
-      !acl ||
-      (await pollUntil(
-        { everyMs: EVERY_MS, withinMs: TOKEN_WITHIN_MS },
-        async () => (await api.aclSelf().catch(() => null)) !== null,
-        (known) => known,
-      ));
-    if (!good) return { tokens: false, found: null };
-    const reader = await lesser(manager, READ_TOKEN, secrets);
-    const services = Object.keys((await reader.catalogServices(undefined, place)).value).sort();
-    const found = { services, keys: await reader.countKeys(place) };
-    await freeNames(await lesser(manager, WRITE_TOKEN, secrets), place, ids);
-    return { tokens: acl ? true : null, found };
-  });
+  if (led === '') throw new RaftyardError('quorum-not-reached', msg`the servers have no leader`);
+  const places = placesOf(topology);
+  const ids = new Map(nodes.map(({ name, id }) => [name, id]));
+  return await withHosts(topology.hosts, context, (connectionOf) =>
+    askManager(topology, { datacenter }, context, secrets, async ({ place, asked }) => {
+      const { connection } = asked;
+      const { signal } = new AbortController();
+      const reach = {
+        connection,
+        connectionOf,
+        signal,
+        nodes: new Map(places.map((one) => [one.name, one])),
+      };
+      const apiWith = (token: string | (() => string)): ConsulApi =>
+        provenAgent(connection, asked, carried === null ? undefined : (secrets ?? undefined), token);
+      let tokens: boolean | null = null;
+      if (carried !== null) {
+        await refuseStranger(connection, null, secrets);
+        onPart(msg`Restoring the tokens of this computer`);
+        const other = datacenter === primaryDatacenter(topology) && record?.cluster.id !== topology.id;
+        tokens = await restoreTokens(reach, apiWith, needManagement(topology, secrets), carried, other);
+      }
+      onPart(msg`Registering the agents again`);
+      await persistently(reach, () => freeNames(apiWith(WRITE_TOKEN), ids, place));
+      const reader = apiWith(READ_TOKEN);
+      const now = roots.length === 0 ? [] : await reader.connectRoots(place).catch(() => []);
+      const notes = await reconnectAgents(
+        places.filter((node) => node.datacenter === datacenter && ids.has(node.name)),
+        connectionOf,
+        secrets,
+        roots.some((id) => !now.includes(id)),
+      );
+      onPart(msg`Asking Consul what came back`);
+      // Only for the report: a store with very many keys cannot be listed.
+      try {
+        const services = Object.keys((await reader.catalogServices(undefined, place)).value).sort();
+        return { tokens, notes, found: { services, keys: await reader.countKeys(place) } };
+      } catch (error) {
+        return { tokens, notes: [...notes, msg`The keys were not counted: ${inWords(error)}`], found: null };
+      }
+    }),
+  );
 }
 
 /**
- * Replaces the state of a datacenter with that of an archive, after a snapshot of the present one. Locks all hosts that are up, so that no
+ * Replaces the state of a datacenter with that of an archive, after a snapshot of the present one; Raftyard's own tokens are kept.
+ * Locks all hosts that are up, so that no
  * apply runs meanwhile. Once the archive is being sent, the restore is not cancelled any more.
  * @throws RaftyardError lock-held, sudo-denied, secrets-needed, consul-api, cancelled …; quorum-not-reached if no leader follows
  */
 export async function restoreSnapshot(
   topology: Topology,
-  { archive, datacenter, to }: PlannedRestore,
+  planned: PlannedRestore,
   context: UseCaseContext,
   secrets: ClusterSecrets | undefined | null,
-  { onPart, onSend, keys, breakLock = false, before: out, archiveToken }: RestoreOptions,
+  { onPart, onSend, keys, breakLock = false, before: out }: RestoreOptions,
 ): Promise<Restored> {
+  const { archive, datacenter, to } = planned;
   const locks = new HostLocks(topology, context, { breakLock, why: 'snapshot restore' });
   try {
     const hosts = allNodes(topology).map(({ host }) => host.name);
@@ -190,8 +222,8 @@ export async function restoreSnapshot(
     // Without its lock, as for a user who cannot become root, another run could be changing the host.
     for (const error of locks.refusedOn(hosts).values()) if (!DOWN.has(error.code)) throw error;
     onPart(msg`Saving the present state`);
+    const present = await readPresent(topology, datacenter, context, secrets);
     const before = await saveSnapshot(topology, { datacenter, out, keys }, context, secrets);
-    const ids = new Map(before.nodes.map(({ name, id }) => [name, id]));
     onPart(msg`Restoring`);
     const whole = { connector: context.connector };
     const failure = await askManager(
@@ -216,9 +248,19 @@ export async function restoreSnapshot(
       },
     );
     if (failure !== null) throw failure.error;
-    if (archiveToken !== undefined) await secrets?.keepManagementToken(archiveToken);
-    onPart(msg`Asking Consul what came back`);
-    return { before, ...(await whatCameBack(topology, datacenter, ids, whole, secrets)) };
+    try {
+      const { nodes } = before;
+      return { before, ...(await settle(topology, planned, { ...present, nodes }, whole, secrets, onPart)) };
+    } catch (cause) {
+      throw new RaftyardError(
+        cause instanceof RaftyardError ? cause.code : 'internal',
+        msg`the snapshot is restored, but the cluster is not ready yet: ${inWords(cause)}`,
+        {
+          cause,
+          hint: msg`Run raftyard apply: it repairs tokens and node IDs, or names the command that does.`,
+        },
+      );
+    }
   } finally {
     await locks.release();
   }

@@ -6,6 +6,7 @@ import { serialiseTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { HostContext } from '../../host/with-host.js';
 import { keepSnapshot, newSnapshotPath, type SnapshotKeys } from '../../store/snapshots/index.js';
+import { acceptedManagement } from '../acl/outdated.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { reading } from '../secrets/tokens.js';
 import { agentsOf } from '../sessions/answers.js';
@@ -69,6 +70,12 @@ export async function saveSnapshot(
   const datacenter = datacenterOf(topology, wanted);
   const seal = encrypt ? needKit(topology, keys).seal : undefined;
   if (topology.secure.acl) needManagement(topology, secrets);
+  // First, because with an outdated store every other request fails without saying why. Without a leader, Consul cannot tell.
+  const management = topology.secure.acl
+    ? await askManager(topology, { datacenter }, context, secrets, async ({ api }) =>
+        (await api.leader()) === '' ? null : await acceptedManagement(api),
+      )
+    : null;
   const asking = reading(context, secrets);
   const { consul, nodes } = await askAgent(topology, { datacenter }, asking, ({ api }) => agentsOf(api));
   const node = stale ? await furthestServer(topology, datacenter, asking) : undefined;
@@ -77,7 +84,6 @@ export async function saveSnapshot(
       throw new RaftyardError('consul-api', msg`the servers of ${datacenter} have no leader`, {
         hint: msg`Without a leader, the state that one server has can be saved: raftyard snapshot save --stale.`,
       });
-    const management = topology.secure.acl ? await api.aclSelf().catch(() => null) : null;
     const record = {
       cluster: { id: topology.id, name: topology.name },
       datacenter,
@@ -85,7 +91,7 @@ export async function saveSnapshot(
       consul,
       stale,
       nodes,
-      ...(management === null ? {} : { managementToken: management.accessor }),
+      ...(management === null ? {} : { managementToken: management }),
       ...(keys === undefined ? {} : { keys: keys.names }),
       document: serialiseTopology(document),
     };

@@ -34,22 +34,31 @@ async function autopilotOf(
   return (await api.autopilotConfiguration())?.values;
 }
 
-/** Returns the members of the gossip pool if this agent is the leader, else undefined: one answer per datacenter is enough. */
+/** Returns the members of the gossip pool if this agent is the leader, else nothing: one answer per datacenter is enough. */
 async function membersOf(
   api: ConsulApi,
   advertise: string,
   leader: Promise<string>,
-): Promise<AgentFacts['members']> {
-  if (!sameAddress(addressOf(await leader), advertise)) return undefined;
-  const members = await api.members();
+): Promise<Pick<AgentFacts, 'members' | 'reserved'>> {
+  if (!sameAddress(addressOf(await leader), advertise)) return {};
+  const [members, catalog] = await Promise.all([api.members(), api.catalogNodes().catch(silent([]))]);
   // Without a token that can read them, Consul omits members.
-  if (!members.some(({ address }) => sameAddress(address, advertise))) return undefined;
-  return members.map(({ name, address, status }) => ({
-    name,
-    address,
-    alive: status === 'alive',
-    ...(status === 'failed' ? { failed: true as const } : {}),
-  }));
+  if (!members.some(({ address }) => sameAddress(address, advertise))) return {};
+  const ids = new Map(catalog.map(({ name, id }) => [name, id]));
+  const reserved = members
+    .flatMap(({ name, status, tags: { id = '' } }) =>
+      status === 'alive' && id !== '' && (ids.get(name) || id) !== id ? [{ name, id }] : [],
+    )
+    .sort((a, b) => a.name.localeCompare(b.name));
+  return {
+    members: members.map(({ name, address, status }) => ({
+      name,
+      address,
+      alive: status === 'alive',
+      ...(status === 'failed' ? { failed: true as const } : {}),
+    })),
+    ...(reserved.length === 0 ? {} : { reserved }),
+  };
 }
 
 /** Returns a server's own Raft state if it knows no leader, for `recover`; else undefined. */
@@ -82,7 +91,7 @@ export async function agentFacts(api: ConsulApi, advertise: string): Promise<Age
     led,
     api.peers().catch(silent([])),
     asked.then(({ nodeName }) => api.registeredServices(nodeName)).catch(silent(undefined)),
-    membersOf(api, advertise, led).catch(silent(undefined)),
+    membersOf(api, advertise, led).catch(silent({})),
     autopilotOf(api, advertise, asked, led).catch(silent(undefined)),
     raftOf(api, asked, led),
   ]);
@@ -96,7 +105,7 @@ export async function agentFacts(api: ConsulApi, advertise: string): Promise<Age
     ...(self.tags['id'] === undefined ? {} : { nodeId: self.tags['id'] }),
     ...(raft === undefined ? {} : { raft }),
     ...(services === undefined ? {} : { services }),
-    ...(members === undefined ? {} : { members }),
+    ...members,
     ...(autopilot === undefined ? {} : { autopilot }),
     ...(self.gossip === null ? {} : { gossip: self.gossip }),
     ...(self.tls === null ? {} : { tls: self.tls }),

@@ -15,9 +15,11 @@ import { sections } from '../../host/firewall/sections.js';
 import type { ExecResult, HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import type { ClusterSecrets } from '../secrets/index.js';
 import { type Registry, registryFor } from '../secrets/registry-login.js';
 import { parseStateFile } from '../state-file.js';
 import type { UseCaseContext } from '../types.js';
+import { withAclFacts } from './acl.js';
 import { agentOn } from './agent.js';
 import { ClockWatch } from './clock.js';
 import { dnsFacts } from './dns.js';
@@ -218,9 +220,14 @@ async function factsOf(
  * Gathers the facts of every host of the topology, 64 at a time, without changing anything. An unreachable host or an unusable Docker is
  * reported as a fact of that host and never fails the others.
  *
+ * @param secrets with them, or null for a store that does not exist yet, Consul's ACL tokens are compared too
  * @throws RaftyardError cancelled if the context's signal is aborted
  */
-export async function preflight(topology: Topology, context: UseCaseContext): Promise<Facts> {
+export async function preflight(
+  topology: Topology,
+  context: UseCaseContext,
+  secrets?: ClusterSecrets | null,
+): Promise<Facts> {
   const desired = desiredNodes(topology);
   const facts = await new PQueue({ concurrency: HOSTS_AT_ONCE }).addAll(
     topology.hosts.map(
@@ -233,5 +240,8 @@ export async function preflight(topology: Topology, context: UseCaseContext): Pr
         ),
     ),
   );
-  return Object.fromEntries(facts.map((entry) => [entry.host, entry]));
+  const all = Object.fromEntries(facts.map((entry) => [entry.host, entry]));
+  return topology.secure.acl && secrets !== undefined
+    ? await withAclFacts(topology, all, context, secrets)
+    : all;
 }

@@ -28,6 +28,9 @@ import { GOSSIP_GENERATION, sealName } from './kits.js';
 /** AES-256, same as `consul keygen`. https://developer.hashicorp.com/consul/commands/keygen */
 const GOSSIP_KEY_BYTES = 32;
 
+/** Present while the store has tokens that Consul may not have yet. */
+const TOKENS_AHEAD = 'acl-ahead';
+
 const newGossipKey = (): string => randomBytes(GOSSIP_KEY_BYTES).toString('base64');
 
 /** Returns the name prefix of a cluster's secrets in a store. */
@@ -136,6 +139,28 @@ export class ClusterSecrets {
       ...(token === null ? {} : { [MANAGEMENT_TOKEN]: token }),
       [MANAGEMENT_TOKEN_NEXT]: null,
     });
+  }
+
+  /** Whether a change of tokens from this store is unfinished. Otherwise a token that differs in Consul means that the store is outdated. */
+  get tokensAhead(): boolean {
+    return this.has(TOKENS_AHEAD);
+  }
+
+  /** Records that a change of tokens begins or has ended. */
+  async setTokensAhead(ahead: boolean): Promise<void> {
+    // A random value, because stored values are removed from messages.
+    if (ahead !== this.tokensAhead) await this.#set({ [TOKENS_AHEAD]: ahead ? randomUUID() : null });
+  }
+
+  /** Gives ACL tokens new secrets, which Consul does not have yet. */
+  async renewTokens(names: readonly string[]): Promise<void> {
+    if (names.length > 0)
+      await this.#set(Object.fromEntries([...names, TOKENS_AHEAD].map((name) => [name, randomUUID()])));
+  }
+
+  /** Names of the stored secrets. */
+  get names(): readonly string[] {
+    return Object.keys(this.#values);
   }
 
   /**

@@ -58,6 +58,9 @@ export function applying<C extends { readonly connector: HostConnector }>(
   return { ...context, connector: authorised(context.connector, token) };
 }
 
+/** Returns whether an accessor ID has the form that {@link accessorOf} gives it, for any cluster. */
+export const isDerivedAccessor = (accessor: string): boolean => /^.{14}8.{4}[89ab]/.test(accessor);
+
 /** Returns a token's accessor ID: a UUID derived from its name, so that it is the same in every run. Not a secret. */
 export function accessorOf(clusterId: string, name: string): string {
   const digest = createHash('sha256').update(`${clusterId}/${name}`).digest('hex');

@@ -1,57 +1,56 @@
 /** ACLs in a plan: the management token, the other tokens, and the token of each agent. */
 import { versionOfImage } from '../../consul/index.js';
 import {
-  type AclPolicy,
-  aclObjects,
   MANAGEMENT_DESCRIPTION,
   primaryDatacenter,
+  REPLICATION_TOKEN,
   readsOperator,
   templateOf,
 } from '../../desired/index.js';
-import { msg } from '../../text/index.js';
+import { type Message, msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
+import type { Draft } from '../draft.js';
+import type { TokenFacts } from '../facts.js';
 import type { NodeWork } from '../host/work.js';
+import type { StepAction } from '../types.js';
 import { addSecretFile, type PlanSecrets } from './secrets.js';
+import { wantedAcls } from './token-state.js';
 
-const policyNames = (policies: readonly AclPolicy[]): string => policies.map(({ name }) => name).join('\n');
+/** A server of the primary datacenter. */
+interface Server {
+  readonly host: string;
+  readonly node: string;
+  readonly container: string;
+}
 
-/**
- * Adds the steps that create tokens, on a server of the primary datacenter: the management token if there is none yet, then policies and
- * tokens. Returns the IDs of the steps that any use of a token must wait for.
- */
-export function addTokens(
+type Writes = Omit<Extract<StepAction, { kind: 'acl-tokens' }>, 'kind' | 'container'>;
+
+function addBootstrap(
   builder: PlanBuilder,
-  topology: Topology,
-  works: readonly NodeWork[],
+  { host, node, container }: Server,
+  reset: boolean,
   needs: readonly string[],
-  reset = false,
-): readonly string[] {
-  const primary = primaryDatacenter(topology);
-  const server = works.find(({ node }) => node.role === 'server' && node.datacenter === primary);
-  if (server === undefined) return needs;
-  const { node, container, host } = server.node;
-  const bootstrap = builder.add(
+): string {
+  return builder.add(
     host,
-    { kind: 'acl-bootstrap', reset },
+    { kind: 'acl-bootstrap', reset, container },
     {
       node,
       title: reset ? msg`Create a new management token` : msg`Create the management token`,
-      before: reset ? msg`the management token is lost` : msg`ACLs without a management token`,
+      before: reset ? msg`the management token is lost or exposed` : msg`ACLs without a management token`,
       after: msg`the management token is stored in your secret store only`,
-      ...(reset
-        ? {
-            note: msg`Management tokens that Raftyard created earlier are revoked; those that people created are kept.`,
-          }
-        : { note: msg`If Consul’s response is lost, the token can be created once more.` }),
+      note: reset
+        ? msg`Management tokens that Raftyard created earlier are revoked; those that people created are kept.`
+        : msg`If Consul’s response is lost, the token can be created once more.`,
       risk: reset ? 'medium' : 'low',
       commands: [
         ...(reset
           ? [
-              `docker exec ${container.name} sh -c 'echo N > DATA/acl-bootstrap-reset'   # on the leader; N as Consul says`,
+              `docker exec ${container} sh -c 'echo N > DATA/acl-bootstrap-reset'   # on the leader; N as Consul says`,
             ]
           : []),
-        `docker exec ${container.name} consul acl bootstrap   # the token comes over SSH, and is shown to nobody`,
+        `docker exec ${container} consul acl bootstrap   # the token comes over SSH, and is shown to nobody`,
         ...(reset
           ? [
               `consul acl token delete -id …   # every other token with the description “${MANAGEMENT_DESCRIPTION}”`,
@@ -61,23 +60,105 @@ export function addTokens(
       needs,
     },
   );
-  const versions = new Map(works.map(({ node: { node: name, version } }) => [name, version]));
-  const fallback = server.node.version;
-  const { policies, tokens } = aclObjects(topology, (name) => versions.get(name) ?? fallback);
-  const made = builder.add(
+}
+
+/** Returns how Consul differs from what a step writes. */
+function differences({ policies, tokens, renew = [] }: Writes, found: TokenFacts): readonly Message[] {
+  const kept = tokens.map(({ secret }) => secret).filter((name) => !renew.includes(name));
+  const rejected = kept.filter((name) => found.tokens[name]?.stored !== true);
+  const unlinked = kept.filter((name) => !rejected.includes(name));
+  const names = policies.map(({ name }) => name);
+  return [
+    ...(rejected.length === 0 ? [] : [msg`tokens that Consul does not know: ${rejected}`]),
+    ...(renew.length === 0 ? [] : [msg`tokens that a replaced machine has: ${renew}`]),
+    ...(unlinked.length === 0 ? [] : [msg`tokens without their policy: ${unlinked}`]),
+    ...(names.length === 0 ? [] : [msg`policies that are missing or have other rules: ${names}`]),
+    ...(found.dns ? [] : [msg`the anonymous token lacks the DNS policy`]),
+  ];
+}
+
+function titleOf({ policies, tokens, reset }: Writes, found: TokenFacts | undefined): Message {
+  if (reset === true) return msg`Replace all tokens that Raftyard created`;
+  if (found === undefined) return msg`Create ${policies.length} policies and ${tokens.length} tokens`;
+  if (tokens.length > 0) return msg`Write the ACL tokens ${tokens.map(({ secret }) => secret)}`;
+  return policies.length > 0
+    ? msg`Write the ACL policies ${policies.map(({ name }) => name)}`
+    : msg`Give the anonymous token the DNS policy`;
+}
+
+/** Adds the step that writes policies and tokens, and returns its ID. @param found undefined if all of them are written */
+export function addTokenWrites(
+  builder: PlanBuilder,
+  { host, node, container }: Server,
+  writes: Writes,
+  found: TokenFacts | undefined,
+  needs: readonly string[] = [],
+): string {
+  const { policies, tokens, reset } = writes;
+  const all = reset === true ? msg`the previous tokens are valid` : msg`absent, or different`;
+  return builder.add(
     host,
-    { kind: 'acl-tokens', policies, tokens },
+    { kind: 'acl-tokens', ...writes, container },
     {
       node,
-      title: msg`Create ${policies.length} policies and ${tokens.length} tokens`,
-      before: msg`absent, or different`,
-      after: msg`${policyNames(policies)}`,
-      note: msg`Anonymous requests can read only nodes and services, which DNS requires.`,
-      commands: policies.map(({ name }) => `consul acl policy create -name ${name} …`),
-      needs: [bootstrap],
+      title: titleOf(writes, found),
+      before: found === undefined ? all : msg`${differences(writes, found)}`,
+      after:
+        found === undefined
+          ? msg`${policies.map(({ name }) => name).join('\n')}`
+          : msg`as the document and your secret store have them`,
+      note:
+        reset === true
+          ? msg`For a few seconds, until it has its new token, an agent cannot update the catalog.`
+          : msg`Anonymous requests can read only nodes and services, which DNS requires.`,
+      risk: reset === true ? 'medium' : 'low',
+      commands: [
+        ...policies.map(
+          ({ name }) =>
+            `consul acl policy ${found?.rules[name] === undefined ? 'create' : 'update'} -name ${name} …`,
+        ),
+        ...tokens.map(({ secret }) => `consul acl token create …   # ${secret}`),
+      ],
+      needs,
     },
   );
-  return [made];
+}
+
+/** Adds the steps that create the management token, then all policies and tokens; at a reset, with new secrets. Returns the last ID. */
+export function addAllTokens(
+  builder: PlanBuilder,
+  inputs: Pick<Draft, 'topology' | 'nodes'>,
+  server: Server,
+  needs: readonly string[],
+  reset: boolean,
+): string {
+  const wanted = wantedAcls(inputs);
+  const renew = wanted.tokens.map(({ secret }) => secret);
+  // Other datacenters learn the new tokens by replication, which must go on until their servers have the new replication token.
+  const keepFormer = renew.filter((name) => name === REPLICATION_TOKEN);
+  const writes = reset ? { ...wanted, renew, keepFormer, reset } : wanted;
+  return addTokenWrites(builder, server, writes, undefined, [addBootstrap(builder, server, reset, needs)]);
+}
+
+/**
+ * Returns the IDs of the steps that any use of a token must wait for. If Consul could not be asked for its tokens, as in a new cluster, adds
+ * the steps that create them on a server of the primary datacenter.
+ */
+export function addTokens(
+  builder: PlanBuilder,
+  topology: Topology,
+  works: readonly NodeWork[],
+  needs: readonly string[],
+  reset = false,
+): readonly string[] {
+  const written = builder.steps.flatMap(({ id, action }) => (action.kind === 'acl-tokens' ? [id] : []));
+  const compared = works.some(({ facts }) => typeof facts.acl?.found === 'object');
+  if (written.length > 0 || (!reset && compared)) return [...new Set([...needs, ...written])];
+  const primary = primaryDatacenter(topology);
+  const server = works.find(({ node }) => node.role === 'server' && node.datacenter === primary)?.node;
+  if (server === undefined) return needs;
+  const inputs = { topology, nodes: works.map(({ node }) => node) };
+  return [addAllTokens(builder, inputs, { ...server, container: server.container.name }, needs, reset)];
 }
 
 /** Returns the agents of a cluster with ACLs whose file does not have its final content: they have no token yet. */
@@ -107,7 +188,10 @@ export const needsMoreRights = (works: readonly NodeWork[]): boolean =>
       ),
   );
 
-/** Adds the steps that give each of these agents its token: immediately, and in its file for the next start. */
+/**
+ * Adds the steps that give each of these agents its token: immediately, and in its file for the next start. Plans compare the file, so it is
+ * written last.
+ */
 export function addAgentTokens(
   builder: PlanBuilder,
   works: readonly NodeWork[],
@@ -118,29 +202,19 @@ export function addAgentTokens(
     if (secret === undefined) return [];
     const lane = builder.lane(node);
     const template = templateOf(secret);
-    addSecretFile(
-      lane,
-      secret,
-      { path: secret.path, template },
+    const given = lane.add(
+      { kind: 'agent-token', replication: template.includes('"replication"') },
       {
-        after: msg`contains the agent’s token for its next start`,
+        title: msg`Set the agent token of ${node.node}`,
+        before: msg`the agent does not have its current token`,
+        after: msg`it registers itself in the catalog; nothing is restarted`,
+        commands: [
+          `docker exec ${node.container.name} consul acl set-agent-token agent …   # over SSH, in no argument`,
+        ],
         needs,
       },
     );
-    const replication = template.includes('"replication"');
-    return [
-      lane.add(
-        { kind: 'agent-token', replication },
-        {
-          title: msg`Set the agent token of ${node.node}`,
-          before: msg`the agent has no permissions`,
-          after: msg`it registers itself in the catalog; nothing is restarted`,
-          commands: [
-            `docker exec ${node.container.name} consul acl set-agent-token agent …   # over SSH, in no argument`,
-          ],
-          needs,
-        },
-      ),
-    ];
+    const after = msg`contains the agent’s token for its next start`;
+    return [given, addSecretFile(lane, secret, { path: secret.path, template }, { after, needs })];
   });
 }

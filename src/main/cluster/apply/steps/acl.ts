@@ -1,12 +1,14 @@
 /** Steps that create ACL tokens and set them on agents. A token is sent only in a request body or header. */
 
+import { randomUUID } from 'node:crypto';
 import { imageFamily } from '../../../../shared/consul/index.js';
 import {
   agentToken,
-  DNS_POLICY,
+  formerToken,
   MANAGEMENT_DESCRIPTION,
   MANAGEMENT_TOKEN,
   MANAGEMENT_TOKEN_NEXT,
+  PROMETHEUS_POLICY,
   READ_TOKEN,
   REPLICATION_TOKEN,
 } from '../../../../shared/desired/index.js';
@@ -15,27 +17,33 @@ import { msg } from '../../../../shared/text/index.js';
 import { addressOf } from '../../../../shared/values/index.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import { runInContainer } from '../../../consul/exec-http.js';
+import { listTokens } from '../../acl/inventory.js';
+import { putPolicies, putToken, scrapeToken } from '../../acl/write.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { accessorOf } from '../../secrets/tokens.js';
-import {
-  type Action,
-  agentOf,
-  agentWith,
-  pollInStep,
-  type StepContext,
-  stopIfCancelled,
-} from '../context.js';
+import { provenAgent } from '../../sessions/proven-agent.js';
+import { type Action, agentWith, pollInStep, type StepContext, stopIfCancelled } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { secretsOf } from './secrets.js';
 
 const DEADLINE_MS = 60_000;
 const PAUSE_MS = 250;
 
-/** https://developer.hashicorp.com/consul/docs/secure/acl/token#anonymous-token */
-const ANONYMOUS = '00000000-0000-0000-0000-000000000002';
+/** What is needed to reach the agents of a cluster. */
+export type Reach = Pick<StepContext, 'connection' | 'connectionOf' | 'nodes' | 'signal'>;
+
+/** Returns the API of the step's server, which may be one that the document no longer has. */
+function serverWith(context: StepContext, container: string | undefined, token: string): ConsulApi {
+  if (container === undefined) return agentWith(context, token);
+  const server = { name: context.step.node ?? '', role: 'server', container } as const;
+  return provenAgent(context.connection, server, context.secrets, token);
+}
 
 /** Retries while there is no leader or ACLs are not bootstrapped. @throws Consul's last error on timeout */
-export async function persistently(context: StepContext, attempt: () => Promise<void>): Promise<void> {
+export async function persistently(
+  context: Pick<Reach, 'connection' | 'signal'>,
+  attempt: () => Promise<void>,
+): Promise<void> {
   stopIfCancelled(context);
   const last = await pollInStep(context, { everyMs: PAUSE_MS, withinMs: DEADLINE_MS }, () =>
     attempt().then(
@@ -65,8 +73,8 @@ const LOST = {
  * Writes the reset file on the leader, which allows another ACL bootstrap. Source:
  * https://developer.hashicorp.com/consul/docs/secure/acl/reset
  */
-async function allowAgain(resetIndex: number, context: StepContext): Promise<void> {
-  const leader = addressOf(await agentOf(context).leader());
+export async function allowBootstrap(context: Reach, leaderAt: string, resetIndex: number): Promise<void> {
+  const leader = addressOf(leaderAt);
   const place = [...context.nodes.values()].find(({ address }) => address === leader);
   if (place === undefined)
     throw new RaftyardError('consul-api', msg`the leader does not run on a host of the document`, {
@@ -114,7 +122,11 @@ async function claim(api: ConsulApi, context: StepContext, reset: boolean, forme
  * Source: https://developer.hashicorp.com/consul/api-docs/acl#bootstrap-acls
  * @throws RaftyardError usage if the token was created elsewhere before
  */
-async function obtain(context: StepContext, api: ConsulApi, reset: boolean): Promise<void> {
+async function obtain(
+  context: StepContext,
+  api: ConsulApi,
+  { reset, container }: Action<'acl-bootstrap'>,
+): Promise<void> {
   const secrets = secretsOf(context);
   let again = reset;
   let allowed = false;
@@ -129,7 +141,7 @@ async function obtain(context: StepContext, api: ConsulApi, reset: boolean): Pro
     const proposed = await secrets.proposeManagementToken();
     const answer = await api.aclBootstrap(proposed);
     if ('token' in answer) return await secrets.keepManagementToken(answer.token);
-    if (unanswered && (await agentWith(context, MANAGEMENT_TOKEN_NEXT).aclSelf()) !== null)
+    if (unanswered && (await serverWith(context, container, MANAGEMENT_TOKEN_NEXT).aclSelf()) !== null)
       return await secrets.keepManagementToken(proposed);
     again ||= unanswered;
     if (!again) {
@@ -140,7 +152,7 @@ async function obtain(context: StepContext, api: ConsulApi, reset: boolean): Pro
         { host: context.connection.host.name, ...LOST },
       );
     }
-    if (!allowed) await allowAgain(answer.resetIndex, context);
+    if (!allowed) await allowBootstrap(context, await api.leader(), answer.resetIndex);
     allowed = true;
     throw new RaftyardError('consul-api', msg`Consul does not allow a new management token yet`, {
       host: context.connection.host.name,
@@ -158,47 +170,49 @@ export async function bootstrapAcl(
   context: StepContext,
 ): Promise<StepResult> {
   const secrets = secretsOf(context);
-  const api = agentWith(context, MANAGEMENT_TOKEN);
+  const api = serverWith(context, action.container, MANAGEMENT_TOKEN);
   if (!action.reset && secrets.has(MANAGEMENT_TOKEN) && (await isGood(api))) return 'skipped';
   const kept = secrets.has(MANAGEMENT_TOKEN) ? await api.aclSelf().catch(() => null) : null;
-  await obtain(context, api, action.reset);
+  await obtain(context, api, action);
   await persistently(context, () => claim(api, context, action.reset, kept?.accessor));
   return 'done';
 }
 
-async function putTokens(
-  action: Action<'acl-tokens'>,
+/** Gives Prometheus's token a new secret, and revokes Raftyard's tokens that the step does not list. */
+async function resetOthers(
+  { tokens, keepFormer = [] }: Action<'acl-tokens'>,
   api: ConsulApi,
   secrets: ClusterSecrets,
 ): Promise<void> {
-  const ids = await api.aclPolicies();
-  for (const policy of action.policies) await api.aclPutPolicy(policy, ids[policy.name]);
-  for (const { secret: name, description, policies } of action.tokens) {
-    const accessor = accessorOf(secrets.clusterId, name);
-    const found = await api.aclToken(accessor);
-    const secret = secrets.value(name);
-    // A token's secret cannot be changed: delete a token with the secret of an earlier store.
-    if (found !== null && found.secret !== secret) await api.aclDeleteToken(accessor);
-    const stays = found !== null && found.secret === secret;
-    await api.aclPutToken({ accessor, secret, description, policies }, stays);
+  const kept = new Set([...tokens.map(({ secret }) => secret), ...keepFormer.map(formerToken)]);
+  for (const { name, accessor } of await listTokens(api, secrets)) {
+    if (name === undefined || kept.has(name)) continue;
+    // Replaced rather than deleted, so that a later restore does not keep the snapshot's.
+    if (name === PROMETHEUS_POLICY.name) {
+      await putPolicies(api, [PROMETHEUS_POLICY]);
+      await putToken(api, secrets.clusterId, scrapeToken(randomUUID()));
+    } else {
+      await api.aclDeleteToken(accessor);
+      await secrets.forget([name]);
+    }
   }
-  const anonymous = await api.aclToken(ANONYMOUS);
-  if (anonymous !== null && !anonymous.policies.includes(DNS_POLICY.name))
-    await api.aclPutToken(
-      {
-        accessor: ANONYMOUS,
-        description: anonymous.description,
-        policies: [...anonymous.policies, DNS_POLICY.name],
-      },
-      true,
-    );
 }
 
-/** Creates the policies and tokens of the cluster, and grants the anonymous token the DNS policy. */
+/** Writes policies and tokens, and grants the anonymous token the DNS policy. New secrets are stored before Consul gets them. */
 export async function makeTokens(action: Action<'acl-tokens'>, context: StepContext): Promise<StepResult> {
   const secrets = secretsOf(context);
-  const api = agentWith(context, MANAGEMENT_TOKEN);
-  await persistently(context, () => putTokens(action, api, secrets));
+  const api = serverWith(context, action.container, MANAGEMENT_TOKEN);
+  const { renew = [], keepFormer = [] } = action;
+  await secrets.renewTokens(renew);
+  await persistently(context, async () => {
+    await putPolicies(api, action.policies);
+    for (const { secret: name, ...token } of action.tokens) {
+      const wanted = { ...token, name, secret: secrets.value(name) };
+      await putToken(api, secrets.clusterId, wanted, keepFormer.includes(name));
+    }
+    if (action.reset === true) await resetOthers(action, api, secrets);
+  });
+  await secrets.setTokensAhead(false);
   return 'done';
 }
 
@@ -209,10 +223,10 @@ export async function removeTokens(
 ): Promise<StepResult> {
   const secrets = secretsOf(context);
   const api = agentWith(context, MANAGEMENT_TOKEN);
-  let removed = false;
+  let removed = action.tokens.some((name) => secrets.has(name));
   await persistently(context, async () => {
-    for (const name of action.tokens) {
-      const accessor = accessorOf(secrets.clusterId, name);
+    const named = action.tokens.map((name) => accessorOf(secrets.clusterId, name));
+    for (const accessor of [...named, ...(action.accessors ?? [])]) {
       if ((await api.aclToken(accessor)) === null) continue;
       await api.aclDeleteToken(accessor);
       removed = true;

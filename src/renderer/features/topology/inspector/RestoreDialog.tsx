@@ -11,8 +11,6 @@ import { useLanguage, useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
 import { useTask } from '../../../lib/tasks.js';
 import { useDocument } from '../../../stores/document.js';
-import { useRun } from '../../../stores/run.js';
-import { useUi } from '../../../stores/ui.js';
 import { ErrorNote, TaskProgress } from '../../../ui/parts.js';
 import styles from './inspector.module.css';
 
@@ -42,11 +40,6 @@ export function RestoreDialog({ name, onClose }: RestoreDialogProps) {
     const { archive } = planned;
     setRestored(await run((task) => call('snapshots:restore', { task, archive, cluster: typed, breakLock })));
   };
-  const renewTokens = (): void => {
-    onClose();
-    useUi.getState().show('plan');
-    void useRun.getState().plan({ resetAcl: true });
-  };
   const language = useLanguage();
   const offer = planned === null ? null : restoreWords(cluster, planned, Date.now(), language);
   return (
@@ -60,17 +53,11 @@ export function RestoreDialog({ name, onClose }: RestoreDialogProps) {
       {restored !== null && planned !== null ? (
         <div role="status" data-testid="restored">
           {restoredWords(planned, restored).map((line) => (
-            <p key={line.template} className={styles.restoreText}>
+            <p key={say(line)} className={styles.restoreText}>
               {say(line)}
             </p>
           ))}
-          {restored.tokens === false && <p className={styles.restoreText}>{t('snapshots.tokens')}</p>}
           <div className="dialog-buttons">
-            {restored.tokens === false && (
-              <Button variant="default" onClick={renewTokens}>
-                {t('cluster.resetAcl')}
-              </Button>
-            )}
             <Button autoFocus onClick={onClose}>
               {t('snapshots.close')}
             </Button>

@@ -1,0 +1,108 @@
+/** Reads the ACL tokens and policies that Raftyard created from Consul. Needs the management token. */
+import PQueue from 'p-queue';
+import type { AclPolicy } from '../../../shared/desired/index.js';
+import {
+  agentToken,
+  DNS_POLICY,
+  formerToken,
+  MANAGEMENT_DESCRIPTION,
+  PROMETHEUS_POLICY,
+  READ_TOKEN,
+  REPLACED,
+  REPLICATION_TOKEN,
+  snapshotToken,
+  WRITE_TOKEN,
+} from '../../../shared/desired/index.js';
+import type { AclTokenAnswer } from '../../consul/acl.js';
+import type { ConsulApi } from '../../consul/client.js';
+import type { ClusterSecrets } from '../secrets/index.js';
+import { accessorOf } from '../secrets/tokens.js';
+
+/** https://developer.hashicorp.com/consul/docs/secure/acl/token#anonymous-token */
+export const ANONYMOUS = '00000000-0000-0000-0000-000000000002';
+
+const AT_ONCE = 8;
+
+/** A token in Consul's list, with its name in the secret store if Raftyard created it for this cluster. */
+export interface ListedToken {
+  readonly accessor: string;
+  readonly description: string;
+  readonly name: string | undefined;
+}
+
+/** Returns the names that a token with this description can have: the descriptions of a node's tokens end with the node's name. */
+function namesFor(description: string): readonly string[] {
+  const node = description.replace(REPLACED, '').split(' ').at(-1) ?? '';
+  const names = [
+    READ_TOKEN,
+    WRITE_TOKEN,
+    REPLICATION_TOKEN,
+    PROMETHEUS_POLICY.name,
+    agentToken(node),
+    snapshotToken(node),
+  ];
+  return [...names, ...names.map(formerToken)];
+}
+
+/** Lists all tokens. Raftyard's are recognized by their accessor IDs, so a user's copy with the same description is not one of them. */
+export async function listTokens(api: ConsulApi, secrets: ClusterSecrets): Promise<readonly ListedToken[]> {
+  const { clusterId } = secrets;
+  const stored = new Map(secrets.names.map((name) => [accessorOf(clusterId, name), name]));
+  return (await api.aclTokens()).map(({ accessor, description }) => ({
+    accessor,
+    description,
+    name:
+      stored.get(accessor) ??
+      (description.startsWith('Raftyard: ')
+        ? namesFor(description).find((name) => accessorOf(clusterId, name) === accessor)
+        : undefined),
+  }));
+}
+
+/** Returns the management tokens that Raftyard created, except the current one. */
+export const earlierManagement = (all: readonly ListedToken[], current: string): readonly ListedToken[] =>
+  all.filter(({ accessor, description }) => description === MANAGEMENT_DESCRIPTION && accessor !== current);
+
+export interface Inventory {
+  /** By name. Contains their secrets. */
+  readonly tokens: ReadonlyMap<string, AclTokenAnswer>;
+  readonly policies: readonly AclPolicy[];
+  /** Accessor IDs of Raftyard's earlier management tokens that are still valid. */
+  readonly earlier: readonly string[];
+  /** The anonymous token has the policy that DNS needs. */
+  readonly dns: boolean;
+}
+
+/**
+ * Returns Raftyard's tokens and policies as Consul has them.
+ * @param management accessor ID of the token that `api` uses
+ * @throws RaftyardError consul-api, and connection errors
+ */
+export async function readInventory(
+  api: ConsulApi,
+  secrets: ClusterSecrets,
+  management: string,
+): Promise<Inventory> {
+  const [all, ids, anonymous] = await Promise.all([
+    listTokens(api, secrets),
+    api.aclPolicies(),
+    api.aclToken(ANONYMOUS),
+  ]);
+  const queue = new PQueue({ concurrency: AT_ONCE });
+  const tokens = await queue.addAll(
+    all.flatMap(({ name, accessor }) =>
+      name === undefined ? [] : [async () => ({ name, token: await api.aclToken(accessor) })],
+    ),
+  );
+  const policies = await queue.addAll(
+    Object.entries(ids).flatMap(([name, id]) =>
+      name.startsWith('raftyard-') ? [() => api.aclPolicy(id)] : [],
+    ),
+  );
+  return {
+    tokens: new Map(tokens.flatMap(({ name, token }) => (token === null ? [] : [[name, token] as const]))),
+    policies,
+    earlier: earlierManagement(all, management).map(({ accessor }) => accessor),
+    dns: anonymous === null || anonymous.policies.includes(DNS_POLICY.name),
+  };
+}

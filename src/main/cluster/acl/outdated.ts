@@ -1,0 +1,14 @@
+/** Errors for a secret store that is older than the cluster's tokens. */
+import { RaftyardError } from '../../../shared/errors.js';
+import { OUTDATED_STORE } from '../../../shared/plan/security/token-state.js';
+import type { ConsulApi } from '../../consul/client.js';
+
+/**
+ * Returns the accessor ID of the management token that `api` uses.
+ * @throws RaftyardError secrets-needed if Consul rejects it; consul-api, and connection errors
+ */
+export async function acceptedManagement(api: ConsulApi): Promise<string> {
+  const self = await api.aclSelf();
+  if (self !== null) return self.accessor;
+  throw new RaftyardError('secrets-needed', OUTDATED_STORE.management, { hint: OUTDATED_STORE.hint });
+}

@@ -1,0 +1,138 @@
+/** Carries Raftyard's ACL tokens across a restore, which replaces all tokens with those of the snapshot. */
+import { randomUUID } from 'node:crypto';
+import {
+  type AclPolicy,
+  aclObjects,
+  MANAGEMENT_DESCRIPTION,
+  MANAGEMENT_TOKEN,
+  PROMETHEUS_POLICY,
+} from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { OUTDATED_STORE } from '../../../shared/plan/security/token-state.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ConsulApi } from '../../consul/client.js';
+import { allowBootstrap, persistently, type Reach } from '../apply/steps/acl.js';
+import type { ClusterSecrets } from '../secrets/index.js';
+import { isDerivedAccessor } from '../secrets/tokens.js';
+import { earlierManagement, type ListedToken, listTokens, readInventory } from './inventory.js';
+import { acceptedManagement } from './outdated.js';
+import { putPolicies, putToken, scrapeToken, type WantedToken } from './write.js';
+
+/** The tokens and policies that must exist after a restore. */
+export interface Carried {
+  readonly policies: readonly AclPolicy[];
+  readonly tokens: readonly WantedToken[];
+}
+
+/**
+ * Returns the tokens of the store, and the one of Prometheus. The running cluster takes precedence over the document, which may have edits
+ * that are not applied yet.
+ * @throws RaftyardError secrets-needed if the store is older than the cluster's tokens; consul-api, and connection errors
+ */
+export async function tokensToCarry(
+  api: ConsulApi,
+  topology: Topology,
+  secrets: ClusterSecrets,
+): Promise<Carried> {
+  const live = await readInventory(api, secrets, await acceptedManagement(api));
+  const wanted = aclObjects(topology);
+  const unknown = wanted.tokens
+    .map(({ secret: name }) => name)
+    .filter((name) => live.tokens.has(name) && live.tokens.get(name)?.secret !== secrets.token(name));
+  if (unknown.length > 0 && !secrets.tokensAhead)
+    throw new RaftyardError('secrets-needed', OUTDATED_STORE.tokens(unknown), { hint: OUTDATED_STORE.hint });
+  const policies = new Map([...wanted.policies, ...live.policies].map((policy) => [policy.name, policy]));
+  const tokens = new Map<string, WantedToken>();
+  for (const { secret: name, ...token } of wanted.tokens)
+    if (secrets.has(name)) tokens.set(name, { ...token, name, secret: secrets.value(name) });
+  for (const [name, { secret, description, policies: granted }] of live.tokens)
+    if (name === PROMETHEUS_POLICY.name) tokens.set(name, scrapeToken(secret));
+    else if (secrets.has(name) && !tokens.has(name))
+      tokens.set(name, {
+        name,
+        secret: secrets.value(name),
+        description,
+        policies: granted.filter((policy) => policies.has(policy)),
+      });
+  if (tokens.has(PROMETHEUS_POLICY.name)) policies.set(PROMETHEUS_POLICY.name, PROMETHEUS_POLICY);
+  const used = new Set([...tokens.values()].flatMap((token) => token.policies));
+  const nodeless = ({ name }: AclPolicy): boolean => name.startsWith('raftyard-agent-') && !used.has(name);
+  return { policies: [...policies.values()].filter((one) => !nodeless(one)), tokens: [...tokens.values()] };
+}
+
+/** Returns the API of one server with a token. */
+export type ApiWith = (token: () => string) => ConsulApi;
+
+/**
+ * Makes the stored management token valid in a state that does not have it, by an ACL reset. The token keeps its secret, so that recovery
+ * kits stay current. Before 1.15 Consul chooses the secret: that token then creates ours, and is revoked with the earlier ones.
+ */
+async function regainManagement(reach: Reach, apiWith: ApiWith, secret: string): Promise<void> {
+  const api = apiWith(() => secret);
+  let chosen: string | undefined;
+  await persistently(reach, async () => {
+    if ((await api.aclSelf()) === null && chosen === undefined) {
+      let answer = await api.aclBootstrap(secret);
+      if ('resetIndex' in answer) {
+        await allowBootstrap(reach, await api.leader(), answer.resetIndex);
+        answer = await api.aclBootstrap(secret);
+      }
+      if ('token' in answer) chosen = answer.token;
+    }
+    const first = apiWith(() => chosen ?? secret);
+    const self = await first.aclSelf();
+    if (self === null)
+      throw new RaftyardError('consul-api', msg`Consul does not allow a new management token yet`, {
+        retryable: true,
+      });
+    const named = { description: MANAGEMENT_DESCRIPTION, policies: self.policies };
+    await first.aclPutToken({ ...named, accessor: self.accessor }, true);
+    if ((await api.aclSelf()) === null)
+      await first.aclPutToken({ ...named, accessor: randomUUID(), secret }, false);
+  });
+}
+
+/**
+ * Makes Raftyard's valid tokens exactly the carried ones. Tokens that users created stay as the snapshot has them, and so does the token of
+ * Prometheus if the cluster had none before.
+ * @param otherCluster the snapshot may have tokens that Raftyard created under another cluster ID
+ * @returns whether the snapshot had the stored management token
+ * @throws RaftyardError consul-api, command-failed, and connection errors
+ */
+export async function restoreTokens(
+  reach: Reach,
+  apiWith: ApiWith,
+  secrets: ClusterSecrets,
+  carried: Carried,
+  otherCluster: boolean,
+): Promise<boolean> {
+  const management = secrets.value(MANAGEMENT_TOKEN);
+  const api = apiWith(() => management);
+  // If this is interrupted, the next apply must not mistake the snapshot's tokens for newer ones.
+  await secrets.setTokensAhead(true);
+  let known = false;
+  await persistently(reach, async () => {
+    known = (await api.aclSelf()) !== null;
+  });
+  if (!known) await regainManagement(reach, apiWith, management);
+  const tokens = new Map(carried.tokens.map((token) => [token.name, token]));
+  const unwanted = ({ name, accessor, description }: ListedToken): boolean =>
+    name === undefined
+      ? otherCluster && description.startsWith('Raftyard: ') && isDerivedAccessor(accessor)
+      : !tokens.has(name) && name !== PROMETHEUS_POLICY.name;
+  await persistently(reach, async () => {
+    const all = await listTokens(api, secrets);
+    await putPolicies(api, carried.policies);
+    for (const token of [...earlierManagement(all, await acceptedManagement(api)), ...all.filter(unwanted)]) {
+      if (token.description === PROMETHEUS_POLICY.description && !tokens.has(PROMETHEUS_POLICY.name)) {
+        const found = await api.aclToken(token.accessor);
+        if (found !== null) tokens.set(PROMETHEUS_POLICY.name, scrapeToken(found.secret));
+      }
+      await api.aclDeleteToken(token.accessor);
+    }
+    for (const token of tokens.values()) await putToken(api, secrets.clusterId, token);
+  });
+  await secrets.setTokensAhead(false);
+  return known;
+}

@@ -1,0 +1,64 @@
+/** Creates, replaces and deletes Raftyard's ACL tokens in Consul. Every function can be repeated after a failure. */
+import {
+  type AclPolicy,
+  DNS_POLICY,
+  formerToken,
+  PROMETHEUS_POLICY,
+  REPLACED,
+} from '../../../shared/desired/index.js';
+import type { ConsulApi } from '../../consul/client.js';
+import { accessorOf } from '../secrets/tokens.js';
+import { ANONYMOUS } from './inventory.js';
+
+export interface WantedToken {
+  readonly name: string;
+  readonly secret: string;
+  readonly description: string;
+  readonly policies: readonly string[];
+}
+
+/** Creates or updates policies, and adds the DNS policy to the anonymous token. */
+export async function putPolicies(api: ConsulApi, policies: readonly AclPolicy[]): Promise<void> {
+  const ids = await api.aclPolicies();
+  for (const policy of policies) await api.aclPutPolicy(policy, ids[policy.name]);
+  await api.aclGrant(ANONYMOUS, DNS_POLICY.name);
+}
+
+/**
+ * Gives a token this secret and at least these policies. A secret cannot be changed, so a token with another one is deleted first.
+ * @param keepFormer the other secret stays valid as {@link formerToken}, for an agent that still depends on it
+ */
+export async function putToken(
+  api: ConsulApi,
+  clusterId: string,
+  { name, ...wanted }: WantedToken,
+  keepFormer = false,
+): Promise<void> {
+  const accessor = accessorOf(clusterId, name);
+  const found = await api.aclToken(accessor);
+  if (found?.secret === wanted.secret) {
+    for (const policy of wanted.policies)
+      if (!found.policies.includes(policy)) await api.aclGrant(accessor, policy);
+    return;
+  }
+  if (found !== null) {
+    const former = accessorOf(clusterId, formerToken(name));
+    // After an interrupted run it exists already, with the secret that the agent has.
+    const keep = keepFormer && (await api.aclToken(former)) === null;
+    await api.aclDeleteToken(accessor);
+    if (keep)
+      await api.aclPutToken(
+        { ...found, accessor: former, description: `${wanted.description}${REPLACED}` },
+        false,
+      );
+  }
+  await api.aclPutToken({ accessor, ...wanted }, false);
+}
+
+/** Returns the token for Prometheus with this secret. Only Consul stores it. */
+export const scrapeToken = (secret: string): WantedToken => ({
+  name: PROMETHEUS_POLICY.name,
+  secret,
+  description: PROMETHEUS_POLICY.description,
+  policies: [PROMETHEUS_POLICY.name],
+});

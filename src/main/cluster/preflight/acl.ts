@@ -1,0 +1,82 @@
+/** Compares the ACL tokens in Consul with those in the secret store. Secrets are compared here and never become facts. */
+import { MANAGEMENT_TOKEN, primaryDatacenter } from '../../../shared/desired/index.js';
+import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
+import type { AclFacts, Facts, ReachableFacts } from '../../../shared/plan/facts.js';
+import { hostOf } from '../../../shared/topology/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ConsulApi } from '../../consul/client.js';
+import { type HostContext, withHost } from '../../host/with-host.js';
+import { stopIfAborted } from '../../lib/wait.js';
+import { readInventory } from '../acl/inventory.js';
+import type { ClusterSecrets } from '../secrets/index.js';
+import { provenAgent } from '../sessions/proven-agent.js';
+import { agentApi, placesOf } from '../sessions/servers.js';
+
+interface Server {
+  readonly found: ReachableFacts;
+  readonly name: string;
+  readonly container: string;
+}
+
+/** Returns the running servers of the primary datacenter: those of the document, then those that are about to be replaced. */
+function serversOf(topology: Topology, facts: Facts): readonly Server[] {
+  const primary = primaryDatacenter(topology);
+  const places = placesOf(topology);
+  const running = Object.values(facts).flatMap((found) => {
+    if (!found.reachable) return [];
+    const own = found.containers.find((one) => one.running && one.labels[CLUSTER_LABEL] === topology.id);
+    const place = places.find(({ host }) => host === found.host);
+    // An agent says nothing about itself if the read token is rejected.
+    const server = found.agent?.server ?? place?.role === 'server';
+    const { datacenter } = found.agent ?? place ?? {};
+    const name = found.agent?.nodeName ?? place?.name;
+    return own === undefined || name === undefined || !server || datacenter !== primary
+      ? []
+      : [{ found, name, container: own.name, stays: place !== undefined }];
+  });
+  return running.toSorted((a, b) => Number(b.stays) - Number(a.stays));
+}
+
+/** Returns what the management token shows; `api` must use it. @throws RaftyardError consul-api, and connection errors */
+export async function compareTokens(api: ConsulApi, secrets: ClusterSecrets): Promise<AclFacts['found']> {
+  const self = await api.aclSelf();
+  if (self === null) return 'rejected';
+  const { tokens, policies, earlier, dns } = await readInventory(api, secrets, self.accessor);
+  return {
+    tokens: Object.fromEntries(
+      [...tokens].map(([name, token]) => [
+        name,
+        { stored: token.secret === secrets.token(name), policies: token.policies },
+      ]),
+    ),
+    rules: Object.fromEntries(policies.map(({ name, rules }) => [name, rules])),
+    earlier: earlier.toSorted(),
+    dns,
+    storeAhead: secrets.tokensAhead,
+  };
+}
+
+/** Adds the ACL facts to the host of the first server that knows a leader and answers; without one they stay unknown. */
+export async function withAclFacts(
+  topology: Topology,
+  facts: Facts,
+  context: HostContext,
+  secrets: ClusterSecrets | null,
+): Promise<Facts> {
+  for (const { found, name, container } of serversOf(topology, facts)) {
+    if (found.agent?.leader === '' || found.agent?.acl?.enabled === false) continue;
+    const seen = await withHost(hostOf(topology, found.host), context, async (connection) => {
+      if ((await agentApi(connection, container).leader()) === '') return undefined;
+      if (secrets === null || secrets.token(MANAGEMENT_TOKEN) === null) return 'no-token';
+      if (!(await secrets.heldBy(connection))) return undefined;
+      const server = { name, container, role: 'server' } as const;
+      return await compareTokens(
+        provenAgent(connection, server, secrets, MANAGEMENT_TOKEN, context.signal),
+        secrets,
+      );
+    }).catch(() => void stopIfAborted(context));
+    if (seen !== undefined)
+      return { ...facts, [found.host]: { ...found, acl: { node: name, container, found: seen } } };
+  }
+  return facts;
+}

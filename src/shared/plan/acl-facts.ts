@@ -1,0 +1,25 @@
+/** What preflight finds of a cluster's ACLs. Contains no secrets. */
+
+/** Raftyard's tokens and policies in Consul. */
+export interface TokenFacts {
+  /** By name. `stored`: the secret store has the same secret. */
+  readonly tokens: Readonly<
+    Record<string, { readonly stored: boolean; readonly policies: readonly string[] }>
+  >;
+  /** Rules by policy name. */
+  readonly rules: Readonly<Record<string, string>>;
+  /** Accessor IDs of earlier management tokens that are still valid. */
+  readonly earlier: readonly string[];
+  /** The anonymous token has the policy that DNS needs. */
+  readonly dns: boolean;
+  /** A reset or a restore from this computer was interrupted: where secrets differ, the store has the right ones. */
+  readonly storeAhead: boolean;
+}
+
+export interface AclFacts {
+  /** The server that was asked. */
+  readonly node: string;
+  readonly container: string;
+  /** `no-token`: the store has no management token. `rejected`: Consul does not know it. */
+  readonly found: TokenFacts | 'no-token' | 'rejected';
+}

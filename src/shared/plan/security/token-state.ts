@@ -1,0 +1,86 @@
+/** Compares the ACL tokens and policies that Consul has with those that the document needs. */
+import { type AclPolicy, type AclToken, aclObjects, agentToken, snapshotToken } from '../../desired/index.js';
+import type { DesiredNode } from '../../desired/types.js';
+import { type Message, msg } from '../../text/index.js';
+import type { Draft } from '../draft.js';
+import type { AclFacts, Facts, TokenFacts } from '../facts.js';
+
+/** What is said wherever the secret store turns out to be older than the cluster's tokens. */
+export const OUTDATED_STORE = {
+  management: msg`Consul rejects the management token of this computer: the vault, or the recovery kit from which it was restored, is outdated`,
+  tokens: (names: readonly string[]): Message =>
+    msg`the cluster has tokens that this computer does not have (${names}): the vault, or the recovery kit from which it was restored, is outdated`,
+  hint: msg`Restore a newer recovery kit with: raftyard secrets restore --force KIT. If there is none, replace all tokens with: raftyard acl-reset.`,
+} as const;
+
+export type Seen = AclFacts & { readonly host: string };
+
+/** Returns what preflight has found of the ACLs; undefined if no server with a leader could be asked. */
+export function aclSeen(facts: Facts): Seen | undefined {
+  for (const found of Object.values(facts))
+    if (found.reachable && found.acl !== undefined) return { ...found.acl, host: found.host };
+  return undefined;
+}
+
+/** Returns the tokens in Consul; undefined unless the stored management token could read them. */
+export function tokensSeen(facts: Facts): TokenFacts | undefined {
+  const found = aclSeen(facts)?.found;
+  return typeof found === 'object' ? found : undefined;
+}
+
+/** Returns the names of the tokens that a node's host can have. */
+export const tokensOf = (node: string): readonly string[] => [agentToken(node), snapshotToken(node)];
+
+type Inputs = Pick<Draft, 'topology' | 'nodes' | 'facts'>;
+
+/** Returns the policies and tokens that the document needs, for the versions that its nodes will run. */
+export function wantedAcls({ topology, nodes }: Omit<Inputs, 'facts'>): ReturnType<typeof aclObjects> {
+  const versions = new Map(nodes.map(({ node, version }) => [node, version]));
+  const fallback = nodes.find(({ version }) => version !== undefined)?.version;
+  return aclObjects(topology, (name) => versions.get(name) ?? fallback);
+}
+
+/** Returns whether a node's host never had its token, because the node is new or comes from another machine. */
+function isNewHost({ host, node, secret, clusterId }: DesiredNode, facts: Facts): boolean {
+  const found = facts[host];
+  if (found?.reachable !== true || found.containers.some(({ running }) => running)) return false;
+  const { state, files } = found.workdir;
+  return (
+    state?.clusterId !== clusterId || state.node !== node || !files.some(({ path }) => path === secret?.path)
+  );
+}
+
+export interface TokenNeeds {
+  /** Missing, or with other rules. */
+  readonly policies: readonly AclPolicy[];
+  /** To be created, replaced, or given their policy. */
+  readonly tokens: readonly AclToken[];
+  /** Tokens that get a new secret, because a replaced machine has the current one. */
+  readonly renew: readonly string[];
+  /** Tokens whose secret in Consul is newer than the store. */
+  readonly unknown: readonly string[];
+}
+
+/** Returns what has to be written to Consul. Policies that a user added to a token are no difference. */
+export function tokenNeeds(inputs: Inputs, found: TokenFacts): TokenNeeds {
+  const wanted = wantedAcls(inputs);
+  const onNewHosts = new Set(
+    inputs.nodes.flatMap((node) => (isNewHost(node, inputs.facts) ? tokensOf(node.node) : [])),
+  );
+  const names = wanted.tokens.map(({ secret }) => secret);
+  const renew = names.filter((name) => onNewHosts.has(name) && found.tokens[name] !== undefined);
+  const other = names.filter((name) => found.tokens[name]?.stored === false && !renew.includes(name));
+  return {
+    policies: wanted.policies.filter(({ name, rules }) => found.rules[name] !== rules),
+    tokens: wanted.tokens.filter(({ secret, policies }) => {
+      const have = found.tokens[secret];
+      return (
+        have?.stored !== true ||
+        renew.includes(secret) ||
+        policies.some((one) => !have.policies.includes(one))
+      );
+    }),
+    renew,
+    unknown: found.storeAhead ? [] : other,
+  };
+}

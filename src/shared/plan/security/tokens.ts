@@ -1,0 +1,208 @@
+/** ACL tokens of a cluster that has a leader: they are written before any host is changed, and revoked after former nodes have left. */
+import {
+  agentToken,
+  formerToken,
+  freshTemplateOf,
+  PROMETHEUS_POLICY,
+  placeOf,
+  primaryDatacenter,
+  REPLICATION_TOKEN,
+} from '../../desired/index.js';
+import { type Message, msg } from '../../text/index.js';
+import { PlanBuilder } from '../builder.js';
+import { addTokenRemoval } from '../cluster/former-nodes.js';
+import { type Draft, type Phase, worksOf } from '../draft.js';
+import type { TokenFacts } from '../facts.js';
+import { addAllTokens, addTokenWrites } from './acl.js';
+import type { PlanSecrets } from './secrets.js';
+import {
+  aclSeen,
+  OUTDATED_STORE,
+  type Seen,
+  tokenNeeds,
+  tokensOf,
+  tokensSeen,
+  wantedAcls,
+} from './token-state.js';
+
+/** Returns secrets for which every file with one of these tokens differs from the host's. */
+const replacing = (secrets: PlanSecrets, names: readonly string[]): PlanSecrets => ({
+  ...secrets,
+  digest: (template) =>
+    names.some((name) => template.includes(placeOf(name))) ? undefined : secrets.digest(template),
+});
+
+/** Returns whether ACLs were bootstrapped: only then does a server get a file with its token. */
+function hasTokens({ nodes, facts, rollOut }: Draft, secrets: PlanSecrets): boolean {
+  if (rollOut.active.has('acl')) return false;
+  return nodes.some(({ role, host, secret }) => {
+    const found = facts[host];
+    if (role !== 'server' || secret === undefined || found?.reachable !== true) return false;
+    const have = found.workdir.files.find(({ path }) => path === secret.path);
+    return have !== undefined && have.sha256 !== secrets.digest(freshTemplateOf(secret));
+  });
+}
+
+function refuseOutdated(builder: PlanBuilder, message: Message): void {
+  builder.issue({ severity: 'blocker', code: 'other-tokens', message, hint: OUTDATED_STORE.hint });
+}
+
+/** Says whose tokens stop working at a reset. */
+function sayAffected(builder: PlanBuilder, { topology, nodes, facts }: Draft): void {
+  const found = tokensSeen(facts);
+  const warn = (code: string, message: Message, hint: Message): void =>
+    builder.issue({ severity: 'warning', code, message, hint });
+  warn(
+    'kits-outdated',
+    msg`Every token that Raftyard created is replaced. Agents and snapshot timers get their new ones; other computers and existing recovery kits do not`,
+    msg`Create a new recovery kit afterwards, and restore it on the other computers. Tokens that people created stay valid: check them with consul acl token list.`,
+  );
+  if (found === undefined || found.tokens[PROMETHEUS_POLICY.name] !== undefined)
+    warn(
+      'prometheus-token',
+      found === undefined
+        ? msg`If Prometheus has a token from Raftyard, it cannot scrape ${topology.name} until it gets the new one`
+        : msg`Prometheus cannot scrape ${topology.name} until it gets its new token`,
+      msg`Write the new token with: raftyard secrets prometheus.`,
+    );
+  const away = nodes.flatMap(({ node, host }) => (facts[host]?.reachable === true ? [] : [node]));
+  if (away.length > 0)
+    warn(
+      'token-waits',
+      msg`${away} cannot be reached, and will have no valid token`,
+      msg`Apply when their hosts are back.`,
+    );
+}
+
+/** Adds the step that writes what differs. @returns the tokens that get a new secret */
+function addDifferences(
+  builder: PlanBuilder,
+  draft: Draft,
+  seen: Seen,
+  found: TokenFacts,
+): readonly string[] {
+  const { policies, tokens, renew, unknown } = tokenNeeds(draft, found);
+  if (unknown.length > 0) {
+    refuseOutdated(builder, OUTDATED_STORE.tokens(unknown));
+    return [];
+  }
+  if (policies.length + tokens.length === 0 && found.dns) return [];
+  const { leaving, stuck } = draft.membership;
+  // An agent that still runs on the old machine keeps working until it has left.
+  const alive = [...leaving, ...stuck].flatMap((member) => (member.alive ? [agentToken(member.name)] : []));
+  const keepFormer = tokens
+    .map(({ secret }) => secret)
+    .filter((name) => found.tokens[name]?.stored === false || renew.includes(name))
+    .filter((name) => name === REPLICATION_TOKEN || alive.includes(name));
+  const id = addTokenWrites(builder, seen, { policies, tokens, renew, keepFormer }, found);
+  const changed = new Set(tokens.map(({ secret }) => secret));
+  for (const { node, host } of draft.nodes)
+    if (changed.has(REPLICATION_TOKEN) || tokensOf(node).some((name) => changed.has(name)))
+      builder.last.set(host, id);
+  return renew;
+}
+
+/** Writes the tokens if the primary datacenter has a leader, and blocks a plan whose secret store is outdated. */
+export const writeTokens: Phase = (draft) => {
+  const { topology, facts, rollOut, options, nodes } = draft;
+  const { secrets } = options;
+  if (!topology.secure.acl || secrets === undefined) return draft;
+  const builder = new PlanBuilder(draft);
+  const seen = aclSeen(facts);
+  let renewed: readonly string[] = [];
+  if (secrets.asked === 'reset-acl') {
+    renewed = wantedAcls(draft).tokens.map(({ secret }) => secret);
+    sayAffected(builder, draft);
+    if (seen !== undefined && rollOut.change !== 'roll-out') {
+      const id = addAllTokens(builder, draft, seen, [], true);
+      for (const { host } of nodes) builder.last.set(host, id);
+    }
+  } else if (typeof seen?.found === 'object') renewed = addDifferences(builder, draft, seen, seen.found);
+  else if (seen?.found === 'rejected' && hasTokens(draft, secrets))
+    refuseOutdated(builder, OUTDATED_STORE.management);
+  const { steps, issues, last } = builder;
+  return { ...draft, steps, issues, last, options: { ...options, secrets: replacing(secrets, renewed) } };
+};
+
+/** Returns whether a token may exist, in Consul or in the store. */
+const mayExist = ({ facts, options }: Draft, name: string): boolean => {
+  const found = tokensSeen(facts);
+  return (
+    found === undefined ||
+    found.tokens[name] !== undefined ||
+    options.secrets?.digest(placeOf(name)) !== undefined
+  );
+};
+
+/** Adds the step that deletes those of these nodes' tokens that exist. */
+export function addNodeTokenRemoval(
+  builder: PlanBuilder,
+  draft: Draft,
+  nodes: readonly string[],
+  tokens: readonly string[],
+): readonly string[] {
+  const existing = tokens.filter((name) => mayExist(draft, name));
+  const owners = nodes.filter((node) => tokensOf(node).some((name) => existing.includes(name)));
+  return addTokenRemoval(builder, worksOf(draft), primaryDatacenter(draft.topology), owners, existing);
+}
+
+/** Returns the tokens that agents outside the plan's reach still depend on. */
+function stillUsed({ topology, nodes, facts, membership }: Draft): readonly string[] {
+  const leaving = new Set(membership.leaving.map(({ name }) => name));
+  const members = Object.values(facts).flatMap((found) =>
+    found.reachable ? (found.agent?.members ?? []) : [],
+  );
+  const staying = members.filter(({ name, alive }) => alive && !leaving.has(name));
+  const away = nodes.filter(({ host }) => facts[host]?.reachable !== true);
+  const replicating = away.some(
+    ({ role, datacenter }) => role === 'server' && datacenter !== primaryDatacenter(topology),
+  );
+  return [
+    ...[...staying, ...membership.stuck].flatMap(({ name }) => tokensOf(name)),
+    ...membership.stuck.map(({ name }) => formerToken(agentToken(name))),
+    ...(replicating ? [formerToken(REPLICATION_TOKEN)] : []),
+  ];
+}
+
+/**
+ * Adds the step that revokes the tokens which Raftyard created and nothing needs any more: replaced ones, and those that a snapshot brought
+ * back.
+ */
+export function addLeftoverRemoval(builder: PlanBuilder, draft: Draft): readonly string[] {
+  const { topology, facts, membership, options } = draft;
+  // A reset revokes what it finds by itself.
+  const found = options.secrets?.asked === 'reset-acl' ? undefined : tokensSeen(facts);
+  const actions = builder.steps.map(({ action }) => action);
+  const kept = new Set([
+    PROMETHEUS_POLICY.name,
+    ...wantedAcls(draft).tokens.map(({ secret }) => secret),
+    ...stillUsed(draft),
+    ...actions.flatMap((action) => (action.kind === 'acl-token-remove' ? action.tokens : [])),
+  ]);
+  const replaced = actions.flatMap((action) =>
+    action.kind === 'acl-tokens' ? (action.keepFormer ?? []) : [],
+  );
+  const all = [...(membership.known ? Object.keys(found?.tokens ?? {}) : []), ...replaced.map(formerToken)];
+  const tokens = [...new Set(all)].filter((name) => !kept.has(name)).sort();
+  const accessors = found?.earlier ?? [];
+  const server = worksOf(draft).find(
+    ({ node }) => node.role === 'server' && node.datacenter === primaryDatacenter(topology),
+  )?.node;
+  if (server === undefined || tokens.length + accessors.length === 0) return [];
+  const names = [...tokens, ...accessors];
+  const id = builder.add(
+    server.host,
+    { kind: 'acl-token-remove', tokens, ...(accessors.length === 0 ? {} : { accessors }) },
+    {
+      node: server.node,
+      title: msg`Revoke the tokens that are no longer used`,
+      before: msg`still valid: ${names}`,
+      after: msg`these tokens no longer have any permissions`,
+      commands: names.map((name) => `consul acl token delete -id …   # ${name}`),
+      needs: builder.steps.flatMap((step) =>
+        ['quorum', 'leave', 'acl-tokens', 'agent-token'].includes(step.action.kind) ? [step.id] : [],
+      ),
+    },
+  );
+  return [id];
+}

@@ -1,0 +1,172 @@
+/** Tokens and catalog of a secured cluster through restores, a reset and a replaced machine, judged with an application's own token. */
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { beforeAll, beforeEach, expect, it } from 'vitest';
+import { ClusterSecrets, clusterPrefix } from '../../src/main/cluster/index.js';
+import { scrapeCredentials } from '../../src/main/cluster/operations/prometheus.js';
+import { planRestore, restoreSnapshot } from '../../src/main/cluster/operations/restore.js';
+import { saveSnapshot } from '../../src/main/cluster/operations/snapshot.js';
+import { memoryStore } from '../../src/main/store/secrets/memory.js';
+import { agentToken, MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
+import { english } from '../../src/shared/text/index.js';
+import type { Topology } from '../../src/shared/topology/types.js';
+import { temporaryFolder } from '../temporary.js';
+import { ALL, asking, changesLeft, kinds } from './secured.js';
+import { afterEarlierSteps, more } from './steps.js';
+import { applyTo, bareHosts, planFor, rangeDocument, rootScript, sharedContext, until } from './support.js';
+
+const folder = temporaryFolder('raftyard-tokens-');
+const file = (): string => join(folder, `${randomUUID()}.snap`);
+const APP = randomUUID();
+
+more.describe('the tokens of a secured cluster', () => {
+  beforeEach(afterEarlierSteps);
+  const store = memoryStore();
+  let three: Topology;
+  let topology: Topology;
+  let secrets: ClusterSecrets;
+  let first: string;
+  let prometheus: string;
+
+  /** One server, and a client on each of these hosts. */
+  const withClients = (clients: Readonly<Record<string, string>>): Topology => ({
+    ...three,
+    snapshotToken: true,
+    datacenters: three.datacenters.map(({ name, nodes }) => ({
+      name,
+      nodes: nodes.flatMap((node, index) => {
+        const client = clients[node.host];
+        if (index === 0) return [node];
+        return client === undefined
+          ? []
+          : [{ ...node, name: client, role: 'client' as const, bootstrap: false }];
+      }),
+    })),
+  });
+  const apply = async (asked?: 'reset-acl') => {
+    secrets = await ClusterSecrets.of(topology, store);
+    const { plan, summary } = await applyTo(topology, { secrets, ...(asked && { asked }) });
+    expect(summary.failed).toEqual([]);
+    return plan;
+  };
+  const restore = async (archive: string) => {
+    const context = sharedContext(topology);
+    const planned = await planRestore(topology, archive, undefined, context, secrets);
+    return await restoreSnapshot(topology, planned, context, secrets, {
+      onPart: () => undefined,
+      before: file(),
+    });
+  };
+  const scrapeToken = async (): Promise<string> =>
+    (await scrapeCredentials(topology, sharedContext(topology), secrets, false)).at(-1)?.content.trim() ?? '';
+  const curl = (host: string, token: string, args: string): Promise<string> =>
+    rootScript(
+      topology,
+      host,
+      `curl -s -H 'X-Consul-Token: ${token}' ${args.replace('/v1', '127.0.0.1:8500/v1')}`,
+    );
+  const valid = (tokens: readonly string[]): Promise<boolean[]> =>
+    Promise.all(
+      tokens.map(async (one) => (await curl('docker01', one, '/v1/acl/token/self')).includes('AccessorID')),
+    );
+  const stored = (): string[] =>
+    secrets.names.filter((name) => name.startsWith('acl-')).map((name) => secrets.value(name));
+
+  /** The application registers a service on every node, and Raftyard's tokens are exactly the stored ones. */
+  async function works(): Promise<void> {
+    const nodes = topology.datacenters.flatMap((datacenter) => datacenter.nodes);
+    const name = `app-${randomUUID()}`;
+    for (const { host } of nodes)
+      await curl(host, APP, `-X PUT -d '{"Name":"${name}"}' /v1/agent/service/register`);
+    await until('the service is in the catalog on every node', 20_000, async () => {
+      const found = await curl('docker01', APP, `/v1/catalog/service/${name}`);
+      return nodes.every((node) => found.includes(`"Node":"${node.name}"`));
+    });
+    expect(await valid([...stored(), prometheus])).not.toContain(false);
+    const all = await asking(topology, 'docker01', secrets.token(MANAGEMENT_TOKEN), (api) => api.aclTokens());
+    expect(all.filter(({ description }) => description.startsWith('Raftyard'))).toHaveLength(
+      stored().length + 1,
+    );
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }
+
+  beforeAll(async () => {
+    three = await rangeDocument({ ...ALL, dailySnapshots: 2 });
+    await bareHosts(three);
+    topology = withClients({ docker02: 'web1' });
+    await apply();
+    await asking(topology, 'docker01', secrets.token(MANAGEMENT_TOKEN), async (api) => {
+      await api.aclPutPolicy(
+        {
+          name: 'app',
+          description: '',
+          rules: 'service_prefix "app" { policy = "write" }\nnode_prefix "" { policy = "read" }',
+        },
+        undefined,
+      );
+      await api.aclPutToken(
+        { accessor: randomUUID(), secret: APP, description: 'app', policies: ['app'] },
+        false,
+      );
+    });
+    prometheus = await scrapeToken();
+    first = (await saveSnapshot(topology, { out: file() }, sharedContext(topology), secrets)).path;
+  }, 400_000);
+
+  it('are replaced for a node that moves to another machine', async () => {
+    const old = secrets.value(agentToken('web1'));
+    topology = withClients({ docker03: 'web1' });
+    expect(kinds((await apply()).steps, 'acl-bootstrap')).toEqual([]);
+    expect(await valid([old])).toEqual([false]);
+    await works();
+  }, 240_000);
+
+  it('are all replaced by a reset, after which an older store is refused', async () => {
+    const kit = memoryStore();
+    await kit.write(await store.read(clusterPrefix(topology.id)));
+    const old = [...stored(), prometheus];
+    const plan = await apply('reset-acl');
+    expect(plan.issues.map(({ code }) => code)).toContain('prometheus-token');
+    expect(await valid(old)).not.toContain(true);
+    prometheus = await scrapeToken();
+    await works();
+    const outdated = await ClusterSecrets.of(topology, kit);
+    const { issues } = await planFor(topology, { secrets: outdated.forPlan() }, outdated);
+    expect(issues).toContainEqual(expect.objectContaining({ severity: 'blocker', code: 'other-tokens' }));
+    await expect(saveSnapshot(topology, { out: file() }, sharedContext(topology), outdated)).rejects.toThrow(
+      /outdated/,
+    );
+  }, 240_000);
+
+  it('survive the restore of a snapshot from before the reset and the move', async () => {
+    expect(await restore(first)).toMatchObject({ tokens: false, notes: [] });
+    await works();
+  }, 240_000);
+
+  it('survive a restore onto wiped machines, whose client needs a certificate of the snapshot’s CA', async () => {
+    const saved = await saveSnapshot(topology, { out: file() }, sharedContext(topology), secrets);
+    await bareHosts(three);
+    await store.write(
+      Object.fromEntries(secrets.names.map((name) => [clusterPrefix(topology.id) + name, null])),
+    );
+    await apply();
+    const { notes } = await restore(saved.path);
+    expect(notes.map((note) => english(note))).toEqual([expect.stringContaining('new certificate: web1')]);
+    await works();
+  }, 400_000);
+
+  it('are repaired by an apply, like a name that the catalog has with another ID', async () => {
+    const management = secrets.value(MANAGEMENT_TOKEN);
+    await asking(topology, 'docker01', management, async (api) => {
+      const own = (await api.aclTokens()).find(({ description }) => description.endsWith('agent web1'));
+      await api.aclDeleteToken(own?.accessor ?? '');
+      await api.deregisterNode('web1');
+    });
+    const Check = { CheckID: 'serfHealth', Name: 'Serf', Status: 'passing' };
+    const other = JSON.stringify({ Node: 'web1', ID: randomUUID(), Address: '192.0.2.1', Check });
+    expect(await curl('docker01', management, `-X PUT -d '${other}' /v1/catalog/register`)).toContain('true');
+    const { steps } = await apply();
+    expect([...kinds(steps, 'acl-tokens'), ...kinds(steps, 'node-register')]).toHaveLength(2);
+    await works();
+  }, 240_000);
+});
