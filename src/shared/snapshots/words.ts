@@ -1,6 +1,5 @@
 /** Ages, and what is said about a restore. */
 import { type Language, type Message, msg } from '../text/index.js';
-import type { Topology } from '../topology/types.js';
 import type { DrillReport, PlannedRestore, Restored } from './types.js';
 
 const UNITS = [
@@ -16,9 +15,20 @@ export function ago(at: string, now: number, language: Language): string {
   return new Intl.RelativeTimeFormat(language, { numeric: 'auto' }).format(-Math.floor(passed / ms), unit);
 }
 
+/** The parts of a topology that a restore is described with. */
+interface Target {
+  readonly id: string;
+  readonly name: string;
+  readonly secure: { readonly acl: boolean; readonly tls: boolean };
+  readonly datacenters: readonly {
+    readonly name: string;
+    readonly nodes: readonly { readonly role: string }[];
+  }[];
+}
+
 /** Returns what a restore replaces by what. @param cluster the one that the snapshot is restored into */
 export function restoreWords(
-  cluster: Pick<Topology, 'id' | 'name' | 'secure' | 'datacenters'>,
+  cluster: Target,
   { datacenter, content, record, to }: PlannedRestore,
   now: number,
   language: Language,

@@ -10,12 +10,11 @@ import {
 import { type Message, msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
-import type { Draft } from '../draft.js';
 import type { TokenFacts } from '../facts.js';
 import type { NodeWork } from '../host/work.js';
 import type { StepAction } from '../types.js';
 import { addSecretFile, type PlanSecrets } from './secrets.js';
-import { wantedAcls } from './token-state.js';
+import { type Wanted, wantedAcls } from './token-state.js';
 
 /** A server of the primary datacenter. */
 interface Server {
@@ -127,7 +126,7 @@ export function addTokenWrites(
 /** Adds the steps that create the management token, then all policies and tokens; at a reset, with new secrets. Returns the last ID. */
 export function addAllTokens(
   builder: PlanBuilder,
-  inputs: Pick<Draft, 'topology' | 'nodes'>,
+  inputs: Wanted,
   server: Server,
   needs: readonly string[],
   reset: boolean,

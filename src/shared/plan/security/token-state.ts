@@ -2,7 +2,7 @@
 import { type AclPolicy, type AclToken, aclObjects, agentToken, snapshotToken } from '../../desired/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg } from '../../text/index.js';
-import type { Draft } from '../draft.js';
+import type { Topology } from '../../topology/types.js';
 import type { AclFacts, Facts, TokenFacts } from '../facts.js';
 
 /** What is said wherever the secret store turns out to be older than the cluster's tokens. */
@@ -31,10 +31,14 @@ export function tokensSeen(facts: Facts): TokenFacts | undefined {
 /** Returns the names of the tokens that a node's host can have. */
 export const tokensOf = (node: string): readonly string[] => [agentToken(node), snapshotToken(node)];
 
-type Inputs = Pick<Draft, 'topology' | 'nodes' | 'facts'>;
+export interface Wanted {
+  readonly topology: Topology;
+  readonly nodes: readonly DesiredNode[];
+}
+type Inputs = Wanted & { readonly facts: Facts };
 
 /** Returns the policies and tokens that the document needs, for the versions that its nodes will run. */
-export function wantedAcls({ topology, nodes }: Omit<Inputs, 'facts'>): ReturnType<typeof aclObjects> {
+export function wantedAcls({ topology, nodes }: Wanted): ReturnType<typeof aclObjects> {
   const versions = new Map(nodes.map(({ node, version }) => [node, version]));
   const fallback = nodes.find(({ version }) => version !== undefined)?.version;
   return aclObjects(topology, (name) => versions.get(name) ?? fallback);
