@@ -175,7 +175,7 @@ export async function planFor(
   options: PlanOptions = {},
   secrets?: ClusterSecrets,
 ): Promise<Plan> {
-  return planApply(topology, await preflight(topology, reading(sharedContext(topology), secrets)), {
+  return planApply(topology, await preflight(topology, reading(sharedContext(topology), secrets), secrets), {
     snapshot: false,
     ...options,
   });
@@ -200,7 +200,7 @@ export async function applyTo(
     ...(signal === undefined ? {} : { signal }),
   });
   const known = secrets?.forPlan();
-  const plan = planApply(topology, await preflight(topology, reading(context, secrets)), {
+  const plan = planApply(topology, await preflight(topology, reading(context, secrets), secrets), {
     // A snapshot would be saved in the home folder of whoever runs the tests.
     snapshot: false,
     ...options,

@@ -1,13 +1,13 @@
 /** Phases of the plan that brings the hosts to the state in the document. */
-import { agentToken, primaryDatacenter, snapshotToken } from '../desired/index.js';
+import { agentToken, snapshotToken } from '../desired/index.js';
 import type { PlanBuilder } from './builder.js';
 import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
-import { addTokenRemoval } from './cluster/former-nodes.js';
 import { atOnceBy, writesStop } from './cluster/in-turn.js';
 import { addLeaving, addMoves } from './cluster/leaving.js';
 import { leavingIssues } from './cluster/leaving-issues.js';
 import { isLeaderless, sayLeaderless } from './cluster/life.js';
+import { addNodeRegistration } from './cluster/node-ids.js';
 import { addAsideRemovals } from './cluster/old-containers.js';
 import { noteOldHosts } from './cluster/old-hosts.js';
 import { addInOrder, type MakeTokens } from './cluster/order.js';
@@ -26,6 +26,8 @@ import { askedIssue } from './security/asked.js';
 import { addRounds } from './security/roll-out.js';
 import { addRotation } from './security/rotation.js';
 import { secretIssues } from './security/secrets.js';
+import { aclSeen } from './security/token-state.js';
+import { addLeftoverRemoval, addNodeTokenRemoval, writeTokens } from './security/tokens.js';
 import { changesHost } from './step-kinds.js';
 
 /** Reports risky choices in the document. */
@@ -50,6 +52,9 @@ const secrets = phase((builder, { topology, nodes, facts, rollOut, options }) =>
 
 /** Reports what becomes of nodes that the document no longer has, or has on another host. */
 const formerNodes = phase((builder, draft) => leavingIssues(builder, draft));
+
+/** Lets agents register again whose names the catalog has with other node IDs. */
+const nodeIds = phase(addNodeRegistration);
 
 /** Prepares every host with the steps that depend on no other host. */
 const hosts = findingPhase((builder, { topology, nodes, facts, rollOut, membership, options }) => ({
@@ -164,12 +169,12 @@ const names = phase((builder, draft) => {
 const formerRights = phase((builder, draft) => {
   if (stoppedIn(draft).length > 0) return;
   const works = worksOf(draft);
-  const { topology, membership } = draft;
+  const { membership } = draft;
   const former = [...membership.leaving.filter(({ moved }) => !moved), ...membership.gone];
   const nodes = former.map(({ name }) => name);
   const tokens = [...nodes.map(agentToken), ...nodes.map(snapshotToken)];
   const taken = hasAcls(draft)
-    ? addTokenRemoval(builder, works, primaryDatacenter(topology), nodes, tokens)
+    ? [...addNodeTokenRemoval(builder, draft, nodes, tokens), ...addLeftoverRemoval(builder, draft)]
     : [];
   addStaleClosing(builder, works, taken);
 });
@@ -199,10 +204,10 @@ const snapshots = phase((builder, draft) => {
     return made === undefined ? tokenMaker(builder, draft)(builder.steps.map(({ id }) => id)) : [made.id];
   };
   const remove = (node: string): readonly string[] =>
-    hasAcls(draft)
-      ? addTokenRemoval(builder, works, primaryDatacenter(draft.topology), [node], [snapshotToken(node)])
-      : [];
-  addTimers(builder, works, stoppedIn(draft).length > 0 ? null : { make, remove });
+    hasAcls(draft) ? addNodeTokenRemoval(builder, draft, [node], [snapshotToken(node)]) : [];
+  // Agents that reject the read token report no leader, although there is one.
+  const led = stoppedIn(draft).length === 0 || aclSeen(draft.facts) !== undefined;
+  addTimers(builder, works, led ? { make, remove } : null);
 });
 
 /** Removes containers that an interrupted re-creation left. */
@@ -244,6 +249,8 @@ export const APPLY = {
   images,
   secrets,
   formerNodes,
+  tokens: writeTokens,
+  nodeIds,
   hosts,
   saves,
   moves,

@@ -49,7 +49,7 @@ export class Planner {
   /** Runs the preflight. @throws RaftyardError cancelled */
   async facts(topology: Topology, context: UseCaseContext, secrets: KeptSecrets): Promise<Facts> {
     const done = this.caller.onLook?.(topology.hosts.length);
-    const facts = await this.use.preflight(topology, reading(context, secrets)).finally(done);
+    const facts = await this.use.preflight(topology, reading(context, secrets), secrets).finally(done);
     // After an interruption hosts appear unreachable: draw no conclusions from that.
     context.signal?.throwIfAborted();
     return facts;
