@@ -7,6 +7,7 @@ import type { Facts } from './facts.js';
 import { type DestroyOptions, removeNode } from './host/removal.js';
 import { addRevocation } from './host/snapshots.js';
 import { finishPlan } from './plan.js';
+import { certificateValidity } from './security/certificate-dates.js';
 import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js';
 import type { Plan } from './types.js';
 
@@ -36,7 +37,9 @@ export function planDestroy(
         code: 'host-unreachable',
         host: node.host,
         message: msg`${node.host} is unreachable: ${found?.error.message ?? msg`no facts`}; nothing is removed there`,
-        hint: msg`Run destroy again when the host is reachable.`,
+        hint: topology.secure.tls
+          ? msg`Run destroy again when the host is reachable. Until then, ${certificateValidity(topology, node.node, undefined)}.`
+          : msg`Run destroy again when the host is reachable.`,
       });
       continue;
     }

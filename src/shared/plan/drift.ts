@@ -205,6 +205,10 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     case 'engine-dns-undo':
     case 'host-resolver':
       return { cause: 'names', what: msg`${step.before}` };
+    case 'agent-reload':
+      return action.certificate === undefined
+        ? null
+        : { cause: 'security', what: msg`${node}: ${step.before}` };
     case 'services': {
       // An agent that is started or re-created registers its services by itself.
       const reloads = plan.steps.some(

@@ -297,6 +297,8 @@ export interface ReachableFacts {
   readonly dns?: DnsFacts;
   /** Reported by the running agent on this host, if it is ours or the one to adopt. */
   readonly agent?: AgentFacts;
+  /** Certificate that the server presents on its HTTPS port, with the digest of its PEM form; absent if it presents none. */
+  readonly certificate?: { readonly sha256: string; readonly ends: string; readonly expired: boolean };
   /** Why the agent's response cannot be parsed, if `agent` is absent for that reason. */
   readonly agentProblem?: ErrorEnvelope;
   /** The cluster's ACLs; on the host of one server of the primary datacenter, and only while that has a leader. */

@@ -3,6 +3,7 @@ import { agentToken, snapshotToken } from '../desired/index.js';
 import type { PlanBuilder } from './builder.js';
 import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
+import { addFailedChecks } from './cluster/failed-checks.js';
 import { atOnceBy, writesStop } from './cluster/in-turn.js';
 import { addLeaving, addMoves } from './cluster/leaving.js';
 import { leavingIssues } from './cluster/leaving-issues.js';
@@ -213,6 +214,9 @@ const snapshots = phase((builder, draft) => {
 /** Removes containers that an interrupted re-creation left. */
 const leftovers = phase((builder, draft) => addAsideRemovals(builder, worksOf(draft)));
 
+/** Repeats the checks that failed in an earlier run. */
+const failedChecks = phase(addFailedChecks);
+
 /** Reports consequences of the steps: interrupted writes, upgrades, and requested actions that the plan does not perform. */
 const consequences = phase((builder, draft) => {
   const { nodes, facts, rollOut, options } = draft;
@@ -264,6 +268,7 @@ export const APPLY = {
   snapshots,
   leftovers,
   formerRights,
+  failedChecks,
   consequences,
   leaderless,
   returned,

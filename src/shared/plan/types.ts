@@ -76,9 +76,18 @@ export type StepAction =
       /** Set if a running container reads the file at its next restart: a note at `path` records what is in force until then. */
       readonly due?: { readonly container: string; readonly path: string; readonly inForce: InForce };
     }
-  | { readonly kind: 'container-restart'; readonly name: string }
+  | {
+      readonly kind: 'container-restart';
+      readonly name: string;
+      /** Skipped if the agent recovers by itself. */
+      readonly unlessBack?: true;
+    }
   /** Makes the agent reload its configuration and the files that it names. */
-  | { readonly kind: 'agent-reload' }
+  | {
+      readonly kind: 'agent-reload';
+      /** Path of the certificate that the server must present afterwards. */
+      readonly certificate?: string;
+    }
   /** Waits until the catalog has the node's services as in the document. */
   | {
       readonly kind: 'services';

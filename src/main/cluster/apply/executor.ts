@@ -5,6 +5,7 @@ import { msg } from '../../../shared/text/index.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
 import type { Handler, StepContext } from './context.js';
+import { recordFailure } from './failed-checks.js';
 import { untilSparable } from './gate.js';
 import type { StepResult } from './scheduler.js';
 import { bootstrapAcl, giveAgentToken, makeTokens, removeTokens } from './steps/acl.js';
@@ -111,5 +112,5 @@ export async function executeStep(context: StepContext): Promise<StepResult> {
   if (turn === 'begins' && node !== undefined) await untilSparable(context, node);
   await remember(context);
   const handler = HANDLERS[action.kind] as Handler<StepKind>;
-  return await handler(action, context);
+  return await handler(action, context).catch((error: unknown) => recordFailure(context, error));
 }

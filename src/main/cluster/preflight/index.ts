@@ -5,6 +5,7 @@ import { desiredNodes, resolverPath } from '../../../shared/desired/index.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { failedCheckPaths } from '../../../shared/plan/cluster/check-markers.js';
 import type { Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { timerFiles, uploadPath } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
@@ -21,6 +22,7 @@ import { parseStateFile } from '../state-file.js';
 import type { UseCaseContext } from '../types.js';
 import { withAclFacts } from './acl.js';
 import { agentOn } from './agent.js';
+import { certificateOn } from './certificate.js';
 import { ClockWatch } from './clock.js';
 import { dnsFacts } from './dns.js';
 import { dockerFacts, Engine } from './docker.js';
@@ -108,6 +110,7 @@ async function hostFacts(
       ]),
     ),
     uploadPath(topology.workdir),
+    ...failedCheckPaths(topology.workdir),
     ...timerFiles(topology.id, topology.workdir),
   ];
   const peers = topology.hosts.filter((other) => other.name !== host.name);
@@ -194,6 +197,7 @@ async function hostFacts(
       ...(restartDue === undefined ? {} : { restartDue }),
     },
     ...dns,
+    ...(await certificateOn(connection, nodes, answer.containers)),
     ...agent,
   };
 }

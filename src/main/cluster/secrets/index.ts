@@ -12,6 +12,7 @@ import {
   renderSecrets,
   type SecretValues,
 } from '../../../shared/desired/index.js';
+import { FORMER_CA } from '../../../shared/desired/tls.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { PlanSecrets } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
@@ -21,7 +22,14 @@ import type { HostConnection } from '../../host/types.js';
 import type { SecretStore } from '../../store/secrets/types.js';
 import { sealedVault } from '../../store/secrets/vault.js';
 import type { SnapshotKeys } from '../../store/snapshots/index.js';
-import { caOf, certificatesFor, certificatesToMake, expiriesOf } from './certificates.js';
+import {
+  caOf,
+  certificatesFor,
+  certificatesForPlan,
+  certificatesToMake,
+  expiriesOf,
+  replacesCa,
+} from './certificates.js';
 import { Holders } from './holders.js';
 import { GOSSIP_GENERATION, sealName } from './kits.js';
 
@@ -115,16 +123,17 @@ export class ClusterSecrets {
 
   /**
    * Uses the user's own CA instead of creating one.
-   * @throws RaftyardError conflict if the cluster has another CA, because agents trust that one
+   * @throws RaftyardError conflict if the cluster has another CA that is not about to expire, because agents trust that one
    */
   async importCa(ca: KeyPair): Promise<void> {
     const there = caOf(this.#values);
     if (there !== null && there.certificate === ca.certificate) return;
-    if (there !== null)
+    if (there !== null && !replacesCa(there))
       throw new RaftyardError('conflict', msg`this cluster already has a CA, which its agents may trust`, {
         hint: msg`Import a CA before the cluster is applied with TLS for the first time.`,
       });
-    await this.#set({ [CA_CERTIFICATE]: ca.certificate, [CA_KEY]: ca.key });
+    const former = there === null ? {} : { [FORMER_CA]: there.certificate };
+    await this.#set({ ...former, [CA_CERTIFICATE]: ca.certificate, [CA_KEY]: ca.key });
   }
 
   /** Returns the management token to propose to Consul: saved before it is sent, and kept until the final one is saved. */
@@ -239,6 +248,7 @@ export class ClusterSecrets {
     const values = Object.fromEntries(Object.entries(this.#values).filter(([name]) => !gone.has(name)));
     return {
       rotate: this.rotating,
+      certificates: certificatesForPlan(this.#values),
       // In a new cluster no host has any secrets.
       newcomers: Object.keys(this.#values).length === 0 ? [] : this.#holders.newcomers,
       digest: (template) => {

@@ -5,6 +5,7 @@ import { addressOf, quorumOf, sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
 import type { Facts } from '../facts.js';
+import { certificateValidity } from '../security/certificate-dates.js';
 import type { FormerMember } from './former-nodes.js';
 import { isLeaderless, lifeOf } from './life.js';
 import { leaveCommands } from './stepping-down.js';
@@ -64,7 +65,9 @@ function removalIssues(builder: PlanBuilder, { topology, membership, options }: 
       severity: 'note',
       code: 'node-gone',
       message: msg`${namesOf(left)} left the cluster, and may still have its gossip key and a certificate`,
-      hint: msg`Change the gossip key with: raftyard rotate. Certificates are valid until they expire.`,
+      hint: tls
+        ? msg`Change the gossip key with: raftyard rotate. Certificates cannot be revoked: ${left.map(({ name }) => certificateValidity(topology, name, options.secrets))}.`
+        : msg`Change the gossip key with: raftyard rotate.`,
     });
 }
 

@@ -7,6 +7,7 @@ import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, rulesIn } from '../../text/index.js';
 import type { Role } from '../../topology/types.js';
 import type { Lane, PlanBuilder } from '../builder.js';
+import { failedCheckPaths } from '../cluster/check-markers.js';
 import { addRemoval } from '../cluster/steps.js';
 import { restartIssue } from '../dns/issues.js';
 import { addDnsRules, addEngineUndo, addResolverUndo } from '../dns/steps.js';
@@ -235,6 +236,8 @@ function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane): void
   // Left by an upload that was interrupted and not resumed.
   const upload = uploadPath(node.workdir);
   if (facts.workdir.files.some((file) => file.path === upload)) remove(upload, false);
+  for (const path of failedCheckPaths(node.workdir))
+    if (facts.workdir.files.some((file) => file.path === path)) remove(path, false);
   const proven = provenPath(node.workdir);
   if (facts.workdir.proven !== undefined) remove(proven, false);
   if (facts.workdir.restartDue !== undefined) remove(restartDuePath(node.workdir), false);
