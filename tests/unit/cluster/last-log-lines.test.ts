@@ -117,3 +117,12 @@ it('does not search the endless line of a lying host for long', async () => {
   expect(await whyExited(container, 'node1')).toEqual({ words: expect.stringMatching(/^.{600}$/) });
   expect(performance.now() - began).toBeLessThan(2000);
 });
+
+it('quotes the last words of an agent without the length byte of Docker’s frame, and without the full stop', async () => {
+  const line = Buffer.from('==> auto_encrypt.tls can only be used on a client.\n');
+  const frame = Buffer.concat([Buffer.from([2, 0, 0, 0, 0, 0, 0, line.length]), line]);
+  const container = { logs: async () => frame } as unknown as Docker.Container;
+  expect((await whyExited(container, 'node1')).words).toBe(
+    '==> auto_encrypt.tls can only be used on a client',
+  );
+});

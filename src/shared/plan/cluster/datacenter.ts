@@ -5,6 +5,7 @@ import type { Facts, ReachableFacts } from '../facts.js';
 import { unreachableHost } from '../host/issues.js';
 import { type NodeOptions, planNode } from '../host/node.js';
 import type { NodeWork } from '../host/work.js';
+import { addClientRestarts } from '../security/certificates.js';
 import { followsServers } from './autopilot.js';
 import { type AtOnce, addReplacements } from './in-turn.js';
 import { type Life, lifeOf } from './life.js';
@@ -56,7 +57,16 @@ export function prepareDatacenter(
   const away = nodes
     .filter(({ role, host }) => role === 'server' && facts[host]?.reachable !== true)
     .map((node) => ({ node }));
-  return { name, life, works, away };
+  const outage = works.some(({ certificates }) => certificates?.repaired !== undefined);
+  return { name, life, works: outage ? works.map(withRestart) : works, away };
+}
+
+/** Marks a running client that has lost its servers, whose certificates are being repaired. */
+function withRestart(work: NodeWork): NodeWork {
+  const { node, need, facts, certificates } = work;
+  const lost =
+    node.role === 'client' && (need === 'none' || need === 'later') && (facts.agent?.leader ?? '') === '';
+  return lost && certificates === undefined ? { ...work, certificates: { restart: 'unless-back' } } : work;
 }
 
 const isServer = ({ node }: NodeWork): boolean => node.role === 'server';
@@ -91,12 +101,13 @@ export function addServers(
   const clients = together ? works.filter(isClient) : [];
   const begun = [...servers, ...clients];
   const started = addStarts(builder, begun);
-  const own = servers.flatMap((work) => started.get(work) ?? []);
+  const own = servers.flatMap((work) => [started.get(work) ?? [], work.certificates?.repaired ?? []].flat());
   const replaced = addReplacements(builder, servers, life, atOnce, life === 'led' ? [...own, ...turn] : []);
   const others = addReplacements(builder, clients, life, atOnce, []);
   const ids = [...started.values(), ...replaced, ...others];
   if (started.size > 0) addJoin(builder, begun, life === 'new' ? ids : [...started.values()]);
   const quorum = addQuorum(builder, [...servers, ...away], [...own, ...replaced]);
+  addClientRestarts(builder, works, [quorum]);
   const waited = clients.filter((work) => started.has(work) || work.need === 'replace');
   addMembers(builder, works, waited, [quorum, ...ids]);
   if (ids.length > 0) addNetworkChecks(builder, begun, ids);

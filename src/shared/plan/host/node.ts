@@ -14,7 +14,8 @@ import { dnsBlockers, dnsNotes, restartIssue } from '../dns/issues.js';
 import { dnsChanges, dnsNeed } from '../dns/need.js';
 import { addDnsRules } from '../dns/steps.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
-import { addReload, addSecretFiles, type PlanSecrets, secretNeeds } from '../security/secrets.js';
+import { addReload, certificateNeed } from '../security/certificates.js';
+import { addSecretFiles, type PlanSecrets, secretNeeds } from '../security/secrets.js';
 import { inForceBefore, type RollOut, reachedOf } from '../security/stages.js';
 import type { SnapshotAccess } from '../snapshot-source.js';
 import type { PlanIssue } from '../types.js';
@@ -251,7 +252,10 @@ export function planNode(
   for (const issue of leftOpen(input, firewall)) builder.issue(issue);
   const runs = existing?.running === true;
   const agent = !runs ? 'stopped' : need === 'replace' ? 'recreated' : 'stays';
-  const secrets = secretNeeds(input, rollOut, options.secrets, agent);
+  const needed = secretNeeds(input, rollOut, options.secrets, agent);
+  const tls = certificateNeed(node, facts, existing, needed, options.secrets);
+  const urgent = tls.unusable ? tls.files : [];
+  const secrets = needed.filter((file) => !urgent.includes(file));
   // Files that a container reads at start stay unchanged while that container stays.
   const services = held === undefined ? servicesNeed(input, options.secrets) : NO_SERVICES;
   serviceIssues(node, facts, existing, adopted, builder);
@@ -274,6 +278,7 @@ export function planNode(
     firewall.disable ||
     firewall.enable ||
     hasFiles({ ...files, services }) ||
+    tls.outdated ||
     newlyAdopted ||
     (options.minQuorum === true && newlyFollows(input)) ||
     timer.kind !== 'none' ||
@@ -283,13 +288,17 @@ export function planNode(
   if (newlyAdopted && existing !== undefined) addAdoption(lane, existing);
   addFirewall(lane, input, firewall);
   if (dns !== undefined) addDnsRules(lane, facts, dns.rules);
+  addSecretFiles(lane, urgent);
   if (turn === undefined) {
     addFiles(lane, input);
     addSecretFiles(lane, secrets, waits ? inForceBefore(rollOut, node.node, 1) : undefined);
     addServiceFiles(lane, servicesNow);
   }
   const goesOn = turn === undefined && (need === 'none' || need === 'later') && rollOut.change !== 'roll-out';
-  if (goesOn && secrets.some(({ path }) => path !== node.secret?.path)) addReload(lane);
+  // Without a leader, a client accepts no token for a reload, or has not even finished starting.
+  const restarts = goesOn && tls.outdated && node.role === 'client' && (facts.agent?.leader ?? '') === '';
+  const reloads = tls.unusable ? runs : goesOn && tls.outdated && !restarts;
+  const repaired = reloads ? [addReload(lane, facts)] : [];
   if (creating) {
     addImage(lane, input);
     addVolume(lane, input);
@@ -304,6 +313,8 @@ export function planNode(
     why,
     ...(held === undefined ? {} : { held }),
     services,
+    ...(tls.unusable ? { certificates: { repaired } } : {}),
+    ...(restarts ? { certificates: { restart: 'always' } } : {}),
     ...(turn === undefined ? {} : { turn }),
     ...(timer.kind === 'none' ? {} : { timer }),
     ...endingOf(input, firewall),

@@ -43,6 +43,13 @@ export interface NodeWork {
   /** Steps that must succeed before its new container starts. */
   readonly after?: readonly string[];
   readonly services: ServicesNeed;
+  /** Absent unless its datacenter recovers from expired or damaged certificates, or its own are damaged. */
+  readonly certificates?: {
+    /** A server's steps that repair them; they must succeed before quorum is checked or an agent is stopped. */
+    readonly repaired?: readonly string[];
+    /** Whether a client is restarted once the servers have a leader. */
+    readonly restart?: 'always' | 'unless-back';
+  };
   /** Files to write when its container is re-created, or restarted for the first time; absent if none wait for that. */
   readonly turn?: TurnFiles;
   /** Firewall rules of ours to close at the end, and the state recorded then; absent if nothing is removed. */

@@ -322,17 +322,3 @@ export function addSecretFiles(
   if (secret === undefined) return;
   for (const need of needs) addSecretFile(lane, secret, need, need.path === secret.path ? { inForce } : {});
 }
-
-/** Adds a reload of an agent that keeps running: it reads its certificates again without a restart. */
-export function addReload(lane: Lane): void {
-  const { container } = lane.node;
-  lane.add(
-    { kind: 'agent-reload' },
-    {
-      title: msg`Reload the certificates of ${lane.node.node}`,
-      before: msg`the previous certificate is used`,
-      after: msg`new connections use the new certificate; nothing is restarted`,
-      commands: [commandLine(['docker', 'exec', container.name, 'consul', 'reload'])],
-    },
-  );
-}

@@ -50,4 +50,10 @@ export const certificates: Sentences = [
   ['the check of the federation', '数据中心互联检查'],
   ['Repeat {0}, and record that it passed', '重新执行{0}，并记录其已通过'],
   ['{0} failed in an earlier run', '{0}在之前的运行中未通过'],
+  ['its certificate expired at {0}', '其证书已于 {0} 过期'],
+  ['Restart {0} unless it reconnects by itself', '重启 {0}（若其未自行重新连接）'],
+  ['Restart {0} with its new certificates', '使用新证书重启 {0}'],
+  ['it cannot connect to the servers', '无法连接 server'],
+  ['connected, with a valid certificate', '已连接，证书有效'],
+  ['{0} has not loaded its new certificate: {1}', '{0} 尚未加载新证书：{1}'],
 ];

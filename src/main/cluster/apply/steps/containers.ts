@@ -5,12 +5,15 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import { dockerError, dockerStatus } from '../../../host/docker/errors.js';
 import { whyExited } from '../../sessions/last-log-lines.js';
-import type { Action, StepContext } from '../context.js';
-import { proveBack, restartInTurn } from '../gate.js';
+import { type Action, pollInStep, type StepContext } from '../context.js';
+import { isBack, proveBack, restartInTurn } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
 
 /** Seconds that Docker waits for an agent to stop before it kills it. */
 export const STOP_SECONDS = 20;
+
+/** How long a client has to reconnect by itself before it is restarted. */
+const RECONNECT = { everyMs: 500, withinMs: 5000 };
 
 /** Ignores Docker's error for a container that is already started or stopped, and rethrows others. */
 export function unlessAlready(error: unknown): void {
@@ -171,6 +174,11 @@ export async function restartContainer(
 ): Promise<StepResult> {
   try {
     const node = context.step.node ?? '';
+    if (
+      action.unlessBack === true &&
+      (await pollInStep(context, RECONNECT, () => isBack(context, node), Boolean))
+    )
+      return 'skipped';
     const container = (await context.connection.docker()).getContainer(action.name);
     await restartInTurn(
       context,

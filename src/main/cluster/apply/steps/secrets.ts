@@ -10,6 +10,7 @@ import type { ClusterSecrets } from '../../secrets/index.js';
 import { provenAgent } from '../../sessions/proven-agent.js';
 import { type Action, agentWith, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
+import { reloadCertificate } from './certificates.js';
 import { must } from './files.js';
 
 const EVERYWHERE_MS = 30_000;
@@ -162,10 +163,11 @@ export async function changeKeyring(action: Action<'keyring'>, context: StepCont
 
 /** Reloads the agent's configuration, including certificates. https://developer.hashicorp.com/consul/commands/reload */
 export async function reloadAgent(
-  _action: Action<'agent-reload'>,
+  { certificate }: Action<'agent-reload'>,
   context: StepContext,
 ): Promise<StepResult> {
-  await agentWith(context, agentToken(context.step.node ?? '')).reload();
+  const reload = (): Promise<void> => agentWith(context, agentToken(context.step.node ?? '')).reload();
+  await (certificate === undefined ? reload() : reloadCertificate(context, certificate, reload));
   return 'done';
 }
 
