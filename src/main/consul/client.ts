@@ -1,11 +1,13 @@
 /** Client for Consul's HTTP API on a host's loopback, over the SSH connection. */
 
+import { Readable } from 'node:stream';
 import type { z } from 'zod';
 import { API_PORT } from '../../shared/consul/index.js';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import type { Host } from '../../shared/topology/types.js';
 import { parseEndpoint } from '../../shared/values/index.js';
+import { readBody } from '../host/ssh/agent.js';
 import type { HostConnection, HttpRequest, HttpResponse, Listener } from '../host/types.js';
 import { type AclApi, aclMethods } from './acl.js';
 import { recipientOf, TOKEN_HEADER, type TokenSource, verified } from './authorised.js';
@@ -204,6 +206,13 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
   const stream: Streaming = async (method, path, { timeoutMs, body }) =>
     await connection.httpStream(await requestOf(method, path, timeoutMs, verified(connection, proven)), body);
 
+  /** Sends a binary body; needs TCP forwarding. Consul checks a value's size only by its declared length. */
+  async function putBytes(path: string, bytes: Buffer): Promise<HttpResponse> {
+    const request = await requestOf('PUT', path, options.timeoutMs);
+    const headers = { ...request.headers, 'content-length': String(bytes.length) };
+    return await readBody(await connection.httpStream({ ...request, headers }, Readable.from([bytes])), host);
+  }
+
   /** Sends every request of this client that is not streamed. */
   async function send(
     method: HttpRequest['method'],
@@ -338,7 +347,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
       indexed(checksAnswer, `/v1/health/state/${state}?${placeQuery(from)}`, wait),
     coordinates: (wait) => orNull(indexed(coordinatesAnswer, '/v1/coordinate/nodes?stale', wait)),
     wanCoordinates: () => orNull(get(wanCoordinatesAnswer, '/v1/coordinate/datacenters?stale')),
-    ...kvMethods({ send, get, put, read, refuse }),
+    ...kvMethods({ send, get, put, read, refuse }, putBytes),
     ...aclMethods({ send, get, put, read, refuse }),
     ...autopilotMethods({ send, get, put, read, refuse }, host),
     ...keyringMethods({ send, get, put, read, refuse }, host),

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { KeyChange, KeyContent, KeySession, StoredKey } from '../../shared/live/index.js';
 import { TRANSACTION_OPERATIONS } from '../../shared/live/keys.js';
+import type { HttpResponse } from '../host/types.js';
 import type { Asking } from './acl.js';
 import { datacenterQuery, type OtherDatacenter, placeQuery } from './other-datacenter.js';
 import { integers, keysAnswer, parseJson } from './schemas.js';
@@ -49,8 +50,14 @@ const keyPath = (key: string): string => `/v1/kv/${key.split('/').map(encodeURIC
 /** Flags have 64 bits, beyond the 53 of a JavaScript number. Within a string this does not match: its quotes are escaped. */
 const withBareFlags = (json: string): string => json.replace(/([{,]\s*"flags": ?)"(\d+)"/gi, '$1$2');
 
+/** Consul's default limit for the request of a transaction, in which values are base64; a plain PUT takes as many raw bytes. */
+const TRANSACTION_BYTES = 512 * 1024;
+
 /** Returns the client's methods for keys. */
-export function kvMethods({ send, get, read, refuse }: Asking): KvApi {
+export function kvMethods(
+  { send, get, read, refuse }: Asking,
+  putBytes: (path: string, bytes: Buffer) => Promise<HttpResponse>,
+): KvApi {
   /** Only 404 means that there is none: denied access is an error. */
   async function listed<T>(schema: z.ZodType<T[]>, path: string): Promise<T[]> {
     const response = await send('GET', path);
@@ -112,7 +119,19 @@ export function kvMethods({ send, get, read, refuse }: Asking): KvApi {
           Flags: after?.flags,
         },
       }));
-      const response = await send('PUT', path, withBareFlags(JSON.stringify(operations)), { secret: true });
+      const body = withBareFlags(JSON.stringify(operations));
+      const [only, another] = changes;
+      if (only?.after != null && another === undefined && Buffer.byteLength(body) > TRANSACTION_BYTES) {
+        const query = new URLSearchParams({
+          cas: String(only.before?.modifyIndex ?? 0),
+          flags: only.after.flags,
+          ...(from === undefined ? {} : { dc: from.datacenter }),
+        });
+        const single = `${keyPath(only.key)}?${query}`;
+        const answer = await putBytes(single, Buffer.from(only.after.base64, 'base64'));
+        return answer.status === 200 ? read(z.boolean(), single, answer) : refuse(single, answer);
+      }
+      const response = await send('PUT', path, body, { secret: true });
       // Denied access is a conflict, too.
       if (response.status === 409 && response.body.includes('index is stale')) return false;
       return response.status === 200 || refuse(path, response);
