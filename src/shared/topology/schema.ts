@@ -9,12 +9,16 @@ import * as rule from './fields.js';
 import { writtenAt } from './lenient.js';
 import { registryMirror, registryUser } from './pull.js';
 import type { Path, Report } from './report.js';
+import { nodeMetaOption } from './service-fields.js';
 import { check, service } from './services-shape.js';
 import { didYouMean, show, tooMany } from './text.js';
 import { text } from './text-shape.js';
 import { DOCUMENT_VERSION } from './types.js';
 
-const agentOptions = z.array(text(rule.agentOption, 1024)).max(64).optional();
+const agentOptions = z
+  .array(text((option) => rule.agentOption(option) ?? nodeMetaOption(option), 1024))
+  .max(64)
+  .optional();
 
 const ssh = z.strictObject({
   client: z.enum(['builtin', 'openssh']).optional(),

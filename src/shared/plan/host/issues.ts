@@ -298,7 +298,9 @@ export function upgradeBlocker(
     hint:
       to.family === 'plain' && facts.image?.present !== true
         ? TAG_MAY_MISLEAD
-        : msg`Upgrade through the versions in between with raftyard upgrade, or create a new cluster and move the data (export and import).`,
+        : reaches(next, version ?? '') === false
+          ? msg`Keep the current image. To return to an older Consul, create a new cluster with it and restore a snapshot from before the upgrade.`
+          : msg`Upgrade through the versions in between with raftyard upgrade, or create a new cluster and move the data (export and import).`,
   };
 }
 

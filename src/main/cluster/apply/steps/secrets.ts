@@ -12,6 +12,7 @@ import { type Action, agentWith, pollInStep, type StepContext } from '../context
 import type { StepResult } from '../scheduler.js';
 import { reloadCertificate } from './certificates.js';
 import { must } from './files.js';
+import { reloadOrRestore } from './services-file.js';
 
 const EVERYWHERE_MS = 30_000;
 const PAUSE_MS = 250;
@@ -167,7 +168,9 @@ export async function reloadAgent(
   context: StepContext,
 ): Promise<StepResult> {
   const reload = (): Promise<void> => agentWith(context, agentToken(context.step.node ?? '')).reload();
-  await (certificate === undefined ? reload() : reloadCertificate(context, certificate, reload));
+  await (certificate === undefined
+    ? reloadOrRestore(context, reload)
+    : reloadCertificate(context, certificate, reload));
   return 'done';
 }
 
