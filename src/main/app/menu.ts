@@ -8,6 +8,8 @@ interface MenuState {
   readonly canUndo: boolean;
   readonly canRedo: boolean;
   readonly selection: boolean;
+  /** Label of the action that runs the displayed plan; absent if no plan can be run now. */
+  readonly apply?: string | undefined;
 }
 
 interface MenuDeps {
@@ -148,7 +150,7 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
       submenu: [
         item('check-hosts', texts.checkHosts, 'CmdOrCtrl+Shift+K'),
         item('plan', texts.makePlan, 'CmdOrCtrl+Shift+P'),
-        item('apply', texts.apply, 'CmdOrCtrl+Return'),
+        item('apply', state.apply ?? texts.apply, 'CmdOrCtrl+Return', state.apply !== undefined),
         separator,
         item('export', texts.export, 'CmdOrCtrl+E'),
         separator,

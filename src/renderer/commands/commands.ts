@@ -1,11 +1,12 @@
 /** Command registry shared by the menu, the shortcuts and the buttons. */
 import type { MenuCommand } from '../../shared/ipc/index.js';
+import { i18next } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { isDirty, useDocument } from '../stores/document.js';
-import { useRun } from '../stores/run.js';
+import { canRunHere, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { closeDocument, openFile, saveFile, showRequested } from './files.js';
-import { runDisplayedPlan } from './plan-action.js';
+import { actionLabel, runDisplayedPlan } from './plan-action.js';
 
 type Handler = () => void;
 /** Commands of components that are mounted now, e.g. zoom of the canvas. */
@@ -86,11 +87,13 @@ function keepMenuCurrent(): void {
   let sent = '';
   const update = (): void => {
     const { key, past, future } = useDocument.getState();
+    const { view } = useRun.getState();
     const state = {
       document: key !== null,
       canUndo: past.length > 0,
       canRedo: future.length > 0,
       selection: ui().selection.length > 0,
+      ...(view !== null && canRunHere() ? { apply: actionLabel(view, i18next.getFixedT(null, 'plan')) } : {}),
     };
     if (JSON.stringify(state) === sent) return;
     sent = JSON.stringify(state);
@@ -98,4 +101,6 @@ function keepMenuCurrent(): void {
   };
   useDocument.subscribe(update);
   useUi.subscribe(update);
+  useRun.subscribe(update);
+  i18next.on('languageChanged', update);
 }

@@ -97,6 +97,8 @@ export const channels = {
       canUndo: z.boolean(),
       canRedo: z.boolean(),
       selection: z.boolean(),
+      /** Label of the action that runs the displayed plan; absent if no plan can be run now. */
+      apply: z.string().max(300).optional(),
     }),
   ),
   /** The answer to the `app:close-requested` event. */

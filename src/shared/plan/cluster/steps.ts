@@ -164,8 +164,8 @@ export function addQuorum(
       before: msg`checked with Consul`,
       after:
         names.length === 1
-          ? msg`${1} server agrees on one leader, all voters and alive`
-          : msg`${names.length} servers agree on one leader, all voters and alive`,
+          ? msg`the server is the leader`
+          : msg`all ${names.length} servers are voters and agree on the leader`,
       risk: 'none',
       commands: ['consul operator raft list-peers', 'consul members'],
       needs,

@@ -176,7 +176,7 @@ export function secretIssues(
         severity: 'confirm',
         code: NEW_HOLDER,
         host,
-        message: msg`this host (${address}, host key ${hostKey}) receives the keys of this cluster for the first time`,
+        message: msg`${host} (${address}, host key ${hostKey}) receives the keys of this cluster for the first time`,
         hint: msg`Confirm only if the host is yours: with these keys it can join the cluster and read its data.`,
       });
   if (rollOut.change === 'none') return;
