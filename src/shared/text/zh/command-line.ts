@@ -112,7 +112,6 @@ export const commandLine: Sentences = [
   ['Remove all of this from the hosts?', '从主机上删除以上所有内容吗？'],
   ['There is nothing of this cluster on its hosts.', '主机上没有此集群的任何内容。'],
   ['Change the gossip key?', '更换 gossip 密钥吗？'],
-  ['Create a new management token?', '生成新的管理令牌吗？'],
   ['Set autopilot’s MinQuorum to the number of servers?', '把 autopilot 的 MinQuorum 设为 server 的数量吗？'],
   [
     'The run of {0} was interrupted after {1}; its changes are kept.',

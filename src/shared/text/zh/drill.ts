@@ -24,14 +24,6 @@ export const drill: Sentences = [
     'Give the drill the Consul of the cluster: --consul FILE, or --consul-image REFERENCE.',
     '请为演练提供该集群所用的 Consul：--consul FILE 或 --consul-image REFERENCE。',
   ],
-  [
-    'the snapshot is restored, but its management token is not the one that this computer has: Consul cannot be asked what came back',
-    '快照已恢复，但它的管理令牌不是本机所拥有的那个：无法向 Consul 查询恢复了什么',
-  ],
-  [
-    'After a restore into the cluster, Raftyard creates new tokens.',
-    '恢复到集群后，Raftyard 会创建新的令牌。',
-  ],
   // Report
   [
     'Restored with Consul {0} on practice hosts (servers: {1}).',

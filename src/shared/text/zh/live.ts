@@ -5,10 +5,6 @@ export const live: Sentences = [
   ['warning:', '警告:'],
   ['autopilot calls {0} unhealthy: {1}', 'autopilot 认为 {0} 不健康：{1}'],
   [
-    'no server of {0} reports its health checks, so their state is unknown',
-    '{0} 的所有 server 都没有返回健康检查，因此其状态未知',
-  ],
-  [
     'Try again. If it stays so, read the logs of the servers.',
     '请重试。如果仍然如此，请查看各 server 的日志。',
   ],

@@ -7,7 +7,6 @@ export const planSecurity: Sentences = [
   ['Create the management token', '生成管理令牌'],
   ['Create {0} policies and {1} tokens', '生成 {0} 个策略和 {1} 个令牌'],
   ['Set the agent token of {0}', '设置 {0} 的 agent 令牌'],
-  ['the management token is lost', '管理令牌已丢失'],
   ['ACLs without a management token', 'ACL 已启用，但还没有管理令牌'],
   ['the management token is stored in your secret store only', '管理令牌只保存在你的密钥存储中'],
   [
@@ -24,7 +23,6 @@ export const planSecurity: Sentences = [
     '匿名请求只能读取节点和服务，这是 DNS 所需要的。',
   ],
   ['contains the agent’s token for its next start', '保存 agent 的令牌，供下次启动使用'],
-  ['the agent has no permissions', 'agent 没有任何权限'],
   ['it registers itself in the catalog; nothing is restarted', '它在目录中注册自己；无需重启'],
   // asked
   [
@@ -169,10 +167,6 @@ export const planSecurity: Sentences = [
     '请不带 --yes 应用并确认；如果这些主机是您的，也可使用 --allow-secret-references。',
   ],
   [
-    'this host ({0}, host key {1}) receives the keys of this cluster for the first time',
-    '该主机（{0}，主机密钥 {1}）将首次获得该集群的密钥',
-  ],
-  [
     'Confirm only if the host is yours: with these keys it can join the cluster and read its data.',
     '仅当该主机属于您时才确认：有了这些密钥，它就能加入集群并读取其数据。',
   ],
@@ -187,10 +181,6 @@ export const planSecurity: Sentences = [
   [
     '{0} left the cluster, and may still have its gossip key and a certificate',
     '{0} 已离开集群，但可能仍持有集群的 gossip 密钥和证书',
-  ],
-  [
-    'Change the gossip key with: raftyard rotate. Certificates are valid until they expire.',
-    '请用 raftyard rotate 更换 gossip 密钥。证书在到期前一直有效。',
   ],
   [
     'this host has another gossip key than this computer: the secret store here, or the recovery kit from which it was restored, is outdated',

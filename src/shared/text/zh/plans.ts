@@ -122,14 +122,6 @@ export const plans: Sentences = [
   ['destroy removes it', '销毁时会删除'],
   ['absent', '不存在'],
   ['checked with Consul', '由 Consul 确认'],
-  [
-    '{0} server agrees on one leader, all voters and alive',
-    '{0} 个 server 认可同一个 leader，全部是投票者且存活',
-  ],
-  [
-    '{0} servers agree on one leader, all voters and alive',
-    '{0} 个 server 认可同一个 leader，全部是投票者且存活',
-  ],
   ['alive in the LAN gossip pool: {0}', '在 LAN gossip 池中存活：{0}'],
   ['agents not joined', 'agent 尚未联接'],
   ['one LAN gossip pool: {0}', '同一个 LAN gossip 池：{0}'],

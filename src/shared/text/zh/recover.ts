@@ -73,10 +73,6 @@ export const recover: Sentences = [
     '{0} continues with {1}, without {2}. What only those had is lost. If they start again with their old data, they can elect a leader of their own: never start them before they are wiped',
     '{0} 将由 {1} 继续运行，不再包括 {2}。只存在于后者的数据会丢失。如果它们带着旧数据再次启动，可能自行选出 leader：清除数据之前切勿启动它们',
   ],
-  [
-    'raftyard snapshot save --stale saves its state on this computer first.',
-    'raftyard snapshot save --stale 可先把其状态保存到本机。',
-  ],
   ['{0} has the longest Raft log (last index {1})', '{0} 的 Raft 日志最长（最后索引 {1}）'],
   [
     'The node IDs of {0} are unknown: Raftyard cannot warn if they return with their old data',
@@ -105,10 +101,6 @@ export const recover: Sentences = [
   [
     '{0} was given up for good by the recovery of {1}, and is back with its old data: together with others like it, it can elect a second leader',
     '{0} 在 {1} 的恢复中被视为永久丢失，现在带着旧数据回来了：它与其他同类 server 一起可能选出第二个 leader',
-  ],
-  [
-    'raftyard recover deletes its old data. Then apply again: it joins like a new server.',
-    'raftyard recover 会删除其旧数据。然后再次应用：它会像新 server 一样加入。',
   ],
   ['Its anonymous volumes are deleted with it.', '其匿名卷会一并删除。'],
   ['Its container and its data are deleted.', '其容器和数据会被删除。'],

@@ -113,8 +113,6 @@ export const snapshots: Sentences = [
   ['Restoring', '正在恢复'],
   ['Asking Consul what came back', '正在向 Consul 查询恢复了什么'],
   ['{0} …', '{0} …'],
-  ['the snapshot is restored, but there is no leader yet', '快照已恢复，但还没有 leader'],
-  ['Check with: raftyard status.', '请用 raftyard status 查看。'],
   ['Snapshot with index {0}.', '索引为 {0} 的快照。'],
   [
     'Snapshot of {0}, {1}, taken {2} ({3}), index {4}, Consul {5}.',
@@ -149,10 +147,6 @@ export const snapshots: Sentences = [
   ['Restored. The state before is in {0}', '已恢复。之前的状态保存在 {0}'],
   ['Consul has {0} keys; the snapshot has {1}.', 'Consul 中有 {0} 个键；快照中有 {1} 个。'],
   ['Services: {0}', '服务：{0}'],
-  [
-    'The tokens of the snapshot are valid now, and this computer does not have them: creating new ones.',
-    '现在有效的是快照中的令牌，而本机没有它们：正在创建新的令牌。',
-  ],
   // Daily snapshots
   ['{0} has no systemd: it saves no daily snapshots', '{0} 没有 systemd：不会每天保存快照'],
   [
@@ -212,10 +206,6 @@ export const snapshots: Sentences = [
     '访问存储桶需要环境变量 AWS_ACCESS_KEY_ID 和 AWS_SECRET_ACCESS_KEY',
   ],
   ['{0} is not a snapshot that Raftyard saved of {1}', '{0} 不是 Raftyard 为 {1} 保存的快照'],
-  [
-    'the address of a bucket is https://SERVER/BUCKET, optionally with a folder',
-    '存储桶的地址形如 https://服务器/存储桶，后面可以带文件夹',
-  ],
   ['the answer is not a complete list of a bucket', '响应不是完整的存储桶列表'],
   [
     'Check the name, the region, and that the access key may list, read and write there.',

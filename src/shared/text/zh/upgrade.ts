@@ -9,7 +9,6 @@ export const upgrade: Sentences = [
   ['The last upgrade, from Consul {0} to {1}, took {2}.', '上次升级（从 Consul {0} 到 {1}）用时 {2}。'],
   ['version to reach, as in 1.18.2', '目标版本，例如 1.18.2'],
   ['only show the way', '只显示升级路径'],
-  ['save no snapshot before servers get a newer Consul', 'server 换用更新的 Consul 之前不保存快照'],
   [
     'ACL tokens from before Consul 1.4 (legacy tokens) no longer work: replace them first',
     'Consul 1.4 之前的 ACL 令牌（legacy token）不再有效：请先更换',
