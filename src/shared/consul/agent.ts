@@ -168,3 +168,15 @@ export function bootstrapOnlyDifference(a: readonly string[], b: readonly string
     options.filter(({ name }) => !BOOTSTRAPPING.has(name));
   return same(rest(left), rest(right));
 }
+
+/** Returns a server's command without the flags that let it bootstrap, and with further addresses to join. */
+export function joiningCommand(command: readonly string[], addresses: readonly string[]): string[] {
+  const kept = command.filter(
+    (argument, index) =>
+      argument !== '-bootstrap' &&
+      argument !== '-bootstrap-expect' &&
+      command[index - 1] !== '-bootstrap-expect',
+  );
+  const more = addresses.map((address) => joinAddress(address)).filter((address) => !kept.includes(address));
+  return [...kept, ...more.flatMap((address) => ['-retry-join', address])];
+}

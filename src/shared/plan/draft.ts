@@ -7,6 +7,7 @@ import { NOTHING, PlanBuilder, type Written } from './builder.js';
 import type { Datacenter } from './cluster/datacenter.js';
 import { type Membership, membershipOf } from './cluster/former-nodes.js';
 import { withoutReturnedAgents } from './cluster/gone.js';
+import { withJoiningServers } from './cluster/migration.js';
 import type { Ordered } from './cluster/order.js';
 import type { Facts } from './facts.js';
 import { foundOf } from './found.js';
@@ -45,9 +46,10 @@ export type Phase = (draft: Draft) => Draft;
 export function draftOf(topology: Topology, observed: Facts, options: PlanOptions = {}): Draft {
   const placed = new Set(allNodes(topology).map(({ host }) => host.name));
   const facts = withoutReturnedAgents(topology.id, observed, placed);
-  const nodes = desiredNodes(topology, foundOf(topology, facts)).map((node) =>
+  const wanted = desiredNodes(topology, foundOf(topology, facts)).map((node) =>
     withScriptThere(node, facts[node.host]),
   );
+  const nodes = withJoiningServers(wanted, facts);
   const rollOut = rollOutOf(nodes, facts, options.secrets?.rotate === true);
   return {
     topology,
@@ -71,7 +73,10 @@ export const worksOf = ({ datacenters }: Draft): readonly NodeWork[] =>
 /** Creates a phase from a function that adds steps and issues and returns data for later phases. */
 export const findingPhase =
   (
-    add: (builder: PlanBuilder, draft: Draft) => Partial<Pick<Draft, 'datacenters' | 'saved' | 'ordered'>>,
+    add: (
+      builder: PlanBuilder,
+      draft: Draft,
+    ) => Partial<Pick<Draft, 'datacenters' | 'membership' | 'saved' | 'ordered'>>,
   ): Phase =>
   (draft) => {
     const builder = new PlanBuilder(draft);

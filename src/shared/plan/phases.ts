@@ -4,10 +4,12 @@ import type { PlanBuilder } from './builder.js';
 import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
 import { addFailedChecks } from './cluster/failed-checks.js';
+import { addFormerFirewalls } from './cluster/former-firewalls.js';
 import { atOnceBy, writesStop } from './cluster/in-turn.js';
 import { addLeaving, addMoves } from './cluster/leaving.js';
 import { leavingIssues } from './cluster/leaving-issues.js';
 import { isLeaderless, sayLeaderless } from './cluster/life.js';
+import { dataIssues } from './cluster/migration.js';
 import { addNodeRegistration } from './cluster/node-ids.js';
 import { addAsideRemovals } from './cluster/old-containers.js';
 import { noteOldHosts } from './cluster/old-hosts.js';
@@ -53,6 +55,14 @@ const secrets = phase((builder, { topology, nodes, facts, rollOut, options }) =>
 
 /** Reports what becomes of nodes that the document no longer has, or has on another host. */
 const formerNodes = phase((builder, draft) => leavingIssues(builder, draft));
+
+/** Blocks changes that would lose the data of a datacenter. */
+const data = phase(dataIssues);
+
+/** Lets new nodes reach the agents that they replace. */
+const formerFirewalls = findingPhase((builder, draft) => ({
+  membership: addFormerFirewalls(builder, draft),
+}));
 
 /** Lets agents register again whose names the catalog has with other node IDs. */
 const nodeIds = phase(addNodeRegistration);
@@ -101,11 +111,14 @@ const saves = findingPhase((builder, draft) => {
   return { saved: addSnapshots(builder, led, hasAcls(draft)) };
 });
 
-/** Frees the names of nodes that move to another host. */
+/** Frees the names of nodes that move to another host, and the hosts of nodes that are renamed. */
 const moves = findingPhase((builder, draft) => {
   const { datacenters, membership, facts, saved } = draft;
   if (stoppedIn(draft).length > 0) return {};
-  const works = addMoves(builder, membership, worksOf(draft), facts, saved);
+  const works = addMoves(builder, membership, worksOf(draft), facts, {
+    needs: saved,
+    keepData: draft.options.keepData === true,
+  });
   return {
     datacenters: datacenters.map((datacenter) => ({
       ...datacenter,
@@ -253,8 +266,10 @@ export const APPLY = {
   images,
   secrets,
   formerNodes,
+  data,
   tokens: writeTokens,
   nodeIds,
+  formerFirewalls,
   hosts,
   saves,
   moves,

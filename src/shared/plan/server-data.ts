@@ -1,5 +1,5 @@
 /** The servers found on the hosts, and the steps that delete their data. */
-import { imageFamily, parseAgentCommand } from '../consul/index.js';
+import { DEFAULT_DATACENTER, imageFamily, parseAgentCommand } from '../consul/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../desired/labels.js';
 import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
@@ -41,6 +41,10 @@ export const runsServer = ({ command }: ContainerFacts): boolean =>
 
 const datacenterIn = ({ command }: ContainerFacts): string | undefined =>
   parseAgentCommand(command).findLast(({ name }) => name === 'datacenter' || name === 'dc')?.value;
+
+/** Returns the datacenter of a container that Raftyard created. */
+export const datacenterOfContainer = (container: ContainerFacts): string =>
+  datacenterIn(container) ?? DEFAULT_DATACENTER;
 
 /** Returns whether a server never belonged to a Raft cluster. */
 const isBlank = (container: ContainerFacts | undefined, agent: AgentFacts | undefined): boolean =>

@@ -139,6 +139,13 @@ export type StepAction =
       readonly server: boolean;
       /** Container on the step's host; absent if its host is out of reach: the servers then remove a member that is dead. */
       readonly container?: { readonly id: string; readonly name: string };
+      /** Former servers that are still voters; asked as well, since the document's may not run yet. */
+      readonly peers?: readonly {
+        readonly name: string;
+        readonly address: string;
+        readonly host: string;
+        readonly container: string;
+      }[];
     }
   /** Gives a running agent its token, with which it registers the node. */
   | { readonly kind: 'agent-token'; readonly replication: boolean }

@@ -134,3 +134,8 @@ export function mergedRuns(lists: readonly (readonly RecordedRun[])[]): readonly
   }
   return [...found.values()].sort((a, b) => b.at.localeCompare(a.at));
 }
+
+/** Returns whether a completed run has started agents, and no destroy has followed. @param runs latest first */
+export const isDeployed = (runs: readonly PastRun[]): boolean =>
+  runs.find(({ kind, agents = 0, end }) => kind === 'destroy' || (agents > 0 && end?.result === 'done'))
+    ?.kind === 'apply';

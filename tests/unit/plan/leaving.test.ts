@@ -1,96 +1,26 @@
 /** Nodes that leave a running cluster, move to another host, or change their role. */
 import { describe, expect, it } from 'vitest';
-import type { Facts, HostFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
+import type { Facts, HostFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, type PlanOptions, planApply, planDestroy } from '../../../src/shared/plan/index.js';
-import type { Plan, Step, StepKind } from '../../../src/shared/plan/types.js';
+import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
-import { NOT_SECURED, newTopology } from '../../../src/shared/topology/index.js';
+import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts } from './fixture.js';
 import { KNOWN } from './secured.js';
-
-const hosts = Array.from({ length: 6 }, (_, index) => ({
-  name: `docker0${index + 1}`,
-  address: `192.0.2.${index + 1}`,
-}));
-
-/** A document with six hosts, and servers on the first ones. */
-function servers(count: number): Topology {
-  const made = newTopology({ name: 'shop', hosts, servers: count, image: 'hashicorp/consul:1.20.1' });
-  return having({ ...made, id: '11111111-2222-4333-8444-555555555555' }, (nodes) => nodes.slice(0, count));
-}
-const having = (topology: Topology, change: (nodes: readonly Node[]) => readonly Node[]): Topology => ({
-  ...topology,
-  datacenters: topology.datacenters.map(({ nodes, ...datacenter }) => ({
-    ...datacenter,
-    nodes: change(nodes),
-  })),
-});
-
-type Agent = NonNullable<ReachableFacts['agent']>;
-const told = (facts: Facts, change: (agent: Agent) => Agent): Facts =>
-  Object.fromEntries(
-    Object.entries(facts).map(([host, found]): [string, HostFacts] => [
-      host,
-      found.reachable && found.agent !== undefined ? { ...found, agent: change(found.agent) } : found,
-    ]),
-  );
-const away = (facts: Facts, host: string): Facts => ({
-  ...facts,
-  [host]: {
-    host,
-    reachable: false,
-    error: { code: 'host-unreachable', message: 'no answer', host, retryable: true },
-  },
-});
-/** The members as the leader says it: these are dead. */
-const dead = (facts: Facts, ...names: string[]): Facts =>
-  told(facts, (agent) =>
-    agent.members === undefined
-      ? agent
-      : {
-          ...agent,
-          members: agent.members.map((member) =>
-            names.includes(member.name) ? { ...member, alive: false, failed: true } : member,
-          ),
-        },
-  );
-
-/** Six hosts, on which a document was applied; its Raft peers are its servers. */
-function raised(topology: Topology): Facts {
-  const bare = bareFacts(topology);
-  const applied = appliedFacts(topology, bare, planApply(topology, bare));
-  const [datacenter] = topology.datacenters;
-  const peers = (datacenter?.nodes ?? []).flatMap(({ role, host }) =>
-    role === 'server' ? [`${topology.hosts.find(({ name }) => name === host)?.advertise}:8300`] : [],
-  );
-  const facts = told(applied, (agent) => ({
-    ...agent,
-    peers,
-    ...(agent.members === undefined ? {} : { autopilot: { minQuorum: peers.length } }),
-  }));
-  return { ...bare, ...facts };
-}
-
-const of = (plan: Plan, ...kinds: StepKind[]): Step[] =>
-  plan.steps.filter(({ action }) => kinds.includes(action.kind));
-const asked = (plan: Plan): string[] =>
-  plan.issues.flatMap(({ severity, code }) => (severity === 'note' ? [] : [`${severity} ${code}`]));
-const nodesThatLeave = (plan: Plan): string[] =>
-  of(plan, 'leave').map(({ action }) => (action.kind === 'leave' ? action.member : ''));
-
-/** Whether a step runs only after another one. */
-function follows(plan: Plan, later: Step | undefined, earlier: Step | undefined): boolean {
-  const seen = new Set<string>();
-  const visit = (id: string): void => {
-    if (seen.has(id)) return;
-    seen.add(id);
-    for (const need of plan.steps.find((step) => step.id === id)?.needs ?? []) visit(need);
-  };
-  if (later === undefined || earlier === undefined) throw new Error('no such step');
-  visit(later.id);
-  return later !== earlier && seen.has(earlier.id);
-}
+import {
+  type Agent,
+  asked,
+  away,
+  dead,
+  follows,
+  having,
+  nodesThatLeave,
+  of,
+  raised,
+  servers,
+  told,
+} from './six-hosts.js';
 
 const five = servers(5);
 const three = having(five, (nodes) => nodes.slice(0, 3));

@@ -91,18 +91,33 @@ export async function untilSparable(context: GateContext, node: string, withinMs
 }
 
 /**
- * Waits until the remaining servers of a datacenter hold quorum after one has left for good.
+ * Waits until the remaining servers of a datacenter hold quorum after one has left for good, and belong to its Raft cluster.
  * @param remaining the datacenter's servers in the document
  * @throws RaftyardError quorum-not-reached, also if the state of the servers is unknown
  */
 export async function untilFreeToLeave(
   context: GateContext,
-  { member, address }: { readonly member: string; readonly address: string },
+  {
+    member,
+    address,
+    container,
+  }: { readonly member: string; readonly address: string; readonly container?: { readonly name: string } },
   remaining: readonly NodePlace[],
 ): Promise<void> {
-  const reason = await reportedWait(context, SPARE_MS, () =>
-    statesNow(context, remaining).then((states) => neededToStay(states, address), inWords),
-  );
+  const lacking = async (): Promise<Text | null> => {
+    const states = await statesNow(context, remaining);
+    const leader =
+      container === undefined
+        ? ''
+        : await agentApi(context.connection, container.name)
+            .leader()
+            .catch(() => '');
+    const together = states.some((state) => state.address === address || state.address === addressOf(leader));
+    if (leader !== '' && !together)
+      return msg`the servers that stay are not in its Raft cluster, and do not have its data`;
+    return neededToStay(states, address);
+  };
+  const reason = await reportedWait(context, SPARE_MS, () => lacking().catch(inWords));
   if (reason === null) return;
   throw new RaftyardError(
     'quorum-not-reached',

@@ -6,7 +6,7 @@ import type { Facts } from '../../../shared/plan/facts.js';
 import { changeCount, NEW_HOLDER, stoppers } from '../../../shared/plan/index.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { lastDuration, mergedRuns } from '../../../shared/run/history.js';
+import { isDeployed, lastDuration, mergedRuns } from '../../../shared/run/history.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { NoPassphrase } from '../../store/secrets/no-passphrase.js';
@@ -67,14 +67,19 @@ export class Planner {
     const legacy = await tokensEnding(topology, facts, () =>
       this.use.legacyTokens(topology, context, secrets),
     );
+    const journal = new Journal(context.journalDir, topology.id);
+    const runs = mergedRuns([journal.runs()]);
+    const known =
+      change.kind === 'apply'
+        ? { ...change, options: { ...change.options, deployed: isDeployed(runs) } }
+        : change;
     const plan = await withWorkingSnapshots(
-      (refused) => planChange(change, topology, facts, secrets, legacy, refused),
+      (refused) => planChange(known, topology, facts, secrets, legacy, refused),
       (made) => snapshotRefusals(topology, made, context, secrets),
     );
     const changes = changeCount(plan);
     const applicable = stoppers(plan).length === 0;
-    const journal = new Journal(context.journalDir, topology.id);
-    const lastMs = lastDuration(mergedRuns([journal.runs()]), plan);
+    const lastMs = lastDuration(runs, plan);
     const rehearsal = changes === 0 ? undefined : journal.rehearsals().find((one) => one.plan === plan.id);
     return {
       topology,

@@ -15,7 +15,7 @@ import { existingContainer } from '../host/compare.js';
 import type { HostInput } from '../host/steps.js';
 import type { NodeWork } from '../host/work.js';
 import { traitsOf } from '../step-kinds.js';
-import { lifeOf } from './life.js';
+import { formerServers, lifeOf } from './life.js';
 
 const serversOf = (nodes: readonly DesiredNode[]): readonly DesiredNode[] =>
   nodes.filter(({ role }) => role === 'server');
@@ -44,6 +44,8 @@ const isBare = (node: DesiredNode, facts: ReachableFacts): boolean =>
 export function followsServers(nodes: readonly DesiredNode[], facts: Facts, asked = false): boolean {
   const reached = seen(nodes, facts);
   if (asked || reached.some(([node, found]) => follows(node, found))) return true;
+  if (formerServers(nodes, facts).some((server) => server.facts.workdir.state?.minQuorum === true))
+    return true;
   return (
     lifeOf(nodes, facts) === 'new' &&
     reached.length * 2 > serversOf(nodes).length &&
@@ -65,8 +67,12 @@ const ready = ({ steps }: PlanBuilder, datacenter: string): readonly string[] =>
     )
     .map(({ id }) => id);
 
+/** Returns the settings as the leader reports them, which may be a server that is about to leave. */
 const inForce = (nodes: readonly DesiredNode[], facts: Facts): AutopilotValues | undefined =>
-  seen(nodes, facts).flatMap(([, { agent }]) => agent?.autopilot ?? [])[0];
+  [
+    ...nodes.map(({ host }) => facts[host]),
+    ...formerServers(nodes, facts).map((server) => server.facts),
+  ].flatMap((found) => (found?.reachable === true ? (found.agent?.autopilot ?? []) : []))[0];
 
 const setConfig = (container: string, values: AutopilotValues): string =>
   commandLine([

@@ -2,13 +2,15 @@
  * Nodes that the document no longer has, or has on another host. Nothing is taken from a node that is still a member: a server that is cut
  * off while Raft lists it as a peer counts against the quorum.
  */
+
+import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { addressOf, canonicalAddress, sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
-import type { AgentFacts, Facts, HostState, ReachableFacts } from '../facts.js';
-import { existingContainer } from '../host/compare.js';
+import type { AgentFacts, ContainerFacts, Facts, HostState, ReachableFacts } from '../facts.js';
+import { existingContainer, isOurs } from '../host/compare.js';
 import { type FormerHost, formerHosts } from './former-hosts.js';
 
 /** A node as recorded on the hosts. */
@@ -22,6 +24,8 @@ export interface FormerMember extends RecordedNode {
   readonly server: boolean;
   /** The document has a node of this name on another host. */
   readonly moved: boolean;
+  /** Node that takes its name or its host, and so can start only after it has left. */
+  readonly successor?: string;
   /** Its host; absent if that cannot be reached, is not in the document, or has no container of ours. */
   readonly at?: FormerHost & { readonly container: NonNullable<FormerHost['container']> };
 }
@@ -41,6 +45,8 @@ export interface Membership {
   readonly gone: readonly RecordedNode[];
   /** Reachable hosts without a node that still have something of the cluster. */
   readonly hosts: readonly FormerHost[];
+  /** Steps that open the firewalls of those hosts to new nodes. */
+  readonly opened?: readonly string[];
 }
 
 /** Returns whether a firewall rule is for an address. */
@@ -74,8 +80,39 @@ function memberOf(
     alive: present?.alive === true,
     server: voting !== undefined,
     moved,
+    ...(moved ? { successor: name } : {}),
     ...(at?.container === undefined ? {} : { at: { ...at, container: at.container } }),
   };
+}
+
+/** Returns the agents that run under their previous name on the host of a renamed node. */
+function renamedMembers(
+  nodes: readonly DesiredNode[],
+  facts: Facts,
+  agents: readonly AgentFacts[],
+): FormerMember[] {
+  const names = new Set(nodes.map(({ node }) => node));
+  return nodes.flatMap((node): FormerMember[] => {
+    const found = facts[node.host];
+    if (found?.reachable !== true || found.containers.some((one) => isOurs(one, node))) return [];
+    const container = found.containers.find(
+      ({ labels, command }) =>
+        labels[CLUSTER_LABEL] === node.clusterId &&
+        !names.has(labels[NODE_LABEL] ?? node.node) &&
+        command[command.indexOf('-advertise') + 1] === node.advertise,
+    );
+    const name = container?.labels[NODE_LABEL];
+    if (container === undefined || name === undefined) return [];
+    const recorded = { name, address: node.advertise, container: container.name };
+    const member = memberOf(recorded, agents, [], false) ?? {
+      ...recorded,
+      datacenter: node.datacenter,
+      alive: false,
+      server: false,
+      moved: false,
+    };
+    return [{ ...member, successor: node.node, at: { node, facts: found, container } }];
+  });
 }
 
 /**
@@ -127,7 +164,7 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
     if (!addresses.has(canonicalAddress(node.address)) && (!names.has(node.name) || toCome.has(node.name)))
       former.set(`${node.name} ${canonicalAddress(node.address)}`, node);
 
-  const members: FormerMember[] = [];
+  const members = renamedMembers(nodes, facts, agents);
   const gone: RecordedNode[] = [];
   for (const node of former.values()) {
     const moved = names.has(node.name);
@@ -190,3 +227,10 @@ export function addTokenRemoval(
   );
   return [id];
 }
+
+/** Returns the container that a renamed node has under its previous name, if this plan replaces it. */
+export const previousContainer = (
+  { node }: DesiredNode,
+  { leaving }: Membership,
+): ContainerFacts | undefined =>
+  leaving.find(({ successor, moved }) => successor === node && !moved)?.at?.container;

@@ -115,7 +115,10 @@ function quorumIssues(
     found.some(({ members = [] }) => members.some((one) => one.alive && sameAddress(one.address, advertise)));
   const servers = nodes.filter(({ role }) => role === 'server');
   const staying = servers.filter(votes);
-  const former = leaving.filter((member) => member.server && member.datacenter === datacenter).length;
+  const former = leaving.filter(
+    (member) =>
+      member.server && member.datacenter === datacenter && (member.moved || member.successor === undefined),
+  ).length;
   const fewer = former + nodes.filter((node) => node.role === 'client' && votes(node)).length;
   if (fewer === 0) return;
   const before = quorumOf(staying.length + fewer).tolerates;

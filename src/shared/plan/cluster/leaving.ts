@@ -2,12 +2,14 @@
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
 import { addressOf, canonicalAddress, endpoint } from '../../values/index.js';
-import type { PlanBuilder } from '../builder.js';
+import type { Lane, PlanBuilder } from '../builder.js';
 import type { Facts } from '../facts.js';
-import { removeNode } from '../host/removal.js';
+import { addVolumeRemoval, removeNode } from '../host/removal.js';
 import type { NodeWork } from '../host/work.js';
+import { dataVolumeOf, hasAnonymousData } from '../server-data.js';
 import type { FormerMember, Membership } from './former-nodes.js';
 import { leaveCommands } from './stepping-down.js';
+import { addQuorum, addRemoval, addStarts } from './steps.js';
 
 const removePeer = (address: string): string =>
   commandLine([
@@ -27,14 +29,30 @@ function titleOf(member: string, host: string | undefined, address: string, move
   return moved ? msg`Move ${member}: let its agent on ${host} leave` : msg`Let ${member} leave the cluster`;
 }
 
-/** Adds the step that makes a member leave, on its host, or through a server if it is dead. */
+/**
+ * Adds the step that makes a member leave, on its host, or through a server if it is dead.
+ * @param others former servers that are still voters then
+ */
 export function addLeave(
   builder: PlanBuilder,
   { name: member, address, datacenter, server, at, moved }: FormerMember,
   works: readonly NodeWork[],
   needs: readonly string[],
+  others: readonly FormerMember[] = [],
 ): string[] {
-  const action = { kind: 'leave' as const, datacenter, member, address, server };
+  const peers = others.flatMap(({ name, address: at, at: place }) =>
+    place === undefined
+      ? []
+      : [{ name, address: at, host: place.node.host, container: place.container.name }],
+  );
+  const action = {
+    kind: 'leave' as const,
+    datacenter,
+    member,
+    address,
+    server,
+    ...(peers.length === 0 ? {} : { peers }),
+  };
   const words = {
     title: titleOf(member, at?.node.host, address, moved),
     before: at === undefined ? msg`dead, and still a member` : msg`a member, at ${address}`,
@@ -53,10 +71,11 @@ export function addLeave(
     return [builder.lane(at.node).add({ ...action, container: { id, name } }, { ...words, commands })];
   }
   const servers = works.filter(({ node, facts }) => node.role === 'server' && facts.agent !== undefined);
-  const through = servers.find(({ node }) => node.datacenter === datacenter) ?? servers[0];
+  const own = servers.find(({ node }) => node.datacenter === datacenter);
+  const through = own?.node.host ?? peers[0]?.host ?? (servers[0] ?? works[0])?.node.host;
   if (through === undefined) return [];
   const commands = [commandLine(['consul', 'force-leave', member]), ...(server ? [removePeer(address)] : [])];
-  return [builder.add(through.node.host, action, { ...words, commands })];
+  return [builder.add(through, action, { ...words, commands })];
 }
 
 /** Sorts members by the order in which they leave: clients, dead servers, followers, the leader. */
@@ -71,32 +90,55 @@ function inOrder(members: readonly FormerMember[], facts: Facts): FormerMember[]
   return [...members].sort((a, b) => rank(a) - rank(b));
 }
 
+/** Adds the steps that remove the container and the data that a renamed node had under its previous name. */
+function addPreviousRemoval(lane: Lane, { at, server }: FormerMember, keepData: boolean): void {
+  if (at === undefined) return;
+  addRemoval(lane, at.container, {
+    risk: 'medium',
+    note: server
+      ? msg`The server joins again under its new name, and gets the data from the others.`
+      : msg`Services that applications registered through this agent must be registered again.`,
+  });
+  const volume = dataVolumeOf(at.container);
+  if (volume !== undefined && !hasAnonymousData(at.container) && !keepData)
+    addVolumeRemoval(lane, volume, server ? 'server' : 'client');
+}
+
 /**
- * Adds the steps for members whose name the document has on another host: its new agent cannot join before.
+ * Adds the steps for members whose name or host a new agent takes: it cannot join before they have left. Servers take turns: the next one
+ * leaves when the successor of the previous one is a voter.
  * @param needs steps that must succeed before any of them leaves
  */
 export function addMoves(
   builder: PlanBuilder,
-  { leaving }: Membership,
+  { leaving, opened = [] }: Membership,
   works: readonly NodeWork[],
   facts: Facts,
-  needs: readonly string[],
+  { needs, keepData }: { readonly needs: readonly string[]; readonly keepData: boolean },
 ): readonly NodeWork[] {
-  const after = new Map<string, readonly string[]>();
-  for (const member of inOrder(leaving, facts)) {
-    const work = works.find(({ node, need }) => node.node === member.name && need === 'run');
-    if (!member.moved || work === undefined) continue;
-    // Everything is ready on the new host by then: the cluster has one server less for as short as possible.
-    const ready = builder.lane(work.node).last;
-    after.set(
-      member.name,
-      addLeave(builder, member, works, [...needs, ...(ready === undefined ? [] : [ready])]),
-    );
-  }
-  return works.map((work) => {
-    const left = after.get(work.node.node);
-    return left === undefined ? work : { ...work, after: left };
+  const changed = new Map<string, NodeWork>(
+    works.map((work) => [work.node.node, { ...work, after: opened }]),
+  );
+  const moves = inOrder(leaving, facts).flatMap((member) => {
+    const work = changed.get(member.successor ?? '');
+    return work?.need === 'run' ? [{ member, work }] : [];
   });
+  let voters = leaving.filter(({ server, alive }) => server && alive);
+  let turn: readonly string[] = [];
+  for (const [index, { member, work }] of moves.entries()) {
+    const lane = builder.lane(work.node);
+    voters = voters.filter((one) => one !== member);
+    const others = voters.filter(({ datacenter }) => datacenter === member.datacenter);
+    // Everything is ready on the new host by then: the cluster has one server less for as short as possible.
+    const ready = [...needs, ...opened, ...turn, ...(lane.last === undefined ? [] : [lane.last])];
+    const next = { ...work, after: addLeave(builder, member, works, ready, others) };
+    if (!member.moved) addPreviousRemoval(lane, member, keepData);
+    const waits = member.server && work.node.role === 'server' && index < moves.length - 1;
+    const [started] = waits ? addStarts(builder, [next]).values() : [];
+    if (started !== undefined) turn = [addQuorum(builder, [next], [started])];
+    changed.set(work.node.node, started === undefined ? next : { ...next, started });
+  }
+  return [...changed.values()];
 }
 
 /**
@@ -115,11 +157,12 @@ export function addLeaving(
   const ids: string[] = [];
   let turn: readonly string[] = [];
   for (const member of inOrder(leaving, facts)) {
-    if (member.moved) continue;
+    if (member.successor !== undefined) continue;
     const added = addLeave(builder, member, works, [...settled, ...(member.server ? turn : [])]);
     if (member.server) turn = added;
     ids.push(...added);
   }
-  for (const { node, facts: found } of hosts) removeNode(node, found, { keepData, needs: settled }, builder);
+  for (const { node, facts: found } of hosts)
+    removeNode(node, found, { keepData, needs: [...settled, ...turn] }, builder);
   return ids;
 }

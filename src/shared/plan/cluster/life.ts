@@ -1,17 +1,39 @@
 /** Whether a datacenter has a leader, and if not, whether it ever had one: without a leader no agent is stopped. */
+
+import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
-import type { Facts } from '../facts.js';
+import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
 import { existingContainer, isOurs } from '../host/compare.js';
 import type { NodeWork } from '../host/work.js';
+import { datacenterOfContainer, runsServer } from '../server-data.js';
 
 /**
  * `led`: an agent reports a leader. `new`: no server has bootstrapped yet, so the first start begins or continues. `leaderless`: everything
  * else, such as a cluster that is off, has lost its quorum, or whose agents do not answer.
  */
 export type Life = 'new' | 'led' | 'leaderless';
+
+/** Returns the servers of a datacenter that Raftyard created on hosts which no longer have a node of it. @param nodes of one datacenter */
+export function formerServers(
+  nodes: readonly DesiredNode[],
+  facts: Facts,
+): readonly { readonly facts: ReachableFacts; readonly container: ContainerFacts }[] {
+  const [first] = nodes;
+  const hosts = new Set(nodes.map(({ host }) => host));
+  return Object.values(facts).flatMap((found) => {
+    if (!found.reachable || hosts.has(found.host)) return [];
+    const container = found.containers.find(
+      (one) =>
+        one.labels[CLUSTER_LABEL] === first?.clusterId &&
+        runsServer(one) &&
+        datacenterOfContainer(one) === first?.datacenter,
+    );
+    return container === undefined ? [] : [{ facts: found, container }];
+  });
+}
 
 /** Returns a datacenter's state. @param nodes of one datacenter */
 export function lifeOf(nodes: readonly DesiredNode[], facts: Facts): Life {
@@ -30,7 +52,11 @@ export function lifeOf(nodes: readonly DesiredNode[], facts: Facts): Life {
       !(isOurs(existing, node) && existing.voted === false)
     );
   });
-  return bootstrapped ? 'leaderless' : 'new';
+  if (bootstrapped) return 'leaderless';
+  // The data may be on servers that the document no longer has.
+  const former = formerServers(nodes, facts).map(({ facts: found }) => found.agent);
+  if (former.some((agent) => (agent?.leader ?? '') !== '')) return 'led';
+  return former.some((agent) => agent === undefined || agent.peers.length > 0) ? 'leaderless' : 'new';
 }
 
 /** Returns whether a datacenter has lost its leader, so that no agent may be stopped. */

@@ -81,7 +81,8 @@ export function addStarts(
   for (const work of works) {
     const { node, existing, need } = work;
     const lane = builder.lane(node);
-    if (need === 'run') {
+    if (work.started !== undefined) started.set(work, work.started);
+    else if (need === 'run') {
       started.set(
         work,
         lane.add(

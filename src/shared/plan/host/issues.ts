@@ -1,12 +1,14 @@
 /** Issues that stop a plan or need attention, by host. Pure. */
 
 import { imageFamily, isEnterprise, parseAgentCommand, versionOfImage } from '../../consul/index.js';
-import { asideName } from '../../desired/labels.js';
+import { asideName, CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import { wantsPrometheus } from '../../desired/telemetry.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
 import { reaches } from '../../values/index.js';
 import { firstWith, has, upgradeProblem } from '../../versions/index.js';
+import { previousContainer } from '../cluster/former-nodes.js';
 import type { ContainerFacts, ReachableFacts, UnreachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
 import { isOurs, sameImage } from './compare.js';
@@ -194,8 +196,22 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
   const conflict = (code: string, message: Message, hint: Message): void => {
     issues.push({ severity: 'conflict', code, host: node.host, message, hint });
   };
+  const previous = previousContainer(node, input.membership);
+  const other = facts.containers.find(
+    (one) =>
+      one !== previous &&
+      one.labels[CLUSTER_LABEL] === node.clusterId &&
+      !isOurs(one, node) &&
+      (one.running || one.name === node.container.name),
+  );
+  if (other !== undefined)
+    conflict(
+      'other-node',
+      msg`This host has the container ${other.name} of ${other.labels[NODE_LABEL] ?? other.hostname}, but the document has ${node.node} here`,
+      msg`If the host is a copy of another one, remove the copied agent: ${commandLine(['docker', 'rm', '-f', other.name])}. A node can be renamed while its datacenter has a leader; to give its host to another node, move or remove it first.`,
+    );
   const holder = facts.containers.find((container) => container.name === node.container.name);
-  if (!adopted && holder !== undefined && !isOurs(holder, node)) {
+  if (!adopted && holder !== undefined && holder.labels[CLUSTER_LABEL] !== node.clusterId) {
     conflict(
       'foreign-container',
       msg`A container named ${holder.name} (${holder.image}) already exists and was not created by Raftyard`,
@@ -231,7 +247,7 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
     }
   }
   const others = facts.containers.filter((container) => container.running && container !== existing);
-  for (const listener of portsTaken(node, facts, existing)) {
+  for (const listener of portsTaken(node, facts, previous ?? (other?.running === true ? other : existing))) {
     const who = listener.process ?? msg`another program`;
     const hint =
       others.length === 0

@@ -5,8 +5,9 @@ import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import { newlyFollows } from '../cluster/autopilot.js';
-import { type Membership, recordedNodes } from '../cluster/former-nodes.js';
+import { type Membership, previousContainer, recordedNodes } from '../cluster/former-nodes.js';
 import type { Life } from '../cluster/life.js';
+import { joinTargets } from '../cluster/migration.js';
 import { addRejoin, type Refused, refusedBlocker } from '../cluster/rejoin-age.js';
 import { containerNeed } from '../cluster/steps.js';
 import { hasFiles } from '../cluster/turn.js';
@@ -64,6 +65,8 @@ export interface PlanOptions {
   readonly snapshot?: boolean | undefined;
   /** Absent: every server that answers can give a snapshot. */
   readonly snapshotAccess?: SnapshotAccess | undefined;
+  /** This computer has deployed the cluster, and has not destroyed it since. */
+  readonly deployed?: boolean | undefined;
   /** Keep the data volumes of nodes that leave. */
   readonly keepData?: boolean | undefined;
   /** The cluster's name, typed by a user: agents are re-created without a leader that could confirm that they can be spared. */
@@ -159,6 +162,14 @@ interface Wanted {
   readonly held?: readonly Message[];
 }
 
+/** Returns whether a client would find no server after its next start, because all that it joins are leaving. */
+function losesServers({ node, membership }: HostInput, existing: ContainerFacts | undefined): boolean {
+  if (node.role !== 'client' || existing === undefined) return false;
+  if (membership.leaving.length + membership.hosts.length === 0) return false;
+  const wanted = joinTargets(node.container.command);
+  return !joinTargets(existing.command).some((address) => wanted.includes(address));
+}
+
 /** Returns what is planned for a container: without a leader it is only started, unless a user typed the cluster's name. */
 function allowed(
   node: DesiredNode,
@@ -223,7 +234,8 @@ export function planNode(
   builder: PlanBuilder,
 ): NodeWork | null {
   const { life, rollOut } = options;
-  const existing = existingContainer(node, facts);
+  const previous = previousContainer(node, options.membership);
+  const existing = previous === undefined ? existingContainer(node, facts) : undefined;
   const foreign = existing !== undefined && !isOurs(existing, node);
   const recorded = facts.workdir.state?.adopted === true && facts.workdir.state.clusterId === node.clusterId;
   const adopted = foreign && (recorded || options.adopt === true);
@@ -240,13 +252,17 @@ export function planNode(
     minQuorum: options.follows,
   };
 
-  const wanted = containerNeed(node, facts, existing, adopted, life !== 'new');
+  const found = containerNeed(node, facts, existing, adopted, life !== 'new');
+  const wanted: Wanted =
+    losesServers(input, existing) && found.need === 'later'
+      ? { need: 'replace', why: [msg`addresses of the servers`] }
+      : found;
   const { need, why, held } = allowed(node, existing, wanted, options);
   const issues = firstIssues(input, existing, foreign, options, need);
   for (const issue of issues) builder.issue(issue);
   if (issues.some(({ severity }) => severity === 'blocker' || severity === 'conflict')) return null;
   const aside = leftAside(node, facts, existing);
-  for (const orphan of orphans(input, [existing, aside])) builder.issue(orphan);
+  for (const orphan of orphans(input, [existing, aside, previous])) builder.issue(orphan);
 
   const firewall = firewallNeed(input);
   for (const issue of leftOpen(input, firewall)) builder.issue(issue);

@@ -52,6 +52,15 @@ const measured = (node: DesiredNode, all: Facts, of: (host: string) => boolean):
 const peerSources = (node: DesiredNode, all: Facts, { placed }: Membership): string[] =>
   [...new Set([...node.firewall.sources, ...measured(node, all, (host) => placed.has(host))])].sort();
 
+/** Returns the addresses of agents on other hosts that run until this plan makes them leave. */
+function leavingSources(node: DesiredNode, all: Facts, { leaving, placed }: Membership): readonly string[] {
+  const running = leaving.filter(({ alive, at }) => alive && at !== undefined && !placed.has(at.node.host));
+  const hosts = new Set(running.map(({ at }) => at?.node.host));
+  return [
+    ...new Set([...running.map(({ address }) => address), ...measured(node, all, (host) => hosts.has(host))]),
+  ];
+}
+
 /** Returns the addresses whose rules stay: members that cannot leave, and hosts that earlier versions allowed without a node. */
 const keptSources = (node: DesiredNode, all: Facts, membership: Membership): readonly string[] => {
   const { placed, stuck, hosts } = membership;
@@ -109,13 +118,15 @@ export function firewallNeed({ node, facts, all, adopted, membership }: HostInpu
     before?.active === true &&
     !firewall.active;
   if (!firewall.active && !enable) return none;
-  const wanted = firewallRules(
-    kind,
-    node.firewall.rules,
-    peerSources(node, all, membership),
-    `raftyard-${node.clusterId.slice(0, 8)}`,
-    firewall.chains,
-  );
+  const rulesFor = (sources: readonly string[]): readonly string[] =>
+    firewallRules(
+      kind,
+      node.firewall.rules,
+      sources,
+      `raftyard-${node.clusterId.slice(0, 8)}`,
+      firewall.chains,
+    );
+  const wanted = rulesFor(peerSources(node, all, membership));
   const needed = new Set(wanted);
   const unwanted = recorded.filter((rule) => !needed.has(rule));
   const kept = keptSources(node, all, membership);
@@ -129,15 +140,25 @@ export function firewallNeed({ node, facts, all, adopted, membership }: HostInpu
   const permanent = (rule: string): boolean =>
     (isPacketFilter(kind) && fileOf(kind, rule, firewall.keptIn ?? {}) === undefined) ||
     hasRule(kind, firewall.permanent, rule);
-  const missing = wanted.filter(
-    (rule) => !permanent(rule) || !(enable || hasRule(kind, firewall.runtime, rule)),
+  const lacks = (rule: string): boolean =>
+    !permanent(rule) || !(enable || hasRule(kind, firewall.runtime, rule));
+  const missing = wanted.filter(lacks);
+  // Opened for this run only.
+  const passing = rulesFor(leavingSources(node, all, membership)).filter(
+    (rule) => !needed.has(rule) && lacks(rule),
   );
   // An existing rule that is not recorded belongs to the host's owner: destroy will not remove it.
   const own = new Set([...recorded, ...missing]);
   const ours = wanted.filter((rule) => own.has(rule));
   const left = unwanted.filter((rule) => isOpen(firewall, rule) !== false);
   if (adopted) return { ...none, enable };
-  return { missing, disable: false, enable, ours: [...ours, ...left], stale };
+  return {
+    missing: [...missing, ...passing],
+    disable: false,
+    enable,
+    ours: [...new Set([...ours, ...left, ...passing])],
+    stale: [...new Set([...stale, ...passing])],
+  };
 }
 
 /** A file that has to be written, and whether someone else created or edited the existing one. */

@@ -42,6 +42,8 @@ export interface NodeWork {
   readonly held?: readonly Message[];
   /** Steps that must succeed before its new container starts. */
   readonly after?: readonly string[];
+  /** Step that starts it, if an earlier phase has added one. */
+  readonly started?: string;
   readonly services: ServicesNeed;
   /** Absent unless its datacenter recovers from expired or damaged certificates, or its own are damaged. */
   readonly certificates?: {

@@ -1,4 +1,73 @@
 /** Servers that move to other hosts, and nodes that are renamed. */
 import type { Sentences } from './types.js';
 
-export const migration: Sentences = [];
+export const migration: Sentences = [
+  [
+    'Bring them back and apply again. If they are lost, put them back into the document and run raftyard recover for those that are left; if none is left, remove their hosts from the document, apply, and run raftyard snapshot restore.',
+    '请恢复旧 server 后重新执行。如果部分已永久丢失，请把它们加回文档，并用 raftyard recover 恢复剩余的 server；如果全部丢失，请从文档中删除其主机，执行后再运行 raftyard snapshot restore。',
+  ],
+  [
+    'The new servers of {0} would start without its data: the old servers may be on {1}, which cannot be reached',
+    '{0} 的新 server 将无法获得数据：旧 server 可能位于无法连接的 {1} 上',
+  ],
+  [
+    'The new servers of {0} would start without its data: the old servers on {1} have no leader, or do not answer',
+    '{0} 的新 server 将无法获得数据：{1} 上的旧 server 没有 leader 或没有响应',
+  ],
+  [
+    'The new servers of {0} cannot take over its data: its leader is on a host that cannot be reached or is not in the document',
+    '{0} 的新 server 无法接管数据：leader 所在的主机无法连接或不在文档中',
+  ],
+  [
+    'Keep the hosts of the old servers in `hosts`, without a node, until the migration is done.',
+    '迁移完成前，请在 `hosts` 中保留旧 server 的主机，但不要为其分配节点。',
+  ],
+  ['the image', '镜像'],
+  ['the security settings', '安全设置'],
+  [
+    '{0} is the only server of {1}: it would have to leave before its successor can join',
+    '{0} 是 {1} 唯一的 server，而它必须先退出，接替它的 server 才能加入',
+  ],
+  [
+    'Gossip accepts a name only once. Give the server a temporary name on its new host, and apply: the data moves with it.',
+    'gossip 不允许节点重名。请在新主机上为该 server 使用一个临时名称后执行，数据会随之迁移。',
+  ],
+  [
+    'A host runs one agent. Give the server its new name together with another host, or add a second server first.',
+    '每台主机只能运行一个 agent。请在改名的同时更换主机，或先添加第二台 server。',
+  ],
+  [
+    'The document replaces all servers of {0} and also changes {1}',
+    '文档替换了 {0} 的全部 server，同时还修改了{1}',
+  ],
+  ['Apply one change after the other.', '请分两次执行这两项变更。'],
+  [
+    'The document has {0} in {1}, but the data on the hosts belongs to {2}: Consul cannot rename a datacenter or move a server to another one',
+    '文档中 {0} 属于 {1}，但主机上的数据属于 {2}：Consul 不支持重命名数据中心，也不能把 server 移到其他数据中心',
+  ],
+  [
+    'Use {0} again. To move a server, remove it, apply, and add it to the other datacenter.',
+    '请改回 {0}。如需移动 server，请先删除并执行，再把它添加到另一个数据中心。',
+  ],
+  [
+    'The server joins again under its new name, and gets the data from the others.',
+    '该 server 将以新名称重新加入，并从其他 server 同步数据。',
+  ],
+  [
+    'Services that applications registered through this agent must be registered again.',
+    '应用程序通过此 agent 注册的服务需要重新注册。',
+  ],
+  ['addresses of the servers', 'server 地址'],
+  [
+    'This host has the container {0} of {1}, but the document has {2} here',
+    '此主机上有 {1} 的容器 {0}，但文档为它分配的是 {2}',
+  ],
+  [
+    'If the host is a copy of another one, remove the copied agent: {0}. A node can be renamed while its datacenter has a leader; to give its host to another node, move or remove it first.',
+    '如果此主机是克隆出来的，请删除复制来的 agent：{0}。数据中心有 leader 时才能重命名节点；如需把主机交给其他节点，请先移动或删除原节点。',
+  ],
+  [
+    'the servers that stay are not in its Raft cluster, and do not have its data',
+    '保留的 server 不在它的 Raft 集群中，没有它的数据',
+  ],
+];

@@ -177,7 +177,10 @@ export async function makeLeave(action: Leave, context: StepContext): Promise<St
     ({ role, host, address }) =>
       role === 'server' && !context.apply.away.has(host) && !sameAddress(address, action.address),
   );
-  const remaining = servers.filter(({ datacenter }) => datacenter === action.datacenter);
+  const { datacenter } = action;
+  const former = (action.peers ?? []).map((peer): NodePlace => ({ ...peer, datacenter, role: 'server' }));
+  // Former servers first: a new one that has not joined yet knows nothing about the cluster.
+  const remaining = [...former, ...servers.filter((place) => place.datacenter === datacenter)];
   const work = async (): Promise<StepResult> => {
     // A datacenter that the document no longer has needs no quorum.
     if (action.server && remaining.length > 0) await untilFreeToLeave(context, action, remaining);

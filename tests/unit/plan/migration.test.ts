@@ -1,0 +1,178 @@
+/** Plans that replace all servers, rename nodes or rename a datacenter must keep the data. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Facts } from '../../../src/shared/plan/facts.js';
+import { planApply, stoppers } from '../../../src/shared/plan/index.js';
+import { traitsOf } from '../../../src/shared/plan/step-kinds.js';
+import type { Plan, Step } from '../../../src/shared/plan/types.js';
+import type { Node, Topology } from '../../../src/shared/topology/types.js';
+import { runs } from '../generated.js';
+import { asked, away, follows, having, nodesThatLeave, of, raised, servers, told } from './six-hosts.js';
+
+const node = (name: string, host: number, role: Node['role'] = 'server'): Node => ({
+  name,
+  host: `docker0${host}`,
+  role,
+  bootstrap: false,
+  container: `consul-${name}`,
+  agentOptions: [],
+});
+const cluster = (...nodes: Node[]): Topology => having(servers(1), () => nodes);
+const three = (prefix: string, first: number): Node[] =>
+  [0, 1, 2].map((n) => node(`${prefix}${n + 1}`, first + n));
+
+const commandOf = ({ action }: Step): readonly string[] =>
+  action.kind === 'container-run' || action.kind === 'container-replace' ? action.container.command : [];
+const on = (steps: readonly Step[], host: number): Step | undefined =>
+  steps.find((step) => step.host === `docker0${host}`);
+const rulesOn = (plan: Plan, kind: 'firewall-open' | 'firewall-close', host: number): string =>
+  JSON.stringify(
+    of(plan, kind)
+      .filter((step) => step.host === `docker0${host}`)
+      .map(({ action }) => action),
+  );
+const leaderless = (facts: Facts): Facts =>
+  told(facts, ({ members: _members, ...agent }) => ({ ...agent, leader: '' }));
+
+describe('a migration of all servers', () => {
+  const before = cluster(node('old', 1), node('client', 3, 'client'));
+  const after = cluster(node('new', 2), node('client', 3, 'client'));
+
+  it('joins the new server, points the client at it, and only then removes the old one', () => {
+    const plan = planApply(after, raised(before));
+    expect(asked(plan)).toEqual(['confirm node-leaves']);
+    const [run] = of(plan, 'container-run');
+    expect(commandOf(run as Step).join(' ')).toContain('-retry-join 192.0.2.1');
+    expect(commandOf(run as Step).join(' ')).not.toContain('-bootstrap');
+    const [client] = of(plan, 'container-replace');
+    expect(commandOf(client as Step).join(' ')).toContain('-retry-join 192.0.2.2');
+    const [leave] = of(plan, 'leave');
+    expect(follows(plan, run, of(plan, 'snapshot')[0])).toBe(true);
+    expect(follows(plan, client, of(plan, 'quorum')[0])).toBe(true);
+    expect(follows(plan, leave, client)).toBe(true);
+    expect(follows(plan, of(plan, 'volume-remove')[0], leave)).toBe(true);
+  });
+
+  it('opens the firewalls between old and new hosts for the run', () => {
+    const plan = planApply(after, raised(before));
+    expect(follows(plan, of(plan, 'container-run')[0], on(of(plan, 'firewall-open'), 1))).toBe(true);
+    for (const kind of ['firewall-open', 'firewall-close'] as const) {
+      expect(rulesOn(plan, kind, 1)).toContain('192.0.2.2');
+      expect(rulesOn(plan, kind, 2)).toContain('192.0.2.1');
+    }
+  });
+
+  it('moves servers that keep their names one at a time', () => {
+    const plan = planApply(cluster(...three('node', 4)), raised(cluster(...three('node', 1))));
+    expect(asked(plan)).toEqual(['confirm node-leaves']);
+    expect(nodesThatLeave(plan)).toEqual(['node2', 'node3', 'node1']);
+    const [leaves, starts, votes] = [of(plan, 'leave'), of(plan, 'container-run'), of(plan, 'quorum')];
+    for (const n of [0, 1, 2]) expect(follows(plan, starts[n], leaves[n])).toBe(true);
+    for (const n of [0, 1]) {
+      expect(follows(plan, votes[n], starts[n])).toBe(true);
+      expect(follows(plan, leaves[n + 1], votes[n])).toBe(true);
+    }
+    expect(leaves[0]?.action).toMatchObject({ peers: [{ name: 'node1' }, { name: 'node3' }] });
+  });
+
+  it('is blocked for a sole server that keeps its name', () => {
+    expect(asked(planApply(cluster(node('old', 2)), raised(cluster(node('old', 1)))))).toContain(
+      'blocker sole-server',
+    );
+  });
+
+  it('is blocked if the old servers have no leader or cannot be reached', () => {
+    const alone = raised(cluster(node('old', 1)));
+    const blocked = [
+      planApply(after, leaderless(raised(before))),
+      planApply(after, away(raised(before), 'docker01')),
+      planApply(cluster(node('new', 2)), leaderless(alone)),
+      planApply(cluster(node('new', 2)), away(alone, 'docker01'), { deployed: true }),
+    ];
+    for (const plan of blocked) expect(asked(plan)).toContain('blocker old-servers-unavailable');
+  });
+
+  it('is blocked together with a change of the image', () => {
+    const plan = planApply({ ...after, image: 'hashicorp/consul:1.21.4' }, raised(before));
+    expect(asked(plan)).toContain('blocker migration-with-change');
+  });
+});
+
+describe('a new name', () => {
+  const before = cluster(...three('node', 1));
+
+  it('of a datacenter is blocked', () => {
+    const renamed = { ...before, datacenters: before.datacenters.map((one) => ({ ...one, name: 'dc2' })) };
+    expect(asked(planApply(renamed, raised(before)))).toContain('blocker datacenter-renamed');
+  });
+
+  it('of a server makes it leave and join again on its host', () => {
+    const plan = planApply(cluster(node('node1', 1), node('node2', 2), node('third', 3)), raised(before));
+    expect(asked(plan)).toEqual([]);
+    const order = of(plan, 'snapshot', 'leave', 'container-remove', 'volume-remove', 'container-run');
+    expect(order.map(({ action }) => action.kind)).toEqual([
+      'snapshot',
+      'leave',
+      'container-remove',
+      'volume-remove',
+      'container-run',
+    ]);
+    for (const n of [1, 2, 3, 4]) expect(follows(plan, order[n], order[n - 1])).toBe(true);
+  });
+
+  it('on a cloned host reports the copied agent', () => {
+    const facts = raised(before);
+    const [original, clone] = [facts['docker02'], facts['docker04']];
+    if (original?.reachable !== true || clone?.reachable !== true) throw new Error('no facts');
+    const cloned = { ...facts, docker04: { ...clone, containers: original.containers } };
+    expect(asked(planApply(cluster(...three('node', 1), node('node4', 4, 'client')), cloned))).toEqual([
+      'conflict other-node',
+    ]);
+  });
+});
+
+describe('any edit of the document', () => {
+  const roles = fc.array(fc.constantFrom<Node['role']>('server', 'client'), { minLength: 4, maxLength: 4 });
+  const nodes = fc
+    .tuple(
+      fc.shuffledSubarray([1, 2, 3, 4, 5, 6], { minLength: 1, maxLength: 4 }),
+      fc.shuffledSubarray(['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'], { minLength: 4, maxLength: 4 }),
+      roles,
+    )
+    .map(([hosts, names, role]) =>
+      hosts.map((host, n) => node(names[n] ?? '', host, n === 0 ? 'server' : role[n])),
+    );
+
+  it('never deletes the last copy of the data, nor bootstraps beside it', () => {
+    let destructive = 0;
+    const property = fc.property(nodes, nodes, (drawn, next) => {
+      // The fixture's leader is on the first host.
+      const first = [node('a', 1), ...drawn.filter(({ name, host }) => name !== 'a' && host !== 'docker01')];
+      const plan = planApply(cluster(...next), raised(cluster(...first)), { snapshot: false });
+      if (stoppers(plan).length > 0) return;
+      const holders = first.filter(({ role }) => role === 'server');
+      const stays = holders.some((old) =>
+        next.some(({ name, host, role }) => name === old.name && host === old.host && role === 'server'),
+      );
+      const created = plan.steps.filter((step) => commandOf(step).includes('-server'));
+      const expects = (step: Step): boolean => commandOf(step).includes('-bootstrap-expect');
+      if (!stays) expect(created.filter(expects)).toEqual([]);
+      const losses = plan.steps.filter(
+        (step) =>
+          (traitsOf(step).deletesData || step.action.kind === 'leave') &&
+          holders.some(({ host }) => host === step.host),
+      );
+      if (stays) return;
+      destructive += 1;
+      // Every old server goes. Some loss must wait for a new server's vote, and all of its host's data with it.
+      const afterVote = (loss: Step): boolean =>
+        of(plan, 'quorum').some(
+          (vote) => follows(plan, loss, vote) && created.some((start) => follows(plan, vote, start)),
+        ) || created.some((start) => start.action.kind === 'container-replace' && follows(plan, loss, start));
+      const kept = holders.filter(({ host }) => losses.filter((loss) => loss.host === host).every(afterVote));
+      expect(kept).not.toEqual([]);
+    });
+    fc.assert(property, { numRuns: runs(5) });
+    expect(destructive).toBeGreaterThan(0);
+  });
+});
