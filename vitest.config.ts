@@ -16,7 +16,7 @@ const LANES = Number(process.env['RAFTYARD_TEST_LANES'] ?? '1');
 const WINDOW_LANES = hasDisplay() ? 1 : LANES;
 
 /** Vitest begins with the largest files. These are small and take more than a minute: at the end, one lane would work alone. */
-const LONG = /\/(firewall|interrupted|lab|leaderless|lying-host|twin|yard)\.test\.ts$/;
+const LONG = /\/(firewall|interrupted|lab|leaderless|lifecycle|lying-host|twin|yard)\.test\.ts$/;
 
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
