@@ -12,7 +12,7 @@ import { addressOf, sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
 import type { Facts, ReachableFacts } from '../facts.js';
-import { existingContainer, sameImage } from '../host/compare.js';
+import { existingContainer, isOurs, sameImage } from '../host/compare.js';
 import { securedParts } from '../host/steps.js';
 import { datacenterOfContainer, runsServer } from '../server-data.js';
 import { formerServers, lifeOf } from './life.js';
@@ -31,11 +31,14 @@ export function votersOf(datacenter: string, facts: Facts): readonly string[] {
 /** Returns whether a node's host has, or may have, a server that stays. */
 function hasServer(node: DesiredNode, facts: Facts, voters: readonly string[]): boolean {
   const found = facts[node.host];
-  if (voters.some((address) => sameAddress(address, node.advertise))) return true;
-  if (found?.reachable !== true) return false;
+  const votes = voters.some((address) => sameAddress(address, node.advertise));
+  if (found?.reachable !== true) return votes;
+  const own = found.containers.filter(({ labels }) => labels[CLUSTER_LABEL] === node.clusterId);
+  // Under a new name, a server starts without data.
+  if (own.length > 0 && !own.some((one) => isOurs(one, node))) return voters.length === 0;
   const existing = existingContainer(node, found);
-  if (existing === undefined) return found.volume !== undefined && voters.length === 0;
-  return runsServer(existing) && voters.length === 0;
+  if (existing === undefined) return found.volume !== undefined && (votes || voters.length === 0);
+  return votes || (runsServer(existing) && (voters.length === 0 || existing.voted === true || (found.agent?.leader ?? '') !== ''));
 }
 
 /** Returns whether no server of the document has the data of its datacenter. @param nodes of one datacenter */
