@@ -1,5 +1,6 @@
 /** Restores a snapshot into a running cluster. */
 import { createReadStream } from 'node:fs';
+import type { AutopilotValues } from '../../../shared/consul/index.js';
 import { primaryDatacenter, READ_TOKEN, WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { type ErrorCode, RaftyardError } from '../../../shared/errors.js';
 import type { PlannedRestore, Receiver, Restored, SavedSnapshot } from '../../../shared/snapshots/index.js';
@@ -16,6 +17,7 @@ import { acceptedManagement } from '../acl/outdated.js';
 import { type Carried, restoreTokens, tokensToCarry } from '../acl/restore.js';
 import { HostLocks } from '../apply/locks.js';
 import { persistently } from '../apply/steps/acl.js';
+import { writeAutopilot } from '../apply/steps/autopilot.js';
 import { freeNames } from '../apply/steps/register.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { reading } from '../secrets/tokens.js';
@@ -122,6 +124,8 @@ interface Present {
   readonly carried: Carried | null;
   /** IDs of the Connect CA roots; empty if no client depends on them. */
   readonly roots: readonly string[];
+  /** They depend on the present servers, not on those of the snapshot; undefined if unknown. */
+  readonly autopilot: AutopilotValues | undefined;
 }
 
 /** Reads what a restore must not lose. @throws RaftyardError secrets-needed if the store is outdated */
@@ -138,6 +142,8 @@ async function readPresent(
       carried: topology.secure.acl
         ? await tokensToCarry(api, topology, needManagement(topology, secrets))
         : null,
+      autopilot:
+        place === undefined ? (await api.autopilotConfiguration().catch(() => null))?.values : undefined,
       roots: topology.secure.tls && clients ? await api.connectRoots(place).catch(() => []) : [],
     };
   });
@@ -147,7 +153,7 @@ async function readPresent(
 async function settle(
   topology: Topology,
   { datacenter, record }: PlannedRestore,
-  { carried, roots, nodes }: Present & Pick<SavedSnapshot, 'nodes'>,
+  { carried, roots, autopilot, nodes }: Present & Pick<SavedSnapshot, 'nodes'>,
   context: HostContext,
   secrets: ClusterSecrets | undefined | null,
   onPart: RestoreOptions['onPart'],
@@ -181,6 +187,7 @@ async function settle(
       }
       onPart(msg`Registering the agents again`);
       await persistently(reach, () => freeNames(apiWith(WRITE_TOKEN), ids, place));
+      if (autopilot !== undefined) await writeAutopilot(apiWith(WRITE_TOKEN), autopilot, reach);
       const reader = apiWith(READ_TOKEN);
       const now = roots.length === 0 ? [] : await reader.connectRoots(place).catch(() => []);
       const notes = await reconnectAgents(
@@ -202,9 +209,9 @@ async function settle(
 }
 
 /**
- * Replaces the state of a datacenter with that of an archive, after a snapshot of the present one; Raftyard's own tokens are kept.
- * Locks all hosts that are up, so that no
- * apply runs meanwhile. Once the archive is being sent, the restore is not cancelled any more.
+ * Replaces the state of a datacenter with that of an archive, after a snapshot of the present one; Raftyard's own tokens and autopilot's
+ * settings are kept. Locks all hosts that are up, so that no apply runs meanwhile.
+ * Once the archive is being sent, the restore is not cancelled any more.
  * @throws RaftyardError lock-held, sudo-denied, secrets-needed, consul-api, cancelled …; quorum-not-reached if no leader follows
  */
 export async function restoreSnapshot(

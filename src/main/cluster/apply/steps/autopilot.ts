@@ -1,9 +1,10 @@
 /** Changes autopilot's configuration. */
 
-import { autopilotChanges } from '../../../../shared/consul/index.js';
+import { type AutopilotValues, autopilotChanges } from '../../../../shared/consul/index.js';
 import { WRITE_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
+import type { ConsulApi } from '../../../consul/client.js';
 import { type Action, agentWith, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { persistently } from './acl.js';
@@ -15,15 +16,18 @@ import { persistently } from './acl.js';
  *
  * @throws RaftyardError consul-api if the value cannot be set; cancelled
  */
-export async function setAutopilot(action: Action<'autopilot'>, context: StepContext): Promise<StepResult> {
-  const api = agentWith(context, WRITE_TOKEN);
+export async function writeAutopilot(
+  api: ConsulApi,
+  values: AutopilotValues,
+  context: Pick<StepContext, 'connection' | 'signal'>,
+): Promise<StepResult> {
   let result: StepResult = 'skipped';
   await persistently(context, async () => {
     const found = await api.autopilotConfiguration();
-    if (found === null || autopilotChanges(action, found.values).length === 0) return;
-    if (await api.setAutopilot(found, action)) {
+    if (found === null || autopilotChanges(values, found.values).length === 0) return;
+    if (await api.setAutopilot(found, values)) {
       result = 'done';
-      if (autopilotChanges(action, (await api.autopilotConfiguration())?.values).length === 0) return;
+      if (autopilotChanges(values, (await api.autopilotConfiguration())?.values).length === 0) return;
     }
     throw new RaftyardError(
       'consul-api',
@@ -37,3 +41,7 @@ export async function setAutopilot(action: Action<'autopilot'>, context: StepCon
   });
   return result;
 }
+
+/** Runs {@link writeAutopilot} on the step's agent. */
+export const setAutopilot = (action: Action<'autopilot'>, context: StepContext): Promise<StepResult> =>
+  writeAutopilot(agentWith(context, WRITE_TOKEN), action, context);
