@@ -7,11 +7,11 @@ import { createHash } from 'node:crypto';
 import { createReadStream, openAsBlob } from 'node:fs';
 import { basename, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { AwsV4Signer } from 'aws4fetch';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { BucketAccess } from '../../../shared/snapshots/index.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
+import { pause } from '../../lib/wait.js';
 import { writeStreamAtomic } from '../atomic.js';
 import { fileError } from '../file-error.js';
 import { webRequest } from '../web.js';
@@ -187,11 +187,9 @@ export class Bucket {
         }
         const ms = pauses.shift();
         if (!transient || ms === undefined) throw error;
-        await sleep(ms * (1 + Math.random()), undefined, { signal: this.#signal }).catch(
-          (aborted: unknown) => {
-            throw this.#lost(aborted);
-          },
-        );
+        await pause(ms * (1 + Math.random()), { signal: this.#signal }).catch((aborted: unknown) => {
+          throw this.#lost(aborted);
+        });
       }
     }
   }
