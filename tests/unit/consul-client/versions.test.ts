@@ -77,7 +77,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     registeredServices: [
       (consul) => consul.registeredServices('client1'),
       '/v1/catalog/node/client1',
-      ['Services', 'web-1', 'Port'],
+      ['Services', 'web-1', 'Service'],
     ],
     serviceInstances: [
       (consul) => consul.serviceInstances('web'),
@@ -110,8 +110,12 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     aclSelf: [(consul) => consul.aclSelf(), '/v1/acl/token/self', ['SecretID']],
     aclToken: [(consul) => consul.aclToken('self'), '/v1/acl/token/self', ['AccessorID']],
   };
-/** They change something, or answer with a stream of bytes. Of sessions there is no recording: tests/e2e/yard.test.ts reads real ones. */
+/**
+ * They change something, or answer with a stream of bytes. Sessions, single policies and Connect roots have no recording:
+ * tests/e2e/yard.test.ts and tests/integration/lifecycle.test.ts read real ones.
+ */
 const OTHERS =
+  'aclGrant aclPolicy connectRoots ' +
   'aclBootstrap aclDeleteToken aclPutPolicy aclPutToken changeKeyring deregisterNode forceLeave join leave reload removePeer ' +
   'kvCommit sessions restoreSnapshot setAgentToken setAutopilot setMaintenance snapshot transferLeader';
 

@@ -25,8 +25,8 @@ export const migration: Sentences = [
   ['the image', '镜像'],
   ['the security settings', '安全设置'],
   [
-    '{0} is the only server of {1}: it would have to leave before its successor can join',
-    '{0} 是 {1} 唯一的 server，而它必须先退出，接替它的 server 才能加入',
+    '{0} would be the only server of {1}, and would have to leave before its successor can join',
+    '{0} 将是 {1} 唯一的 server，而它必须先退出，接替它的 server 才能加入',
   ],
   [
     'Gossip accepts a name only once. Give the server a temporary name on its new host, and apply: the data moves with it.',

@@ -1,0 +1,134 @@
+import { CLUSTER_LABEL } from '../../desired/labels.js';
+import type { DesiredNode } from '../../desired/types.js';
+import { type Message, msg } from '../../text/index.js';
+import { SECURE_PARTS } from '../../topology/index.js';
+import { sameAddress } from '../../values/index.js';
+import type { PlanBuilder } from '../builder.js';
+import type { Draft } from '../draft.js';
+import { existingContainer, sameImage } from '../host/compare.js';
+import { securedParts } from '../host/steps.js';
+import { datacenterOfContainer, runsServer } from '../server-data.js';
+import { formerServers, lifeOf } from './life.js';
+
+import { allServersNew, joinTargets, votersOf } from './migration.js';
+
+const RESTORE = msg`Bring them back and apply again. If they are lost, put them back into the document and run raftyard recover for those that are left; if none is left, remove their hosts from the document, apply, and run raftyard snapshot restore.`;
+
+/** Reports hosts without a node that cannot be reached, and may have the servers of a datacenter that looks new. */
+function unseenServers(builder: PlanBuilder, draft: Draft, own: readonly DesiredNode[], name: string): void {
+  const { topology, facts, membership, options } = draft;
+  const away = topology.hosts.filter(
+    (host) => !membership.placed.has(host.name) && facts[host.name]?.reachable !== true,
+  );
+  if (away.length === 0) return;
+  const joined = own.flatMap((node) => {
+    const found = facts[node.host];
+    return found?.reachable === true ? joinTargets(existingContainer(node, found)?.command ?? []) : [];
+  });
+  const hadServers =
+    (options.deployed === true && topology.datacenters.length === 1) ||
+    away.some(({ advertise }) => joined.some((address) => sameAddress(address, advertise)));
+  if (!hadServers) return;
+  builder.issue({
+    severity: 'blocker',
+    code: 'old-servers-unavailable',
+    message: msg`The new servers of ${name} would start without its data: the old servers may be on ${away.map((host) => host.name)}, which cannot be reached`,
+    hint: RESTORE,
+  });
+}
+
+/** Returns what the document changes besides the servers; old and new ones could not, or not safely, form one cluster. */
+function otherChange({ topology, facts }: Draft, own: readonly DesiredNode[]): Message | undefined {
+  for (const { facts: found, container } of formerServers(own, facts)) {
+    if (!container.running) continue;
+    if (!sameImage(container.image, topology.image)) return msg`the image`;
+    const secured = securedParts(found.workdir.state);
+    if (SECURE_PARTS.some((part) => topology.secure[part] !== secured.includes(part)))
+      return msg`the security settings`;
+  }
+  return undefined;
+}
+
+/** Blocks a plan whose servers cannot take over the data of their datacenter. */
+function migrationIssues(builder: PlanBuilder, draft: Draft, name: string): void {
+  const { nodes, facts, membership } = draft;
+  const own = nodes.filter(({ datacenter }) => datacenter === name);
+  const voters = votersOf(name, facts);
+  // These leave before their successors start; a successor that is a client never makes up for the vote.
+  const first = membership.leaving.filter(
+    ({ datacenter, server, successor }) => datacenter === name && server && successor !== undefined,
+  );
+  const returning = first.filter(({ successor }) =>
+    own.some(({ node, role }) => node === successor && role === 'server'),
+  );
+  const remaining = voters.length - (first.length - returning.length);
+  const sole = remaining === 1 ? returning[0] : remaining === 0 ? first.at(-1) : undefined;
+  if (sole !== undefined)
+    builder.issue({
+      severity: 'blocker',
+      code: 'sole-server',
+      node: sole.name,
+      message: msg`${sole.name} would be the only server of ${name}, and would have to leave before its successor can join`,
+      hint: sole.moved
+        ? msg`Gossip accepts a name only once. Give the server a temporary name on its new host, and apply: the data moves with it.`
+        : msg`A host runs one agent. Give the server its new name together with another host, or add a second server first.`,
+    });
+  if (!allServersNew(own, facts)) return;
+  const life = lifeOf(own, facts);
+  const former = formerServers(own, facts);
+  if (life === 'new') unseenServers(builder, draft, own, name);
+  else if (life === 'leaderless' && former.length > 0)
+    builder.issue({
+      severity: 'blocker',
+      code: 'old-servers-unavailable',
+      message: msg`The new servers of ${name} would start without its data: the old servers on ${former.map((one) => one.facts.host)} have no leader, or do not answer`,
+      hint: RESTORE,
+    });
+  else if (life === 'led' && !membership.known)
+    builder.issue({
+      severity: 'blocker',
+      code: 'old-servers-unavailable',
+      message: msg`The new servers of ${name} cannot take over its data: its leader is on a host that cannot be reached or is not in the document`,
+      hint: msg`Keep the hosts of the old servers in \`hosts\`, without a node, until the migration is done.`,
+    });
+  const change = life === 'led' ? otherChange(draft, own) : undefined;
+  if (change !== undefined)
+    builder.issue({
+      severity: 'blocker',
+      code: 'migration-with-change',
+      message: msg`The document replaces all servers of ${name} and also changes ${change}`,
+      hint: msg`Apply one change after the other.`,
+    });
+}
+
+/** Blocks servers whose data belongs to another datacenter than the document says: Consul cannot rename a datacenter. */
+function renamedDatacenter(builder: PlanBuilder, { nodes, facts, topology }: Draft, name: string): void {
+  const running = nodes.flatMap((node) => {
+    const found = node.role === 'server' && node.datacenter === name ? facts[node.host] : undefined;
+    if (found?.reachable !== true) return [];
+    const own = found.containers.find(({ labels }) => labels[CLUSTER_LABEL] === node.clusterId);
+    if (own === undefined || !runsServer(own) || own.voted === false) return [];
+    return [{ node: node.node, datacenter: datacenterOfContainer(own) }];
+  });
+  // A server that was started under a mistyped name may return to the others.
+  const strayed = (datacenter: string): boolean =>
+    running.some((one) => one.datacenter === name) &&
+    !topology.datacenters.some((one) => one.name === datacenter);
+  const wrong = running.filter(({ datacenter }) => datacenter !== name && !strayed(datacenter));
+  const [first] = wrong;
+  if (first === undefined) return;
+  builder.issue({
+    severity: 'blocker',
+    code: 'datacenter-renamed',
+    message: msg`The document has ${wrong.map(({ node }) => node)} in ${name}, but the data on the hosts belongs to ${first.datacenter}: Consul cannot rename a datacenter or move a server to another one`,
+    hint: msg`Use ${first.datacenter} again. To move a server, remove it, apply, and add it to the other datacenter.`,
+  });
+}
+
+/** Adds the blockers that protect the data of each datacenter. */
+export function dataIssues(builder: PlanBuilder, draft: Draft): void {
+  for (const { name } of draft.topology.datacenters) {
+    renamedDatacenter(builder, draft, name);
+    migrationIssues(builder, draft, name);
+  }
+}
