@@ -10,6 +10,7 @@ import { canonicalAddress } from '../values/index.js';
 import { capability, firstWith, flagName, knowsFlag } from '../versions/index.js';
 import type { PlanBuilder } from './builder.js';
 import { unsentAge } from './cluster/rejoin-age.js';
+import type { IssueCode } from './issue-codes.js';
 import type { PlanIssue } from './types.js';
 
 /** Reports the exposed API; the severity depends on whether ACLs and TLS protect it. */
@@ -54,7 +55,7 @@ export function documentIssues(
   nodes: readonly DesiredNode[],
   builder: PlanBuilder,
 ): void {
-  const confirm = (code: string, message: Message): void =>
+  const confirm = (code: IssueCode, message: Message): void =>
     builder.issue({ severity: 'confirm', code, message });
   if (topology.api === 'exposed') {
     exposedIssue(topology, builder);

@@ -10,6 +10,7 @@ import { addressOf, sameAddress } from '../values/index.js';
 import { NO_LEADER } from './cluster/life.js';
 import type { ContainerFacts, Facts } from './facts.js';
 import { ADOPTED_STAYS } from './host/issues.js';
+import type { IssueCode } from './issue-codes.js';
 import { leftOut, stoppers } from './plan.js';
 import { STEP_KINDS } from './step-kinds.js';
 import type { Plan, PlanIssue, Step } from './types.js';
@@ -120,7 +121,7 @@ export interface Drift {
 type Found = Difference & { readonly cause: DriftCause };
 
 /** Issues that are differences themselves: the plan has no step for them. */
-const DIFFERS: ReadonlySet<string> = new Set([
+const DIFFERS: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'foreign-container',
   'foreign-volume',
   'foreign-file',
@@ -144,7 +145,7 @@ const DIFFERS: ReadonlySet<string> = new Set([
 ]);
 
 /** Issues of a computer without the right secrets: its plan would write them all anew, which says nothing about the hosts. */
-const BLIND: ReadonlySet<string> = new Set([
+const BLIND: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'secrets-missing',
   'secrets-needed',
   'other-key',

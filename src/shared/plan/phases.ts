@@ -9,7 +9,7 @@ import { atOnceBy, writesStop } from './cluster/in-turn.js';
 import { addLeaving, addMoves } from './cluster/leaving.js';
 import { leavingIssues } from './cluster/leaving-issues.js';
 import { isLeaderless, sayLeaderless } from './cluster/life.js';
-import { dataIssues } from './cluster/migration.js';
+import { dataIssues } from './cluster/migration-issues.js';
 import { addNodeRegistration } from './cluster/node-ids.js';
 import { addAsideRemovals } from './cluster/old-containers.js';
 import { noteOldHosts } from './cluster/old-hosts.js';

@@ -7,6 +7,7 @@ import { draftOf } from './draft.js';
 import type { Facts } from './facts.js';
 import { ADOPTED_STAYS } from './host/issues.js';
 import type { PlanOptions } from './host/node.js';
+import type { IssueCode } from './issue-codes.js';
 import { APPLY } from './phases.js';
 import { factsDigest } from './relevant.js';
 import { changesHost, STEP_KINDS } from './step-kinds.js';
@@ -33,7 +34,7 @@ export function planApply(topology: Topology, facts: Facts, options: PlanOptions
 }
 
 /** Issues that say why something does not answer: the next look may find another reason, or none in time, and nothing else to do. */
-const PASSING: ReadonlySet<string> = new Set(['host-unreachable', 'image-unavailable']);
+const PASSING: ReadonlySet<IssueCode> = new Set<IssueCode>(['host-unreachable', 'image-unavailable']);
 
 /** Completes a plan; its ID is the digest of its content, without {@link PASSING} reasons. */
 export function finishPlan(kind: Plan['kind'], topology: Topology, facts: Facts, builder: PlanBuilder): Plan {
@@ -80,7 +81,7 @@ export const stoppers = (plan: Pick<Plan, 'issues'>): readonly PlanIssue[] =>
 /** Returns whether an issue reports something that the plan leaves out: once applied, the hosts still differ from the document. */
 export const leftOut = ({ code }: Pick<PlanIssue, 'code'>): boolean => LEFT_OUT.has(code);
 
-const LEFT_OUT: ReadonlySet<string> = new Set([
+const LEFT_OUT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'host-unreachable',
   NO_LEADER,
   'restarts-wait',

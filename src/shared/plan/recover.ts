@@ -18,6 +18,7 @@ import type { Facts, GoneServer } from './facts.js';
 import { foundOf } from './found.js';
 import { changeableBlockers } from './host/issues.js';
 import { addRecord } from './host/steps.js';
+import type { IssueCode } from './issue-codes.js';
 import { finishPlan } from './plan.js';
 import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js';
 import type { Plan, PlanIssue } from './types.js';
@@ -48,7 +49,7 @@ function outagesOf(topology: Topology, facts: Facts, gone: readonly string[]): r
 /** Returns why a datacenter cannot be recovered, whoever is gone; empty if it can. */
 function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
   const { datacenter, survivors, restartable, notOff, needed, voters, known } = outage;
-  const blocker = (code: string, words: Pick<PlanIssue, 'message' | 'hint' | 'host'>): PlanIssue[] => [
+  const blocker = (code: IssueCode, words: Pick<PlanIssue, 'message' | 'hint' | 'host'>): PlanIssue[] => [
     { severity: 'blocker', code, ...words },
   ];
   if (notOff.length > 0)

@@ -7,6 +7,7 @@ import type { ManagedFirewall, OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/message.js';
 import type { HostState, InForce } from './facts.js';
+import type { IssueCode } from './issue-codes.js';
 import type { SnapshotSource } from './snapshot-source.js';
 
 export type Risk = 'none' | 'low' | 'medium' | 'high';
@@ -318,7 +319,7 @@ export interface Step {
 /** Something that stops the plan (blocker, conflict), must be confirmed (confirm), or informs (warning, note). */
 export interface PlanIssue {
   readonly severity: 'blocker' | 'conflict' | 'confirm' | 'warning' | 'note';
-  readonly code: string;
+  readonly code: IssueCode;
   readonly host?: string;
   readonly node?: string;
   /** Address of a member that the plan cannot make leave. */

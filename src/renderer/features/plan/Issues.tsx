@@ -2,6 +2,7 @@ import { Button, Checkbox, TextInput } from '@mantine/core';
 import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
+import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
 import { causeOf, english, folded, msg, subjectOf } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
@@ -22,9 +23,13 @@ const ICON = {
   note: Info,
 };
 /** Issues that can be resolved by adopting the existing resources. */
-const ADOPTABLE: ReadonlySet<string> = new Set(['foreign-container', 'foreign-volume', 'foreign-file']);
+const ADOPTABLE: ReadonlySet<IssueCode> = new Set<IssueCode>([
+  'foreign-container',
+  'foreign-volume',
+  'foreign-file',
+]);
 /** Issues that can be resolved with an image file from this computer. */
-const LOADABLE: ReadonlySet<string> = new Set(['schema-1-image', 'image-unavailable']);
+const LOADABLE: ReadonlySet<IssueCode> = new Set<IssueCode>(['schema-1-image', 'image-unavailable']);
 
 /** Lists blocking issues, confirmations and notes, most severe first. */
 export function Issues({ issues }: { readonly issues: readonly PlanIssue[] }) {

@@ -3,11 +3,12 @@ import { isUbi } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg } from '../../text/index.js';
 import type { ListenerFacts, ReachableFacts } from '../facts.js';
+import type { IssueCode } from '../issue-codes.js';
 import type { PlanIssue } from '../types.js';
 import type { DnsFacts } from './facts.js';
 import { type DnsNeed, dnsChanges, engineFile, factsOf, upstreamOf } from './need.js';
 
-type Block = (code: string, message: Message, hint: Message) => void;
+type Block = (code: IssueCode, message: Message, hint: Message) => void;
 
 /** First systemd version whose resolved.conf accepts ports. https://www.freedesktop.org/software/systemd/man/latest/resolved.conf.html */
 const RESOLVED_PORTS = 246;
@@ -213,7 +214,7 @@ export function dnsNotes(node: DesiredNode, facts: ReachableFacts, need: DnsNeed
       ? [
           {
             severity: 'warning' as const,
-            code: 'dns-upstream-moved',
+            code: 'dns-upstream-moved' as const,
             host: node.host,
             message: msg`This host now uses the DNS servers ${dns.resolvers}, while its containers and Consul still use ${kept} for other names`,
             hint: msg`Set the servers in dns.upstream.`,
@@ -224,7 +225,7 @@ export function dnsNotes(node: DesiredNode, facts: ReachableFacts, need: DnsNeed
       ? [
           {
             severity: 'note' as const,
-            code: 'dns-existing',
+            code: 'dns-existing' as const,
             host: node.host,
             message: msg`Containers get their DNS settings when they start: running containers use Consul from their next start on.`,
           },

@@ -10,6 +10,7 @@ import { reaches } from '../../values/index.js';
 import { firstWith, has, upgradeProblem } from '../../versions/index.js';
 import { previousContainer } from '../cluster/former-nodes.js';
 import type { ContainerFacts, ReachableFacts, UnreachableFacts } from '../facts.js';
+import type { IssueCode } from '../issue-codes.js';
 import type { PlanIssue } from '../types.js';
 import { isOurs, sameImage } from './compare.js';
 import { notPinned, versionToCome } from './image.js';
@@ -78,7 +79,7 @@ export function hostBlockers(
   own: ContainerFacts | undefined,
 ): PlanIssue[] {
   const issues: PlanIssue[] = [];
-  const block = (code: string, message: Message, hint: Message): void => {
+  const block = (code: IssueCode, message: Message, hint: Message): void => {
     issues.push({ severity: 'blocker', code, host: node.host, message, hint });
   };
   if (facts.docker === undefined) {
@@ -193,7 +194,7 @@ export function grpcBlocker(node: DesiredNode): PlanIssue | null {
 export function conflicts(input: HostInput, existing: ContainerFacts | undefined): PlanIssue[] {
   const { node, facts, adopted } = input;
   const issues: PlanIssue[] = [];
-  const conflict = (code: string, message: Message, hint: Message): void => {
+  const conflict = (code: IssueCode, message: Message, hint: Message): void => {
     issues.push({ severity: 'conflict', code, host: node.host, message, hint });
   };
   const previous = previousContainer(node, input.membership);

@@ -46,7 +46,7 @@ function formerData(node: DesiredNode, workdir: ReachableFacts['workdir'], life:
   if (dataIn === undefined) return [];
   const issue = {
     host: node.host,
-    code: 'adopted-data',
+    code: 'adopted-data' as const,
     message: msg`The adopted container of ${node.node} is gone, and a new one does not use its data in ${dataIn}`,
   };
   return life === 'led' || node.role === 'client'
@@ -80,7 +80,7 @@ export function newcomerIssues(
       : [
           {
             severity: 'blocker' as const,
-            code: 'adopted-beyond',
+            code: 'adopted-beyond' as const,
             host: node.host,
             message: msg`The adopted container of ${node.node} is gone, and a new one would lack what it was started with: ${beyond}`,
             hint: msg`Start it again as it was. If the node can do without this, remove ${statePath(node.workdir)} on the host.`,

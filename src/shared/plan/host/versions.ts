@@ -85,7 +85,7 @@ function releaseIssues(image: string, version: string): PlanIssue[] {
       ? [
           {
             severity: 'note' as const,
-            code: 'version-support',
+            code: 'version-support' as const,
             message: msg`Consul ${version} is no longer supported and receives no fixes`,
           },
         ]
@@ -94,7 +94,7 @@ function releaseIssues(image: string, version: string): PlanIssue[] {
       ? [
           {
             severity: 'note' as const,
-            code: 'version-untried',
+            code: 'version-untried' as const,
             message: msg`Raftyard was not tested with Consul ${version}, and knows it from its documentation only`,
           },
         ]

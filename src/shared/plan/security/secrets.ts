@@ -19,6 +19,7 @@ import type { Topology } from '../../topology/types.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { Facts, InForce } from '../facts.js';
 import { type HostInput, securedParts } from '../host/steps.js';
+import type { IssueCode } from '../issue-codes.js';
 import { type CertificateDates, caIssue } from './certificate-dates.js';
 import type { LegacyTokens } from './legacy-tokens.js';
 import { restartDueOf, restartDuePath } from './restart-due.js';
@@ -56,10 +57,10 @@ export interface NewHolder {
 /** Issue code: a host would receive a cluster's secrets for the first time. A general confirmation does not cover it. */
 export const NEW_HOLDER = 'new-to-secrets';
 
-type Block = (code: string, message: Message, hint: Message, host?: string) => void;
+type Block = (code: IssueCode, message: Message, hint: Message, host?: string) => void;
 
 const OFF: Readonly<
-  Record<SecurePart, { readonly code: string; readonly message: Message; readonly hint: Message }>
+  Record<SecurePart, { readonly code: IssueCode; readonly message: Message; readonly hint: Message }>
 > = {
   gossip: {
     code: 'gossip-off',

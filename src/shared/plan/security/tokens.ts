@@ -13,6 +13,7 @@ import { PlanBuilder } from '../builder.js';
 import { addTokenRemoval } from '../cluster/former-nodes.js';
 import { type Draft, type Phase, worksOf } from '../draft.js';
 import type { TokenFacts } from '../facts.js';
+import type { IssueCode } from '../issue-codes.js';
 import { addAllTokens, addTokenWrites } from './acl.js';
 import type { PlanSecrets } from './secrets.js';
 import {
@@ -50,7 +51,7 @@ function refuseOutdated(builder: PlanBuilder, message: Message): void {
 /** Says whose tokens stop working at a reset. */
 function sayAffected(builder: PlanBuilder, { topology, nodes, facts }: Draft): void {
   const found = tokensSeen(facts);
-  const warn = (code: string, message: Message, hint: Message): void =>
+  const warn = (code: IssueCode, message: Message, hint: Message): void =>
     builder.issue({ severity: 'warning', code, message, hint });
   warn(
     'kits-outdated',
