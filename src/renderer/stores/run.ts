@@ -30,6 +30,8 @@ export type RunPhase = 'idle' | 'checking' | 'planning' | 'applying';
 
 export interface DestroyOptions {
   readonly keepData: boolean;
+  /** false: save no snapshot first. */
+  readonly snapshot?: boolean;
 }
 
 export interface RunState {

@@ -18,14 +18,16 @@ export function DestroyDialog() {
   const nodes = draft.datacenters.flatMap((dc) => dc.nodes.map((node) => node.name ?? ''));
   const [typed, setTyped] = useState('');
   const [keepData, setKeepData] = useState(false);
+  const [snapshot, setSnapshot] = useState(true);
   const close = (): void => {
     setTyped('');
+    setSnapshot(true);
     closeDialog();
   };
   const go = (): void => {
     close();
     show('plan');
-    void useRun.getState().planDestroy({ keepData });
+    void useRun.getState().planDestroy({ keepData, snapshot });
   };
   return (
     <Modal
@@ -51,6 +53,12 @@ export function DestroyDialog() {
           label={t('keepData')}
           checked={keepData}
           onChange={(event) => setKeepData(event.currentTarget.checked)}
+        />
+        <Checkbox
+          mb="md"
+          label={t('snapshotFirst')}
+          checked={snapshot}
+          onChange={(event) => setSnapshot(event.currentTarget.checked)}
         />
         <TextInput
           data-autofocus

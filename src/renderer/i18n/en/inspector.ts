@@ -61,7 +61,6 @@ export const inspector = {
     typeName: 'Type “{{name}}” to continue',
     checking: 'Verifying the snapshot',
     breakLock: 'Remove the lock and restore',
-    tokens: 'The tokens of the snapshot are valid now, and this computer does not have them.',
     cancel: 'Cancel',
     close: 'Close',
     unread: 'Not asked for snapshots: {{hosts}}.',
@@ -375,8 +374,8 @@ export const inspector = {
     tokenHelp:
       'Stored on each server’s host, for root only. Whoever has it can create a token with all rights.',
     caTaken: 'The cluster uses this CA, which is valid until {{date}}.',
-    resetAcl: 'New management token…',
-    resetAclHelp: 'If the stored one was lost or exposed: it is revoked, and missing tokens are created.',
+    resetAcl: 'Reset tokens…',
+    resetAclHelp: 'If a token was lost or exposed: replaces every token that Raftyard created.',
     kit: 'Recovery kit…',
     restore: 'Restore…',
     kitSaved: 'The recovery kit was saved to {{path}}',

@@ -146,6 +146,7 @@ export const plan = {
     files: 'start scripts, configuration and the firewall rules that Raftyard added',
   },
   keepData: 'Keep the data volumes',
+  snapshotFirst: 'Save a snapshot on this computer first',
   typeName: 'Type “{{name}}” to continue',
   destroyNext:
     'You will see the plan first. Nothing is removed until you run it, and it is discarded if you leave its page.',

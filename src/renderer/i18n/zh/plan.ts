@@ -140,6 +140,7 @@ export const plan = {
     files: '启动脚本、配置以及标记为本程序添加的防火墙规则',
   },
   keepData: '保留数据卷',
+  snapshotFirst: '先在本机保存快照',
   typeName: '输入“{{name}}”以继续',
   destroyNext: '接下来会先显示计划。执行之前不会删除任何内容；离开计划页面后，该计划即被放弃。',
   planDestroy: '生成销毁计划',
