@@ -222,10 +222,12 @@ async function missingContainer(
   node: NodePlace,
   connect: ConnectionOf,
 ): Promise<Look['causes']> {
-  const listed = await connect(node.host)
+  const isMissing = await connect(node.host)
     .then(containersOn)
-    .catch(() => null);
-  if (listed === null || containerOf(listed, id, node) !== undefined) return [];
+    .then((listed) => containerOf(listed, id, node) === undefined)
+    // Also for a response that is no list of containers.
+    .catch(() => false);
+  if (!isMissing) return [];
   return [
     [
       node.name,
