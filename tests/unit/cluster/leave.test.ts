@@ -19,6 +19,8 @@ let sick: readonly number[];
 /** The agent of node4 answers. */
 let answers: boolean;
 let requests: string[];
+/** node4 leads a Raft cluster of its own. */
+let apart: boolean;
 
 function gone(): void {
   status = 'left';
@@ -69,6 +71,8 @@ const READS: Readonly<Record<string, () => unknown>> = {
 
 async function respond(host: string, { method, path }: HttpRequest) {
   if (host === 'docker04' && !answers) throw new Error('no channel');
+  if (host === 'docker04' && apart && path === '/v1/status/leader')
+    return { status: 200, headers: {}, body: JSON.stringify(`${address(4)}:8300`) };
   const read = method === 'GET' ? READS[path] : undefined;
   if (read !== undefined) return { status: 200, headers: {}, body: JSON.stringify(read()) };
   requests.push(`${method} ${path} ${host}`);
@@ -135,7 +139,7 @@ beforeEach(() => {
     HostConfig: { RestartPolicy: { Name: 'always' } },
   });
   engine.start(container);
-  [status, peer, sick, answers, requests] = ['alive', true, [], true, []];
+  [status, peer, sick, answers, requests, apart] = ['alive', true, [], true, [], false];
 });
 
 describe('a server that leaves', () => {
@@ -143,6 +147,20 @@ describe('a server that leaves', () => {
     expect(await leave('docker04')).toBe('done');
     expect(requests).toEqual(['PUT /v1/agent/leave docker04']);
     expect(engine.containers).toEqual(['consul04 exited no']);
+  });
+
+  it('stays if the others are healthy, but are another Raft cluster without its data', async () => {
+    [peer, apart] = [false, true];
+    const reasons: string[] = [];
+    const leaving = leave('docker04', (reason, cancel) => {
+      reasons.push(reason);
+      cancel();
+    });
+    await expect(leaving).rejects.toMatchObject({ code: 'cancelled' });
+    expect(reasons).toEqual([
+      'waiting: the servers that stay are not in its Raft cluster, and do not have its data',
+    ]);
+    expect(engine.containers).toEqual(['consul04 running always']);
   });
 
   it('stays while the others would have no quorum', async () => {

@@ -54,7 +54,9 @@ export function lifeOf(nodes: readonly DesiredNode[], facts: Facts): Life {
   });
   if (bootstrapped) return 'leaderless';
   // The data may be on servers that the document no longer has.
-  const former = formerServers(nodes, facts).map(({ facts: found }) => found.agent);
+  const former = formerServers(nodes, facts).flatMap(({ facts: found, container }) =>
+    container.voted === false ? [] : [found.agent],
+  );
   if (former.some((agent) => (agent?.leader ?? '') !== '')) return 'led';
   return former.some((agent) => agent === undefined || agent.peers.length > 0) ? 'leaderless' : 'new';
 }
