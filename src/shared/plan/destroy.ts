@@ -7,8 +7,8 @@ import type { Facts } from './facts.js';
 import { type DestroyOptions, removeNode } from './host/removal.js';
 import { addRevocation } from './host/snapshots.js';
 import { finishPlan } from './plan.js';
-import { certificateValidity } from './security/certificate-dates.js';
 import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js';
+import { certificateValidity } from './security/certificate-dates.js';
 import type { Plan } from './types.js';
 
 /**

@@ -23,7 +23,10 @@ export const history: Sentences = [
   ['The connection test passed', '连接测试已通过'],
   ['Preparing Docker Engine', '正在准备 Docker Engine'],
   ['the server is the leader', '该 server 已成为 leader'],
-  ['all {0} servers are voters and agree on the leader', '全部 {0} 台 server 都有投票权，且认同同一个 leader'],
+  [
+    'all {0} servers are voters and agree on the leader',
+    '全部 {0} 台 server 都有投票权，且认同同一个 leader',
+  ],
   [
     '{0} ({1}, host key {2}) receives the keys of this cluster for the first time',
     '{0}（{1}，主机密钥 {2}）将首次获得该集群的密钥',
