@@ -8,7 +8,7 @@ import type { PlanOptionsInput } from '../../../../src/shared/ipc/index.js';
 import type { PlanIssue } from '../../../../src/shared/plan/types.js';
 import { msg } from '../../../../src/shared/text/index.js';
 
-const issue = (code: string): PlanIssue => ({ severity: 'confirm', code, message: msg`${code}` });
+const issue = (code: PlanIssue['code']): PlanIssue => ({ severity: 'confirm', code, message: msg`${code}` });
 
 let asked: unknown[] = [];
 /** Issues of the next plan; null: it is cancelled. */
