@@ -9,6 +9,12 @@ const only = (name, from, allowed) => ({
 const text = '^src/shared/text/';
 /** What everything stands on: messages, the parsers and rules of single values, the tables of Consul's versions, and groupBy. */
 const ground = '^src/shared/((text|values|versions)/|group-by)';
+/**
+ * A file in src/shared/features/NAME belongs to the layer that its name, or its folder's, begins with: `document`, `plan`, `export` or
+ * `live`. All others belong to `desired`.
+ */
+const feature = (layers) => `^src/shared/features/[^/]+/(${layers})`;
+const desiredFeature = feature('(?!document|plan|export|live)');
 const npm = (...names) => names.map((n) => `^node_modules/${n}/`);
 module.exports = {
   forbidden: [
@@ -38,36 +44,54 @@ module.exports = {
     only('errors-alone', '^src/shared/errors', [text]),
     only('values', '^src/shared/values/', ['^src/shared/values/', ...npm('ipaddr\\.js')]),
     only('versions', '^src/shared/versions/', ['^src/shared/(versions|values|text)/']),
-    only('topology', '^src/shared/topology/', [
-      '^src/shared/topology/',
-      '^src/shared/errors',
-      ground,
-      ...npm('zod', 'yaml'),
-    ]),
+    only(
+      'topology',
+      ['^src/shared/topology/', feature('document')],
+      ['^src/shared/topology/', feature('document'), '^src/shared/errors', ground, ...npm('zod', 'yaml')],
+    ),
     only('consul', '^src/shared/consul/', [
       '^src/shared/(consul|topology)/',
+      feature('document'),
       '^src/shared/errors',
       ground,
       ...npm('zod'),
     ]),
     only('shell', '^src/shared/shell/', ['^src/shared/shell/', '^src/shared/errors', ground]),
-    only('desired', '^src/shared/desired/', [
-      '^src/shared/(desired|consul|topology|shell|digest)',
-      '^src/shared/errors',
-      ground,
-    ]),
-    only('plan', '^src/shared/plan/', [
-      '^src/shared/(plan|desired|consul|topology|shell|digest)',
-      '^src/shared/errors',
-      ground,
-      ...npm('zod'),
-    ]),
-    only('export', '^src/shared/export/', [
-      '^src/shared/(export|desired|consul|topology|shell|digest)',
-      '^src/shared/errors',
-      ground,
-      ...npm('yaml'),
-    ]),
+    only(
+      'desired',
+      ['^src/shared/desired/', desiredFeature],
+      [
+        desiredFeature,
+        feature('document'),
+        '^src/shared/(desired|consul|topology|shell|digest)',
+        '^src/shared/errors',
+        ground,
+      ],
+    ),
+    only(
+      'plan',
+      ['^src/shared/plan/', feature('plan')],
+      [
+        desiredFeature,
+        feature('document|plan'),
+        '^src/shared/(plan|desired|consul|topology|shell|digest)',
+        '^src/shared/errors',
+        ground,
+        ...npm('zod'),
+      ],
+    ),
+    only(
+      'export',
+      ['^src/shared/export/', feature('export')],
+      [
+        desiredFeature,
+        feature('document|export'),
+        '^src/shared/(export|desired|consul|topology|shell|digest)',
+        '^src/shared/errors',
+        ground,
+        ...npm('yaml'),
+      ],
+    ),
     only('lib', '^src/main/lib/', ['^src/main/lib/', '^src/shared/errors', text]),
     {
       name: 'one-way-to-wait',
@@ -90,9 +114,17 @@ module.exports = {
     ]),
     only('cluster', '^src/main/cluster/', [
       '^src/main/(cluster|host|consul|store|lib)/',
+      '^src/main/features/[^/]+/(?!cli|ipc)',
       '^src/shared/',
       '^node_modules/',
     ]),
+    only('workflows', '^src/main/features/[^/]+/(?!cli|ipc)', [
+      '^src/main/features/[^/]+/(?!cli|ipc)',
+      '^src/main/(cluster|host|consul|store|lib)/',
+      '^src/shared/',
+      '^node_modules/',
+    ]),
+    only('registrar', '^src/registrar/', ['^src/registrar/', '^src/shared/(?!plan|export|ipc)']),
     only('twin', '^src/main/twin/', [
       '^src/main/(twin|store|lib)/',
       '^src/main/(cluster|range)/(index|types)',
@@ -100,11 +132,12 @@ module.exports = {
     ]),
     only('lab', '^src/shared/lab/', ['^src/shared/(lab/|topology/types|errors)', ground]),
     only('run', '^src/shared/run/', ['^src/shared/(run|plan|live)/', '^src/shared/errors', ground]),
-    only('live', '^src/shared/live/', ['^src/shared/live/', ground]),
+    only('live', ['^src/shared/live/', feature('live')], ['^src/shared/live/', feature('live'), ground]),
     only('snapshots', '^src/shared/snapshots/', ['^src/shared/snapshots/', ground]),
     only('ipc-contract', '^src/shared/ipc/', ['^src/shared/', ...npm('zod')]),
     only('preload', '^src/preload/', ['^src/preload/', '^src/shared/ipc/', ...npm('electron')]),
-    only('ipc', '^src/main/ipc/', [
+    only('ipc', '^src/main/(ipc/|features/[^/]+/ipc)', [
+      '^src/main/features/[^/]+/(?!cli)',
       '^src/main/(ipc|cluster|range|twin/index|store|host/(index|types))',
       '^src/shared/',
       '^node_modules/',
@@ -142,7 +175,8 @@ module.exports = {
       '^src/shared/',
       '^node_modules/',
     ]),
-    only('cli', '^src/main/cli/', [
+    only('cli', '^src/main/(cli/|features/[^/]+/cli)', [
+      '^src/main/features/[^/]+/(?!ipc)',
       '^src/main/(cli|store)/',
       '^src/main/(cluster|range|twin|host)/(index|types)',
       '^src/shared/',
@@ -159,7 +193,7 @@ module.exports = {
       name: 'use-cases-know-no-ssh',
       comment: 'GUI and command line reach hosts only through the host interfaces',
       severity: 'error',
-      from: { path: '^src/main/(cli|ipc|app)/' },
+      from: { path: '^src/main/((cli|ipc|app)/|features/[^/]+/(cli|ipc))' },
       to: { path: '^node_modules/(ssh2|dockerode)/' },
     },
   ],

@@ -1,5 +1,7 @@
 /** Parses a text into a topology, with all findings. */
 
+import { applicationsFrom } from '../features/applications/document.js';
+import { registerContainersFrom } from '../features/registrar/document.js';
 import { msg } from '../text/message.js';
 import { isIpAddress, MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
 import { checkAgentOptions } from './agent-options.js';
@@ -106,6 +108,8 @@ function topologyFrom(written: WrittenDocument): Topology {
     ...(written.label === undefined ? {} : { label: written.label }),
     ...(written.snapshotDays === undefined ? {} : { snapshotDays: written.snapshotDays }),
     ...(written.snapshotToken === true ? { snapshotToken: true as const } : {}),
+    ...applicationsFrom(written.applications),
+    ...registerContainersFrom(written.registerContainers),
     datacenters: written.datacenters.map((datacenter) => ({
       name: datacenter.name,
       nodes: datacenter.nodes.map((node) => ({

@@ -1,6 +1,8 @@
 /** Schema of a document as written: zod defines the fields, fields.ts validates their values. */
 
 import { z } from 'zod';
+import { application, applicationKeys } from '../features/applications/document.js';
+import { registerContainers, registrarOptions } from '../features/registrar/document.js';
 import { isMessage, type Message, msg } from '../text/message.js';
 import { MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
 import { certificateLifetime } from './certificate-lifetime.js';
@@ -95,7 +97,7 @@ export const documentSchema = z.strictObject({
   image: text(rule.imageReference),
   pull: pull.optional(),
   bootstrap: z.enum(['robust', 'classic']).optional(),
-  api: z.enum(['loopback', 'exposed']).optional(),
+  api: z.enum(['loopback', 'containers', 'exposed']).optional(),
   firewall: z.enum(['open', 'disable', 'leave']).optional(),
   data: z.enum(['volume', 'anonymous']).optional(),
   secure: secure.optional(),
@@ -113,6 +115,8 @@ export const documentSchema = z.strictObject({
   dailySnapshots: z.int().min(1).max(366).optional(),
   snapshotDays: z.int().min(1).max(3660).optional(),
   snapshotToken: z.boolean().optional(),
+  applications: z.array(application).max(200).optional(),
+  registerContainers: registerContainers.optional(),
   datacenters: z.array(datacenter).min(1).max(MAX_DATACENTERS),
   hosts: z.array(host).min(1).max(MAX_HOSTS),
 });
@@ -128,6 +132,9 @@ export function knownKeys(path: Path): readonly string[] {
     dns: dns.shape,
     autopilot: autopilot.shape,
     pull: pull.shape,
+    'applications/#': application.shape,
+    'applications/#/keys': applicationKeys.shape,
+    registerContainers: registrarOptions.shape,
     'datacenters/#': datacenter.shape,
     'datacenters/#/nodes/#': node.shape,
     'datacenters/#/nodes/#/services/#': service.shape,

@@ -1,5 +1,7 @@
 /** Serialises a topology to a readable document: choices are written out, defaults are omitted. */
 import { Document } from 'yaml';
+import { writeApplication } from '../features/applications/document.js';
+import { writeRegisterContainers } from '../features/registrar/document.js';
 import { writeDns } from './dns.js';
 import { DEFAULT_WORKDIR, defaultAdvertise, defaultAgent } from './read.js';
 import { isSecured, writeSecure } from './secure-parts.js';
@@ -91,6 +93,12 @@ export function serialiseTopology(topology: Topology): string {
       ...unless(topology.dailySnapshots === undefined, 'dailySnapshots', topology.dailySnapshots),
       ...unless(topology.snapshotDays === undefined, 'snapshotDays', topology.snapshotDays),
       ...unless(topology.snapshotToken !== true, 'snapshotToken', true),
+      ...(topology.registerContainers === undefined
+        ? {}
+        : { registerContainers: writeRegisterContainers(topology.registerContainers) }),
+      ...(topology.applications === undefined
+        ? {}
+        : { applications: topology.applications.map(writeApplication) }),
       datacenters: topology.datacenters.map((d) => ({ name: d.name, nodes: d.nodes.map(writeNode) })),
       hosts: topology.hosts.map(writeHost),
     },

@@ -1,12 +1,15 @@
 /** The topology document after parsing: all defaults filled in, all references valid. */
 
+import type { Application } from '../features/applications/document.js';
+import type { RegisterContainers } from '../features/registrar/document.js';
 import type { Message } from '../text/message.js';
 
 export const DOCUMENT_VERSION = 1;
 
 export type BootstrapStyle = 'robust' | 'classic';
 export type Role = 'server' | 'client';
-export type ApiExposure = 'loopback' | 'exposed';
+/** Who can reach an agent's HTTP API: the host itself, also the containers on it, or every machine. */
+export type ApiExposure = 'loopback' | 'containers' | 'exposed';
 export type FirewallMode = 'open' | 'disable' | 'leave';
 /** `volume`: a named volume (kept when the container is re-created); `anonymous`: as in the tutorial, lost with the container. */
 export type DataMode = 'volume' | 'anonymous';
@@ -98,6 +101,10 @@ export interface Topology {
   readonly snapshotDays?: number;
   /** Consent to a token on the servers' hosts that saves daily snapshots despite ACLs; absent: with ACLs none are saved. */
   readonly snapshotToken?: true;
+  /** Applications that get access to the cluster; absent if there are none. */
+  readonly applications?: readonly Application[];
+  /** Absent: containers are not registered as services. */
+  readonly registerContainers?: RegisterContainers;
   readonly datacenters: readonly Datacenter[];
   readonly hosts: readonly Host[];
 }

@@ -1,9 +1,15 @@
 /** Every message of src/shared and src/main in Chinese, by its English template. */
 
+import { agentConfig } from './agent-config.js';
+import { applications } from './applications.js';
+import { applicationsWindow } from './applications-window.js';
 import { certificates } from './certificates.js';
 import { checks } from './checks.js';
 import { commandHelp } from './command-help.js';
 import { commandLine } from './command-line.js';
+import { containerApi } from './container-api.js';
+import { containerLabels } from './container-labels.js';
+import { daily } from './daily.js';
 import { desired } from './desired.js';
 import { document } from './document.js';
 import { drift } from './drift.js';
@@ -25,6 +31,7 @@ import { planLeaving } from './plans-leaving.js';
 import { planSecurity } from './plans-security.js';
 import { range } from './range.js';
 import { recover } from './recover.js';
+import { registrar } from './registrar.js';
 import { runs } from './runs.js';
 import { safetySnapshots } from './safety-snapshots.js';
 import { services } from './services.js';
@@ -67,4 +74,11 @@ export const zh: Sentences = [
   ...health,
   ...safetySnapshots,
   ...migration,
+  ...containerApi,
+  ...agentConfig,
+  ...applications,
+  ...registrar,
+  ...containerLabels,
+  ...daily,
+  ...applicationsWindow,
 ];

@@ -1,0 +1,3 @@
+import type { Sentences } from './types.js';
+
+export const applications: Sentences = [];
