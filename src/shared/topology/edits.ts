@@ -2,6 +2,7 @@
  * Document edits from the canvas and forms: text in, text out, comments kept. They also work on unfinished documents with errors elsewhere.
  */
 import { RaftyardError } from '../errors.js';
+import { replaceApplicationHost } from '../features/applications/document-edits.js';
 import { msg } from '../text/message.js';
 import { type DocumentPath, type DocumentValue, edit, TopologyDocument } from './document.js';
 import { type Draft, type DraftDatacenter, type DraftNode, defaultContainer } from './draft.js';
@@ -254,7 +255,7 @@ export function addHosts(text: string, hosts: readonly HostFields[]): string {
   });
 }
 
-/** Removes a host from the inventory, with the nodes on it. */
+/** Removes a host from the inventory, with the nodes on it; applications no longer list it. */
 export function removeHost(text: string, host: number): string {
   return edit(text, (document) => {
     const { draft } = document;
@@ -264,10 +265,11 @@ export function removeHost(text: string, host: number): string {
     );
     deleteNodes(document, refs);
     document.delete(['hosts', host]);
+    if (name !== undefined) replaceApplicationHost(document, name, undefined);
   });
 }
 
-/** Renames a host, including the references in nodes and jump hosts. */
+/** Renames a host, including the references in nodes, applications and jump hosts. */
 export function renameHost(text: string, host: number, name: string): string {
   return edit(text, (document) => {
     const { draft } = document;
@@ -275,6 +277,7 @@ export function renameHost(text: string, host: number, name: string): string {
     document.set(['hosts', host, 'name'], name);
     if (old === undefined) return;
     for (const node of nodesOf(draft)) if (node.host === old) document.set([...node.path, 'host'], name);
+    replaceApplicationHost(document, old, name);
     for (const [h, other] of draft.hosts.entries())
       for (const [j, jump] of other.jump.entries())
         if (jump === old) document.set(['hosts', h, 'ssh', 'jump', j], name);
@@ -289,7 +292,9 @@ export function assignHost(text: string, ref: NodeRef, host: string): string {
     const { draft } = document;
     const index = draft.hosts.findIndex((h) => h.name === before);
     const placeholder = before !== undefined && draft.hosts[index]?.address === '';
-    if (placeholder && !nodesOf(draft).some((n) => n.host === before)) document.delete(['hosts', index]);
+    if (!placeholder || nodesOf(draft).some((n) => n.host === before)) return;
+    document.delete(['hosts', index]);
+    replaceApplicationHost(document, before, host);
   });
 }
 

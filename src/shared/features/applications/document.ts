@@ -1,6 +1,9 @@
 /** The document's `applications`: who gets access to the cluster, and to what. */
 import { z } from 'zod';
+import { msg } from '../../text/message.js';
 import * as rule from '../../topology/fields.js';
+import { serviceName } from '../../topology/service-fields.js';
+import { show } from '../../topology/text.js';
 import { text } from '../../topology/text-shape.js';
 
 export interface Application {
@@ -13,36 +16,88 @@ export interface Application {
   readonly keys: { readonly read: readonly string[]; readonly write: readonly string[] };
   /** It may create sessions, which locks and leader election need. */
   readonly locks: boolean;
+  /** It may read the agents' own settings and metrics. */
+  readonly readAgent: boolean;
   /** Group on the hosts that may read its env file; absent: only root. */
   readonly group?: string;
 }
 
+/** Returns whether a text is valid as part of a file name and of a policy name. Consul compares policy names without case. */
+export const isApplicationName = (name: string): boolean =>
+  /^[a-z0-9]([a-z0-9_-]{0,61}[a-z0-9])?$/.test(name);
+
+const applicationName: rule.Rule = (value) =>
+  isApplicationName(value)
+    ? undefined
+    : {
+        code: 'bad-application-name',
+        message: msg`"${show(value)}" is not a valid application name: use lower-case letters, digits and inner - and _, at most 63 characters`,
+      };
+
+/** Refuses what could end a string in Consul's rule language, and the wildcard that the language does not have. */
+const ruleText: rule.Rule = (value) => {
+  if (/["\\]|\$\{/.test(value))
+    return {
+      code: 'bad-grant',
+      message: msg`"${show(value)}" cannot be used in an ACL rule: remove quotation marks, backslashes and ${'${'}`,
+    };
+  return value.includes('*')
+    ? {
+        code: 'bad-grant',
+        message: msg`"${show(value)}" contains *, but ACL rules have no wildcards: list each service, and give keys as a prefix such as config/`,
+      }
+    : undefined;
+};
+
+const keyPrefix: rule.Rule = (value) =>
+  value.startsWith('/') && value !== ALL_KEYS
+    ? {
+        code: 'bad-grant',
+        message: msg`"${show(value)}" begins with a slash, and Consul's keys do not: remove it`,
+      }
+    : ruleText(value);
+
+/** Stands for the whole key/value store. An empty text would be too easy to write by accident. */
+export const ALL_KEYS = '/';
+
+const groupName: rule.Rule = (value) =>
+  /^([A-Za-z_][A-Za-z0-9_.-]{0,31}|[1-9]\d{0,8})$/.test(value)
+    ? undefined
+    : { code: 'bad-group', message: msg`"${show(value)}" is neither the name nor the ID of a group` };
+
 export const applicationKeys = z.strictObject({
-  read: z.array(z.string()).max(100).optional(),
-  write: z.array(z.string()).max(100).optional(),
+  read: z.array(text(keyPrefix)).max(100).optional(),
+  write: z.array(text(keyPrefix)).max(100).optional(),
 });
 
 export const application = z.strictObject({
-  name: z.string(),
+  name: text(applicationName),
   hosts: z.array(text(rule.hostEntryName)).optional(),
-  services: z.array(z.string()).max(100).optional(),
+  services: z
+    .array(text((value) => ruleText(value) ?? serviceName(value)))
+    .max(100)
+    .optional(),
   keys: applicationKeys.optional(),
   locks: z.boolean().optional(),
-  group: z.string().optional(),
+  readAgent: z.boolean().optional(),
+  group: text(groupName).optional(),
 });
 
 /** Returns the applications with their defaults; no key if there are none. */
 export function applicationsFrom(written: readonly z.infer<typeof application>[] = []): {
   readonly applications?: readonly Application[];
 } {
-  const applications = written.map(({ name, hosts = [], services = [], keys, locks = false, group }) => ({
-    name,
-    hosts,
-    services,
-    keys: { read: keys?.read ?? [], write: keys?.write ?? [] },
-    locks,
-    ...(group === undefined ? {} : { group }),
-  }));
+  const applications = written.map(
+    ({ name, hosts = [], services = [], keys, locks = false, readAgent = false, group }) => ({
+      name,
+      hosts,
+      services,
+      keys: { read: keys?.read ?? [], write: keys?.write ?? [] },
+      locks,
+      readAgent,
+      ...(group === undefined ? {} : { group }),
+    }),
+  );
   return applications.length === 0 ? {} : { applications };
 }
 
@@ -55,6 +110,7 @@ export function writeApplication({
   services,
   keys,
   locks,
+  readAgent,
   group,
 }: Application): Record<string, unknown> {
   const grants = { ...listed('read', keys.read), ...listed('write', keys.write) };
@@ -64,6 +120,7 @@ export function writeApplication({
     ...listed('services', services),
     ...(Object.keys(grants).length === 0 ? {} : { keys: grants }),
     ...(locks ? { locks } : {}),
+    ...(readAgent ? { readAgent } : {}),
     ...(group === undefined ? {} : { group }),
   };
 }
