@@ -1,6 +1,8 @@
 /** ACLs: the tokens of a cluster, their rights, and the ACL settings of its agents. */
 
 import { imageFamily } from '../consul/index.js';
+import { applicationAcls } from '../features/applications/acl.js';
+import { registrarAcls } from '../features/registrar/acl.js';
 import type { Node, Role, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import { dailyKept, snapshotToken } from './snapshots.js';
@@ -169,6 +171,7 @@ export function aclObjects(
   const nodes = topology.datacenters.flatMap((datacenter) => [...datacenter.nodes]);
   const saving = nodes.filter((node) => dailyKept(topology, node) !== undefined);
   const several = topology.datacenters.length > 1;
+  const features = [registrarAcls(topology), applicationAcls(topology)];
   const token = (secret: string, { name, description }: AclPolicy): AclToken => ({
     secret,
     description,
@@ -182,6 +185,7 @@ export function aclObjects(
       ...(several ? [REPLICATION_POLICY] : []),
       ...(saving.length > 0 ? [SNAPSHOT_POLICY] : []),
       ...nodes.map((node) => agentPolicy(node, versionOf(node.name))),
+      ...features.flatMap(({ policies }) => policies),
     ],
     tokens: [
       token(READ_TOKEN, READ_POLICY),
@@ -194,6 +198,7 @@ export function aclObjects(
         }),
       ),
       ...nodes.map((node) => token(agentToken(node.name), agentPolicy(node, versionOf(node.name)))),
+      ...features.flatMap(({ tokens }) => tokens),
     ],
   };
 }

@@ -2,7 +2,6 @@
 import PQueue from 'p-queue';
 import type { AclPolicy } from '../../../shared/desired/index.js';
 import {
-  agentToken,
   DNS_POLICY,
   formerToken,
   MANAGEMENT_DESCRIPTION,
@@ -10,9 +9,10 @@ import {
   READ_TOKEN,
   REPLACED,
   REPLICATION_TOKEN,
-  snapshotToken,
   WRITE_TOKEN,
 } from '../../../shared/desired/index.js';
+import { applicationToken } from '../../../shared/features/applications/acl.js';
+import { tokensOf } from '../../../shared/plan/security/token-state.js';
 import type { AclTokenAnswer } from '../../consul/acl.js';
 import type { ConsulApi } from '../../consul/client.js';
 import type { ClusterSecrets } from '../secrets/index.js';
@@ -30,16 +30,16 @@ export interface ListedToken {
   readonly name: string | undefined;
 }
 
-/** Returns the names that a token with this description can have: the descriptions of a node's tokens end with the node's name. */
+/** Returns the names that a token with this description can have: it ends with the name of its node or application. */
 function namesFor(description: string): readonly string[] {
-  const node = description.replace(REPLACED, '').split(' ').at(-1) ?? '';
+  const owner = description.replace(REPLACED, '').split(' ').at(-1) ?? '';
   const names = [
     READ_TOKEN,
     WRITE_TOKEN,
     REPLICATION_TOKEN,
     PROMETHEUS_POLICY.name,
-    agentToken(node),
-    snapshotToken(node),
+    ...tokensOf(owner),
+    applicationToken(owner),
   ];
   return [...names, ...names.map(formerToken)];
 }

@@ -1,6 +1,7 @@
 /** Compares the ACL tokens and policies that Consul has with those that the document needs. */
 import { type AclPolicy, type AclToken, aclObjects, agentToken, snapshotToken } from '../../desired/index.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { registrarToken } from '../../features/registrar/acl.js';
 import { type Message, msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { AclFacts, Facts, TokenFacts } from '../facts.js';
@@ -29,7 +30,11 @@ export function tokensSeen(facts: Facts): TokenFacts | undefined {
 }
 
 /** Returns the names of the tokens that a node's host can have. */
-export const tokensOf = (node: string): readonly string[] => [agentToken(node), snapshotToken(node)];
+export const tokensOf = (node: string): readonly string[] => [
+  agentToken(node),
+  snapshotToken(node),
+  registrarToken(node),
+];
 
 export interface Wanted {
   readonly topology: Topology;
