@@ -1,0 +1,193 @@
+/** Maps the containers of a host to Consul services. The registrar and `raftyard containers` both use this function. */
+import { checkProblem, serviceChecks } from './checks.js';
+import { type PortSettings, readSettings, type Setting, settingsOfPort } from './labels.js';
+import { byteLength, serviceMeta } from './meta.js';
+import { CONTAINER_META } from './ownership.js';
+import { type ContainerPort, portText, publishedPorts, type Reached } from './ports.js';
+import { serviceTags, traefikTags } from './tags.js';
+import type {
+  ContainerMapping,
+  DockerHealth,
+  InspectedContainer,
+  MappingOptions,
+  Reason,
+  ServiceDefinition,
+} from './types.js';
+
+/** A Raft entry should stay under 512 KiB, and each of a service's two checks repeats its tags. */
+export const MAX_SERVICE_BYTES = 128 * 1024;
+
+const VALID_NAME = /^[A-Za-z0-9][\w.-]{0,254}$/;
+const DNS_NAME = /^[\w-]{1,63}$/;
+/** An ID is part of the path of a URL, which the agent normalises: one with slashes might never be deregistered. */
+const VALID_ID = /^\w[\w.:@+=-]{0,254}$/;
+
+const HEALTH: readonly DockerHealth[] = ['starting', 'healthy', 'unhealthy'];
+
+/** The catalog ignores case in names and IDs. */
+const isReserved = (text: string): boolean => text.toLowerCase() === 'consul';
+
+/** A container, as far as all of its ports share it. */
+interface Subject {
+  readonly id: string;
+  readonly name: string;
+  readonly health?: DockerHealth;
+  /** The last path part of its image, without tag and digest. */
+  readonly image: string;
+  readonly hasSeveralPorts: boolean;
+}
+
+/** A port that gets a service unless its settings are refused. */
+interface Candidate {
+  readonly port: ContainerPort;
+  readonly reached: Reached;
+  readonly settings: PortSettings;
+}
+
+function nameOf(subject: Subject, { port, settings }: Candidate, options: MappingOptions): string | Reason {
+  const written = settings.get('name');
+  const key = written?.key ?? 'SERVICE_NAME';
+  const base = written?.value ?? subject.image;
+  if (isReserved(base)) return { code: 'reserved', key };
+  const name = subject.hasSeveralPorts && written?.port === undefined ? `${base}-${port.number}` : base;
+  if (!VALID_NAME.test(name)) return { code: 'invalid-value', key, expected: 'name' };
+  return options.allowedNames?.includes(name) === false ? { code: 'name-not-allowed', name } : name;
+}
+
+function idOf(subject: Subject, { port, settings }: Candidate, options: MappingOptions): string | Reason {
+  const written = settings.get('id');
+  if (written === undefined)
+    return `${options.node}:${subject.name}:${port.number}${port.protocol === 'tcp' ? '' : `:${port.protocol}`}`;
+  if (isReserved(written.value)) return { code: 'reserved', key: written.key };
+  return VALID_ID.test(written.value)
+    ? written.value
+    : { code: 'invalid-value', key: written.key, expected: 'id' };
+}
+
+function mapPort(
+  subject: Subject,
+  candidate: Candidate,
+  traefik: readonly string[],
+  options: MappingOptions,
+): { readonly service?: ServiceDefinition; readonly reasons: readonly Reason[] } {
+  const { port, reached, settings } = candidate;
+  const name = nameOf(subject, candidate, options);
+  if (typeof name !== 'string') return { reasons: [name] };
+  const id = idOf(subject, candidate, options);
+  if (typeof id !== 'string') return { reasons: [id] };
+  const problem = checkProblem(settings);
+  if (problem !== undefined) return { reasons: [problem] };
+  const tags = serviceTags(settings.get('tags'), traefik);
+  if ('code' in tags) return { reasons: [tags] };
+
+  const { meta, reasons } = serviceMeta(settings);
+  const service: ServiceDefinition = {
+    ID: id,
+    Name: name,
+    Address: reached.address,
+    Port: reached.port,
+    Tags: port.protocol === 'tcp' ? tags.tags : [...new Set([...tags.tags, port.protocol])],
+    Meta: { ...meta, [CONTAINER_META]: subject.id },
+    Checks: serviceChecks(id, settings, reached, subject.health),
+  };
+  if (byteLength(JSON.stringify(service)) > MAX_SERVICE_BYTES) return { reasons: [{ code: 'too-large' }] };
+  const dns: Reason[] = DNS_NAME.test(name) ? [] : [{ code: 'name-not-dns', name }];
+  return { service, reasons: [...dns, ...tags.reasons, ...reasons] };
+}
+
+/**
+ * Returns the test for whether a port's settings opt in. If the container gives a name anywhere, only named ports do. Otherwise tags or a
+ * check do, under the image's name. Other keys do not: applications have variables such as `SERVICE_PORT` for their own purposes.
+ */
+function optInTest(all: readonly Setting[]): (settings: PortSettings) => boolean {
+  if (all.some(({ name }) => name === 'name')) return (settings) => settings.has('name');
+  return (settings) =>
+    [...settings.keys()].some((name) => /^(tags|check_(https?|tcp|grpc|ttl|script|cmd))$/.test(name));
+}
+
+function mapServices(
+  container: InspectedContainer,
+  identity: Pick<Subject, 'id' | 'name' | 'health'>,
+  all: readonly InspectedContainer[],
+  options: MappingOptions,
+): Pick<ContainerMapping, 'services' | 'reasons'> {
+  const none = (reason: Reason) => ({ services: [], reasons: [reason] });
+  const written = readSettings(container);
+  const named = [...new Set(written.flatMap(({ port }) => port ?? []))];
+  const scopes = [undefined, ...named].map((port) => settingsOfPort(written, port));
+  const optsIn = optInTest(written);
+  const wanted = scopes.filter(optsIn);
+  const ignored = (wanted.length === 0 ? scopes.slice(0, 1) : wanted).map((settings) =>
+    settings.get('ignore'),
+  );
+  if (ignored[0] !== undefined && !ignored.includes(undefined))
+    return none({ code: 'ignored', key: ignored[0].key });
+  if (wanted.length === 0) return none({ code: 'not-labelled' });
+  if (container.State?.Running !== true || container.State.Restarting === true)
+    return none({ code: 'not-running' });
+  if (container.State.Paused === true) return none({ code: 'paused' });
+
+  const ports = publishedPorts(container, all, named, options.address);
+  if (ports.length === 0) return none({ code: 'no-ports' });
+  const reasons: Reason[] = [];
+  for (const number of named) {
+    const settings = settingsOfPort(written, number);
+    if (optsIn(settings) && !settings.has('ignore') && !ports.some((port) => port.number === number))
+      reasons.push({ code: 'port-not-published', port: String(number) });
+  }
+  const candidates: Candidate[] = [];
+  for (const port of ports) {
+    const settings = settingsOfPort(written, port.number);
+    const ignore = settings.get('ignore');
+    if (!optsIn(settings)) continue;
+    if (ignore !== undefined) reasons.push({ code: 'ignored', key: ignore.key });
+    else if (typeof port.reached === 'string') reasons.push({ code: port.reached, port: portText(port) });
+    else candidates.push({ port, reached: port.reached, settings });
+  }
+  if (candidates.length === 0)
+    return reasons.length === 0 ? none({ code: 'no-ports' }) : { services: [], reasons };
+
+  // Traefik rejects a router that two services define, so only one service gets the labels.
+  const traefik = traefikTags(container, ports);
+  const routed = candidates.find(({ port }) => port === traefik.port) ?? candidates[0];
+  const image = /([^/:@]*)(:[^/@]*)?(@.*)?$/.exec(container.Config?.Image ?? '')?.[1] ?? '';
+  const subject = { ...identity, image, hasSeveralPorts: ports.length > 1 };
+  const mapped = candidates.map((one) => mapPort(subject, one, one === routed ? traefik.tags : [], options));
+  return {
+    services: mapped.flatMap(({ service }) => service ?? []),
+    reasons: [...reasons, ...mapped.flatMap((one) => one.reasons), ...traefik.reasons],
+  };
+}
+
+const createdAt = ({ Created = '' }: InspectedContainer): number => Date.parse(Created) || 0;
+
+/**
+ * Returns, for each container in the given order, its services and the reasons for what is missing. Pass all containers of the host: one
+ * may share another's network, and of two that claim the same service ID, the older one gets it.
+ */
+export function mapContainers(
+  containers: readonly InspectedContainer[],
+  options: MappingOptions,
+): ContainerMapping[] {
+  const holders = new Map<string, string>();
+  const mappings: ContainerMapping[] = [];
+  const oldestFirst = containers
+    .map((container, index) => ({ container, index, created: createdAt(container) }))
+    .sort((a, b) => a.created - b.created || (a.container.Id < b.container.Id ? -1 : 1));
+  for (const { container, index } of oldestFirst) {
+    const health = HEALTH.find((one) => one === container.State?.Health?.Status);
+    const name = container.Name.replace(/^\//, '');
+    const identity = { id: container.Id, name, ...(health === undefined ? {} : { health }) };
+    const mapped = mapServices(container, identity, containers, options);
+    const reasons = [...mapped.reasons];
+    const services = mapped.services.filter(({ ID }) => {
+      const holder = holders.get(ID.toLowerCase());
+      if (holder === undefined) holders.set(ID.toLowerCase(), name);
+      else reasons.push({ code: 'duplicate-id', id: ID, container: holder });
+      return holder === undefined;
+    });
+    const distinct = new Map(reasons.map((reason) => [JSON.stringify(reason), reason]));
+    mappings[index] = { ...identity, services, reasons: [...distinct.values()] };
+  }
+  return mappings;
+}

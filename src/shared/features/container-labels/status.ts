@@ -1,0 +1,33 @@
+/** The registrar's status file: how its health and its errors are visible without a listening port or a write to Consul. */
+import type { RuntimeReason } from './types.js';
+
+/** The registrar compares everything and rewrites its status file at least this often. */
+export const PASS_INTERVAL_MS = 15_000;
+
+/** What keeps a registrar from working at all. */
+export const FAILURE_CODES = [
+  'settings-invalid',
+  'engine-unreachable',
+  'agent-unreachable',
+  'token-refused',
+] as const;
+
+export interface RegistrarFailure {
+  readonly code: (typeof FAILURE_CODES)[number];
+  readonly detail: string;
+}
+
+/** The file's content, as JSON. Times are milliseconds since 1970 by the host's clock. */
+export interface RegistrarStatus {
+  readonly startedAt: number;
+  /** When the file was written. */
+  readonly writtenAt: number;
+  /** When a pass last ran to its end; absent before the first. */
+  readonly syncedAt?: number;
+  /** Why the last pass failed. */
+  readonly failure?: RegistrarFailure;
+  /** Number of services that it keeps registered. */
+  readonly services: number;
+  /** By full container ID: what the mapping alone cannot tell. A container that is gone appears if its service could not be removed. */
+  readonly containers: Readonly<Record<string, readonly RuntimeReason[]>>;
+}

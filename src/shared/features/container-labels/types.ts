@@ -1,0 +1,120 @@
+/** Input and output of the mapping from containers to Consul services. */
+
+/** A port binding as the engine reports it. */
+export interface PortBinding {
+  readonly HostIp?: string;
+  readonly HostPort?: string;
+}
+
+/**
+ * The fields of `GET /containers/{id}/json` that the mapping reads. Docker 20 to 29 all have them; the engine writes `null` for an empty
+ * list or map.
+ */
+export interface InspectedContainer {
+  readonly Id: string;
+  /** With a leading slash. */
+  readonly Name: string;
+  readonly Created?: string;
+  readonly State?: {
+    readonly Running?: boolean;
+    readonly Paused?: boolean;
+    readonly Restarting?: boolean;
+    readonly Health?: { readonly Status?: string } | null;
+  };
+  readonly Config?: {
+    readonly Image?: string;
+    readonly Env?: readonly string[] | null;
+    readonly Labels?: Readonly<Record<string, string>> | null;
+    readonly ExposedPorts?: Readonly<Record<string, unknown>> | null;
+    readonly StopSignal?: string;
+    readonly StopTimeout?: number | null;
+  };
+  readonly HostConfig?: { readonly NetworkMode?: string | undefined };
+  readonly NetworkSettings?: {
+    readonly Ports?: Readonly<Record<string, readonly PortBinding[] | null>> | null;
+    readonly Networks?: Readonly<Record<string, { readonly Gateway?: string } | null>> | null;
+  };
+}
+
+export interface MappingOptions {
+  /** Name of the host's Consul node; the first part of a default service ID. */
+  readonly node: string;
+  /** The node's advertise address, an IP address. */
+  readonly address: string;
+  /** The only service names that containers may claim; absent: any name. */
+  readonly allowedNames?: readonly string[];
+}
+
+export type CheckStatus = 'passing' | 'warning' | 'critical';
+
+/** A check in the format of Consul's agent API. */
+export interface CheckDefinition {
+  readonly CheckID: string;
+  readonly Name: string;
+  readonly HTTP?: string;
+  readonly Method?: string;
+  readonly TCP?: string;
+  readonly GRPC?: string;
+  readonly GRPCUseTLS?: boolean;
+  readonly TLSSkipVerify?: boolean;
+  readonly TTL?: string;
+  readonly Interval?: string;
+  readonly Timeout?: string;
+  readonly Status?: CheckStatus;
+  readonly DeregisterCriticalServiceAfter?: string;
+}
+
+/** The body of `PUT /v1/agent/service/register`. */
+export interface ServiceDefinition {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Address: string;
+  readonly Port: number;
+  readonly Tags: readonly string[];
+  readonly Meta: Readonly<Record<string, string>>;
+  readonly Checks: readonly CheckDefinition[];
+}
+
+/** What a setting's value must be. */
+export type ValueKind = 'name' | 'id' | 'path' | 'method' | 'duration' | 'status';
+
+/**
+ * Why a container or one of its ports has no service, or what was left out of a service. `key` is a label or variable as written; `port`
+ * is the container's own, such as `80/tcp`. No reason contains a value that might be secret.
+ */
+export type Reason =
+  | { readonly code: 'not-labelled' | 'not-running' | 'paused' | 'no-ports' | 'too-large' }
+  | { readonly code: 'port-not-published' | 'port-local' | 'port-other-family'; readonly port: string }
+  | { readonly code: 'ignored' | 'script-check' | 'reserved' | 'credentials-required'; readonly key: string }
+  | { readonly code: 'invalid-value'; readonly key: string; readonly expected: ValueKind }
+  | { readonly code: 'name-not-allowed'; readonly name: string }
+  | { readonly code: 'duplicate-id'; readonly id: string; readonly container: string }
+  // The service is registered in spite of these.
+  | { readonly code: 'name-not-dns'; readonly name: string }
+  | {
+      readonly code: 'credentials' | 'meta-key' | 'meta-value' | 'meta-count' | 'traefik-port';
+      readonly key: string;
+    }
+  | RuntimeReason;
+
+/** Reasons that only the running registrar knows; they are in its status file. */
+export type RuntimeReason =
+  | { readonly code: 'stopping' }
+  | { readonly code: 'id-taken'; readonly id: string }
+  | { readonly code: 'unreadable'; readonly detail: string }
+  | { readonly code: 'refused' | 'removal-refused'; readonly id: string; readonly detail: string };
+
+/** The state of a container's HEALTHCHECK. */
+export type DockerHealth = 'starting' | 'healthy' | 'unhealthy';
+
+export interface ContainerMapping {
+  /** The container's full ID. */
+  readonly id: string;
+  /** The container's name, without the slash. */
+  readonly name: string;
+  /** Absent if the container has no HEALTHCHECK. */
+  readonly health?: DockerHealth;
+  readonly services: readonly ServiceDefinition[];
+  /** Never empty if there are no services. */
+  readonly reasons: readonly Reason[];
+}
