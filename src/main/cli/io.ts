@@ -1,4 +1,5 @@
 /** Input and output of the command line: the process in production, a substitute in tests. */
+import type { Readable, Writable } from 'node:stream';
 
 export interface Output {
   /** Never throws: work on hosts must not depend on whether its output can be written. */
@@ -13,6 +14,8 @@ export interface Output {
 export interface Io {
   readonly stdout: Output;
   readonly stderr: Output;
+  /** The streams themselves, for a command that passes another program's bytes through. Standard input is opened on request. */
+  readonly raw: { stdin(): Readable; readonly stdout: Writable; readonly stderr: Writable };
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Whether the user can be prompted. */
   readonly interactive: boolean;

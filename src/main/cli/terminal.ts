@@ -120,6 +120,7 @@ export function processIo(): ProcessIo {
   return {
     stdout,
     stderr,
+    raw: { stdin: () => process.stdin, stdout: process.stdout, stderr: process.stderr },
     env: process.env,
     // Prompts use standard error, so that standard output contains only the result.
     interactive: process.stdin.isTTY === true && process.stderr.isTTY === true,

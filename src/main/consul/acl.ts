@@ -47,6 +47,8 @@ export interface AclApi {
   aclSelf(): Promise<AclTokenAnswer | null>;
   aclTokens(): Promise<z.output<typeof tokensAnswer>>;
   aclPutToken(token: AclTokenWish, exists: boolean, to?: OtherDatacenter): Promise<void>;
+  /** Creates a token that Consul deletes after `ttlMs`. Returns when that is; null if this Consul ignores the limit (before 1.5). */
+  aclCreateExpiring(token: Omit<AclTokenWish, 'services' | 'local'>, ttlMs: number): Promise<string | null>;
   /** Adds a policy to a token, which keeps its other policies, its roles and its identities. Does nothing if there is no such token. */
   aclGrant(accessor: string, policy: string): Promise<void>;
   aclDeleteToken(accessor: string, from?: OtherDatacenter): Promise<void>;
@@ -74,6 +76,8 @@ const policyAnswer = z
 
 /** An update replaces the whole token, so fields that Raftyard does not know are sent back unchanged. */
 const wholeToken = z.looseObject({ Policies: z.array(z.looseObject({ Name: z.string() })).nullish() });
+
+const expiryAnswer = z.object({ ExpirationTime: z.iso.datetime({ offset: true }).nullish() });
 
 /** Before 1.9 a missing token is reported as an ordinary error. */
 const isMissing = ({ status, body }: HttpResponse): boolean => status === 404 || /ACL not found/i.test(body);
@@ -130,6 +134,20 @@ export function aclMethods({ send, get, put, read, refuse }: Asking): AclApi {
       const path = `/v1/acl/token${exists ? `/${accessor}` : ''}${datacenterQuery(to)}`;
       const response = await send('PUT', path, body, { secret: true });
       if (response.status !== 200) refuse(path, response);
+    },
+    async aclCreateExpiring({ accessor, secret, description, policies }, ttlMs) {
+      const path = '/v1/acl/token';
+      const body = JSON.stringify({
+        AccessorID: accessor,
+        SecretID: secret,
+        Description: description,
+        Policies: policies.map((Name) => ({ Name })),
+        ExpirationTTL: `${Math.round(ttlMs / 1000)}s`,
+      });
+      const response = await send('PUT', path, body, { secret: true });
+      if (response.status !== 200) refuse(path, response);
+      const { ExpirationTime } = read(expiryAnswer, path, response);
+      return ExpirationTime == null ? null : new Date(ExpirationTime).toISOString().replace(/\.\d+/, '');
     },
     async aclGrant(accessor, policy) {
       const path = `/v1/acl/token/${accessor}`;

@@ -6,7 +6,10 @@ const PLANNED = ['apply', 'destroy', 'recovery', 'upgrade', 'images', 'key-rotat
 /** Operations on a single agent. */
 export const ON_AGENT = ['start', 'stop', 'restart', 'maintenance'] as const;
 
-export const OPERATIONS = [...PLANNED, 'restore', ...ON_AGENT] as const;
+/** Direct access to Consul: a temporary management token, and its command line with write access. */
+export const DIRECT_ACCESS = ['token', 'consul'] as const;
+
+export const OPERATIONS = [...PLANNED, 'restore', ...ON_AGENT, ...DIRECT_ACCESS] as const;
 
 export type PlannedOperation = (typeof PLANNED)[number];
 export type Operation = (typeof OPERATIONS)[number];

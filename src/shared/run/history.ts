@@ -1,7 +1,7 @@
 /** The history of a cluster: who changed it, when, by which plan, and how that ended. Contains no secrets. Pure. */
 
 import type { PastRun } from '../plan/facts.js';
-import { ON_AGENT, type Operation } from '../plan/operation.js';
+import { DIRECT_ACCESS, ON_AGENT, type Operation } from '../plan/operation.js';
 import { changesHost, traitsOf } from '../plan/step-kinds.js';
 import type { Plan, Step } from '../plan/types.js';
 import type { PastUpgrade } from '../plan/upgrade.js';
@@ -41,6 +41,8 @@ export const unreadNote = ({ unread }: History): Message =>
 const MOST_RUNS = 30;
 /** Operations on single agents are counted separately, so that frequent maintenance does not push out the other runs. */
 const MOST_ON_AGENT = 15;
+/** The same for direct access, which scripts may use often. */
+const MOST_DIRECT = 15;
 const MOST_TITLES = 3;
 
 type Titles = Required<Pick<RecordedRun, 'what' | 'titles'>>;
@@ -114,8 +116,10 @@ export function lastDuration(runs: readonly RecordedRun[], plan: Plan): number |
 export function withRun(runs: readonly RecordedRun[], run: RecordedRun): readonly RecordedRun[] {
   const all = [...runs.filter((other) => other.run !== run.run), run];
   const onAgent = ({ operation }: RecordedRun): boolean => ON_AGENT.some((one) => one === operation);
+  const direct = ({ operation }: RecordedRun): boolean => DIRECT_ACCESS.some((one) => one === operation);
   const kept = new Set([
-    ...all.filter((one) => !onAgent(one)).slice(-MOST_RUNS),
+    ...all.filter((one) => !onAgent(one) && !direct(one)).slice(-MOST_RUNS),
+    ...all.filter(direct).slice(-MOST_DIRECT),
     ...all.filter(onAgent).slice(-MOST_ON_AGENT),
   ]);
   return all.filter((one) => kept.has(one));

@@ -1,3 +1,4 @@
+import { Readable, Writable } from 'node:stream';
 import type { Io, Output } from '../../../src/main/cli/io.js';
 import { run } from '../../../src/main/cli/run.js';
 import type { RangeServices, Services } from '../../../src/main/cli/services.js';
@@ -24,6 +25,14 @@ function output(sink: string[], isTTY: boolean): Output {
   return { write: (text) => void sink.push(text), written: async () => null, isTTY, columns: 80 };
 }
 
+const writable = (sink: string[]): Writable =>
+  new Writable({
+    write: (chunk, _encoding, done) => {
+      sink.push(String(chunk));
+      done();
+    },
+  });
+
 /** A terminal, or none, with answers prepared. */
 export function fakeIo({ tty = false, answers = [], env }: FakeOptions = {}): FakeIo {
   const out: string[] = [];
@@ -41,6 +50,7 @@ export function fakeIo({ tty = false, answers = [], env }: FakeOptions = {}): Fa
     questions,
     stdout: output(out, tty),
     stderr: output(errors, tty),
+    raw: { stdin: () => Readable.from([]), stdout: writable(out), stderr: writable(errors) },
     // English, whatever the locale of the computer that runs the tests.
     env: { LANG: 'C', ...env },
     interactive: tty,

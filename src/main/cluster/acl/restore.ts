@@ -8,6 +8,7 @@ import {
   PROMETHEUS_POLICY,
 } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import { isTemporary } from '../../../shared/features/daily/token.js';
 import { OUTDATED_STORE } from '../../../shared/plan/security/token-state.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -119,7 +120,9 @@ export async function restoreTokens(
   const tokens = new Map(carried.tokens.map((token) => [token.name, token]));
   const unwanted = ({ name, accessor, description }: ListedToken): boolean =>
     name === undefined
-      ? otherCluster && description.startsWith('Raftyard: ') && isDerivedAccessor(accessor)
+      ? // A temporary token may have been revoked since the snapshot.
+        isTemporary({ description }) ||
+        (otherCluster && description.startsWith('Raftyard: ') && isDerivedAccessor(accessor))
       : !tokens.has(name) && name !== PROMETHEUS_POLICY.name;
   await persistently(reach, async () => {
     const all = await listTokens(api, secrets);

@@ -73,6 +73,8 @@ export const findings = {
       stop: 'Stop',
       restart: 'Restart',
       maintenance: 'Maintenance',
+      token: 'Management token',
+      consul: 'Consul command',
     },
   },
   drawer: {

@@ -72,6 +72,8 @@ export const findings = {
       stop: '停止',
       restart: '重启',
       maintenance: '维护模式',
+      token: '管理令牌',
+      consul: 'Consul 命令',
     },
   },
   drawer: {

@@ -13,6 +13,7 @@ import {
   REPLICATION_TOKEN,
 } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
+import { isTemporary } from '../../../../shared/features/daily/token.js';
 import { msg } from '../../../../shared/text/index.js';
 import { addressOf } from '../../../../shared/values/index.js';
 import type { ConsulApi } from '../../../consul/client.js';
@@ -95,8 +96,8 @@ export async function allowBootstrap(context: Reach, leaderAt: string, resetInde
 }
 
 /**
- * Marks the management token as created by Raftyard and, after a reset, deletes those that Raftyard created before, in case one has leaked.
- * Keeps tokens that users created.
+ * Marks the management token as created by Raftyard and, after a reset, deletes those that Raftyard created before, including temporary
+ * ones, in case one has leaked. Keeps tokens that users created.
  * @param former accessor ID of the previously stored token
  */
 async function claim(api: ConsulApi, context: StepContext, reset: boolean, former?: string): Promise<void> {
@@ -111,7 +112,8 @@ async function claim(api: ConsulApi, context: StepContext, reset: boolean, forme
     await api.aclPutToken({ accessor, description: MANAGEMENT_DESCRIPTION, policies }, true);
   if (!reset) return;
   for (const other of await api.aclTokens()) {
-    const ours = other.accessor === former || other.description === MANAGEMENT_DESCRIPTION;
+    const ours =
+      other.accessor === former || other.description === MANAGEMENT_DESCRIPTION || isTemporary(other);
     if (ours && other.accessor !== accessor) await api.aclDeleteToken(other.accessor);
   }
 }

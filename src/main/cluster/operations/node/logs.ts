@@ -23,6 +23,8 @@ export interface LogOptions {
   readonly byHand?: boolean;
   readonly signal?: AbortSignal;
   readonly onLine: (line: LogLine) => void;
+  /** With `follow`: called when reading fails and is retried, once for each outage. */
+  readonly onRetry?: (error: unknown) => void;
 }
 
 const RETRY_MS = 500;
@@ -88,12 +90,14 @@ export async function agentLogs(
   const stopped = (): boolean => signal?.aborted === true || context.signal?.aborted === true;
   // An abort ends the log without an error.
   const quietly = (ms: number): Promise<void> => pause(ms, { signal }).catch(() => undefined);
+  let reported = false;
   for (let failures = 0; !stopped(); ) {
     try {
       await withHost(place.host, context, async (connection) => {
         const { container, info } = await (options.byHand === true
           ? namedContainer(connection, place.node)
           : ownContainer(connection, topology, place.node));
+        reported = false;
         if (failures > 0 && options.follow && !info.State.Running) return;
         await reading.read(connection, container, info.Config.Tty);
       });
@@ -105,6 +109,8 @@ export async function agentLogs(
       if (stopped()) return;
       const again = error instanceof RaftyardError && (error.retryable || error.code === 'docker-failed');
       if (!options.follow || !(again || options.byHand === true)) throw error;
+      if (!reported) options.onRetry?.(error);
+      reported = true;
       failures += 1;
       await quietly(Math.min(LONGEST_RETRY_MS, RETRY_MS * 2 ** Math.min(failures, 6)));
     }

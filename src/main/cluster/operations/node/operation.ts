@@ -2,7 +2,7 @@
 
 import type Docker from 'dockerode';
 import { RaftyardError } from '../../../../shared/errors.js';
-import { type Message, msg } from '../../../../shared/text/index.js';
+import { type Message, msg, type Text } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import { dockerError, dockerStatus } from '../../../host/docker/errors.js';
 import type { HostConnection } from '../../../host/types.js';
@@ -13,14 +13,19 @@ import { inTurn, proveBack, type Spared, spare } from '../../apply/gate.js';
 import { locked } from '../../apply/lock.js';
 import { serversOf } from '../../apply/server-states.js';
 import { started } from '../../apply/steps/containers.js';
+import type { ClusterSecrets } from '../../secrets/index.js';
 import { placesOf } from '../../sessions/servers.js';
 import { ownContainer, placeOf } from './container.js';
 
 export type ContainerOperation = 'start' | 'stop' | 'restart';
 
-interface OperationOptions {
+export interface OperationOptions {
   /** Stop a server even if the cluster needs it. */
   readonly anyway?: boolean;
+  /** Wait for quorum and recovery as long as an apply does, and report what is awaited. */
+  readonly onWait?: (reason: Text) => void;
+  /** With the cluster's tokens, a leader hands over before it stops. */
+  readonly secrets?: ClusterSecrets | undefined;
   /** Called while the host is still locked, if the container was changed or that was attempted. */
   readonly onEnd?: (result: 'done' | 'failed', connection: HostConnection) => Promise<void>;
 }
@@ -80,22 +85,24 @@ function gateOf(
   topology: Topology,
   connection: HostConnection,
   connectionOf: ConnectionOf,
+  { onWait, secrets }: OperationOptions,
   signal = new AbortController().signal,
 ): GateContext {
   return {
     connection,
     connectionOf,
     signal,
-    progress: () => undefined,
+    progress: (_, reason) => reason !== undefined && onWait?.(reason),
+    ...(secrets === undefined ? {} : { secrets }),
     nodes: new Map(placesOf(topology).map((place) => [place.name, place])),
     apply: { away: new Map(), turns: turnsOf(topology) },
   };
 }
 
 /** Checks that the cluster does not need a server. @throws RaftyardError blocked, with the reason; the user may override it */
-async function spared(gate: GateContext, node: string): Promise<Spared> {
+async function spared(gate: GateContext, node: string, withinMs: number | undefined): Promise<Spared> {
   try {
-    return await spare(gate, node, SPARE_MS);
+    return await spare(gate, node, withinMs);
   } catch (error) {
     if (!(error instanceof RaftyardError) || error.code !== 'quorum-not-reached') throw error;
     throw new RaftyardError('blocked', error.text, {
@@ -118,8 +125,10 @@ export async function containerOperation(
   node: string,
   operation: ContainerOperation,
   context: HostContext,
-  { anyway = false, onEnd }: OperationOptions = {},
+  options: OperationOptions = {},
 ): Promise<{ readonly changed: boolean }> {
+  const { anyway = false, onEnd, onWait } = options;
+  const [spareMs, backMs] = onWait === undefined ? [SPARE_MS, BACK_MS] : [];
   const place = placeOf(topology, node);
   const host = place.host.name;
   const name = place.node.container;
@@ -127,7 +136,7 @@ export async function containerOperation(
   return await withHosts(topology.hosts, context, async (connectionOf) => {
     const connection = await connectionOf(host);
     const { container, info } = await ownContainer(connection, topology, place.node);
-    const gate = gateOf(topology, connection, connectionOf, context.signal);
+    const gate = gateOf(topology, connection, connectionOf, options, context.signal);
     const mustBeSpared = operation !== 'start' && info.State.Running && !anyway;
     const change = async (before: Spared): Promise<boolean> => {
       try {
@@ -137,11 +146,11 @@ export async function containerOperation(
         throw dockerError(host, FAILED[operation](name), error);
       }
       if (operation === 'restart')
-        await proveBack(gate, node, before, () => started(gate, container, name), BACK_MS);
+        await proveBack(gate, node, before, () => started(gate, container, name), backMs);
       return true;
     };
     const operate = async (): Promise<{ readonly changed: boolean }> => {
-      const before = mustBeSpared ? await spared(gate, node) : { index: null };
+      const before = mustBeSpared ? await spared(gate, node, spareMs) : { index: null };
       stopIfAborted({ signal: context.signal, host });
       const changed = await change(before).catch(async (error: unknown) => {
         await onEnd?.('failed', connection);

@@ -1,0 +1,64 @@
+/** Reads the logs of several agents at once. */
+import type { LogLine } from '../../../shared/ipc/types.js';
+import { allNodes } from '../../../shared/topology/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ClusterOperations } from '../../cluster/operations/index.js';
+import { placeOf } from '../../cluster/operations/node/container.js';
+import { agentLogs } from '../../cluster/operations/node/index.js';
+
+export interface NodeLogLine extends LogLine {
+  readonly node: string;
+}
+
+export interface LogsRequest {
+  /** Absent: all nodes. */
+  readonly node?: string | undefined;
+  /** Number of past lines of each node. */
+  readonly tail: number;
+  /** Continue until the signal aborts, across restarts and lost connections. */
+  readonly follow: boolean;
+  readonly signal: AbortSignal;
+  readonly onLine: (line: NodeLogLine) => void;
+  /** Called when a node's log cannot be read; the others continue. */
+  readonly onFailure: (node: string, error: unknown) => void;
+}
+
+/** Docker pads its timestamps to nine decimals, so they sort as text. */
+const byTime = (a: LogLine, b: LogLine): number => Number(a.at > b.at) - Number(a.at < b.at);
+
+/**
+ * Reads agents' logs. Without `follow`, the lines of all nodes are sorted by their hosts' clocks.
+ * @returns whether every log was read to the end
+ * @throws RaftyardError usage if the document has no such node
+ */
+export async function readLogs(
+  cluster: Pick<ClusterOperations, 'connections'>,
+  topology: Topology,
+  { node: only, tail, follow, signal, onLine, onFailure }: LogsRequest,
+): Promise<boolean> {
+  const nodes = (only === undefined ? allNodes(topology) : [placeOf(topology, only)]).map(
+    ({ node }) => node.name,
+  );
+  const past: NodeLogLine[] = [];
+  const read = await cluster.connections.use(topology, signal, (context) =>
+    Promise.all(
+      nodes.map((node) =>
+        agentLogs(topology, node, context, {
+          tail,
+          follow,
+          signal,
+          onLine: (line) => (follow ? onLine({ node, ...line }) : past.push({ node, ...line })),
+          onRetry: (error) => onFailure(node, error),
+        }).then(
+          () => true,
+          (error: unknown) => {
+            onFailure(node, error);
+            return false;
+          },
+        ),
+      ),
+    ),
+  );
+  for (const line of past.sort(byTime)) onLine(line);
+  return read.every(Boolean);
+}
