@@ -37,8 +37,11 @@ export const KEEP_USER = 'CONSUL_DISABLE_PERM_MGMT=1';
 export const resolverPath = (id: string): string =>
   `/etc/systemd/resolved.conf.d/raftyard-${id.slice(0, 8)}.conf`;
 
-const interfaceName = (name: string | undefined): string =>
-  name !== undefined && /^[A-Za-z0-9_.-]{1,15}$/.test(name) ? name : DEFAULT_BRIDGE;
+/** Returns the interface of Docker's default bridge on a host. */
+export function bridgeOn(host: Host, found: FoundOnHosts | undefined): string {
+  const name = found?.get(host.name)?.bridge;
+  return name !== undefined && /^[A-Za-z0-9_.-]{1,15}$/.test(name) ? name : DEFAULT_BRIDGE;
+}
 
 /** Returns the DNS settings of a host; undefined if the document does not enable DNS. */
 export function desiredDns(
@@ -51,7 +54,7 @@ export function desiredDns(
   const old = family.family === 'progrium';
   return {
     ...dns,
-    bridge: interfaceName(found?.get(host.name)?.bridge),
+    bridge: bridgeOn(host, found),
     at: dns.containers ? 'bridge' : 'loopback',
     port: dns.containers || old ? 53 : 8600,
     everywhere: old && (dns.containers || api === 'exposed'),
@@ -60,7 +63,8 @@ export function desiredDns(
 }
 
 /** Returns the address template; the name is a regular expression there. https://pkg.go.dev/github.com/hashicorp/go-sockaddr/template */
-const addressOf = (bridge: string): string => `{{ GetInterfaceIP "^${bridge.replaceAll('.', '[.]')}$" }}`;
+export const bridgeAddress = (bridge: string): string =>
+  `{{ GetInterfaceIP "^${bridge.replaceAll('.', '[.]')}$" }}`;
 
 /**
  * Returns whether a container gets a variable for hashicorp/consul's entrypoint. Without facts, as in exports, any image may have that
@@ -74,9 +78,10 @@ export const readsVariable = (
   family === 'hashicorp' ||
   (found === undefined ? variable === LOW_PORTS : found.entrypoint?.includes(variable) === true);
 
-interface AgentDns {
+/** Where an agent listens. */
+export interface AgentListeners {
   /** For the configuration file. */
-  readonly settings: Settings;
+  readonly settings: Settings & { readonly addresses?: Settings };
   /** The same as options, for the classic style, which has no file. */
   readonly options: readonly string[];
   readonly env: readonly string[];
@@ -88,18 +93,18 @@ export function agentDns(
   family: ImageFamily,
   host: Host,
   found: FoundOnHosts | undefined,
-): AgentDns {
+): AgentListeners {
   if (dns === undefined) return { settings: {}, options: [], env: [] };
   const known = found?.get(host.name);
   const recursors = dns.upstream.length > 0 ? dns.upstream : (known?.upstream ?? []);
   const old = family.family === 'progrium';
   // Listens on every address only if that is unavoidable: with recursors it answers anyone, for any name.
   const address = old
-    ? dns.containers && api === 'loopback'
+    ? dns.containers && api !== 'exposed'
       ? '0.0.0.0'
       : undefined
     : dns.containers
-      ? addressOf(interfaceName(known?.bridge))
+      ? bridgeAddress(bridgeOn(host, found))
       : '127.0.0.1';
   const port = dns.containers && !old ? 53 : undefined;
   const settings = {

@@ -5,6 +5,7 @@ import { API_PORT } from '../consul/index.js';
 import { sha256Hex } from '../digest.js';
 import { LISTENER_PROOF } from '../shell/listener.js';
 import { quote, SEARCH_PATH } from '../shell/quote.js';
+import { unitQuote } from '../shell/systemd.js';
 import type { Host, Node, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import { placeOf, secretRoot } from './places.js';
@@ -52,10 +53,6 @@ export function snapshotPlaces(clusterId: string, workdir: string): SnapshotPlac
     token: `${secretRoot(workdir)}/snapshot-token`,
   };
 }
-
-/** Quotes a value for a unit file. https://www.freedesktop.org/software/systemd/man/latest/systemd.service.html#Command%20lines */
-const unitQuote = (value: string): string =>
-  `"${value.replace(/[\\"]/g, '\\$&').replaceAll('%', '%%').replaceAll('$', '$$$$')}"`;
 
 /** Returns the name, in the secret store, of the token with which a server's host saves snapshots. */
 export const snapshotToken = (node: string): string => `acl-snapshot/${node}`;

@@ -62,6 +62,11 @@ export function documentIssues(
     const server = nodes.find(({ role }) => role === 'server');
     if (server !== undefined) exposedWithIt(topology, server, builder);
   }
+  if (topology.api === 'containers' && !topology.secure.acl)
+    confirm(
+      'api-exposed',
+      msg`The API is open to every container on these hosts: without ACLs, each of them controls the cluster.`,
+    );
   if (topology.firewall === 'disable')
     confirm(
       'firewall-disable',

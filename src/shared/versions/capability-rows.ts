@@ -208,6 +208,12 @@ const FEATURES: readonly Capability[] = [
   },
   {
     kind: 'feature',
+    name: 'api: containers',
+    since: '1.0.0',
+    note: 'the HTTP API listens on several addresses',
+  },
+  {
+    kind: 'feature',
     name: 'raftyard recover',
     since: '1.0.0',
     note: 'the first whose servers have the IDs of Raft protocol 3 by default',

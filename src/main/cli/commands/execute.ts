@@ -1,6 +1,7 @@
 /** Shows a plan, asks for confirmation and applies it: common to all commands that change hosts. */
 
 import { RaftyardError } from '../../../shared/errors.js';
+import { needsApiConfirmation } from '../../../shared/features/container-api/document.js';
 import { didAllBut, NEW_HOLDER } from '../../../shared/plan/index.js';
 import { traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
@@ -32,17 +33,19 @@ export function showPlan(app: App, { plan, lastMs, rehearsal }: PlannedChange, v
 }
 
 /**
- * Requires explicit consent, in addition to `--yes`, for an API that is open to the network without ACLs.
+ * Requires explicit consent, in addition to `--yes`, for an API that is open to the network or to containers without ACLs.
  * @param exposeApi consent was given; only `apply` has the option for it
  * @throws RaftyardError usage
  */
 function refuseOpenApi(topology: Topology, plan: Plan, exposeApi: boolean): void {
-  if (topology.api !== 'exposed' || topology.secure.acl || exposeApi) return;
+  if (!needsApiConfirmation(topology) || exposeApi) return;
   // An adopted container already listens, so Raftyard does not expose it.
   if (!plan.steps.some((step) => traitsOf(step).createsAgent)) return;
   throw new RaftyardError(
     'usage',
-    msg`api: exposed without ACLs: anyone who can reach the hosts controls the cluster`,
+    topology.api === 'exposed'
+      ? msg`api: exposed without ACLs: anyone who can reach the hosts controls the cluster`
+      : msg`api: containers without ACLs: every container on the hosts controls the cluster`,
     {
       hint: msg`Turn on secure.acl, or keep api: loopback, which Raftyard reaches over SSH. To expose the API anyway, apply with --expose-api.`,
     },

@@ -19,6 +19,22 @@ import { sha256 } from '../sha256.js';
 import type { Engine } from './docker.js';
 import { clean } from './parse.js';
 
+/** POSIX sh functions that print the firewalld zone of the bridge $1 for {@link isTrusted}. They need `have` and {@link BUS_FUNCTIONS}. */
+export const BRIDGE_ZONE_FUNCTIONS = `bridge_over_bus() {
+  have busctl || return 1
+  zone=$(bus '' .zone getZoneOfInterface s "$1" 2>/dev/null) || return 1
+  [ "$zone" != 's ""' ] || return 0
+  zone=$(bus_text "$zone")
+  [ -n "$zone" ] || return 1
+  settings=$(bus '' .zone getZoneSettings2 s "$zone" 2>/dev/null) || return 1
+  printf 'bridge-settings=%s %s\\n' "$1" "$settings"
+}
+bridge_over_programs() {
+  zone=$(firewall-cmd --get-zone-of-interface="$1" 2>/dev/null)
+  [ -z "$zone" ] || firewall-cmd --zone="$zone" --list-all 2>/dev/null | sed -n 's/^ *target: //p' | sed "s/^/bridge-target=$1 /"
+}
+`;
+
 /**
  * Read-only, run as root if possible. $1: our systemd-resolved file; $2: the directory with the saved original files. Files are
  * base64-encoded, since they may contain anything. Only the engine's API reliably names its bridge, so the script checks the default bridge
@@ -58,20 +74,7 @@ grep '^hosts:' /etc/nsswitch.conf 2>/dev/null | section nss
 if have resolvectl; then resolvectl dns 2>/dev/null | section global; fi
 file ours "$1"
 [ -e "$2/engine.pending" ] && echo pending=yes
-bridge_over_bus() {
-  have busctl || return 1
-  zone=$(bus '' .zone getZoneOfInterface s "$1" 2>/dev/null) || return 1
-  [ "$zone" != 's ""' ] || return 0
-  zone=$(bus_text "$zone")
-  [ -n "$zone" ] || return 1
-  settings=$(bus '' .zone getZoneSettings2 s "$zone" 2>/dev/null) || return 1
-  printf 'bridge-settings=%s %s\\n' "$1" "$settings"
-}
-bridge_over_programs() {
-  zone=$(firewall-cmd --get-zone-of-interface="$1" 2>/dev/null)
-  [ -z "$zone" ] || firewall-cmd --zone="$zone" --list-all 2>/dev/null | sed -n 's/^ *target: //p' | sed "s/^/bridge-target=$1 /"
-}
-if have firewall-cmd && [ "$(firewalld_state)" = running ]; then
+${BRIDGE_ZONE_FUNCTIONS}if have firewall-cmd && [ "$(firewalld_state)" = running ]; then
   for path in /sys/class/net/*/bridge; do
     [ -d "$path" ] || continue
     bridge=\${path%/bridge}; bridge=\${bridge##*/}
@@ -93,6 +96,32 @@ function targetOf(all: Sections, bridge: string): string | undefined {
       ?.slice(bridge.length + 1);
   const settings = of('bridge-settings');
   return settings === undefined ? of('bridge-target') : busSetting(settings, 'target');
+}
+
+/** Returns whether firewalld accepts all traffic from a bridge. */
+export const isTrusted = (all: Sections, bridge: string | undefined): boolean =>
+  bridge !== undefined && targetOf(all, bridge) === 'ACCEPT';
+
+/** Returns the interface of the default bridge among the engine's networks; undefined if it has none. */
+export function defaultBridge(
+  networks: readonly {
+    readonly Name: string;
+    readonly Options?: Readonly<Record<string, string>> | undefined;
+  }[],
+): string | undefined {
+  const standard = networks.find(({ Name }) => Name === 'bridge');
+  return standard && clean(standard.Options?.['com.docker.network.bridge.name'] ?? DEFAULT_BRIDGE, 15);
+}
+
+/** Returns a bridge with its IPv4 address; nothing if it has none. */
+export function withAddress(
+  name: string | undefined,
+  addresses: ReachableFacts['addresses'],
+): Pick<DnsFacts, 'bridge'> {
+  const address = addresses.find(
+    (entry) => entry.interface === name && !entry.address.includes(':'),
+  )?.address;
+  return name === undefined || address === undefined ? {} : { bridge: { interface: name, address } };
 }
 
 function engineFile(all: Sections, kind: EngineFile, name: string, path: string): EngineFileFacts {
@@ -180,12 +209,8 @@ export function parseDns(
   engine: Pick<DnsFacts, 'subnets' | 'running'> & { readonly bridge?: string },
   addresses: ReachableFacts['addresses'],
 ): DnsFacts {
-  const address = addresses.find(
-    (entry) => entry.interface === engine.bridge && !entry.address.includes(':'),
-  )?.address;
-  const bridge =
-    engine.bridge === undefined || address === undefined ? undefined : { interface: engine.bridge, address };
-  const ours = address === undefined ? [] : [address];
+  const { bridge } = withAddress(engine.bridge, addresses);
+  const ours = bridge === undefined ? [] : [bridge.address];
   const read =
     (all.get('unit-env') ?? []).some((line) => line.startsWith(DOCKER_OPTS_PATH)) &&
     (all.get('unit-exec') ?? []).some((line) => /\$\{?DOCKER_OPTS\}?/.test(line));
@@ -193,7 +218,7 @@ export function parseDns(
   return {
     ...(bridge === undefined ? {} : { bridge }),
     subnets: engine.subnets,
-    bridgeTrusted: engine.bridge !== undefined && targetOf(all, engine.bridge) === 'ACCEPT',
+    bridgeTrusted: isTrusted(all, engine.bridge),
     ...resolversOf(all, ours),
     daemonJson: engineFile(all, 'daemon-json', 'config', clean(first(all, 'config-path'), 255)),
     ...(read ? { dockerOpts: engineFile(all, 'docker-opts', 'opts', DOCKER_OPTS_PATH) } : {}),
@@ -216,13 +241,9 @@ async function engineFacts(engine: Engine, own: string | undefined) {
   const infos = await Promise.all(
     listed.filter(({ State }) => UP.has(State)).map((entry) => engine.container(entry.Id).catch(() => null)),
   );
-  const standard = networks.find(({ Name }) => Name === 'bridge');
-  const bridge =
-    standard === undefined
-      ? undefined
-      : (standard.Options?.['com.docker.network.bridge.name'] ?? DEFAULT_BRIDGE);
+  const bridge = defaultBridge(networks);
   return {
-    ...(bridge === undefined ? {} : { bridge: clean(bridge, 15) }),
+    ...(bridge === undefined ? {} : { bridge }),
     subnets: [
       ...new Set(
         networks

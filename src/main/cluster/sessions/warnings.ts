@@ -5,12 +5,12 @@ import { dailyKept, snapshotPlaces } from '../../../shared/desired/index.js';
 import { type DatacenterSeen, type LiveProblem, mergedMembers, problem } from '../../../shared/live/index.js';
 import { clockOf, diskOf, type Vitals } from '../../../shared/plan/checks/vitals.js';
 import { hasReturned, WIPE_HINT } from '../../../shared/plan/cluster/returned.js';
-import type { GoneServer } from '../../../shared/plan/facts.js';
+import type { GoneServer, ListenerFacts } from '../../../shared/plan/facts.js';
 import { statePath } from '../../../shared/plan/host/steps.js';
 import { isTooOld, type StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { isLoopback } from '../../../shared/values/index.js';
+import { isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
 import { isOutOfSupport } from '../../../shared/versions/index.js';
 import type { AutopilotHealth } from '../../consul/client.js';
 import { sections } from '../../host/firewall/sections.js';
@@ -69,11 +69,17 @@ export async function signsOf(
   const saves = topology.datacenters.some(({ nodes }) =>
     nodes.some((node) => node.host === host && dailyKept(topology, node) !== undefined),
   );
-  const hidden =
-    topology.api === 'loopback' &&
-    topology.hosts.some(({ name, httpApi }) => name === host && httpApi === undefined);
+  const own = topology.hosts.find(({ name }) => name === host);
+  const hidden = topology.api !== 'exposed' && own !== undefined && own.httpApi === undefined;
+  // With `api: containers` the API also listens on Docker's bridge, whose address is not known here.
+  const isForContainers = ({ port, address }: ListenerFacts): boolean =>
+    topology.api === 'containers' &&
+    port === API_PORT &&
+    address !== '*' &&
+    !isUnspecified(address) &&
+    !sameAddress(address, own?.advertise ?? '');
   const outward = parseListeners(all).filter(
-    ({ protocol, address }) => protocol === 'tcp' && !isLoopback(address),
+    (listener) => listener.protocol === 'tcp' && !isLoopback(listener.address) && !isForContainers(listener),
   );
   const open = [...(hidden ? [API_PORT] : []), DOCKER_PORT].filter((wanted) =>
     outward.some(({ port }) => port === wanted),

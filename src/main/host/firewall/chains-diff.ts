@@ -35,6 +35,8 @@ const isDockerChain = (name: string): boolean => /^DOCKER(-|$)/.test(name);
 const chainOf = (rule: string): string => rule.split(' ', 2)[1] ?? '';
 
 function isDockerRule(rule: string, marks: DockerMarks): boolean {
+  // The guard of `api: containers` names Docker's bridges too, and has a step of its own.
+  if (chainOf(rule).startsWith('raftyard_api_')) return false;
   const words = rule.split(' ');
   return words.some((word, index) => {
     const next = words[index + 1] ?? '';

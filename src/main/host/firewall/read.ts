@@ -141,9 +141,9 @@ function byPriority(rules: readonly string[]): string[] {
   return [...rules].sort((a, b) => priority(a) - priority(b));
 }
 
-/** Chains of iptables-nft, already reported by `iptables -S`, and chains of other managers, which do not filter for the host. */
+/** Chains of iptables-nft, already reported by `iptables -S`, chains of other managers, and the guard of `api: containers`: none is the host's firewall. */
 const NOT_A_HOST_FIREWALL =
-  /^(ip6? (filter|mangle|raw|security) INPUT|\S+ (docker-bridges|firewalld|f2b-\S*) .*)$/;
+  /^(ip6? (filter|mangle|raw|security) INPUT|\S+ (docker-bridges|firewalld|f2b-\S*|raftyard_api_\S*) .*)$/;
 
 /** Targets that accept a packet or let it continue; fail2ban, Docker and libvirt reject none of Consul's. */
 const HARMLESS = /^(ACCEPT|RETURN|LOG|NFLOG|MARK|CONNMARK|f2b-.*|DOCKER.*|LIBVIRT.*)$/;
