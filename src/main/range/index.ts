@@ -3,6 +3,7 @@
 export { type HostTerminal, type RangeConsole, rangeConsole } from './console.js';
 export { assetPath } from './paths.js';
 export { rangeDown, rangeStatus, rangeUp } from './range.js';
+export { preparePracticeHosts } from './registrar-image.js';
 export { rangeNames } from './state.js';
 export { type RangeTopologyOptions, rangeTopology } from './topology.js';
 export type { RangeHost, RangeProgress, RangeStatus, RangeUpOptions } from './types.js';

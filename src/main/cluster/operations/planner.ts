@@ -41,13 +41,14 @@ async function withWorkingSnapshots(
 /** Plans changes for one caller. */
 export class Planner {
   constructor(
-    private readonly caller: Pick<Caller, 'onLook'>,
+    private readonly caller: Pick<Caller, 'onLook' | 'prepareHosts'>,
     private readonly secrets: SecretAccess,
     private readonly use: UseCases,
   ) {}
 
   /** Runs the preflight. @throws RaftyardError cancelled */
   async facts(topology: Topology, context: UseCaseContext, secrets: KeptSecrets): Promise<Facts> {
+    if (topology.registerContainers !== undefined) await this.caller.prepareHosts?.(topology, context.signal);
     const done = this.caller.onLook?.(topology.hosts.length);
     const facts = await this.use.preflight(topology, reading(context, secrets), secrets).finally(done);
     // After an interruption hosts appear unreachable: draw no conclusions from that.

@@ -18,6 +18,8 @@ export interface Caller extends ConnectionCaller {
    * cluster is not interrupted.
    */
   readonly confirmName?: (name: string, effects: readonly Message[]) => Promise<boolean>;
+  /** Called before the preflight of a document that registers containers: practice hosts then get the registrar's image. */
+  readonly prepareHosts?: (topology: Topology, signal?: AbortSignal) => Promise<void>;
   /** Called when the preflight starts; returns a callback for its end. */
   readonly onLook?: (hosts: number) => () => void;
 }

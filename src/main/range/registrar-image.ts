@@ -1,0 +1,66 @@
+/** Gives practice hosts the registrar's image when a document needs it. */
+import { createReadStream } from 'node:fs';
+import { REGISTRAR_IMAGE } from '../../shared/features/registrar/image.js';
+import { msg } from '../../shared/text/index.js';
+import { allNodes } from '../../shared/topology/index.js';
+import type { Topology } from '../../shared/topology/types.js';
+import { openEngine } from './engine.js';
+import { inside, insideOrThrow } from './exec.js';
+import { registryHas } from './images.js';
+import { pulledNodeArchive, standInArchive } from './node-image.js';
+import { type RangeState, type RangeStateHost, rangeNames, readState } from './state.js';
+
+async function load(
+  state: RangeState,
+  hosts: readonly RangeStateHost[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const engine = state.engine === null || hosts.length === 0 ? null : await openEngine(state.engine);
+  if (engine === null) return;
+  const { docker } = engine;
+  const checked = hosts.map(async (host) => {
+    const ids = await inside(docker.getContainer(host.container), ['docker', 'images', '-q', REGISTRAR_IMAGE])
+      // A host that is down, or whose Docker is, is reported by the preflight.
+      .catch(() => null);
+    return ids?.code === 0 && ids.stdout.trim() === '' ? [host] : [];
+  });
+  const lacking = (await Promise.all(checked)).flat();
+  if (lacking.length === 0) return;
+  const options = { signal, onDetail: () => undefined };
+  const file = (await registryHas(docker, REGISTRAR_IMAGE))
+    ? await pulledNodeArchive(docker, options)
+    : await standInArchive(options);
+  if (file === null) return;
+  await Promise.all(
+    lacking.map(({ name, container }) =>
+      insideOrThrow(
+        name,
+        msg`loading the Node.js image`,
+        docker.getContainer(container),
+        ['docker', 'load'],
+        createReadStream(file),
+      ),
+    ),
+  );
+}
+
+/**
+ * Loads the registrar's image on those hosts of a document that are practice hosts of this computer, recognized by their host keys: the
+ * official image if a registry has it, otherwise a stand-in. Does nothing unless the document runs registrars in the default image.
+ * @throws RaftyardError command-failed, cancelled
+ */
+export async function preparePracticeHosts(topology: Topology, signal?: AbortSignal): Promise<void> {
+  const { registerContainers } = topology;
+  if (registerContainers === undefined || (registerContainers.image ?? REGISTRAR_IMAGE) !== REGISTRAR_IMAGE)
+    return;
+  const keys = new Set(allNodes(topology).flatMap(({ host }) => host.ssh.hostKeys));
+  for (const name of await rangeNames()) {
+    // A damaged range need not be the document's.
+    const state = await Promise.resolve(name)
+      .then(readState)
+      .catch(() => null);
+    if (state === null) continue;
+    const hosts = state.hosts.filter(({ hostKey }) => keys.has(hostKey));
+    await load(state, hosts, signal);
+  }
+}
