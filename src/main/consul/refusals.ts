@@ -57,6 +57,12 @@ export function unexpectedForm(host: string, path: string, issue?: Issue): Unrea
   );
 }
 
+/** Consul answers 429 to the connections of one address beyond its limit (200 by default), and names a rate limit in its other refusals. */
+const limitHint = (status: number, said: string): Text =>
+  status === LIMITED && (/concurrent connections/i.test(said) || !/rate limit/i.test(said))
+    ? msg`Programs on this host hold as many connections as the agent allows for one address. Raise limits.http_max_conns_per_client (default 200): add \`config: { limits: { http_max_conns_per_client: 1000 } }\` to the document, and apply.`
+    : msg`Wait a moment, or raise limits.request_limits under config in the document.`;
+
 /** Returns the error for a status other than 200. */
 export function refusalOf(host: string, path: string, { status, body }: HttpResponse): RaftyardError {
   const said = excerpt(body);
@@ -66,7 +72,7 @@ export function refusalOf(host: string, path: string, { status, body }: HttpResp
       said === ''
         ? msg`Consul limits the rate of requests to ${path} (HTTP ${status})`
         : msg`Consul limits the rate of requests to ${path} (HTTP ${status}): ${said}`,
-      { host, hint: msg`Wait a moment, or raise limits.request_limits of this agent.`, retryable: true },
+      { host, hint: limitHint(status, said), retryable: true },
     );
   const text =
     said === ''

@@ -1,5 +1,6 @@
 /** Validation rules for the values of services and checks. */
-import type { z } from 'zod';
+import { z } from 'zod';
+import { isUnprintable } from '../features/agent-config/document-secrets.js';
 import { type Message, msg } from '../text/message.js';
 import {
   durationMs,
@@ -20,28 +21,49 @@ const problem = (code: string, message: Message): Problem => ({ code, message })
 /** Anything printable. */
 export const anyText: Rule = () => undefined;
 
+/** Consul has no limit for one text; the whole definition has to fit into a Raft entry of 512 KiB. */
+const MOST_TEXT_BYTES = 65_536;
+
+const withinBytes =
+  (most: number): Rule =>
+  (v) => {
+    const bytes = new TextEncoder().encode(v).length;
+    return bytes <= most
+      ? undefined
+      : problem(
+          'too-long',
+          msg`must not be longer than ${most} bytes in UTF-8, and has ${bytes} (a Chinese character takes 3)`,
+        );
+  };
+
+/** Returns the schema of a text that may be empty; with `lines`, it may also contain line breaks and tabs. */
+export const freeText = ({ lines = false, bytes = MOST_TEXT_BYTES } = {}) =>
+  z.string().superRefine((value, context) => {
+    const found = (lines ? isUnprintable(value) : hasControlCharacters(value))
+      ? problem(
+          'control-character',
+          msg`contains a line break, a control character or an invisible character`,
+        )
+      : withinBytes(bytes)(value);
+    if (found !== undefined) refuse(context, found);
+  });
+
 const NAME = /^[A-Za-z0-9]([A-Za-z0-9._/-]{0,126}[A-Za-z0-9])?$/;
 
-/** Validates a service name or ID. Consul accepts any text; names that do not work in DNS, policies or URLs are rejected here. */
-const named =
-  (wrong: (shown: string) => Message): Rule =>
-  (v) =>
-    !NAME.test(v)
-      ? problem('bad-service-name', wrong(show(v)))
-      : v.toLowerCase() === 'consul'
-        ? problem(
-            'reserved-service',
-            msg`"${show(v)}" is registered by the servers themselves; use another name`,
-          )
-        : undefined;
+/** Any ID but that of the servers' own service. */
+export const serviceId: Rule = (v) =>
+  v.toLowerCase() === 'consul'
+    ? problem('reserved-service', msg`"${show(v)}" is registered by the servers themselves; use another name`)
+    : undefined;
 
-export const serviceName = named(
-  (v) =>
-    msg`"${v}" is not a valid service name: use letters, digits and inner . _ / -, at most 128 characters`,
-);
-export const serviceId = named(
-  (v) => msg`"${v}" is not a valid service id: use letters, digits and inner . _ / -, at most 128 characters`,
-);
+/** Consul accepts any text as a name; those that do not work in policies or URLs are rejected here. */
+export const serviceName: Rule = (v) =>
+  NAME.test(v)
+    ? serviceId(v)
+    : problem(
+        'bad-service-name',
+        msg`"${show(v)}" is not a valid service name: use letters, digits and inner . _ / -, at most 128 characters`,
+      );
 
 /** An IP address or host name that clients of a service can connect to. */
 export const serviceAddress: Rule = (v) =>
@@ -76,6 +98,15 @@ export const tcpAddress: Rule = (v) =>
     ? undefined
     : problem('bad-tcp', msg`"${show(v)}" is not an address with a port such as 127.0.0.1:80`);
 
+/** A host with a port, and optionally the name of a gRPC service: `127.0.0.1:50051/shop.Cart`. */
+export const grpcTarget: Rule = (v) => tcpAddress(v.split('/')[0] ?? '');
+
+/** The method of an HTTP request. */
+export const httpMethod: Rule = (v) =>
+  /^[A-Za-z-]+$/.test(v)
+    ? undefined
+    : problem('bad-method', msg`"${show(v)}" is not an HTTP method such as GET or POST`);
+
 /** The name or id of a container. */
 export const containerReference: Rule = (v) =>
   isContainerName(v)
@@ -93,18 +124,7 @@ export const duration: Rule = (v) => {
 const META_KEY = /^[a-zA-Z0-9_-]{1,128}$/;
 const MOST_META = 64;
 /** Consul's documentation and error message say characters, but it counts bytes. */
-const META_VALUE_BYTES = 512;
-
-/** A value of service or node metadata. */
-export const metaValue: Rule = (v) => {
-  const bytes = new TextEncoder().encode(v).length;
-  return bytes <= META_VALUE_BYTES
-    ? undefined
-    : problem(
-        'too-long',
-        msg`must not be longer than ${META_VALUE_BYTES} bytes in UTF-8, and has ${bytes} (a Chinese character takes 3)`,
-      );
-};
+export const META_VALUE_BYTES = 512;
 
 const isMetaKey = (key: string): boolean => META_KEY.test(key) && !key.startsWith('consul-');
 
@@ -120,7 +140,7 @@ const badMetaKey = (key: string): Problem =>
 export const nodeMetaOption: Rule = (v) => {
   const [, key, value = ''] = /^--?node-meta=([^:]*)(?::(.*))?$/.exec(v) ?? [];
   if (key === undefined) return undefined;
-  return isMetaKey(key) ? metaValue(value) : badMetaKey(key);
+  return isMetaKey(key) ? withinBytes(META_VALUE_BYTES)(value) : badMetaKey(key);
 };
 
 /** https://developer.hashicorp.com/consul/docs/reference/service#meta */

@@ -1,39 +1,75 @@
 /** Schema of services in a document, and the conversion to and from the topology. */
 import { z } from 'zod';
+import { checkOptions, serviceOptions } from '../features/agent-config/document-services.js';
 import * as rule from './service-fields.js';
 import { text } from './text-shape.js';
 import type { Service, ServiceCheck } from './types.js';
 
-/** Kinds of checks, named after the key that defines them. */
+/** Kinds of checks, named after the key that defines them; an alias check has `alias_service` or `alias_node`. */
+export const ALL_CHECK_KINDS = [
+  'http',
+  'tcp',
+  'ttl',
+  'docker',
+  'script',
+  'grpc',
+  'h2ping',
+  'udp',
+  'alias',
+] as const;
+export type AnyCheckKind = (typeof ALL_CHECK_KINDS)[number];
+
+/** Kinds that the inspector offers. */
 export const CHECK_KINDS = ['http', 'tcp', 'ttl', 'docker', 'script'] as const;
 export type CheckKind = (typeof CHECK_KINDS)[number];
 
-/** Returns the kind of a check; the first one if a document sets several. */
-export const kindOf = (of: ServiceCheck): CheckKind | undefined =>
-  CHECK_KINDS.find((kind) => of[kind] !== undefined);
+/** Returns the kinds that the keys of a check define, in Raftyard's or Consul's spelling; a valid check has one. */
+export function kindsOf(keys: readonly string[]): AnyCheckKind[] {
+  const docker = keys.includes('docker') || keys.includes('docker_container_id');
+  const spelled: Partial<Record<AnyCheckKind, boolean>> = {
+    docker,
+    script: keys.includes('script') || (keys.includes('args') && !docker),
+    alias: keys.includes('alias_service') || keys.includes('alias_node'),
+  };
+  return ALL_CHECK_KINDS.filter((kind) => spelled[kind] ?? keys.includes(kind));
+}
 
-const command = z.array(text(rule.anyText, 1024)).min(1).max(64);
+/** Returns the kind of a check; the first one if a document sets several. */
+export const kindOf = (of: ServiceCheck): AnyCheckKind | undefined => kindsOf(Object.keys(given(of)))[0];
+
+const command = z
+  .array(rule.freeText({ lines: true }))
+  .min(1)
+  .max(1000);
 
 export const check = z.strictObject({
-  http: text(rule.httpUrl, 2048).optional(),
+  http: text(rule.httpUrl, 8192).optional(),
   tcp: text(rule.tcpAddress).optional(),
   ttl: text(rule.duration, 32).optional(),
   docker: text(rule.containerReference).optional(),
   command: command.optional(),
   script: command.optional(),
+  docker_container_id: text(rule.containerReference).optional(),
+  args: command.optional(),
   interval: text(rule.duration, 32).optional(),
   timeout: text(rule.duration, 32).optional(),
+  ...checkOptions.shape,
 });
 
 export const service = z.strictObject({
   name: text(rule.serviceName),
-  id: text(rule.serviceId).optional(),
+  id: text(rule.serviceId, 1024).optional(),
   port: z.int().min(1).max(65535).optional(),
   address: text(rule.serviceAddress).optional(),
-  tags: z.array(text(rule.anyText)).max(64).optional(),
+  tags: z.array(rule.freeText()).max(1000).optional(),
   // At most 64 pairs, keys of 128 and values of 512 bytes: https://developer.hashicorp.com/consul/docs/reference/service
-  meta: z.record(z.string(), text(rule.metaValue, 512)).superRefine(rule.metaKeys).optional(),
-  checks: z.array(check).max(16).optional(),
+  meta: z
+    .record(z.string(), rule.freeText({ bytes: rule.META_VALUE_BYTES }))
+    .superRefine(rule.metaKeys)
+    .optional(),
+  checks: z.array(check).max(1000).optional(),
+  check: check.optional(),
+  ...serviceOptions.shape,
 });
 
 type WrittenService = z.infer<typeof service>;
@@ -44,7 +80,12 @@ function given<T extends object>(value: T): { [K in keyof T]: Exclude<T[K], unde
   return Object.fromEntries(Object.entries(value).filter(([, entry]) => entry !== undefined)) as never;
 }
 
-const checkFrom = (written: WrittenCheck): ServiceCheck => given(written) as ServiceCheck;
+/** Returns a check with Raftyard's keys for those that Consul spells differently. */
+function checkFrom({ docker_container_id: container, args, ...written }: WrittenCheck): ServiceCheck {
+  const docker = written.docker ?? container;
+  const spelled = docker === undefined ? { script: args } : { docker, command: args };
+  return { ...given(written), ...given(spelled) } as ServiceCheck;
+}
 
 /** Returns the services of a node with defaults filled in; nothing if it has none. */
 export function servicesFrom(written: readonly WrittenService[] | undefined): {
@@ -52,15 +93,18 @@ export function servicesFrom(written: readonly WrittenService[] | undefined): {
 } {
   if (written === undefined || written.length === 0) return {};
   return {
-    services: written.map(({ name, id, port, address, tags, meta, checks }) => ({
-      name,
-      id: id ?? name,
-      ...(port === undefined ? {} : { port }),
-      ...(address === undefined ? {} : { address }),
-      tags: tags ?? [],
-      meta: meta ?? {},
-      checks: (checks ?? []).map(checkFrom),
-    })),
+    services: written.map(
+      ({ name, id, port, address, tags, meta, checks = [], check: last, ...options }) => ({
+        name,
+        id: id ?? name,
+        ...(port === undefined ? {} : { port }),
+        ...(address === undefined ? {} : { address }),
+        tags: tags ?? [],
+        meta: meta ?? {},
+        checks: [...checks, ...(last === undefined ? [] : [last])].map(checkFrom),
+        ...options,
+      }),
+    ),
   };
 }
 
@@ -68,13 +112,14 @@ export function servicesFrom(written: readonly WrittenService[] | undefined): {
 export function writeServices(services: readonly Service[] | undefined): Record<string, unknown> {
   if (services === undefined || services.length === 0) return {};
   return {
-    services: services.map(({ name, id, port, address, tags, meta, checks }) => ({
+    services: services.map(({ name, id, port, address, tags, meta, checks, ...options }) => ({
       name,
       ...(id === name ? {} : { id }),
       ...(port === undefined ? {} : { port }),
       ...(address === undefined ? {} : { address }),
       ...(tags.length === 0 ? {} : { tags }),
       ...(Object.keys(meta).length === 0 ? {} : { meta }),
+      ...options,
       ...(checks.length === 0 ? {} : { checks }),
     })),
   };

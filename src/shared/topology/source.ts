@@ -23,7 +23,8 @@ import { hasControlCharacters, show, tooMany } from './text.js';
 const MAX_TOKENS = 1_000_000;
 /** Number of syntax errors after which parsing stops: each costs time, and more are not useful. */
 const MAX_SYNTAX_ERRORS = 100;
-const MAX_DEPTH = 12;
+/** Enough for the upstreams of a sidecar, and for config entries in a node's `config`. */
+const MAX_DEPTH = 18;
 
 export interface Source {
   /** Shared by all readers of the same text: change only a clone. */

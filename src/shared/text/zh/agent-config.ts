@@ -1,3 +1,83 @@
 import type { Sentences } from './types.js';
 
-export const agentConfig: Sentences = [];
+export const agentConfig: Sentences = [
+  ['"{0}" is not a size from 5MB to 100GB, such as 100MB', '“{0}” 不是 5MB 到 100GB 之间的大小，例如 100MB'],
+  [
+    'this would store a secret in the document; for ACL tokens use secure.acl and applications, and put other secrets in a file of your own in the config folder on the host',
+    '这会把机密写进文档；ACL 令牌请使用 secure.acl 和 applications，其他机密请放在主机 config 目录下你自己的文件中',
+  ],
+  [
+    'must not contain {0}, which Raftyard uses for its own placeholders',
+    '不能包含 {0}，这是 Raftyard 内部使用的占位符',
+  ],
+  ['{0} is set by Raftyard; use {1} instead', '{0} 由 Raftyard 设置；请改用 {1}'],
+  [
+    '{0} cannot be set: Raftyard relies on its value to operate the cluster',
+    '不能设置 {0}：Raftyard 管理集群时依赖它的取值',
+  ],
+  ['{0} is not allowed: {1}', '不允许设置 {0}：{1}'],
+  ['{0} of the node', '节点的 {0}'],
+  ['{0} of the host', '主机的 {0}'],
+  ['name of the datacenter', '数据中心的 name'],
+  ['the order of datacenters (the first is the primary)', 'datacenters 的顺序（第一个是主数据中心）'],
+  [
+    'anyone who can register a service could run commands; use scriptChecks: true instead',
+    '任何能注册服务的人都将能执行命令；请改用 scriptChecks: true',
+  ],
+  ['consul exec would run commands on every agent', 'consul exec 将能在每个 agent 上执行命令'],
+  [
+    'the agent would serve files of its container, such as its keys, without a token',
+    'agent 会在不验证令牌的情况下对外提供容器内的文件，例如密钥',
+  ],
+  ['it gives an outside service access to the cluster', '它会让外部服务获得集群的访问权限'],
+  ['it turns off a protection of the HTTP API', '它会关闭 HTTP API 的一项防护'],
+  [
+    'Consul does not read dotted keys: write "{0}" as nested mappings',
+    'Consul 不识别带点号的键：请把 “{0}” 写成嵌套的映射',
+  ],
+  [
+    'write "{0}" as in Consul’s documentation, in lower case with underscores',
+    '请按 Consul 文档的写法书写 “{0}”：小写字母加下划线',
+  ],
+  [
+    'watches and checks with commands run programs or send the cluster’s data elsewhere; to allow them, set scriptChecks: true at the top of the document',
+    'watches 和带命令的检查会运行程序或向外发送集群数据；如要允许，请在文档顶层设置 scriptChecks: true',
+  ],
+  [
+    'the classic style gives the agents no configuration files; use robust, or agentOptions',
+    '传统方式不为 agent 提供配置文件；请使用 robust 或 agentOptions',
+  ],
+  ['"{0}" is not an HTTP method such as GET or POST', '“{0}” 不是 GET、POST 之类的 HTTP 方法'],
+  [
+    'a check has exactly one of http, tcp, udp, grpc, h2ping, ttl, docker, script and alias_service',
+    '一个检查必须且只能包含 http、tcp、udp、grpc、h2ping、ttl、docker、script 和 alias_service 中的一个',
+  ],
+  [
+    'an alias check has no interval: it follows the state of another service',
+    '别名检查没有 interval：它跟随另一个服务的状态',
+  ],
+  ['{0} is Consul’s name for {1}; use one of the two', '{0} 是 {1} 在 Consul 中的写法；两者只能保留一个'],
+  ['must not be higher than failures_before_critical', '不能大于 failures_before_critical'],
+  ['{0} needs Consul {1} or later', '{0} 需要 Consul {1} 或更高版本'],
+  [
+    'a service with socket_path has no port or address',
+    '设置了 socket_path 的服务不能再设置 port 或 address',
+  ],
+  ['a service has either port or ports', '服务只能设置 port 和 ports 中的一个'],
+  ['another check of this node has the id "{0}"', '此节点的另一个检查已使用 id “{0}”'],
+  ['the text is larger than 4 MiB', '文本超过 4 MiB'],
+  ['the JSON contains no service definition', 'JSON 中没有服务定义'],
+  ['each service definition must be an object with a name', '每个服务定义都必须是带有 name 的对象'],
+  ['secrets were left out: {0}', '已略去以下机密：{0}'],
+  ['only services were read; these keys belong in config: {0}', '只读取了服务；以下键应写在 config 中：{0}'],
+  ['the JSON is nested too deeply', 'JSON 嵌套层级过深'],
+  ['the text is not valid JSON; HCL is not supported', '文本不是有效的 JSON；不支持 HCL'],
+  [
+    'Programs on this host hold as many connections as the agent allows for one address. Raise limits.http_max_conns_per_client (default 200): add `config: { limits: { http_max_conns_per_client: 1000 } }` to the document, and apply.',
+    '此主机上的程序已用满 agent 允许单个地址建立的连接数。请调高 limits.http_max_conns_per_client（默认 200）：在文档中加入 `config: { limits: { http_max_conns_per_client: 1000 } }`，然后应用。',
+  ],
+  [
+    'Wait a moment, or raise limits.request_limits under config in the document.',
+    '请稍候再试，或在文档的 config 中调高 limits.request_limits。',
+  ],
+];
