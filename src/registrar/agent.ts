@@ -1,0 +1,92 @@
+/** The calls of the local Consul agent's HTTP API that the registrar makes. */
+import { Agent } from 'node:http';
+import type { Socket } from 'node:net';
+import { urlToHttpOptions } from 'node:url';
+import type { RegistrarSettings } from '../shared/features/container-labels/settings.js';
+import type { CheckStatus, ServiceDefinition } from '../shared/features/container-labels/types.js';
+import { send } from './http.js';
+
+/** Without a leader, the agent holds a write for about 7 s before it answers. */
+const TIMEOUT_MS = 30_000;
+
+export interface AgentService {
+  readonly ID: string;
+  readonly Service: string;
+  readonly Address: string;
+  readonly Port?: number;
+  readonly Tags?: readonly string[] | null;
+  readonly Meta?: Readonly<Record<string, string>> | null;
+}
+
+export interface AgentCheck {
+  readonly CheckID: string;
+  readonly ServiceID: string;
+  readonly Status: string;
+}
+
+export interface AgentState {
+  readonly services: readonly AgentService[];
+  readonly checks: readonly AgentCheck[];
+}
+
+export class ConsulAgent {
+  readonly #connections = new Agent({ keepAlive: true, maxSockets: 2 });
+  readonly #watched = new WeakSet<Socket>();
+
+  /** @param onDisconnect called when an idle connection closes: the agent may have restarted, and there is no need to poll for that */
+  constructor(onDisconnect: () => void) {
+    this.#connections.on('free', (socket: Socket) => {
+      if (this.#watched.has(socket)) return;
+      this.#watched.add(socket);
+      socket.once('close', onDisconnect);
+    });
+  }
+
+  /** Returns the calls for the given address and token. They throw an HttpError if the agent refuses. */
+  with({ agent, token, node }: RegistrarSettings) {
+    const call = (method: string, path: string, body?: unknown): Promise<string> =>
+      send(
+        {
+          ...urlToHttpOptions(new URL(agent)),
+          agent: this.#connections,
+          method,
+          path: `/v1/${path}`,
+          headers: {
+            'Content-Type': 'application/json',
+            ...(token === undefined ? {} : { 'X-Consul-Token': token }),
+          },
+          timeout: TIMEOUT_MS,
+        },
+        body,
+      );
+    const values = async <T>(path: string): Promise<T[]> =>
+      Object.values<T>(JSON.parse(await call('GET', path)));
+    return {
+      async read(): Promise<AgentState> {
+        const [services, checks] = await Promise.all([
+          values<AgentService>('agent/services'),
+          values<AgentCheck>('agent/checks'),
+        ]);
+        return { services, checks };
+      },
+      register: (service: ServiceDefinition) => call('PUT', 'agent/service/register', service),
+      deregister: (id: string) => call('PUT', `agent/service/deregister/${encodeURIComponent(id)}`),
+      /** The output stays empty: a HEALTHCHECK may print secrets, and each new text would be a Raft write. */
+      updateCheck: (id: string, status: CheckStatus) =>
+        call('PUT', `agent/check/update/${encodeURIComponent(id)}`, { Status: status }),
+      async catalogServices(): Promise<AgentService[]> {
+        const found: { Services?: Record<string, AgentService> | null } | null = JSON.parse(
+          await call('GET', `catalog/node/${encodeURIComponent(node)}?stale`),
+        );
+        return Object.values(found?.Services ?? {});
+      },
+      removeFromCatalog: (id: string) => call('PUT', 'catalog/deregister', { Node: node, ServiceID: id }),
+    };
+  }
+
+  close(): void {
+    this.#connections.destroy();
+  }
+}
+
+export type AgentApi = ReturnType<ConsulAgent['with']>;

@@ -1,0 +1,114 @@
+/** Compares the services that containers ask for with those of the agent. Pure. */
+import { createHmac } from 'node:crypto';
+import {
+  containerOfService,
+  healthCheckId,
+  labelCheckId,
+  REVISION_META,
+} from '../shared/features/container-labels/ownership.js';
+import type { CheckStatus, ServiceDefinition } from '../shared/features/container-labels/types.js';
+import type { AgentService, AgentState } from './agent.js';
+
+/** One write to the agent, for the service `id` of `container`. */
+export type Change = { readonly container: string; readonly id: string } & (
+  | { readonly kind: 'deregister' }
+  | { readonly kind: 'register'; readonly service: ServiceDefinition }
+  | { readonly kind: 'health'; readonly status: CheckStatus }
+);
+
+export interface Differences {
+  /** Removals first, then health, then registrations: traffic to a dead instance does the most harm. */
+  readonly changes: readonly Change[];
+  /** Health checks that are right already, and only need their TTL renewed now and then. */
+  readonly renewals: readonly Change[];
+  /** Services whose ID, or the ID of one of whose checks, belongs to someone else. */
+  readonly taken: readonly { readonly container: string; readonly id: string }[];
+}
+
+/**
+ * Returns a service with its revision. The token is part of it because the agent keeps using the token that a service was registered with.
+ * The status of checks is not: it changes without a new registration.
+ */
+export function withRevision(service: ServiceDefinition, token = ''): ServiceDefinition {
+  const fixed = { ...service, Checks: service.Checks.map(({ Status: _, ...check }) => check) };
+  const revision = createHmac('sha256', token).update(JSON.stringify(fixed)).digest('hex').slice(0, 16);
+  return { ...service, Meta: { ...service.Meta, [REVISION_META]: revision } };
+}
+
+function isSame(wanted: ServiceDefinition, found: AgentService): boolean {
+  const tags = found.Tags ?? [];
+  return (
+    found.Meta?.[REVISION_META] === wanted.Meta[REVISION_META] &&
+    found.Service === wanted.Name &&
+    found.Address === wanted.Address &&
+    found.Port === wanted.Port &&
+    tags.length === wanted.Tags.length &&
+    tags.every((tag, index) => tag === wanted.Tags[index])
+  );
+}
+
+/**
+ * Returns the writes that make the agent match.
+ * @param wanted services with their revisions
+ * @param unsettled IDs of containers whose services are neither added nor removed
+ */
+export function differences(
+  wanted: readonly ServiceDefinition[],
+  unsettled: ReadonlySet<string>,
+  agent: AgentState,
+): Differences {
+  // The catalog ignores the case of IDs, although the agent does not.
+  const foreign = new Set(
+    agent.services
+      .filter(({ Meta }) => containerOfService(Meta) === undefined)
+      .map(({ ID }) => ID.toLowerCase()),
+  );
+  const services = new Map(agent.services.map((service) => [service.ID, service]));
+  const checks = new Map(agent.checks.map((check) => [check.CheckID, check]));
+  const kept = new Set<string>();
+  const registrations: Change[] = [];
+  const health: Change[] = [];
+  const renewals: Change[] = [];
+  const taken: { container: string; id: string }[] = [];
+
+  for (const service of wanted) {
+    const id = service.ID;
+    const container = containerOfService(service.Meta) ?? '';
+    const found = services.get(id);
+    const holder = containerOfService(found?.Meta);
+    if (unsettled.has(container) || (holder !== undefined && unsettled.has(holder))) continue;
+    if (
+      foreign.has(id.toLowerCase()) ||
+      service.Checks.some(({ CheckID }) => (checks.get(CheckID)?.ServiceID ?? id) !== id)
+    ) {
+      taken.push({ container, id });
+      continue;
+    }
+    const has = (checkId: string): boolean => checks.get(checkId)?.ServiceID === id;
+    const wants = (checkId: string): boolean => service.Checks.some(({ CheckID }) => CheckID === checkId);
+    const own = [labelCheckId(id), healthCheckId(id)];
+    // Registering over a service keeps its checks and their status. That suits the same container, and not its successor.
+    const isKept = holder === container && own.every((checkId) => wants(checkId) || !has(checkId));
+    if (isKept) kept.add(id);
+    if (
+      !isKept ||
+      found === undefined ||
+      !isSame(service, found) ||
+      own.some((checkId) => wants(checkId) && !has(checkId))
+    )
+      registrations.push({ kind: 'register', container, id, service });
+
+    const status = service.Checks.find(({ CheckID }) => CheckID === healthCheckId(id))?.Status;
+    const mirror = checks.get(healthCheckId(id));
+    if (isKept && status !== undefined && mirror !== undefined)
+      (mirror.Status === status ? renewals : health).push({ kind: 'health', container, id, status });
+  }
+
+  const removals = agent.services.flatMap(({ ID: id, Meta }): Change[] => {
+    const container = containerOfService(Meta);
+    return container === undefined || kept.has(id) || unsettled.has(container)
+      ? []
+      : [{ kind: 'deregister', container, id }];
+  });
+  return { changes: [...removals, ...health, ...registrations], renewals, taken };
+}

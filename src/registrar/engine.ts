@@ -1,0 +1,99 @@
+/** The three read-only calls of Docker's API that the registrar makes. Paths have no version: no single one suits Docker 20 and 29. */
+import { Agent, get } from 'node:http';
+import type { InspectedContainer } from '../shared/features/container-labels/types.js';
+import { HttpError, send } from './http.js';
+
+const TIMEOUT_MS = 10_000;
+const ACTIONS = ['start', 'kill', 'die', 'destroy', 'pause', 'unpause', 'rename', 'health_status'];
+
+export interface ListedContainer {
+  readonly Id: string;
+  readonly Names?: readonly string[];
+  readonly State?: string;
+  /** Such as `Up 2 minutes (healthy)`. */
+  readonly Status?: string;
+  readonly Ports?: readonly { readonly IP?: string; readonly PublicPort?: number }[] | null;
+}
+
+/** Docker 29 no longer has the fields `id` and `status`. */
+export interface ContainerEvent {
+  readonly Action: string;
+  readonly Actor: { readonly ID: string; readonly Attributes?: { readonly signal?: string } };
+  /** Seconds since 1970. */
+  readonly time: number;
+}
+
+export interface EventStream {
+  /** Resolves with the cause when the stream has ended. */
+  readonly ended: Promise<Error>;
+  close(): void;
+}
+
+export class Engine {
+  readonly #agent = new Agent({ keepAlive: true, maxSockets: 16, maxFreeSockets: 2 });
+
+  constructor(private readonly socketPath: string) {}
+
+  async #get<T>(path: string): Promise<T> {
+    return JSON.parse(
+      await send({ socketPath: this.socketPath, agent: this.#agent, path, timeout: TIMEOUT_MS }),
+    );
+  }
+
+  /** Returns the running and paused containers. */
+  list(): Promise<ListedContainer[]> {
+    return this.#get('/containers/json');
+  }
+
+  /** Returns undefined if the container no longer exists. */
+  async inspect(id: string): Promise<InspectedContainer | undefined> {
+    try {
+      return await this.#get(`/containers/${id}/json`);
+    } catch (error) {
+      if (error instanceof HttpError && error.status === 404) return undefined;
+      throw error;
+    }
+  }
+
+  /**
+   * Subscribes to container events; resolves when the engine has accepted.
+   * @param since seconds since 1970; the engine first repeats the events after that time that it remembers
+   */
+  events(since: number, onEvent: (event: ContainerEvent) => void): Promise<EventStream> {
+    const filters = encodeURIComponent(JSON.stringify({ type: ['container'], event: ACTIONS }));
+    const path = `/events?since=${since}&filters=${filters}`;
+    return new Promise((resolve, reject) => {
+      const request = get(
+        { socketPath: this.socketPath, agent: false, path, timeout: TIMEOUT_MS },
+        (response) => {
+          if (response.statusCode !== 200) {
+            request.destroy();
+            return reject(new HttpError(response.statusCode ?? 0, ''));
+          }
+          request.setTimeout(0);
+          let rest = '';
+          response.setEncoding('utf8').on('data', (text: string) => {
+            const lines = (rest + text).split('\n');
+            rest = lines.pop() ?? '';
+            try {
+              for (const line of lines) if (line.trim() !== '') onEvent(JSON.parse(line));
+            } catch {
+              request.destroy();
+            }
+          });
+          const ended = new Promise<Error>((end) => {
+            const finish = () => end(new Error('the event stream ended'));
+            response.on('error', finish).on('close', finish);
+          });
+          resolve({ ended, close: () => request.destroy() });
+        },
+      );
+      request.on('error', reject);
+      request.on('timeout', () => request.destroy(new Error('no response to the subscription to events')));
+    });
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+}

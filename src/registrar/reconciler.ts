@@ -1,0 +1,228 @@
+/** One pass: reads the agent, and writes the differences one after another. */
+import { HEALTH_TTL_MINUTES } from '../shared/features/container-labels/checks.js';
+import { mapContainers } from '../shared/features/container-labels/mapping.js';
+import {
+  containerOfService,
+  healthCheckId,
+  labelCheckId,
+} from '../shared/features/container-labels/ownership.js';
+import type { RegistrarSettings } from '../shared/features/container-labels/settings.js';
+import { PASS_INTERVAL_MS } from '../shared/features/container-labels/status.js';
+import type {
+  InspectedContainer,
+  RuntimeReason,
+  ServiceDefinition,
+} from '../shared/features/container-labels/types.js';
+import type { AgentApi, AgentState } from './agent.js';
+import type { Containers, ContainerView } from './containers.js';
+import { type Change, type Differences, differences, withRevision } from './differences.js';
+import { HttpError } from './http.js';
+
+/** How long a pass waits for inspections. One that takes longer starts another pass. */
+const INSPECTION_WAIT_MS = 50;
+/** After this long, a pass stops writing and the next one reads again. */
+const WRITING_MS = 1000;
+const FIRST_RETRY_MS = 250;
+const RENEWAL_MS = (HEALTH_TTL_MINUTES / 6) * 60_000;
+const CATALOG_INTERVAL_MS = 5 * 60_000;
+
+export interface PassResult {
+  /** Whether every write was tried. */
+  readonly isComplete: boolean;
+  /** When another pass is needed although nothing happens; undefined: at the usual interval. */
+  readonly nextInMs: number | undefined;
+  readonly services: number;
+  readonly containers: Record<string, RuntimeReason[]>;
+}
+
+interface Refusal {
+  readonly change: Change;
+  readonly detail: string;
+  readonly delay: number;
+  readonly retryAt: number;
+}
+
+const keyOf = ({ kind, container, id }: Change): string => `${kind} ${container} ${id}`;
+
+export class Reconciler {
+  #mapped:
+    | { settings: RegistrarSettings; running: readonly InspectedContainer[]; services: ServiceDefinition[] }
+    | undefined;
+  #refusals = new Map<string, Refusal>();
+  /** When each health check was last updated, by {@link keyOf}. */
+  #renewedAt = new Map<string, number>();
+  /** Checks that were critical in the last pass. */
+  #critical = new Set<string>();
+  #catalogDueAt = 0;
+  #isInterrupted = false;
+
+  constructor(private readonly log: (line: string) => void) {}
+
+  /** Ends the current pass after its current write, so that a withdrawal does not wait for a long row of registrations. */
+  interrupt(): void {
+    this.#isInterrupted = true;
+  }
+
+  /** Forgets what was learned from the agent, which may have restarted or have another token to work with. */
+  reset(): void {
+    this.#refusals.clear();
+    this.#catalogDueAt = 0;
+  }
+
+  /** @throws if the agent cannot be read or does not answer; a refused write is part of the result instead */
+  async pass(
+    settings: RegistrarSettings,
+    containers: Pick<Containers, 'settled' | 'view'>,
+    agent: AgentApi,
+  ): Promise<PassResult> {
+    const [state] = await Promise.all([agent.read(), containers.settled(INSPECTION_WAIT_MS)]);
+    this.#isInterrupted = false;
+    const view = containers.view(Date.now());
+    const wanted = this.#wanted(settings, view.running);
+    const found = differences(wanted, view.unsettled, state);
+    const writes = this.#due(found);
+
+    const deadline = performance.now() + WRITING_MS;
+    let tried = 0;
+    for (const change of writes) {
+      tried++;
+      const isAllowed = await this.#write(change, agent);
+      // An agent that cannot resolve the token hides all services. Read again before trusting that an ID is free.
+      if (!isAllowed || this.#isInterrupted || performance.now() > deadline) break;
+    }
+    const isComplete = tried === writes.length;
+    if (isComplete)
+      this.#critical = new Set(
+        state.checks.filter(({ Status }) => Status === 'critical').map(({ CheckID }) => CheckID),
+      );
+    if (writes.length === 0 && performance.now() >= this.#catalogDueAt)
+      await this.#sweepCatalog(state, agent);
+
+    // A pass after the writes renews new health checks, which makes the agent store their status for its next start.
+    const retries = [...this.#refusals.values()].map(({ retryAt }) =>
+      Math.max(0, retryAt - performance.now()),
+    );
+    const delays = [...retries, ...(writes.length === 0 ? [] : [isComplete ? 1000 : 0])];
+    const missing = [...this.#refusals.values()].filter(({ change }) => change.kind === 'register').length;
+    return {
+      isComplete,
+      nextInMs: delays.length === 0 ? undefined : Math.min(...delays),
+      services: wanted.length - found.taken.length - missing,
+      containers: this.#reasons(settings, view, found),
+    };
+  }
+
+  /** Maps again only if a container or the settings changed. */
+  #wanted(settings: RegistrarSettings, running: readonly InspectedContainer[]): readonly ServiceDefinition[] {
+    const last = this.#mapped;
+    if (
+      last?.settings === settings &&
+      last.running.length === running.length &&
+      last.running.every((one, index) => one === running[index])
+    )
+      return last.services;
+    const services = mapContainers(running, settings).flatMap((mapping) =>
+      mapping.services.map((service) => withRevision(service, settings.token)),
+    );
+    this.#mapped = { settings, running, services };
+    return services;
+  }
+
+  /** Returns the writes to try now, and forgets those that are no longer needed. */
+  #due({ changes, renewals }: Differences): Change[] {
+    const now = performance.now();
+    const current = new Set([...changes, ...renewals].map(keyOf));
+    this.#refusals = new Map([...this.#refusals].filter(([key]) => current.has(key)));
+    this.#renewedAt = new Map([...this.#renewedAt].filter(([key]) => current.has(key)));
+    const expiring = renewals.filter((change) => {
+      const key = keyOf(change);
+      return this.#refusals.has(key) || now - (this.#renewedAt.get(key) ?? -RENEWAL_MS) >= RENEWAL_MS;
+    });
+    return [...changes, ...expiring].filter(
+      (change) => (this.#refusals.get(keyOf(change))?.retryAt ?? 0) <= now,
+    );
+  }
+
+  /** Consul removes a service after `CHECK_DEREGISTER_AFTER`. While its container runs it comes back, but not as passing. */
+  #withoutInitialStatus(service: ServiceDefinition): ServiceDefinition {
+    const id = labelCheckId(service.ID);
+    if (!this.#critical.has(id)) return service;
+    return {
+      ...service,
+      Checks: service.Checks.map((check) =>
+        check.CheckID === id ? { ...check, Status: 'critical' } : check,
+      ),
+    };
+  }
+
+  /** Returns false if the token was not allowed to make the change. */
+  async #write(change: Change, agent: AgentApi): Promise<boolean> {
+    const key = keyOf(change);
+    try {
+      if (change.kind === 'health') {
+        await agent.updateCheck(healthCheckId(change.id), change.status);
+        this.#renewedAt.set(key, performance.now());
+      } else if (change.kind === 'register') {
+        await agent.register(this.#withoutInitialStatus(change.service));
+        this.log(`registered ${change.id} as ${change.service.Name}`);
+      } else {
+        await agent.deregister(change.id);
+        this.#critical.delete(labelCheckId(change.id));
+        this.log(`deregistered ${change.id}`);
+      }
+      this.#refusals.delete(key);
+      return true;
+    } catch (error) {
+      if (!(error instanceof HttpError)) throw error;
+      const last = this.#refusals.get(key);
+      const delay = Math.min(last === undefined ? FIRST_RETRY_MS : last.delay * 2, PASS_INTERVAL_MS);
+      this.#refusals.set(key, { change, detail: error.message, delay, retryAt: performance.now() + delay });
+      if (last?.detail !== error.message)
+        this.log(`Consul refused a change of ${change.id}: ${error.message}`);
+      return error.status !== 403;
+    }
+  }
+
+  /**
+   * Removes the registrar's services that only the catalog still has. Before Consul 1.15, an agent cannot do that itself once it has lost a
+   * service's token, or the token was deleted.
+   */
+  async #sweepCatalog(state: AgentState, agent: AgentApi): Promise<void> {
+    this.#catalogDueAt = performance.now() + CATALOG_INTERVAL_MS;
+    const local = new Set(state.services.map(({ ID }) => ID.toLowerCase()));
+    try {
+      for (const { ID, Meta } of await agent.catalogServices()) {
+        if (containerOfService(Meta) === undefined || local.has(ID.toLowerCase())) continue;
+        await agent.removeFromCatalog(ID);
+        this.log(`removed ${ID} from the catalog`);
+        if (this.#isInterrupted) return this.reset();
+      }
+    } catch (error) {
+      if (!(error instanceof HttpError)) throw error;
+      // The servers are not reachable, which the agent's own services do not depend on.
+      this.#catalogDueAt = performance.now() + PASS_INTERVAL_MS / 2;
+    }
+  }
+
+  #reasons(
+    settings: RegistrarSettings,
+    view: ContainerView,
+    { taken }: Differences,
+  ): Record<string, RuntimeReason[]> {
+    const reasons: Record<string, RuntimeReason[]> = Object.create(null);
+    const add = (container: string, reason: RuntimeReason): void => {
+      reasons[container] = [...(reasons[container] ?? []), reason];
+    };
+    for (const { id, services } of mapContainers(view.stopping, settings))
+      if (services.length > 0) add(id, { code: 'stopping' });
+    for (const [id, detail] of view.errors) add(id, { code: 'unreadable', detail });
+    for (const { container, id } of taken) add(container, { code: 'id-taken', id });
+    for (const { change, detail } of this.#refusals.values())
+      add(change.container, {
+        code: change.kind === 'deregister' ? 'removal-refused' : 'refused',
+        id: change.id,
+        detail,
+      });
+    return reasons;
+  }
+}
