@@ -67,6 +67,8 @@ interface RunActions {
   planDestroy(options: DestroyOptions): Promise<void>;
   /** Plans the same operation as last time. */
   planAgain(): Promise<void>;
+  /** Plans the same operation again, with or without the snapshot that it begins with. */
+  chooseSnapshot(snapshot: boolean): Promise<void>;
   /** Forgets the plan, with its options and confirmations. The host checks stay. */
   discard(): void;
   /** Returns the way to a version of Consul, and what is done on it; null if there is none or the task was cancelled. */
@@ -142,8 +144,9 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       });
     },
     plan: async (options) => {
-      // Options that select another operation count only when they are given.
-      const { recover: _gone, image: _later, rotate: _key, resetAcl: _tokens, ...before } = get().options;
+      // Options that select another operation or drop the snapshot count only when they are given.
+      const { recover: _gone, image: _later, rotate: _key, resetAcl: _tokens, ...rest } = get().options;
+      const { snapshot: _dropped, ...before } = rest;
       const chosen = options ?? before;
       // The typed confirmation is valid for one plan only.
       const { withoutLeader: _typed, ...kept } = chosen;
@@ -163,6 +166,10 @@ export const useRun = create<RunState & RunActions>((set, get) => {
     planAgain: async () => {
       const { destroy, options, plan, planDestroy } = get();
       await (destroy === null ? plan(options) : planDestroy(destroy));
+    },
+    chooseSnapshot: async (snapshot) => {
+      const { destroy, options, plan, planDestroy } = get();
+      await (destroy === null ? plan({ ...options, snapshot }) : planDestroy({ ...destroy, snapshot }));
     },
     discard: () => {
       if (get().phase === 'idle') set({ ...noPlan, error: null });
@@ -258,6 +265,13 @@ export function unconfirmed(run: RunState): readonly PlanIssue[] {
 /** Returns whether there is a plan that has changes, is not blocked and was not applied yet. */
 export const isPending = ({ view, summary }: RunState): boolean =>
   summary === null && view?.applicable === true && view.changes > 0;
+
+/** Returns whether the plan saves a snapshot first; null if it needs none. */
+export function snapshotChoice({ view, destroy, options }: RunState): boolean | null {
+  if (view === null || view.changes === 0) return null;
+  if ((destroy ?? options).snapshot === false) return false;
+  return view.plan.steps.some(({ action }) => action.kind === 'snapshot') ? true : null;
+}
 
 /** Returns whether a pending plan still matches the document and the hosts, and nothing else is running. */
 export const canApply = (run: RunState, text: string): boolean =>

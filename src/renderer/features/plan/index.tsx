@@ -20,6 +20,7 @@ import { RehearsalReport, TwinDialog } from '../../ui/Twin.js';
 import { Checks } from './Checks.js';
 import { Issues } from './Issues.js';
 import styles from './plan.module.css';
+import { SnapshotChoice } from './SnapshotChoice.js';
 import { StepList } from './StepList.js';
 import { RunError, Summary } from './Summary.js';
 import { progressOf } from './steps.js';
@@ -81,6 +82,7 @@ export function PlanPage() {
         <section aria-label={t('plan')}>
           <PlanHead />
           {summary === null && <Outline view={view} />}
+          {summary === null && phase !== 'applying' && <SnapshotChoice />}
           {summary === null && run.rehearsal?.plan === view.plan.id && (
             <RehearsalReport report={run.rehearsal} />
           )}

@@ -2,7 +2,13 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { runDisplayedPlan } from '../../../../src/renderer/commands/plan-action.js';
 import { useDocument } from '../../../../src/renderer/stores/document.js';
-import { canApply, discardOutOfSight, issueKey, useRun } from '../../../../src/renderer/stores/run.js';
+import {
+  canApply,
+  discardOutOfSight,
+  issueKey,
+  snapshotChoice,
+  useRun,
+} from '../../../../src/renderer/stores/run.js';
 import { useUi } from '../../../../src/renderer/stores/ui.js';
 import type { PlanOptionsInput } from '../../../../src/shared/ipc/index.js';
 import type { PlanIssue } from '../../../../src/shared/plan/types.js';
@@ -177,4 +183,20 @@ it('does not offer an applied destroy again when the next planning fails', async
   issues = null;
   await useRun.getState().plan();
   expect(canApply(useRun.getState(), 'name: a')).toBe(false);
+});
+
+it('drops the snapshot of a recovery on request, and only for that plan', async () => {
+  const { plan, chooseSnapshot } = useRun.getState();
+  await plan({ recover: ['node2'] });
+  expect(snapshotChoice(useRun.getState())).toBeNull();
+  await chooseSnapshot(false);
+  expect(snapshotChoice(useRun.getState())).toBe(false);
+  await plan();
+  expect(asked).toEqual([{ recover: ['node2'] }, { recover: ['node2'], snapshot: false }, {}]);
+});
+
+it('keeps the choice about the data when the snapshot of a destroy is dropped', async () => {
+  await useRun.getState().planDestroy({ keepData: true });
+  await useRun.getState().chooseSnapshot(false);
+  expect(useRun.getState().destroy).toEqual({ keepData: true, snapshot: false });
 });
