@@ -75,9 +75,20 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
               </span>
             </div>
           </div>
-          <div className={styles.cardStatus} data-tone={tone} data-testid={`node-status-${data.name}`}>
-            <Dot tone={data.stale ? 'muted' : tone} />
-            <span title={words}>{words}</span>
+          <div className={styles.cardFoot}>
+            <div className={styles.cardStatus} data-tone={tone} data-testid={`node-status-${data.name}`}>
+              <Dot tone={data.stale ? 'muted' : tone} />
+              <span title={words}>{words}</span>
+            </div>
+            {data.serviceNames !== '' && tone === 'good' && (
+              <span
+                className={styles.serviceNames}
+                title={data.serviceNames}
+                data-testid={`node-service-names-${data.name}`}
+              >
+                {data.serviceNames}
+              </span>
+            )}
           </div>
         </>
       )}
@@ -217,7 +228,7 @@ function ServicesMark({ data }: { readonly data: CardData }) {
       data-health={health ?? 'none'}
       role="img"
       aria-label={words}
-      title={words}
+      title={`${words}\n${data.serviceNames}`}
       data-testid={`node-services-${data.name}`}
     >
       <Icon size={14} aria-hidden />

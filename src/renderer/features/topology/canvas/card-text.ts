@@ -142,6 +142,7 @@ function cardName(data: CardData, t: T): string {
     ...(live?.maintenance === undefined || doing !== null ? [] : [t(`status.${line.key}`, line.values)]),
     ...(data.ghost ? [t('status.ghost')] : []),
     ...(data.services > 0 ? [servicesWords(data, t)] : []),
+    ...(data.serviceNames === '' ? [] : [data.serviceNames]),
     ...(data.errors > 0 ? [t('hasProblems')] : []),
     data.address === '' ? t('noAddress') : data.address,
   ];

@@ -52,6 +52,8 @@ export interface CardData {
   readonly checkFailed?: true;
   /** Number of services besides the agent: those in the document and those registered with the agent. */
   readonly services: number;
+  /** Names of these services, with the number of instances if there are several: `api, web ×2`. */
+  readonly serviceNames: string;
   /** The worst status of their checks; null if there is no live data. */
   readonly servicesHealth: ServicesHealth | null;
 }
@@ -120,7 +122,9 @@ const instancesOn = indexed((services: NonNullable<View['snapshot']>['services']
   groupBy(
     services
       .filter(({ name }) => name !== 'consul')
-      .flatMap(({ datacenter, instances }) => instances.map((instance) => ({ ...instance, datacenter }))),
+      .flatMap(({ datacenter, name, instances }) =>
+        instances.map((instance) => ({ ...instance, datacenter, name })),
+      ),
     ({ datacenter, node }) => `${datacenter}/${node}`,
   ),
 );
@@ -131,15 +135,17 @@ function servicesOf(
   datacenter: string | undefined,
   node: string | undefined,
   declared: readonly DraftService[],
-): Pick<CardData, 'services' | 'servicesHealth'> {
+): Pick<CardData, 'services' | 'serviceNames' | 'servicesHealth'> {
   const live = instancesOn(view.snapshot?.services, `${datacenter}/${node}`);
-  const ids = new Set([...declared.map(({ id }) => id ?? ''), ...live.map(({ id }) => id)]);
+  const namesById = new Map([...declared, ...live].map(({ id, name }) => [id ?? '', name ?? '']));
+  const names = [...groupBy([...namesById.values()].filter(Boolean).sort(), (name) => name)];
   // Maintenance mode is intentional and does not count as unhealthy.
   const states = live.flatMap(({ checks }) =>
     checks.filter(({ id }) => !isMaintenanceCheck(id)).map(({ status }) => status),
   );
   return {
-    services: ids.size,
+    services: namesById.size,
+    serviceNames: names.map(([name, { length }]) => (length === 1 ? name : `${name} ×${length}`)).join(', '),
     servicesHealth:
       live.length === 0 ? null : (HEALTH.findLast((state) => states.some((is) => is === state)) ?? 'none'),
   };
