@@ -15,6 +15,7 @@ import { rangeHandlers } from '../ipc/range.js';
 import { secretHandlers } from '../ipc/secrets.js';
 import { snapshotHandlers } from '../ipc/snapshots.js';
 import { Tasks, taskHandlers } from '../ipc/tasks.js';
+import { preparePracticeHosts } from '../range/index.js';
 import { raftyardHome } from '../store/paths.js';
 import { KeyringStore } from '../store/secrets/keyring.js';
 import type { SettingsStore } from '../store/settings.js';
@@ -50,6 +51,7 @@ export function setupOperations({
   const cluster = new ClusterOperations({
     prompts: questions,
     confirmName: questions.confirmName,
+    prepareHosts: preparePracticeHosts,
     sshClient: () => settings.current.sshClient,
     secrets: {
       keyring: hasKeyring() ? new KeyringStore(join(folder, 'cluster-secrets.json'), safeStorage) : null,

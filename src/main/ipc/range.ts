@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { type Caller, ClusterOperations } from '../cluster/index.js';
-import { rangeDown, rangeStatus, rangeTopology, rangeUp } from '../range/index.js';
+import { preparePracticeHosts, rangeDown, rangeStatus, rangeTopology, rangeUp } from '../range/index.js';
 import { removeLeftovers } from '../twin/index.js';
 import type { Dialogs } from './dialogs.js';
 import type { SomeHandlers } from './gateway.js';
@@ -22,7 +22,7 @@ export const twinServices = {
     '--no-sandbox',
     '--ozone-platform=headless',
   ],
-  cluster: async (caller: Caller) => new ClusterOperations(caller),
+  cluster: async (caller: Caller) => new ClusterOperations({ ...caller, prepareHosts: preparePracticeHosts }),
   range: async () => ({ rangeUp, rangeDown, rangeTopology }),
 };
 
