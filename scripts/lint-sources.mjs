@@ -12,7 +12,7 @@ import { root } from './lib/run.mjs';
 
 const DOCUMENTED = /^src\/(shared|main\/(host|consul|cluster|store)|renderer\/stores)\//;
 const CATALOGUE = 'src/shared/text/zh/';
-const CONTRACT = ['src/shared/ipc/contract.ts', 'src/shared/ipc/events.ts'];
+const CONTRACT = 'src/shared/ipc/';
 
 const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
   .map((name) => `src/${name.replaceAll('\\', '/')}`)
@@ -91,8 +91,9 @@ function deadChannels(source) {
         tell(source, node, `${node.name.text}: no ${end}() names it`);
   };
   const visit = (node) => {
-    if (ts.isVariableDeclaration(node) && node.name.getText() === 'channels')
-      for (const channel of node.initializer.properties) check(channel, 'call');
+    if (ts.isVariableDeclaration(node) && /^channels$|Channels$/.test(node.name.getText()))
+      for (const channel of node.initializer.properties.filter(ts.isPropertyAssignment))
+        check(channel, 'call');
     if (ts.isInterfaceDeclaration(node) && node.name.text === 'Events')
       for (const event of node.members) check(event, 'send', 'listen');
     ts.forEachChild(node, visit);
@@ -105,7 +106,7 @@ for (const { name, source } of files) {
   if (DOCUMENTED.test(name)) undocumented(source);
   collect(source);
 }
-for (const part of CONTRACT) deadChannels(files.find(({ name }) => name === part).source);
+for (const { name, source } of files) if (name.startsWith(CONTRACT)) deadChannels(source);
 for (const [template, { source, node }] of messages)
   if (hasWords(template) && !chinese.has(template))
     tell(source, node, `has no Chinese in ${CATALOGUE}: ${template}`);

@@ -1,6 +1,6 @@
 /**
  * The IPC contract between the renderer and the main process: one map of channels with request schemas and response types. Events are
- * in events.ts. This is the only list of channels; main validates every request against its schema.
+ * in events.ts. A feature declares its channels in a file of its own; main validates every request against its schema.
  */
 
 import { z } from 'zod';
@@ -25,6 +25,7 @@ import type {
   StoredSnapshot,
 } from '../snapshots/index.js';
 import type { Text } from '../text/index.js';
+import { ask } from './channel.js';
 import type { EventName, Events } from './events.js';
 import {
   bounds,
@@ -58,19 +59,6 @@ import type {
   SshConfigHost,
   UpdateState,
 } from './types.js';
-
-/** A channel: request schema and response type. */
-interface Asked<S extends z.ZodType, A> {
-  readonly request: S;
-  /** Type only: never has a value. */
-  readonly answer?: readonly [A];
-}
-
-/** Defines a channel by its request schema; the response is undefined unless `answers` sets its type. */
-const ask = <S extends z.ZodType>(request: S): Asked<S, undefined> & { answers<A>(): Asked<S, A> } => ({
-  request,
-  answers: () => ({ request }),
-});
 
 /** Every request of the renderer: the schema that main validates, and the response type. */
 export const channels = {
