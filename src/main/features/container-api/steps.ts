@@ -38,8 +38,8 @@ export async function setApiGuard(
       },
     );
   if (unit === undefined) return 'done';
-  await must(connection, ['systemctl', 'daemon-reload']);
-  await must(connection, ['systemctl', 'enable', '--no-reload', unit]);
+  // `enable` also makes systemd read the unit's file again.
+  await must(connection, ['systemctl', 'enable', unit]);
   await must(connection, ['systemctl', 'restart', unit]);
   return 'done';
 }

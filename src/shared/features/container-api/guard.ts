@@ -15,6 +15,9 @@ export const GATEWAY_BRIDGE = 'docker_gwbridge';
 
 export const GUARD_SCRIPT = 'consul-api-guard.sh';
 
+/** Interval at which the service checks the rules. */
+const WATCH_SECONDS = 5;
+
 export interface GuardPlaces {
   /** Name of the nftables table, or of the iptables chain. */
   readonly name: string;
@@ -56,7 +59,7 @@ export const GUARD_FUNCTIONS = `jump='INPUT -p tcp -m tcp --dport ${API_PORT} -j
 interfaces() {
   for path in /sys/class/net/br-[0-9a-f]*; do
     name=\${path##*/}
-    [ -e "$path" ] && [ "$name" != "$bridge" ] || continue
+    if [ ! -e "$path" ] || [ "$name" = "$bridge" ]; then continue; fi
     case \${#name}:\${name#br-} in 15:*[!0-9a-f]*) ;; 15:*) continue ;; esac
     echo "drop $name"
   done
@@ -116,6 +119,7 @@ const scriptOf = (name: string, bridge: string): string => `#!/bin/sh
 #
 #   ${GUARD_SCRIPT}            set the rules
 #   ${GUARD_SCRIPT} --check    exit with 0 if they are set
+#   ${GUARD_SCRIPT} --watch    set them again whenever they are gone
 #   ${GUARD_SCRIPT} --remove   remove them
 LC_ALL=C; export LC_ALL
 ${SEARCH_PATH}
@@ -126,34 +130,33 @@ ${GUARD_FUNCTIONS}
 case \${1:-} in
   '') guard_set ;;
   --check) guard_is_set ;;
+  --watch) while sleep ${WATCH_SECONDS}; do guard_is_set || { echo 'Setting the rules again.'; guard_set; }; done ;;
   --remove) guard_remove ;;
-  *) echo "usage: $0 [--check | --remove]" >&2; exit 2 ;;
+  *) echo "usage: $0 [--check | --watch | --remove]" >&2; exit 2 ;;
 esac
 `;
 
-/** Services that may flush the rules when they start or reload. */
-const FIREWALLS = 'nftables.service firewalld.service iptables.service netfilter-persistent.service';
-
-/** Returns the service. It does not remove the rules when it stops, because the agent may keep running. */
+/**
+ * Returns the service. It sets the rules before Docker starts, and then watches them: firewalld flushes iptables when it reloads or stops,
+ * and nftables.service every table, without an event to wait for. Stopping it leaves the rules, because the agent may keep running.
+ */
 function serviceOf({ script }: GuardPlaces): string {
   const run = `/bin/sh ${unitQuote(script)}`;
   return `# Written by Raftyard.
 [Unit]
 Description=Keep other machines from Consul's HTTP API on Docker's bridge
-After=network-online.target remote-fs.target ufw.service ${FIREWALLS}
+After=network-online.target remote-fs.target
+After=firewalld.service ufw.service nftables.service iptables.service netfilter-persistent.service
 Before=docker.service snap.docker.dockerd.service
-PartOf=docker.service ${FIREWALLS}
-ReloadPropagatedFrom=${FIREWALLS}
-StartLimitIntervalSec=0
 
 [Service]
-Type=oneshot
-RemainAfterExit=yes
-ExecStart=${run}
-ExecReload=${run}
+ExecStartPre=${run}
+ExecStart=${run} --watch
+Restart=always
+RestartSec=${WATCH_SECONDS}
 
 [Install]
-WantedBy=multi-user.target docker.service ${FIREWALLS}
+WantedBy=multi-user.target docker.service
 `;
 }
 

@@ -1,4 +1,5 @@
 /** Facts, steps and issue codes of `api: containers`. */
+import type { DesiredFile } from '../../desired/types.js';
 import type { Bridge } from './endpoint.js';
 
 /** Collected if the document has `api: containers`, or if the host still has files of the guard. */
@@ -9,7 +10,15 @@ export interface ContainerApiFacts {
   readonly bridgeTrusted: boolean;
   /** `set`: the guard's rules are in force. `impossible`: neither nft nor iptables works on the host. */
   readonly guard: 'set' | 'missing' | 'impossible';
+  /** The service that watches the rules is running. */
+  readonly watched: boolean;
 }
+
+/** What the guard of a host needs; `files` are those to write. */
+export type GuardNeed =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'on'; readonly files: readonly DesiredFile[] }
+  | { readonly kind: 'off' };
 
 /** Sets the guard's rules by running its script, or removes them. */
 export type GuardAction = {

@@ -1,5 +1,6 @@
 /** What is known of a node during planning: what its container needs, and what is left for its turn. */
 import type { DesiredNode } from '../../desired/types.js';
+import type { GuardNeed } from '../../features/container-api/plan-types.js';
 import type { Message } from '../../text/index.js';
 import type { DnsNeed } from '../dns/need.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
@@ -58,6 +59,8 @@ export interface NodeWork {
   readonly ending?: { readonly rules: readonly string[]; readonly state: RecordedState };
   /** Change of the timer for daily snapshots; absent if there is none. */
   readonly timer?: TimerNeed;
+  /** Change of the drop rule for `api: containers`; absent if there is none. */
+  readonly guard?: GuardNeed;
   /** DNS changes, and the state recorded on the host; absent if there are none. */
   readonly names?: { readonly need: DnsNeed; readonly state: RecordedState };
 }
