@@ -49,6 +49,7 @@ describe('app.asar', () => {
     );
     const wanted = [
       manifest.main,
+      'dist/main/bundled/registrar.cjs',
       'dist/preload/index.cjs',
       'dist/renderer/index.html',
       'LICENSE',

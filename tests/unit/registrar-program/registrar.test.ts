@@ -1,0 +1,229 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { Registrar } from '../../../src/registrar/registrar.js';
+import { parseRegistrarStatus } from '../../../src/shared/features/container-labels/health.js';
+import { temporaryFolder } from '../../temporary.js';
+import { container, idOf, type Run } from '../container-labels/container.js';
+import { FakeAgent, FakeEngine } from './servers.js';
+
+/** Shorter than the registrar's own interval: only an event or a lost connection explains a result. */
+const eventually = <T>(value: () => T) => expect.poll(value, { timeout: 12_000, interval: 10 });
+const web = (name: string, run: Run = {}) =>
+  container(name, { ...run, labels: { SERVICE_NAME: 'web', SERVICE_ID: name, ...run.labels } });
+const foreign = (ID: string) => ({ ID, Service: 'other', Address: '', Meta: {} });
+
+describe.skipIf(process.platform === 'win32')('the registrar', () => {
+  let folder: string;
+  let engine: FakeEngine;
+  let agent: FakeAgent;
+  let registrar: Registrar | undefined;
+  let running: Promise<void> | undefined;
+  let log: string[];
+
+  const ids = () => [...agent.services.keys()].sort();
+  const status = () => parseRegistrarStatus(readFileSync(join(folder, 'status.json'), 'utf8'));
+  const configure = (change: object = {}) => {
+    const settings = {
+      agent: `http://127.0.0.1:${agent.port}`,
+      token: 'first',
+      node: 'n1',
+      address: '10.0.0.1',
+    };
+    const paths = { dockerSocket: engine.socket, statusFile: join(folder, 'status.json') };
+    writeFileSync(join(folder, 'settings.json'), JSON.stringify({ ...settings, ...paths, ...change }));
+  };
+  /** Waits for a complete pass that begins after now. */
+  const pass = async () => {
+    const now = Date.now();
+    await eventually(() => {
+      registrar?.wake();
+      return status()?.syncedAt ?? 0;
+    }).toBeGreaterThan(now);
+  };
+  const start = async () => {
+    registrar = new Registrar(join(folder, 'settings.json'), (line) => log.push(line));
+    running = registrar.run();
+    await pass();
+  };
+  const stop = async () => {
+    registrar?.stop();
+    await running;
+  };
+
+  beforeEach(async () => {
+    folder = temporaryFolder('registrar-');
+    engine = new FakeEngine(join(folder, 'e.sock'));
+    agent = new FakeAgent();
+    log = [];
+    await Promise.all([engine.start(), agent.start()]);
+    configure();
+  });
+  afterEach(async () => {
+    await stop();
+    await Promise.all([engine.stop(), agent.stop()]);
+  });
+
+  it('follows containers, and writes nothing more, not even after its own restart', async () => {
+    engine.put(web('a'));
+    await start();
+    engine.put(web('b'));
+    engine.put(container('unlabelled'));
+    await eventually(ids).toEqual(['a', 'b']);
+    engine.remove(idOf('a'));
+    await eventually(ids).toEqual(['b']);
+    await stop();
+    await start();
+    expect(agent.writes).toEqual(['register a', 'register b', 'deregister a']);
+    expect(status()).toMatchObject({ services: 1, containers: {} });
+  });
+
+  it('removes what died while it was away, and replaces a successor’s checks', async () => {
+    engine.put(web('a'));
+    engine.put(web('b', { labels: { SERVICE_CHECK_TCP: '1' } }));
+    await start();
+    await stop();
+    engine.containers.clear();
+    engine.containers.set(idOf('c'), web('c', { labels: { SERVICE_ID: 'b' } }));
+    await start();
+    expect([ids(), agent.checks.size]).toEqual([['b'], 0]);
+    expect(agent.services.get('b')?.Meta?.['raftyard-container']).toBe(idOf('c'));
+  });
+
+  it('withdraws on the stop signal and not on SIGHUP, also across its own restart', async () => {
+    engine.put(web('a', { stopSignal: 'SIGQUIT' }));
+    engine.put(web('b'));
+    await start();
+    engine.emit('kill', idOf('b'), { signal: '1' });
+    engine.emit('kill', idOf('a'), { signal: '3' });
+    await eventually(ids).toEqual(['b']);
+    await stop();
+    await start();
+    expect([ids(), status()?.containers]).toEqual([['b'], { [idOf('a')]: [{ code: 'stopping' }] }]);
+    engine.put(web('a', { ports: { '80/tcp': 9090 } }));
+    await eventually(() => agent.services.get('a')?.Port).toBe(9090);
+    expect(agent.writes.filter((write) => write === 'register a')).toHaveLength(2);
+  });
+
+  it('mirrors the HEALTHCHECK without registering again', async () => {
+    engine.put(web('a', { health: 'starting' }));
+    await start();
+    const mirrored = () => agent.checks.get('docker-health:a')?.Status;
+    expect(mirrored()).toBe('critical');
+    engine.put(web('a', { health: 'healthy' }), 'health_status: healthy');
+    await eventually(mirrored).toBe('passing');
+    engine.put(web('a', { health: 'unhealthy' }), 'health_status: unhealthy');
+    await eventually(mirrored).toBe('critical');
+    expect(agent.writes).toEqual(['register a']);
+  });
+
+  it('leaves the services and checks of others alone, and says whose ID is taken', async () => {
+    agent.services.set('A', foreign('A'));
+    agent.checks.set('service:b', { CheckID: 'service:b', ServiceID: '', Status: 'passing' });
+    agent.catalogOnly.set('external', foreign('external'));
+    engine.put(web('a'));
+    engine.put(web('b', { labels: { SERVICE_CHECK_TCP: '1' } }));
+    await start();
+    expect(status()?.containers).toEqual({
+      [idOf('a')]: [{ code: 'id-taken', id: 'a' }],
+      [idOf('b')]: [{ code: 'id-taken', id: 'b' }],
+    });
+    engine.remove(idOf('a'));
+    await pass();
+    expect(agent.writes).toEqual([]);
+  });
+
+  it('removes its own services that only the catalog has', async () => {
+    agent.catalogOnly.set('ghost', { ...foreign('ghost'), Meta: { 'raftyard-container': idOf('gone') } });
+    await start();
+    expect(agent.writes).toEqual(['catalog ghost']);
+  });
+
+  it('reports a refusal for its container alone, and tries again', async () => {
+    agent.deniedNames.add('db');
+    engine.put(web('a', { labels: { SERVICE_NAME: 'db' } }));
+    engine.put(web('b'));
+    await start();
+    expect(ids()).toEqual(['b']);
+    expect(status()?.failure).toBeUndefined();
+    expect(status()?.containers).toEqual({
+      [idOf('a')]: [{ code: 'refused', id: 'a', detail: 'Permission denied' }],
+    });
+    agent.deniedNames.clear();
+    await eventually(() => [ids(), status()?.containers]).toEqual([['a', 'b'], {}]);
+    agent.deniedNames.add('db');
+    engine.remove(idOf('a'));
+    await eventually(() => status()?.containers[idOf('a')]).toMatchObject([
+      { code: 'removal-refused', id: 'a' },
+    ]);
+  });
+
+  it('goes on while the engine hangs on one container, and keeps that one’s service', async () => {
+    engine.put(web('a'));
+    await start();
+    engine.hanging.add(idOf('a'));
+    engine.emit('rename', idOf('a'));
+    engine.put(web('b'));
+    await eventually(ids).toEqual(['a', 'b']);
+  });
+
+  it('registers everything again when the agent comes back empty', async () => {
+    engine.put(web('a'));
+    await start();
+    await agent.stop();
+    await eventually(() => status()?.failure?.code).toBe('agent-unreachable');
+    agent.drop('a');
+    await agent.start();
+    await eventually(() => [ids(), status()?.failure]).toEqual([['a'], undefined]);
+  });
+
+  it('changes nothing while the engine is away, and catches up afterwards', async () => {
+    engine.put(web('a'));
+    await start();
+    await engine.stop();
+    await eventually(() => status()?.failure?.code).toBe('engine-unreachable');
+    expect(ids()).toEqual(['a']);
+    engine.containers.clear();
+    engine.containers.set(idOf('b'), web('b'));
+    await engine.start();
+    await eventually(ids).toEqual(['b']);
+  });
+
+  it('registers every service under a new token, and never shows a token', async () => {
+    engine.put(web('a'));
+    await start();
+    agent.validTokens = ['second'];
+    registrar?.wake();
+    await eventually(() => status()?.failure).toEqual({ code: 'token-refused', detail: 'ACL not found' });
+    configure({ token: 'second' });
+    await pass();
+    expect([agent.tokens.get('a'), agent.writes]).toEqual(['second', ['register a', 'register a']]);
+    writeFileSync(join(folder, 'settings.json'), '{"token": second');
+    engine.put(web('b'));
+    await eventually(() => [ids(), status()?.failure?.code]).toEqual([['a', 'b'], 'settings-invalid']);
+    expect(JSON.stringify([log, status(), [...agent.services]])).not.toMatch(/first|second/);
+  });
+
+  it('brings a service that Consul removed as critical back as critical', async () => {
+    engine.put(web('a', { labels: { SERVICE_CHECK_TCP: '1', SERVICE_CHECK_INITIAL_STATUS: 'passing' } }));
+    await start();
+    expect(agent.checks.get('service:a')?.Status).toBe('passing');
+    agent.checks.set('service:a', { CheckID: 'service:a', ServiceID: 'a', Status: 'critical' });
+    await pass();
+    agent.drop('a');
+    await pass();
+    expect(agent.checks.get('service:a')?.Status).toBe('critical');
+  });
+
+  it.each([
+    { address: 'host.example' },
+    { agent: '127.0.0.1:8500' },
+    { token: 'a\nb' },
+    { allowedNames: 'web' },
+  ])('does not start with %o', (change) => {
+    configure(change);
+    expect(() => new Registrar(join(folder, 'settings.json'), () => undefined)).toThrow(
+      `"${Object.keys(change)[0]}" in the settings file`,
+    );
+  });
+});
