@@ -13,6 +13,7 @@ import { type AclApi, aclMethods } from './acl.js';
 import { recipientOf, TOKEN_HEADER, type TokenSource, verified } from './authorised.js';
 import { type AutopilotApi, autopilotMethods } from './autopilot.js';
 import { execHttp } from './exec-http.js';
+import { type InstancesApi, instanceMethods } from './instances.js';
 import { type KeyringApi, keyringMethods } from './keyring.js';
 import { type KvApi, kvMethods } from './kv.js';
 import { hasTooManyValues, limitOf, MAX_VALUES } from './limits.js';
@@ -107,6 +108,7 @@ export interface NodeCoordinateAnswer {
 export interface ConsulApi
   extends AclApi,
     AutopilotApi,
+    InstancesApi,
     KeyringApi,
     KvApi,
     LookupApi,
@@ -350,6 +352,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     ...kvMethods({ send, get, put, read, refuse }, putBytes),
     ...aclMethods({ send, get, put, read, refuse }),
     ...autopilotMethods({ send, get, put, read, refuse }, host),
+    ...instanceMethods({ send, get, put, read, refuse }),
     ...keyringMethods({ send, get, put, read, refuse }, host),
     ...lookupMethods({ send, get, put, read, refuse }),
     ...membershipMethods({ send, get, put, read, refuse }),
