@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { RaftyardError } from '../../../shared/errors.js';
+import { registrarImage } from '../../../shared/features/registrar/image.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../app.js';
 import { loadTopology } from '../documents.js';
@@ -20,6 +21,7 @@ export async function fetchImageFile(
 ): Promise<number> {
   const topology = await loadTopology(file);
   const { image } = topology;
+  const registrar = registrarImage(topology)?.image;
   if (existsSync(out) && force !== true)
     throw new RaftyardError('usage', msg`${out} already exists`, {
       hint: msg`Use --force to overwrite it.`,
@@ -32,10 +34,19 @@ export async function fetchImageFile(
     onNote: noteOf(app),
   });
   app.err.setLive([]);
-  if (app.json) app.event({ type: 'archive', image, architecture, path: out });
+  if (app.json)
+    app.event({
+      type: 'archive',
+      image,
+      ...(registrar === undefined ? {} : { registrar }),
+      architecture,
+      path: out,
+    });
   else
     app.tell(
       msg`${image} is saved in ${out}; load it on the hosts with: raftyard apply ${file} --image-archive ${out}`,
     );
+  if (!app.json && registrar !== undefined)
+    app.tell(msg`It also contains ${registrar}, the image of the registrar.`);
   return EXIT.good;
 }

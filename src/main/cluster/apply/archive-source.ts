@@ -45,6 +45,7 @@ export class ArchiveSource {
   #images: Promise<readonly ArchiveImage[] | null> | undefined;
   #proof: Promise<ArchiveImage | Message> | undefined;
   #folder: Promise<string> | undefined;
+  readonly #others = new Map<string, ArchiveSource>();
   readonly #smaller = new Map<string, Promise<string>>();
 
   constructor(
@@ -56,6 +57,14 @@ export class ArchiveSource {
   #read(): Promise<readonly ArchiveImage[] | null> {
     this.#images ??= readArchive(this.path);
     return this.#images;
+  }
+
+  /** Returns the same archive as the source of another image. It is disposed of with this one. */
+  of(wanted: Wanted): ArchiveSource {
+    const other = this.#others.get(wanted.image) ?? new ArchiveSource(this.path, wanted, this.engine);
+    other.#images = this.#read();
+    this.#others.set(wanted.image, other);
+    return other;
   }
 
   /** Returns the document's image, by digest if it is pinned, else by name; or a message why it cannot be identified. */
@@ -131,6 +140,7 @@ export class ArchiveSource {
   }
 
   async dispose(): Promise<void> {
+    for (const other of this.#others.values()) await other.dispose();
     if (this.#folder !== undefined) await rm(await this.#folder, { recursive: true, force: true });
   }
 }

@@ -21,6 +21,8 @@ export interface FetchOptions {
   /** Image to pull if it differs from `reference`: from a mirror, or by digest. */
   readonly from?: string;
   readonly login?: RegistryLogin | undefined;
+  /** A second image for the same archive. */
+  readonly also?: Required<Pick<FetchOptions, 'reference' | 'from' | 'login'>>;
   /** Architecture of the hosts in Docker's naming: `amd64`, `arm64` … */
   readonly architecture: string;
   /** Returns the archive's path for a key of image ID and architecture; an existing archive is reused. */
@@ -52,12 +54,14 @@ function refuse(reference: string, reason: Text, cause?: unknown): RaftyardError
 function forPlatform<T>(
   docker: Docker,
   endpoint: 'json' | 'get',
-  { reference, from = reference, architecture }: FetchOptions,
+  { reference, from = reference, also, architecture }: FetchOptions,
 ): Promise<T> {
+  const both = endpoint === 'get' && also !== undefined ? [from, also.from] : undefined;
+  const names = both?.map((name) => `names=${encodeURIComponent(name)}&`).join('');
   return new Promise((resolve, reject) =>
     docker.modem.dial(
       {
-        path: `/images/${from}/${endpoint}?`,
+        path: names === undefined ? `/images/${from}/${endpoint}?` : `/images/get?${names}`,
         method: 'GET',
         options: { platform: JSON.stringify({ os: 'linux', architecture }) },
         isStream: endpoint === 'get',
@@ -101,14 +105,9 @@ export async function imageFolder(folder: string, reference: string): Promise<Fe
     join(folder, `${createHash('sha256').update(`${reference}\n${key}`).digest('hex').slice(0, 24)}.tar`);
 }
 
-/**
- * Pulls an image unless this computer has it, and saves it as an archive that hosts can load.
- * @returns the archive's path; the same image is saved only once
- * @throws RaftyardError docker-not-running, image-unavailable, cancelled, io
- */
-export async function fetchImage(options: FetchOptions): Promise<string> {
-  const { reference, from = reference, login, architecture, target, signal, onNote } = options;
-  const docker = await (options.docker ?? localDocker)();
+/** Pulls an image unless this computer has it. @returns its ID */
+async function pulled(docker: Docker, options: FetchOptions): Promise<string> {
+  const { reference, from = reference, login, architecture, signal, onNote } = options;
   let id = await present(docker, options);
   if (id === null) {
     const title = msg`Pulling ${from}`;
@@ -132,7 +131,22 @@ export async function fetchImage(options: FetchOptions): Promise<string> {
     id = await present(docker, options);
     if (id === null) throw refuse(from, await whyMissing(docker, options));
   }
-  const path = target(`${id} ${architecture}`);
+  return id;
+}
+
+/**
+ * Pulls an image unless this computer has it, and saves it as an archive that hosts can load.
+ * @returns the archive's path; the same image is saved only once
+ * @throws RaftyardError docker-not-running, image-unavailable, cancelled, io
+ */
+export async function fetchImage(options: FetchOptions): Promise<string> {
+  const { also, architecture, target } = options;
+  const docker = await (options.docker ?? localDocker)();
+  const ids = [
+    await pulled(docker, options),
+    ...(also === undefined ? [] : [await pulled(docker, { ...options, ...also })]),
+  ];
+  const path = target(`${ids.join(' ')} ${architecture}`);
   if (options.replace !== true && existsSync(path)) {
     await utimes(path, new Date(), new Date());
     return path;

@@ -1,5 +1,7 @@
 /** Operations on the image of a document. None of them changes a cluster. */
+
 import { desiredImage } from '../../../shared/desired/index.js';
+import { registrarImage } from '../../../shared/features/registrar/image.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { registryFor } from '../secrets/registry-login.js';
 import type { Connections } from '../sessions/connections.js';
@@ -20,6 +22,16 @@ export class ImageOperations {
     return this.connections.use(topology, signal, (context) => this.use.pinImage(topology, context));
   }
 
+  /** Like {@link pin}, for the registrar's image; undefined if the document has no registrar. */
+  async pinRegistrar(topology: Topology, signal: AbortSignal): Promise<Pinned | undefined> {
+    const registrar = registrarImage(topology);
+    if (registrar === undefined) return undefined;
+    const { pull: _, ...rest } = topology;
+    return await this.connections.use(topology, signal, (context) =>
+      this.use.pinImage({ ...rest, ...registrar }, context),
+    );
+  }
+
   /** Returns the image versions in its registry. @param thorough may prompt for the password and query through hosts */
   versions(topology: Topology, thorough: boolean, signal: AbortSignal): Promise<RegistryVersions> {
     return this.connections.use(topology, signal, (context) =>
@@ -27,18 +39,23 @@ export class ImageOperations {
     );
   }
 
-  /** Pulls the topology's image with the local Docker into an archive. @returns its path */
+  /** Pulls the topology's image, and the registrar's, with the local Docker into one archive. @returns its path */
   async fetch(
     topology: Topology,
     options: Pick<FetchOptions, 'architecture' | 'target' | 'replace' | 'signal' | 'onNote'>,
   ): Promise<string> {
-    return await this.connections.use(topology, options.signal, async ({ connector }) =>
-      this.use.fetchImage({
+    return await this.connections.use(topology, options.signal, async ({ connector }) => {
+      const sourceOf = async (wanted: Pick<Topology, 'image' | 'pull'>) => ({
+        reference: wanted.image,
+        from: desiredImage(wanted).from,
+        login: await registryFor(wanted, connector).login(null),
+      });
+      const registrar = registrarImage(topology);
+      return await this.use.fetchImage({
         ...options,
-        reference: topology.image,
-        from: desiredImage(topology).from,
-        login: await registryFor(topology, connector).login(null),
-      }),
-    );
+        ...(await sourceOf(topology)),
+        ...(registrar === undefined ? {} : { also: await sourceOf(registrar) }),
+      });
+    });
   }
 }

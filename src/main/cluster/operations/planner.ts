@@ -1,13 +1,14 @@
 /** The steps that planning and applying share: secrets for a change, facts, and the plan. */
 
 import { RaftyardError } from '../../../shared/errors.js';
+import { registrarImage } from '../../../shared/features/registrar/image.js';
 import { checkHosts } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import { changeCount, NEW_HOLDER, stoppers } from '../../../shared/plan/index.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { isDeployed, lastDuration, mergedRuns } from '../../../shared/run/history.js';
-import { msg } from '../../../shared/text/index.js';
+import { isMessage, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { NoPassphrase } from '../../store/secrets/no-passphrase.js';
 import { ArchiveSource } from '../apply/archive-source.js';
@@ -105,7 +106,13 @@ export class Planner {
   /** Adds what the plan needs to know about the given archive. */
   async withArchive(topology: Topology, change: Change, path: string | undefined): Promise<Change> {
     if ((change.kind !== 'apply' && change.kind !== 'images') || path === undefined) return change;
-    const archiveKnown = await new ArchiveSource(path, topology).known();
+    const archive = new ArchiveSource(path, topology);
+    const registrar = registrarImage(topology);
+    const hasRegistrar = registrar !== undefined && !isMessage(await archive.of(registrar).image());
+    const archiveKnown = {
+      ...(await archive.known()),
+      ...(hasRegistrar ? { registrar: true as const } : {}),
+    };
     return { ...change, options: { ...change.options, archive: true, archiveKnown } };
   }
 

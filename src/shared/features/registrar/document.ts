@@ -1,7 +1,9 @@
 /** The document's `registerContainers`: a registrar on every host registers labelled containers as services. */
 import { z } from 'zod';
+import { msg } from '../../text/message.js';
 import * as rule from '../../topology/fields.js';
-import { text } from '../../topology/text-shape.js';
+import { show } from '../../topology/text.js';
+import { refuse, text } from '../../topology/text-shape.js';
 
 export interface RegisterContainers {
   /** The only service names that containers may claim; absent: any name. */
@@ -10,19 +12,43 @@ export interface RegisterContainers {
   readonly image?: string;
 }
 
+/** Accepts the names that a label can give. They are safe inside an ACL rule. */
+const claimableName: rule.Rule = (value) => {
+  if (value.toLowerCase() === 'consul')
+    return {
+      code: 'reserved-service',
+      message: msg`containers cannot claim consul, the service of Consul's servers`,
+    };
+  return /^[A-Za-z0-9][\w.-]*$/.test(value)
+    ? undefined
+    : {
+        code: 'bad-service-name',
+        message: msg`"${show(value)}" is not a name that a container can claim: use letters, digits and . _ -, without wildcards`,
+      };
+};
+
 export const registrarOptions = z.strictObject({
-  services: z.array(z.string()).min(1).max(100).optional(),
+  services: z.array(text(claimableName)).min(1).max(100).optional(),
   image: text(rule.imageReference).optional(),
 });
 
-export const registerContainers = z.union([z.boolean(), registrarOptions]);
+/** Not a union, which would hide what is wrong inside the mapping. */
+export const registerContainers = z.preprocess((written, context) => {
+  if (typeof written === 'boolean') return written ? {} : undefined;
+  if (written === undefined || (typeof written === 'object' && !Array.isArray(written))) return written;
+  refuse(context, {
+    code: 'wrong-type',
+    message: msg`must be true, false, or a mapping such as { services: [web, api] }`,
+  });
+  return undefined;
+}, registrarOptions.optional());
 
 /** Returns the registrar's settings; no key if it is off. */
-export function registerContainersFrom(written: z.infer<typeof registerContainers> = false): {
+export function registerContainersFrom(written: z.infer<typeof registerContainers>): {
   readonly registerContainers?: RegisterContainers;
 } {
-  if (written === false) return {};
-  const { services, image } = written === true ? {} : written;
+  if (written === undefined) return {};
+  const { services, image } = written;
   return {
     registerContainers: {
       ...(services === undefined ? {} : { services }),

@@ -1,7 +1,7 @@
 /** Whether a host has the image that the document names, and how it gets there. */
 import { imageFamily } from '../../consul/index.js';
 import { provenPath } from '../../desired/index.js';
-import type { DesiredNode } from '../../desired/types.js';
+import type { DesiredImage, DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, type Text } from '../../text/index.js';
 import { isGone, registryOf, versionNamed } from '../../values/index.js';
@@ -15,6 +15,8 @@ import { type HostInput, uploadPath } from './steps.js';
 export interface ArchiveKnown {
   /** Why it cannot be verified to contain the pinned image; absent if it can, or if nothing is pinned. */
   readonly unproven?: Text;
+  /** It contains the registrar's image, verified if that is pinned; otherwise hosts pull that image. */
+  readonly registrar?: true;
 }
 
 const major = (version: string): number => Number.parseInt(version, 10);
@@ -144,29 +146,47 @@ export function pullWarning(nodes: readonly DesiredNode[], facts: Facts, archive
   };
 }
 
-const isTagged = ({ image, container }: DesiredNode): boolean => image.from !== container.image;
-
-/** Adds the step that pulls or loads the image, if the host does not have it. */
+/** Adds the step that pulls or loads Consul's image, if the host does not have it. */
 export function addImage(
   lane: Lane,
   { facts, node, archive }: Pick<HostInput, 'facts' | 'node' | 'archive'>,
 ): void {
   if (hasImage(node, facts)) return;
-  const { container, image } = node;
-  const reference = container.image;
-  const upload = uploadPath(node.workdir);
+  addImageStep(lane, {
+    reference: node.container.image,
+    image: node.image,
+    present: facts.image?.present === true,
+    archive,
+    proven: provenPath(node.workdir),
+  });
+}
+
+interface ImageNeed {
+  /** Name that containers run. */
+  readonly reference: string;
+  readonly image: DesiredImage;
+  /** The host has another image of that name. */
+  readonly present: boolean;
+  /** Load it from the archive instead of pulling it. */
+  readonly archive: boolean;
+  /** Path of the file that records which loaded image was verified against the digest. */
+  readonly proven: string;
+}
+
+/** Adds the step that pulls or loads an image. */
+export function addImageStep(lane: Lane, { reference, image, present, archive, proven }: ImageNeed): void {
+  const upload = uploadPath(lane.node.workdir);
+  const isTagged = image.from !== reference;
   const { digest, user } = image;
   const known = digest === undefined ? {} : { digest };
   const common = {
-    before:
-      facts.image?.present === true
-        ? msg`${reference} is a different image, or could not be verified as the pinned one`
-        : msg`the image is not on the host`,
+    before: present
+      ? msg`${reference} is a different image, or could not be verified as the pinned one`
+      : msg`the image is not on the host`,
     after: digest === undefined ? msg`${reference}` : msg`${reference} is ${digest}`,
     risk: 'low' as const,
   };
   if (archive) {
-    const proven = provenPath(node.workdir);
     lane.add(
       { kind: 'image-load', reference, upload, ...(digest === undefined ? {} : { digest, proven }) },
       {
@@ -192,7 +212,7 @@ export function addImage(
       {
         kind: 'image-pull',
         reference,
-        ...(isTagged(node) ? { from: image.from } : {}),
+        ...(isTagged ? { from: image.from } : {}),
         ...known,
         ...(user === undefined ? {} : { user }),
       },
@@ -201,7 +221,7 @@ export function addImage(
         title: msg`Pull ${image.from}`,
         commands: [
           commandLine(['docker', 'pull', image.from]),
-          ...(isTagged(node) ? [commandLine(['docker', 'tag', image.from, reference])] : []),
+          ...(isTagged ? [commandLine(['docker', 'tag', image.from, reference])] : []),
         ],
         ...(user === undefined
           ? {}

@@ -2,11 +2,13 @@ import { dirname } from 'node:path/posix';
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
+import { registrarImage } from '../../../../shared/features/registrar/image.js';
 import { english, isMessage, msg, type Text } from '../../../../shared/text/index.js';
-import { parseImage, sizeText, withoutTag } from '../../../../shared/values/index.js';
+import { parseImage, runReference, sizeText, withoutTag } from '../../../../shared/values/index.js';
 import { dockerProgram } from '../../../host/docker/client.js';
 import { dockerStatus } from '../../../host/docker/errors.js';
 import { manifestDigests, progressOf, pull } from '../../../host/index.js';
+import { registryFor } from '../../secrets/registry-login.js';
 import type { ArchiveSource } from '../archive-source.js';
 import type { Action, StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
@@ -43,9 +45,21 @@ async function tag(docker: Docker, image: string, reference: string): Promise<vo
   await docker.getImage(image).tag({ repo: withoutTag(reference), tag });
 }
 
+/** Returns the context with the archive and the registry of a step's image, which is Consul's or the registrar's. */
+function forImage(context: StepContext, reference: string): StepContext {
+  const registrar = registrarImage(context.topology);
+  if (registrar === undefined || runReference(registrar.image) !== reference) return context;
+  return {
+    ...context,
+    archive: context.archive?.of(registrar),
+    registry: registryFor(registrar, context.connector),
+  };
+}
+
 /** Pulls an image on the host; for a pinned digest the engine itself refuses any other image. */
-export async function pullImage(action: Action<'image-pull'>, context: StepContext): Promise<StepResult> {
+export async function pullImage(action: Action<'image-pull'>, given: StepContext): Promise<StepResult> {
   const { reference, from = reference, digest } = action;
+  const context = forImage(given, reference);
   const docker = await context.connection.docker();
   try {
     await pull(docker, from, {
@@ -152,6 +166,15 @@ async function bring(archive: ArchiveSource, to: string, context: StepContext): 
   return await sendAndLoad(archive.path, to, context);
 }
 
+/** Returns whether the host has the archive's image, under any name. */
+async function isLoaded(archive: ArchiveSource, { connection }: StepContext): Promise<boolean> {
+  const meant = await archive.image();
+  if (isMessage(meant)) return false;
+  const docker = await connection.docker();
+  const found = await Promise.all([meant.config, ...meant.digests].map((id) => idOf(docker, id)));
+  return found.some((id) => id !== null);
+}
+
 /**
  * Ensures that the name that containers use refers to the document's image, and tags it if needed. Records the verified digest of a pinned
  * image, since an engine knows digests only of images that it pulled.
@@ -179,14 +202,18 @@ async function settle(
   }
   if (digest === undefined || proven === undefined) return;
   const id = await idOf(docker, reference);
-  await context.connection.writeFile(proven, `${digest} ${id}\n`, 0o644, { signal: context.signal });
+  await context.connection.writeFile(proven, `${digest} ${id}\n`, 0o644, {
+    parents: true,
+    signal: context.signal,
+  });
 }
 
 /**
  * Uploads a `docker save` archive to the host and loads it. The upload stays on the host if the connection is lost, so that the next
  * attempt resumes it; it is removed once it is loaded, refused or cancelled.
  */
-export async function loadImage(action: Action<'image-load'>, context: StepContext): Promise<StepResult> {
+export async function loadImage(action: Action<'image-load'>, given: StepContext): Promise<StepResult> {
+  const context = forImage(given, action.reference);
   const { connection, archive } = context;
   const host = connection.host.name;
   if (archive === undefined)
@@ -199,7 +226,9 @@ export async function loadImage(action: Action<'image-load'>, context: StepConte
     connection.exec(['rm', '-f', to], { root: true }).catch(() => undefined);
   try {
     await createDirectories(connection, dirname(to));
-    const refusal = await bring(archive, to, context);
+    // An archive with both images is sent once.
+    const loaded = context !== given && (await isLoaded(archive, context));
+    const refusal = loaded ? null : await bring(archive, to, context);
     if (refusal !== null) throw unavailable(context, reference, refusal);
     await settle(action, archive, context);
     await tidy();
