@@ -24,7 +24,14 @@ export const hasError = (problems: readonly LiveProblem[]): boolean =>
   problems.some(({ severity }) => severity === 'error');
 
 /** What a host says of itself. */
-const OF_HOSTS: readonly LiveProblemCode[] = ['clock-apart', 'disk-filling', 'port-open', 'snapshot-old'];
+const OF_HOSTS: readonly LiveProblemCode[] = [
+  'clock-apart',
+  'disk-filling',
+  'port-open',
+  'snapshot-old',
+  'registrar-down',
+  'registrar-lagging',
+];
 const OF_LEADERS: readonly LiveProblemCode[] = [
   'autopilot-unhealthy',
   'quorum-at-risk',

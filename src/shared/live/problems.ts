@@ -47,6 +47,8 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'node-differs': 'error',
   'token-rejected': 'error',
   'certificate-expired': 'error',
+  'registrar-down': 'error',
+  'registrar-lagging': 'error',
   unchecked: 'note',
   'quorum-at-risk': 'warning',
   'autopilot-unhealthy': 'warning',

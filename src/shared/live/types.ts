@@ -162,6 +162,8 @@ export type LiveProblemCode =
   | 'node-differs'
   | 'token-rejected'
   | 'certificate-expired'
+  | 'registrar-down'
+  | 'registrar-lagging'
   | 'unchecked';
 
 export interface LiveProblem {

@@ -5,6 +5,7 @@ import { type DatacenterSeen, type LiveProblem, mergedMembers } from '../../../s
 import type { Topology } from '../../../shared/topology/types.js';
 import { canonicalAddress } from '../../../shared/values/index.js';
 import { consulApi } from '../../consul/client.js';
+import { registrarProblems } from '../../features/registrar/health.js';
 import type { HostConnection } from '../../host/types.js';
 import { certificateProblems, formerServerProblems } from './host-faults.js';
 import {
@@ -77,7 +78,7 @@ async function aboutTokens(
   );
 }
 
-/** Returns expired certificates, former servers that run, outdated node IDs and rejected tokens, and notes on what could not be checked. */
+/** Returns expired certificates, former servers that run, failed registrars, outdated node IDs and rejected tokens, and notes on what could not be checked. */
 export async function usabilityProblems(topology: Topology, survey: Survey): Promise<readonly LiveProblem[]> {
   const places = placesOf(topology);
   const gone = survey.signs.flatMap((one) => one.gone);
@@ -94,8 +95,15 @@ export async function usabilityProblems(topology: Topology, survey: Survey): Pro
       own === undefined || !topology.secure.tls
         ? []
         : [survey.on(host, (connection) => certificateProblems(topology, own, connection))];
+    // Before the first apply, and while its agent is down, a node's problem is its agent.
+    const registrar =
+      own === undefined ||
+      topology.registerContainers === undefined ||
+      !alive.some(({ name }) => name === own.name)
+        ? []
+        : [survey.on(host, (connection) => registrarProblems(topology, own, connection))];
     // A host without a node, such as a jump host, need not have Docker; one with a node is reported through its agent.
-    return [...certificates, former].map((found) => found.catch(() => []));
+    return [...certificates, ...registrar, former].map((found) => found.catch(() => []));
   });
   const ofCatalogs = survey.datacenters.map((seen) =>
     fromAny(

@@ -18,3 +18,13 @@ export function dockerError(host: string, what: Message, error: unknown): Raftya
   const reason = typeof own === 'string' ? own : error instanceof Error ? error.message : String(error);
   return new RaftyardError('docker-failed', msg`${what}: ${reason.trim()}`, { host, cause: error });
 }
+
+/** Returns the answer; null if Docker responds with 404. */
+export async function orNull<T>(question: Promise<T>): Promise<T | null> {
+  try {
+    return await question;
+  } catch (error) {
+    if (dockerStatus(error) === 404) return null;
+    throw error;
+  }
+}

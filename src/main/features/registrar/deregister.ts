@@ -1,0 +1,70 @@
+/** Removes a stale service instance at the agent that owns it. Removed from the catalog alone, it would come back. */
+import { WRITE_TOKEN } from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ClusterOperations } from '../../cluster/operations/index.js';
+import { placeOf } from '../../cluster/operations/node/container.js';
+import { OperationRecord } from '../../cluster/operations/recorded.js';
+import { askAgent } from '../../cluster/sessions/chosen-agent.js';
+import { needManagement } from '../../cluster/sessions/manager.js';
+import { provenAgent } from '../../cluster/sessions/proven-agent.js';
+import type { HostConnection } from '../../host/types.js';
+import { mappedContainers } from './containers.js';
+import { withdraw } from './withdraw.js';
+
+export interface InstanceWish {
+  readonly node: string;
+  /** The instance's ID. */
+  readonly id: string;
+}
+
+/** Refuses an instance that the registrar would register again at once. @throws RaftyardError usage */
+async function refuseProvided(
+  topology: Topology,
+  { node, id }: InstanceWish,
+  connection: HostConnection,
+): Promise<void> {
+  if (topology.registerContainers === undefined) return;
+  const containers = await mappedContainers(topology, node, connection);
+  const owner = containers.find(({ services }) => services.some(({ ID }) => ID === id));
+  if (owner === undefined) return;
+  throw new RaftyardError('usage', msg`the running container ${owner.name} provides ${id}`, {
+    hint: msg`Stop the container, or take the instance out of DNS with raftyard maintenance.`,
+  });
+}
+
+/**
+ * Deregisters an instance at its agent and in the catalog, and records that in the history. The caller confirms first.
+ * @returns whether the node had it
+ * @throws RaftyardError usage if the document or a running container provides it; secrets-needed, cancelled, consul-api
+ */
+export async function removeInstance(
+  cluster: ClusterOperations,
+  topology: Topology,
+  wish: InstanceWish,
+  signal: AbortSignal,
+): Promise<{ readonly removed: boolean }> {
+  const { node, id } = wish;
+  const place = placeOf(topology, node);
+  if (id.toLowerCase() === 'consul')
+    throw new RaftyardError('usage', msg`consul is the service of Consul's servers, and cannot be removed`);
+  if (place.node.services?.some((service) => service.id === id) === true)
+    throw new RaftyardError('usage', msg`${id} is a service of ${node} in the document`, {
+      hint: msg`Remove it from the document, and apply.`,
+    });
+  const title = msg`Deregister ${id} on ${node}`;
+  await cluster.confirmProduction(topology, [title]);
+  const kept = await cluster.secrets.forAsking(topology);
+  const secrets = topology.secure.acl ? needManagement(topology, kept) : undefined;
+  return await cluster.connections.use(topology, signal, async (context) => {
+    const record = new OperationRecord(topology, context, 'maintenance', title);
+    const found = await askAgent(topology, { node }, context, async (asked) => {
+      await refuseProvided(topology, wish, asked.connection);
+      const api = provenAgent(asked.connection, asked, secrets, WRITE_TOKEN, signal);
+      return await withdraw(api, node, (one) => one.id === id);
+    });
+    if (found.length > 0) await record.endOn('done', [place.host.name]);
+    return { removed: found.length > 0 };
+  });
+}

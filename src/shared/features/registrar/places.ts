@@ -1,0 +1,34 @@
+/** Names and paths of a registrar on its host. */
+
+/**
+ * Label whose value is the cluster's ID. A registrar does not have the agents' `raftyard.cluster`: this and earlier releases take every
+ * container with that label for an agent.
+ */
+export const REGISTRAR_LABEL = 'raftyard.registrar';
+
+/** Returns the name of a cluster's registrar container, the same on every host. */
+export const registrarName = (clusterId: string): string => `raftyard-registrar-${clusterId.slice(0, 8)}`;
+
+/** Returns the paths of a registrar's files, which are the same on the host and in the container. */
+export function registrarPaths(workdir: string) {
+  const root = `${workdir}/.raftyard/registrar`;
+  return {
+    /** Only root may enter it. */
+    root,
+    /** Mounted read-only. */
+    config: `${root}/config`,
+    program: `${root}/config/registrar.cjs`,
+    settings: `${root}/config/settings.json`,
+    /** The only folder that the registrar can write to. */
+    state: `${root}/state`,
+    status: `${root}/state/status.json`,
+    /** Records which image from an archive was verified against the pinned digest. */
+    proven: `${root}/image`,
+  };
+}
+
+/** Returns the files that preflight reads. The status file is not among them: it changes all the time. */
+export function registrarFiles(workdir: string): readonly string[] {
+  const { program, settings, proven } = registrarPaths(workdir);
+  return [program, settings, proven];
+}
