@@ -84,7 +84,13 @@ export function addRangeCommands(program: Command, act: Act): void {
     .option('--image <reference>', msg`image to use instead of the range’s first one`.template)
     .addOption(choice('--bootstrap <style>', msg`bootstrap style`.template, 'robust', 'classic'))
     .addOption(
-      choice('--api <exposure>', msg`who can reach Consul’s HTTP API`.template, 'loopback', 'exposed'),
+      choice(
+        '--api <exposure>',
+        msg`who can reach Consul’s HTTP API`.template,
+        'loopback',
+        'containers',
+        'exposed',
+      ),
     )
     .addOption(
       choice('--firewall <mode>', msg`how to handle the firewall`.template, 'open', 'disable', 'leave'),
