@@ -37,6 +37,9 @@ export class Unreadable extends RaftyardError {
   }
 }
 
+/** The agent has as many connections from this address as `limits.http_max_conns_per_client` allows. */
+export class TooManyConnections extends RaftyardError {}
+
 /** Zod issue; for our own issues `params.text` holds `message` in translatable form. */
 interface Issue {
   readonly path: readonly PropertyKey[];
@@ -57,22 +60,20 @@ export function unexpectedForm(host: string, path: string, issue?: Issue): Unrea
   );
 }
 
-/** Consul answers 429 to the connections of one address beyond its limit (200 by default), and names a rate limit in its other refusals. */
-const limitHint = (status: number, said: string): Text =>
-  status === LIMITED && (/concurrent connections/i.test(said) || !/rate limit/i.test(said))
-    ? msg`Programs on this host hold as many connections as the agent allows for one address. Raise limits.http_max_conns_per_client (default 200): add \`config: { limits: { http_max_conns_per_client: 1000 } }\` to the document, and apply.`
-    : msg`Wait a moment, or raise limits.request_limits under config in the document.`;
+const RAISE_CONNECTIONS = msg`Programs on this host hold as many connections as the agent allows for one address. Raise limits.http_max_conns_per_client (default 200): add \`config: { limits: { http_max_conns_per_client: 1000 } }\` to the document, and apply.`;
+const RAISE_RATE = msg`Wait a moment, or raise limits.request_limits under config in the document.`;
 
 /** Returns the error for a status other than 200. */
 export function refusalOf(host: string, path: string, { status, body }: HttpResponse): RaftyardError {
   const said = excerpt(body);
+  const connections = /concurrent connections/i.test(said) || !/rate limit/i.test(said);
   if (status === LIMITED || (status === UNAVAILABLE && /rate limit/i.test(said)))
-    return new RaftyardError(
+    return new (connections ? TooManyConnections : RaftyardError)(
       'consul-api',
       said === ''
         ? msg`Consul limits the rate of requests to ${path} (HTTP ${status})`
         : msg`Consul limits the rate of requests to ${path} (HTTP ${status}): ${said}`,
-      { host, hint: limitHint(status, said), retryable: true },
+      { host, hint: connections ? RAISE_CONNECTIONS : RAISE_RATE, retryable: true },
     );
   const text =
     said === ''

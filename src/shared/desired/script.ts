@@ -1,4 +1,5 @@
 /** consul-start.sh: does manually exactly what the app does, for the host's working directory and for the export. */
+import { FILE_LOG_DRIVERS, logArguments } from '../features/agent-config/log.js';
 import { quote } from '../shell/quote.js';
 import { getImage } from './image.js';
 import { asideName, CLUSTER_LABEL } from './labels.js';
@@ -31,6 +32,17 @@ function nameFilter(name: string): string {
   return `name=^/?${name.replace(/[^A-Za-z0-9_-]/g, (character) => `[${character}]`)}$`;
 }
 
+/** Returns shell code that sets `limit_log` if the engine's log driver takes a limit; empty if the container has none. */
+const askLogDriver = ({ logOptions }: DesiredContainer): string[] =>
+  logOptions === undefined
+    ? []
+    : [
+        "case $(docker info --format '{{ .LoggingDriver }}') in",
+        `  ${FILE_LOG_DRIVERS.join(' | ')}) limit_log=yes ;;`,
+        '  *) limit_log= ;;',
+        'esac',
+      ];
+
 /** Returns `docker run` with exactly the container's options, laid out as in the tutorial. */
 export function runCommand(container: DesiredContainer): string {
   const lines = [
@@ -45,10 +57,13 @@ export function runCommand(container: DesiredContainer): string {
       ? []
       : [`--user ${quote(container.dockerUser)}:"$(stat -c %g ${DOCKER_SOCKET})"`]),
     ...container.mounts.map((mount) => `-v ${quote(mountText(mount))}`),
+    ...(container.logOptions === undefined
+      ? []
+      : [`\${limit_log:+${logArguments(container.logOptions).map(quote).join(' ')}}`]),
     `--name ${quote(container.name)} ${quote(container.image)}`,
     ...(container.command.length === 0 ? [] : [container.command.map(quote).join(' ')]),
   ];
-  return lines.join(' \\\n  ');
+  return [...askLogDriver(container), lines.join(' \\\n  ')].join('\n');
 }
 
 /** Returns a directive for shellcheck, which reports `$` and similar characters in single quotes; in values they are meant literally. */

@@ -1,4 +1,5 @@
 /** Desired state of every host: the only source for plan and export. */
+import type { ConsulConfig } from '../features/agent-config/document-values.js';
 import type { SecurePart } from '../topology/secure-parts.js';
 import type { FirewallMode, Role } from '../topology/types.js';
 
@@ -74,6 +75,8 @@ export interface DesiredContainer {
   readonly dockerUser?: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly mounts: readonly DesiredMount[];
+  /** Options that limit its log, for engines whose log driver takes them; absent: the engine's defaults. */
+  readonly logOptions?: Readonly<Record<string, string>>;
   readonly networkMode: 'host';
   /** Docker refuses the host's network to containers whose users it maps (`userns-remap`). */
   readonly usernsMode: 'host';
@@ -115,6 +118,8 @@ export interface RegisteredService {
   /** Empty if it is the node's. */
   readonly address: string;
   readonly tags: readonly string[];
+  /** Others may change its tags in the catalog (`enable_tag_override`), so they are not compared. */
+  readonly anyTags?: true;
   readonly meta: Readonly<Record<string, string>>;
   /** Notes of our checks, sorted. */
   readonly checks: readonly string[];
@@ -161,6 +166,8 @@ export interface DesiredNode {
   readonly workdir: string;
   /** consul-start.sh first, then configuration files (none in the classic style). */
   readonly files: readonly DesiredFile[];
+  /** What the document's `config` keys give this agent, merged; absent if nothing. Its file is in `files`. */
+  readonly config?: ConsulConfig;
   /** Absent if the cluster has no secrets. */
   readonly secret?: SecretFile;
   /** Absent in the classic style. Its file is in `files` too. */

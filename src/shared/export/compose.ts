@@ -49,6 +49,9 @@ function service({ container, secret }: DesiredNode): Record<string, unknown> {
     userns_mode: container.usernsMode,
     restart: container.restart,
     labels: dollars(container.labels),
+    ...(container.logOptions === undefined
+      ? {}
+      : { logging: { driver: 'json-file', options: container.logOptions } }),
     ...(container.dockerUser === undefined
       ? {}
       : { user: `${dollar(container.dockerUser)}:\${${DOCKER_GROUP}}` }),
@@ -151,6 +154,11 @@ function hostReadme(node: DesiredNode, place: Turn): string {
     '以 root 身份在本机的本文件夹中执行:',
     shellBlock(startCommands(node, install(node))),
     kept,
+    ...(node.container.logOptions === undefined
+      ? []
+      : [
+          `${code('logging')} limits the size of the log with the json-file driver; remove it if this engine sends logs elsewhere. ${code('logging')} 使用 json-file 驱动限制日志大小;若本机引擎使用其他日志驱动,请删除该项。`,
+        ]),
     ...(node.secret === undefined
       ? []
       : [

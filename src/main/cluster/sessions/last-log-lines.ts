@@ -15,7 +15,7 @@ const MOST_LINES = 8;
 const MOST_CHARACTERS = 600;
 
 /** Returns a container's last log lines; empty if they cannot be read. */
-async function logOf(container: Docker.Container): Promise<string> {
+export async function logOf(container: Docker.Container): Promise<string> {
   try {
     const logs = await container.logs({ stdout: true, stderr: true, tail: TAIL, follow: false });
     const payloads: Buffer[] = [];

@@ -1,9 +1,10 @@
 /** A node's container as one configuration document, from its options, its files and its image. */
 import { type AgentOption, type ImageFamily, imageFamily, parseAgentCommand } from '../../consul/index.js';
+import { type Json, type Setting, settingsOf } from '../../consul/option-keys.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { isMapping, mergeConfigs } from '../../features/agent-config/document-values.js';
 import { currentKey, knowsFlag, takesValue } from '../../versions/index.js';
 import { filesOf } from '../nodes.js';
-import { type Json, type Setting, settingsOf } from './keys.js';
 
 export interface ConsulDocument {
   readonly value: { readonly [key: string]: Json };
@@ -52,8 +53,11 @@ function place(settings: readonly Setting[]): { [key: string]: Json } {
   for (const { path, value } of settings) {
     const [head = '', inner] = path;
     const before = document.get(head);
-    const block = typeof before === 'object' && !Array.isArray(before) ? before : {};
-    document.set(head, inner === undefined ? joined(before, value) : { ...block, [inner]: value });
+    const next = inner === undefined ? value : { [inner]: value };
+    document.set(
+      head,
+      isMapping(before) && isMapping(next) ? mergeConfigs([before, next]) : joined(before, next),
+    );
   }
   return Object.fromEntries(document);
 }

@@ -3,6 +3,7 @@ import { type Message, msg } from '../../text/message.js';
 import { check, service } from '../../topology/services-shape.js';
 import { show } from '../../topology/text.js';
 import { MAX_TEXT } from '../../values/index.js';
+import { parseConsulFile } from './document-hcl.js';
 import { isSecret } from './document-secrets.js';
 import { type ConfigValue, type ConsulConfig, folded, isMapping } from './document-values.js';
 
@@ -44,6 +45,8 @@ const BLOCKS: ReadonlySet<string> = new Set([
   'sidecar_service',
 ]);
 
+const LISTS: ReadonlySet<string> = new Set(['checks', 'upstreams', 'paths', 'ports']);
+
 class TooDeep extends Error {}
 
 /** Returns whether Consul treats a value like an absent one. */
@@ -75,8 +78,18 @@ function respelled(
   const free = FREE.has(last) || keys.includes('config');
   return Object.fromEntries(
     Object.entries(value).flatMap(([written, item]) => {
-      const key = free ? written : (SPELLING.get(folded(written)) ?? written);
-      const result = respelled(item, [...keys, key], secrets, depth + 1);
+      const name = free ? written : (SPELLING.get(folded(written)) ?? written);
+      // HCL repeats `check` for several, and writes a list of one as a block.
+      const key =
+        !free && name === 'check' && Array.isArray(item) && item.length > 1 && !('checks' in value)
+          ? 'checks'
+          : name;
+      const result = respelled(
+        !free && LISTS.has(key) && isMapping(item) ? [item] : item,
+        [...keys, key],
+        secrets,
+        depth + 1,
+      );
       // A service's own check always belongs to it.
       if (result === undefined || key === 'service_id') return [];
       return isUnset(key, result) && (!free || last === 'header') ? [] : [[key, result]];
@@ -101,14 +114,16 @@ function definitionsIn(file: unknown): {
 
 const failed = (error: Message): ServiceFile => ({ services: [], notes: [], error });
 
-/** Reads JSON with `service` or `services`, a single definition, or a list of them. Tokens and other secrets are left out. Never throws. */
+/** Reads JSON or HCL with `service` or `services`, a single definition, or a list of them. Tokens and other secrets are left out. Never throws. */
 export function readServiceFile(text: string): ServiceFile {
   if (text.length > MAX_TEXT) return failed(msg`the text is larger than 4 MiB`);
+  const file = parseConsulFile(text);
+  if (file === undefined) return failed(msg`the text is neither valid JSON nor valid HCL`);
   const secrets = new Set<string>();
   try {
-    const { found, others } = definitionsIn(JSON.parse(text.trim()));
+    const { found, others } = definitionsIn(file);
     const services = found.map((definition) => respelled(definition, [], secrets)).filter(isMapping);
-    if (services.length === 0) return failed(msg`the JSON contains no service definition`);
+    if (services.length === 0) return failed(msg`the text contains no service definition`);
     if (services.length < found.length || services.some(({ name }) => typeof name !== 'string'))
       return failed(msg`each service definition must be an object with a name`);
     return {
@@ -121,11 +136,7 @@ export function readServiceFile(text: string): ServiceFile {
       ],
     };
   } catch (error) {
-    // The parser's own message quotes the text, which may contain a token.
-    return failed(
-      error instanceof TooDeep
-        ? msg`the JSON is nested too deeply`
-        : msg`the text is not valid JSON; HCL is not supported`,
-    );
+    if (!(error instanceof TooDeep)) throw error;
+    return failed(msg`the document is nested too deeply`);
   }
 }

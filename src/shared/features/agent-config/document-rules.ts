@@ -32,11 +32,13 @@ function spellingProblem({ path }: Entry): Problem | undefined {
   };
 }
 
-/** Returns the problems of a configuration, with paths from its top; none below an entry that has one. */
+/** Returns the problems of a configuration, with paths from its top; none below an entry that is refused as a whole. */
 export function configProblems(config: unknown): (Problem & { readonly path: Path })[] {
   const problems: (Problem & { readonly path: Path })[] = [];
   for (const entry of entriesOf(config)) {
-    if (problems.at(-1)?.path.every((part, index) => entry.path[index] === part) === true) continue;
+    const last = problems.at(-1);
+    if (last?.code !== 'bad-key' && last?.path.every((part, index) => entry.path[index] === part) === true)
+      continue;
     const problem = refusalOf(entry) ?? valueProblem(entry) ?? spellingProblem(entry);
     if (problem !== undefined) problems.push({ ...problem, path: entry.path });
   }

@@ -15,7 +15,7 @@ const RELOAD = { everyMs: 1000, withinMs: 120_000 };
  * Sends SIGHUP, which reloads an agent without a token. Not through `docker kill`: after any signal from that, Docker no longer restarts the
  * container. Source: https://developer.hashicorp.com/consul/commands/reload
  */
-async function hangUp({ connection, nodes, step }: StepContext): Promise<void> {
+export async function hangUp({ connection, nodes, step }: StepContext): Promise<void> {
   const name = nodes.get(step.node ?? '')?.container ?? '';
   const { State } = await (await connection.docker())
     .getContainer(name)

@@ -2,6 +2,7 @@ import type Docker from 'dockerode';
 import { CONFIG_LABEL, DOCKER_SOCKET, mountText } from '../../../../shared/desired/index.js';
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
+import { FILE_LOG_DRIVERS } from '../../../../shared/features/agent-config/log.js';
 import { msg } from '../../../../shared/text/index.js';
 import { dockerError, dockerStatus } from '../../../host/docker/errors.js';
 import { whyExited } from '../../sessions/last-log-lines.js';
@@ -29,6 +30,8 @@ export function createOptions(
   container: DesiredContainer,
   /** Group ID of the host's Docker socket, for a container that needs it. */
   dockerGroup?: string,
+  /** The engine's log driver, for a container whose log is to be limited. */
+  logDriver = '',
 ): Docker.ContainerCreateOptions {
   return {
     name: container.name,
@@ -44,6 +47,9 @@ export function createOptions(
       NetworkMode: container.networkMode,
       UsernsMode: container.usernsMode,
       RestartPolicy: { Name: container.restart, MaximumRetryCount: 0 },
+      ...(container.logOptions !== undefined && FILE_LOG_DRIVERS.includes(logDriver)
+        ? { LogConfig: { Type: logDriver, Config: { ...container.logOptions } } }
+        : {}),
       Binds: container.mounts.map((mount) => mountText(mount)),
     },
   };
@@ -113,7 +119,9 @@ export async function createAndStart(context: StepContext, desired: DesiredConta
   const docker = await context.connection.docker();
   clockStart(context);
   const group = desired.dockerUser === undefined ? undefined : await dockerGroup(context);
-  const container = await docker.createContainer(createOptions(desired, group));
+  const engine: { readonly LoggingDriver?: string } =
+    desired.logOptions === undefined ? {} : await docker.info();
+  const container = await docker.createContainer(createOptions(desired, group, engine.LoggingDriver));
   await container.start();
   await started(context, container, desired.name);
 }

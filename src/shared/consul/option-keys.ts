@@ -1,5 +1,5 @@
 /** Agent options and the equivalent configuration keys. */
-import type { AgentOption } from '../../consul/index.js';
+import type { AgentOption } from './agent.js';
 
 /**
  * How values become JSON: the last one wins, or all are in a list, or all in a map of `key:value`. `switch` is a boolean that may stand
