@@ -45,6 +45,17 @@ more.describe('a cluster without security', () => {
     expect(await rootScript(base, 'docker01', 'docker ps -aq; docker volume ls -q')).toBe('');
   });
 
+  it('moves its only server and keeps its name', async () => {
+    await applyWithoutLoss(cluster(node('new', 1), node('client', 3, 'client')), 3);
+    expect(await rootScript(base, 'docker02', 'docker ps -aq; docker volume ls -q')).toBe('');
+  });
+
+  it('renames its only server on its host', async () => {
+    await applyWithoutLoss(cluster(node('other', 1), node('client', 3, 'client')), 3);
+    expect(await rootScript(base, 'docker01', 'docker volume ls -q')).toMatch(/^raftyard-\w+-other$/);
+    await applyWithoutLoss(cluster(node('new', 2), node('client', 3, 'client')), 3);
+  });
+
   it('renames a client', async () => {
     await applyWithoutLoss(cluster(node('new', 2), node('web', 3, 'client')), 2);
     expect(await rootScript(base, 'docker03', 'docker volume ls -q')).toMatch(/^raftyard-\w+-web$/);

@@ -102,11 +102,11 @@ async function replaceHost(scene: Scene): Promise<void> {
   await dead.wipe();
 }
 
-/** One edit and one apply. Servers get new names, or keep theirs; a sole server cannot keep its name. */
+/** One edit and one apply. Servers get new names, or keep theirs. */
 async function migrate(scene: Scene): Promise<void> {
   const { operator, dice } = scene;
   const old = operator.withRole('server');
-  if (old.length > 1 && dice.below(3) === 0) {
+  if (dice.below(3) === 0) {
     operator.log('The servers keep their names.');
     move(scene, old);
   } else {

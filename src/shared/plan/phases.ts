@@ -15,6 +15,7 @@ import { addAsideRemovals } from './cluster/old-containers.js';
 import { noteOldHosts } from './cluster/old-hosts.js';
 import { addInOrder, type MakeTokens } from './cluster/order.js';
 import { reportReturned } from './cluster/returned.js';
+import { addSoleServerRenames } from './cluster/sole-server.js';
 import { addNames } from './dns/steps.js';
 import { documentIssues } from './document-issues.js';
 import { type Draft, findingPhase, type Phase, phase, worksOf } from './draft.js';
@@ -113,13 +114,15 @@ const saves = findingPhase((builder, draft) => {
 
 /** Frees the names of nodes that move to another host, and the hosts of nodes that are renamed. */
 const moves = findingPhase((builder, draft) => {
-  const { datacenters, membership, facts, saved } = draft;
+  const { datacenters, facts, saved } = draft;
   if (stoppedIn(draft).length > 0) return {};
-  const works = addMoves(builder, membership, worksOf(draft), facts, {
+  const { membership, works: renamed } = addSoleServerRenames(builder, draft, worksOf(draft));
+  const works = addMoves(builder, membership, renamed, facts, {
     needs: saved,
     keepData: draft.options.keepData === true,
   });
   return {
+    membership,
     datacenters: datacenters.map((datacenter) => ({
       ...datacenter,
       works: works.filter(({ node }) => node.datacenter === datacenter.name),

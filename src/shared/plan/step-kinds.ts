@@ -60,6 +60,8 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'agent-token':       ['host',      'none',     'keeps',   'no',      'secrets', null, ['autopilot']],
   'node-register':     ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   leave:               ['host',      'stop',     'keeps',   'confirm', 'no',      1,    ['closing', 'autopilot']],
+  'server-rename':     ['container', 'restart',  'keeps',   'confirm', 'no',      1,    []],
+  'data-copy':         ['container', 'stop',     'deletes', 'confirm', 'no',      null, []],
   rejoin:              ['host',      'none',     'keeps',   'confirm', 'no',      null, []],
   'raft-peers':        ['host',      'none',     'deletes', 'confirm', 'no',      1,    []],
   autopilot:           ['host',      'none',     'keeps',   'no',      'no',      3,    []],

@@ -148,6 +148,24 @@ export type StepAction =
         readonly container: string;
       }[];
     }
+  /** Restarts the only server of a datacenter under another name, with its data and node ID. */
+  | {
+      readonly kind: 'server-rename';
+      readonly container: { readonly id: string; readonly name: string };
+      readonly from: string;
+      readonly to: string;
+      /** Configuration file in the container that gets the name. */
+      readonly path: string;
+      /** Addresses of members that it joins again. */
+      readonly join: readonly string[];
+    }
+  /** Stops a server and copies its data to a volume, whose contents are replaced. */
+  | {
+      readonly kind: 'data-copy';
+      readonly container: { readonly id: string; readonly name: string };
+      readonly mountedAt: string;
+      readonly volume: string;
+    }
   /** Gives a running agent its token, with which it registers the node. */
   | { readonly kind: 'agent-token'; readonly replication: boolean }
   | { readonly kind: 'secret-promote'; readonly from: string; readonly to: string }

@@ -75,10 +75,41 @@ describe('a migration of all servers', () => {
     expect(leaves[0]?.action).toMatchObject({ peers: [{ name: 'node1' }, { name: 'node3' }] });
   });
 
-  it('is blocked for a sole server that keeps its name', () => {
-    expect(asked(planApply(cluster(node('old', 2)), raised(cluster(node('old', 1)))))).toContain(
-      'blocker sole-server',
-    );
+  it('moves a sole server that keeps its name through a temporary name', () => {
+    const plan = planApply(cluster(node('old', 2), node('client', 3, 'client')), raised(before));
+    expect(asked(plan)).toEqual(['confirm node-leaves', 'confirm writes-stop']);
+    const order = of(plan, 'snapshot', 'server-rename', 'container-run', 'leave', 'volume-remove');
+    expect(order.map(({ action }) => action)).toMatchObject([
+      { kind: 'snapshot' },
+      { kind: 'server-rename', from: 'old', to: 'old-moving', join: ['192.0.2.3'] },
+      { kind: 'container-run' },
+      { kind: 'leave', member: 'old-moving', address: '192.0.2.1' },
+      { kind: 'volume-remove' },
+    ]);
+    for (const n of [1, 2, 3, 4]) expect(follows(plan, order[n], order[n - 1])).toBe(true);
+    expect(follows(plan, order[3], of(plan, 'quorum')[0])).toBe(true);
+  });
+
+  it('continues a move that was interrupted after the temporary name', () => {
+    const interrupted = told(raised(before), (agent) => ({
+      ...agent,
+      ...(agent.members === undefined
+        ? {}
+        : {
+            members: agent.members.map((one) => (one.name === 'old' ? { ...one, name: 'old-moving' } : one)),
+          }),
+    }));
+    const plan = planApply(cluster(node('old', 2), node('client', 3, 'client')), interrupted);
+    expect(asked(plan)).toEqual(['confirm node-leaves']);
+    expect(of(plan, 'server-rename')).toEqual([]);
+    expect(of(plan, 'leave').map(({ action }) => action)).toMatchObject([
+      { member: 'old-moving', container: { name: 'consul-old' } },
+    ]);
+  });
+
+  it('is blocked for a sole server whose name goes to a client', () => {
+    const next = cluster(node('new', 4), node('old', 2, 'client'));
+    expect(asked(planApply(next, raised(cluster(node('old', 1)))))).toContain('blocker sole-server');
   });
 
   it('is blocked if the old servers have no leader or cannot be reached', () => {
@@ -118,6 +149,16 @@ describe('a new name', () => {
       'container-run',
     ]);
     for (const n of [1, 2, 3, 4]) expect(follows(plan, order[n], order[n - 1])).toBe(true);
+  });
+
+  it('of a sole server keeps its data, and removes the old volume once the copy leads', () => {
+    const plan = planApply(cluster(node('new', 1)), raised(cluster(node('old', 1))));
+    expect(asked(plan)).toEqual(['confirm writes-stop']);
+    const kinds = ['snapshot', 'server-rename', 'data-copy', 'container-remove', 'container-run'] as const;
+    const order = [...of(plan, ...kinds), of(plan, 'quorum')[0], ...of(plan, 'volume-remove')];
+    expect(order.map((step) => step?.action.kind)).toEqual([...kinds, 'quorum', 'volume-remove']);
+    for (const n of [1, 2, 3, 4, 5, 6]) expect(follows(plan, order[n], order[n - 1])).toBe(true);
+    expect(of(plan, 'leave')).toEqual([]);
   });
 
   it('on a cloned host reports the copied agent', () => {
@@ -169,6 +210,13 @@ describe('any edit of the document', () => {
         of(plan, 'quorum').some(
           (vote) => follows(plan, loss, vote) && created.some((start) => follows(plan, vote, start)),
         ) || created.some((start) => start.action.kind === 'container-replace' && follows(plan, loss, start));
+      // A sole server that is renamed takes a copy of its data along.
+      const [copy] = of(plan, 'data-copy');
+      if (copy !== undefined) {
+        const deleted = of(plan, 'volume-remove').filter(({ host }) => host === copy.host);
+        expect(deleted.filter((loss) => !afterVote(loss) || !follows(plan, loss, copy))).toEqual([]);
+        return;
+      }
       const kept = holders.filter(({ host }) => losses.filter((loss) => loss.host === host).every(afterVote));
       expect(kept).not.toEqual([]);
     });

@@ -29,6 +29,7 @@ import { replaceContainer } from './steps/replace.js';
 import { changeKeyring, promoteSecret, reloadAgent, writeSecretFile } from './steps/secrets.js';
 import { waitForServices } from './steps/services.js';
 import { saveRunSnapshot, setSnapshotTimer } from './steps/snapshots.js';
+import { copyData, renameServer } from './steps/sole-server.js';
 
 const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   record: writeRecord,
@@ -76,6 +77,8 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   'acl-tokens': makeTokens,
   'acl-token-remove': removeTokens,
   leave: makeLeave,
+  'server-rename': renameServer,
+  'data-copy': copyData,
   'agent-token': giveAgentToken,
   'node-register': registerNodes,
   autopilot: setAutopilot,

@@ -62,6 +62,8 @@ export const topology = {
       'image-load': 'loading the image…',
       'volume-create': 'creating the data volume…',
       'volume-remove': 'removing the data volume…',
+      'server-rename': 'restarting under another name…',
+      'data-copy': 'copying its data…',
       'secret-file': 'writing its secrets…',
       'acl-bootstrap': 'creating the management token…',
       'acl-tokens': 'creating tokens…',

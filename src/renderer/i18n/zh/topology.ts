@@ -60,6 +60,8 @@ export const topology = {
       'image-load': '正在载入镜像…',
       'volume-create': '正在创建数据卷…',
       'volume-remove': '正在移除数据卷…',
+      'server-rename': '正在以新名称重启…',
+      'data-copy': '正在复制数据…',
       'secret-file': '正在写入密钥文件…',
       'acl-bootstrap': '正在生成管理令牌…',
       'acl-tokens': '正在生成令牌…',

@@ -53,6 +53,9 @@ export interface Membership {
 export const isFor = (rule: string, address: string): boolean =>
   rule.split(/[^0-9a-f:.]+/i).some((word) => sameAddress(word, address));
 
+/** Returns the name that the only server of a datacenter has while it moves to another host. */
+export const temporaryName = (name: string): string => `${name.slice(0, 56)}-moving`;
+
 const usable = ({ facts }: FormerHost): boolean => facts.docker !== undefined && facts.root !== 'none';
 
 /** Returns what the agents of all datacenters say of a former node; undefined if it is no member. */
@@ -71,7 +74,7 @@ function memberOf(
   const voting = agents.find(({ peers }) => peers.some((peer) => sameAddress(addressOf(peer), address)));
   const datacenter = present?.datacenter ?? voting?.datacenter;
   if (datacenter === undefined) return undefined;
-  const at = hosts.find(({ node }) => node.node === name);
+  const at = hosts.find(({ node }) => [node.node, temporaryName(node.node)].includes(name));
   return {
     name,
     address,
@@ -160,7 +163,15 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
     ),
   );
   const former = new Map<string, RecordedNode>();
-  for (const node of [...byRules, ...byNames, ...byHosts, ...states.flatMap((state) => state.nodes ?? [])])
+  // An interrupted move may have left a server with its temporary name.
+  const gossip = agents.flatMap((agent) => agent.members ?? []);
+  const moving = new Map(gossip.map(({ name, address }) => [name, address]));
+  const current = (node: RecordedNode): RecordedNode => {
+    const name = temporaryName(node.name);
+    return sameAddress(moving.get(name) ?? '', node.address) ? { ...node, name } : node;
+  };
+  const candidates = [...byRules, ...byNames, ...byHosts, ...states.flatMap((state) => state.nodes ?? [])];
+  for (const node of candidates.map(current))
     if (!addresses.has(canonicalAddress(node.address)) && (!names.has(node.name) || toCome.has(node.name)))
       former.set(`${node.name} ${canonicalAddress(node.address)}`, node);
 

@@ -8,10 +8,11 @@ import type { PlanBuilder } from '../builder.js';
 import type { Facts } from '../facts.js';
 import { versionToCome } from '../host/image.js';
 import type { NodeWork } from '../host/work.js';
+import { runsServer } from '../server-data.js';
 import { traitsOf } from '../step-kinds.js';
 import type { Step } from '../types.js';
 import { type Life, lifeOf } from './life.js';
-import { addStepDown, isForServer } from './stepping-down.js';
+import { addStepDown } from './stepping-down.js';
 import { runLine } from './steps.js';
 import { addTurn } from './turn.js';
 
@@ -94,9 +95,9 @@ export function addReplacements(
       const { node, existing } = work;
       if (existing === undefined) continue;
       const lane = builder.lane(node);
-      if (live && node.role === 'client' && isForServer(existing)) addStepDown(lane, existing, gate);
+      if (live && node.role === 'client' && runsServer(existing)) addStepDown(lane, existing, gate);
       if (work.turn !== undefined) addTurn(lane, work.turn, gate);
-      const promoted = live && node.role === 'server' && !isForServer(existing);
+      const promoted = live && node.role === 'server' && !runsServer(existing);
       const version = versionToCome(node, work.facts);
       ended.push(
         lane.add(

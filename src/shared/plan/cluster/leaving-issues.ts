@@ -1,6 +1,6 @@
 /** What a plan says before nodes leave: what is removed, what the cluster can still lose, and what stays out of reach. */
 import type { DesiredNode } from '../../desired/types.js';
-import { failuresIn, msg, serversIn } from '../../text/index.js';
+import { failuresIn, type Message, msg, serversIn } from '../../text/index.js';
 import { addressOf, quorumOf, sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
@@ -32,19 +32,27 @@ function stuckIssue(
   });
 }
 
+/** @param former agents on these hosts that are still members */
+function removalMessage(places: readonly string[], former: readonly string[], keepData: boolean): Message {
+  if (former.length === 0)
+    return keepData
+      ? msg`The document has no node on ${places} any more: containers and files there are removed; data volumes stay`
+      : msg`The document has no node on ${places} any more: containers, files and data there are removed`;
+  return keepData
+    ? msg`The document has no node on ${places} any more: ${former} will leave the cluster, and containers and files there are removed; data volumes stay`
+    : msg`The document has no node on ${places} any more: ${former} will leave the cluster, and containers, files and data there are removed`;
+}
+
 /** Asks before anything is removed from hosts, and names what stays on hosts that cannot be reached. */
 function removalIssues(builder: PlanBuilder, { topology, membership, options }: Given): void {
   const { leaving, hosts, gone } = membership;
   if (hosts.length > 0) {
-    const former = hosts.map(({ node }) => node.node);
+    const members = leaving.filter(({ at }) => hosts.some(({ node }) => node.host === at?.node.host));
     const places = hosts.map(({ node }) => node.host);
     builder.issue({
       severity: 'confirm',
       code: 'node-leaves',
-      message:
-        options.keepData === true
-          ? msg`The document has no node on ${places} any more: ${former} will leave the cluster, and containers and files there are removed; data volumes stay`
-          : msg`The document has no node on ${places} any more: ${former} will leave the cluster, and containers, files and data there are removed`,
+      message: removalMessage(places, namesOf(members), options.keepData === true),
       ...(options.keepData === true
         ? {}
         : { hint: msg`Data volumes are kept with: raftyard apply --keep-data.` }),

@@ -9,8 +9,8 @@ import { existingContainer, sameImage } from '../host/compare.js';
 import { securedParts } from '../host/steps.js';
 import { datacenterOfContainer, runsServer } from '../server-data.js';
 import { formerServers, lifeOf } from './life.js';
-
 import { allServersNew, joinTargets, votersOf } from './migration.js';
+import { soleServerOf } from './sole-server.js';
 
 const RESTORE = msg`Bring them back and apply again. If they are lost, put them back into the document and run raftyard recover for those that are left; if none is left, remove their hosts from the document, apply, and run raftyard snapshot restore.`;
 
@@ -63,7 +63,7 @@ function migrationIssues(builder: PlanBuilder, draft: Draft, name: string): void
   );
   const remaining = voters.length - (first.length - returning.length);
   const sole = remaining === 1 ? returning[0] : remaining === 0 ? first.at(-1) : undefined;
-  if (sole !== undefined)
+  if (sole !== undefined && soleServerOf(draft, name) === undefined)
     builder.issue({
       severity: 'blocker',
       code: 'sole-server',

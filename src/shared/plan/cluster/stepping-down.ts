@@ -10,9 +10,6 @@ export const leaveCommands = (container: string): readonly string[] => [
   commandLine(['docker', 'exec', container, 'consul', 'leave']),
 ];
 
-/** Returns whether a container was created for a server. */
-export const isForServer = ({ command }: ContainerFacts): boolean => command.includes('-server');
-
 /** Adds the step that takes a server out of Raft before it is re-created as a client. */
 export function addStepDown(lane: Lane, existing: ContainerFacts, needs: readonly string[]): void {
   const { node: member, advertise: address, datacenter } = lane.node;

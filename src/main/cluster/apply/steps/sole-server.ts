@@ -1,0 +1,125 @@
+/** Steps that rename the only server of a datacenter without losing its data. */
+import { posix } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { pack } from 'tar-stream';
+import { joinAddress } from '../../../../shared/consul/index.js';
+import { WRITE_TOKEN } from '../../../../shared/desired/index.js';
+import { RaftyardError } from '../../../../shared/errors.js';
+import { msg, type Text } from '../../../../shared/text/index.js';
+import { dockerError } from '../../../host/docker/errors.js';
+import { provenAgent } from '../../sessions/proven-agent.js';
+import { agentApi, inWords } from '../../sessions/servers.js';
+import { type Action, pollInStep, type StepContext } from '../context.js';
+import type { StepResult } from '../scheduler.js';
+import { stopped, unlessAlready } from './containers.js';
+import { directoryOf } from './rejoin.js';
+
+/** The server waits `leave_drain_time` (5 s) before it exits. */
+const EXIT = { everyMs: 250, withinMs: 30_000 };
+const RENAMED = { everyMs: 250, withinMs: 90_000 };
+/** A large Raft log takes a while to copy. */
+const COPY_MS = 30 * 60_000;
+
+function archiveOf(name: string, content: string): Promise<Buffer> {
+  const archive = pack();
+  archive.entry({ name, mode: 0o644 }, content);
+  archive.finalize();
+  return buffer(archive);
+}
+
+/** Returns what shows that the server does not yet lead under its new name; null if it does. */
+async function notRenamed(
+  { container, from, to }: Action<'server-rename'>,
+  { connection }: StepContext,
+): Promise<Text | null> {
+  const api = agentApi(connection, container.name);
+  if ((await api.leader()) === '') return msg`${to}: knows no leader`;
+  const names = (await api.catalogNodes()).map(({ name }) => name);
+  return names.includes(to) && !names.includes(from) ? null : msg`the catalog still has ${from}`;
+}
+
+/**
+ * Restarts a server under another name. It keeps its node ID, which gossip accepts only if the previous name has left; the only server of a
+ * datacenter stays in Raft when it leaves. The name is in a file of the container itself, and ends with it.
+ * @throws RaftyardError quorum-not-reached, docker-failed
+ */
+export async function renameServer(
+  action: Action<'server-rename'>,
+  context: StepContext,
+): Promise<StepResult> {
+  const { container: old, from, to, path, join } = action;
+  const { connection, secrets } = context;
+  const check = (): Promise<Text | null> => notRenamed(action, context).catch(inWords);
+  if ((await check()) === null) return 'skipped';
+  try {
+    const container = (await connection.docker()).getContainer(old.id);
+    const { State: before } = await container.inspect();
+    // An agent that has left forgets the other members.
+    const settings = { node_name: to, retry_join: join.map((address) => joinAddress(address)) };
+    const archive = await archiveOf(posix.basename(path), JSON.stringify(settings));
+    await container.putArchive(archive, { path: posix.dirname(path) });
+    const place = { name: from, role: 'server', container: old.name } as const;
+    // The connection may end with the agent; the next check shows whether it has left.
+    const refusal = await provenAgent(connection, place, secrets, WRITE_TOKEN).leave().catch(inWords);
+    const exited = await pollInStep(
+      context,
+      EXIT,
+      async () => {
+        const { State } = await container.inspect();
+        return !State.Running || State.StartedAt !== before.StartedAt;
+      },
+      (done) => done,
+    );
+    if (!exited) {
+      await container.putArchive(await archiveOf(posix.basename(path), '{}'), { path: posix.dirname(path) });
+      throw new RaftyardError(
+        'quorum-not-reached',
+        msg`${from} has not left the cluster: ${refusal ?? msg`it is still running`}`,
+        { host: connection.host.name, hint: msg`Check its log, and apply again.`, retryable: true },
+      );
+    }
+    if (!(await container.inspect()).State.Running) await container.start().catch(unlessAlready);
+  } catch (error) {
+    throw dockerError(connection.host.name, msg`cannot restart ${old.name}`, error);
+  }
+  const reason = await pollInStep(context, RENAMED, check);
+  if (reason === null) return 'done';
+  throw new RaftyardError('quorum-not-reached', msg`${from} does not lead as ${to}: ${reason}`, {
+    host: connection.host.name,
+    hint: msg`Its data is unchanged. Check its log, and apply again.`,
+    retryable: true,
+  });
+}
+
+/** Arguments: source and destination. What an interrupted copy left is replaced; links are copied as links. */
+const COPY = `set -eu
+find "$2" -mindepth 1 -delete
+cp -a -- "$1/." "$2/"
+sync
+`;
+
+/** Stops a server and copies its data to another volume. If that fails, the server is started again. @throws RaftyardError command-failed */
+export async function copyData(
+  { container: old, mountedAt, volume }: Action<'data-copy'>,
+  { connection }: StepContext,
+): Promise<StepResult> {
+  const host = connection.host.name;
+  try {
+    const container = (await connection.docker()).getContainer(old.id);
+    const from = await directoryOf(connection, old.name, { container: old.id, mountedAt });
+    const to = await directoryOf(connection, old.name, { volume });
+    if (from === to) return 'skipped';
+    await stopped(container);
+    // Not cancellable: one of the two containers must run in the end.
+    const { code, stderr } = await connection.script(COPY, [from, to], { root: true, timeoutMs: COPY_MS });
+    if (code === 0) return 'done';
+    await container.start().catch(unlessAlready);
+    throw new RaftyardError(
+      'command-failed',
+      msg`cannot copy the data of ${old.name}: ${stderr.trim().slice(0, 200)}`,
+      { host, hint: msg`The server is running again, and its data is unchanged.` },
+    );
+  } catch (error) {
+    throw dockerError(host, msg`cannot stop ${old.name}`, error);
+  }
+}
