@@ -1,6 +1,7 @@
 /** Parses a text into a topology, with all findings. */
 
 import { applicationsFrom } from '../features/applications/document.js';
+import { checkApplications } from '../features/applications/document-checks.js';
 import { registerContainersFrom } from '../features/registrar/document.js';
 import { msg } from '../text/message.js';
 import { isIpAddress, MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
@@ -190,6 +191,7 @@ export function checkSource({ value, report, readable }: Source): ReadResult {
   checkServices(draft, report);
   checkDns(value, draft, report);
   checkPull(value, report);
+  checkApplications(value, draft, report);
   const findings = report.findings();
   if (written === undefined || report.hasErrors) return { findings };
   return { topology: topologyFrom(written), findings };
