@@ -119,7 +119,10 @@ function outputAt(node, checker) {
 /** Returns the schema. @throws Error for a result without the name of its command, or a type that JSON cannot carry */
 export function outputSchema() {
   const { options } = ts.getParsedCommandLineOfConfigFile('tsconfig.json', {}, ts.sys);
-  const files = ts.sys.readDirectory('src/main/cli', ['.ts']).sort();
+  const files = [
+    ...ts.sys.readDirectory('src/main/cli', ['.ts']),
+    ...ts.sys.readDirectory('src/main/features', ['.ts'], undefined, ['*/cli*']),
+  ].sort();
   const program = ts.createProgram(files, options);
   const checker = program.getTypeChecker();
   const converter = new Converter(checker);

@@ -29,7 +29,7 @@ import type { LookupOptions } from './lookup.js';
 import type { MaintenanceDone, MaintenanceWish } from './maintenance.js';
 import { AGENT_TITLES, ASKED, effectsOf, plannedOperation } from './naming.js';
 import { placeOf } from './node/container.js';
-import { type ContainerOperation, containerOperation } from './node/operation.js';
+import { type ContainerOperation, containerOperation, type OperationOptions } from './node/operation.js';
 import { Planner } from './planner.js';
 import { scrapeCredentials } from './prometheus.js';
 import { maintenanceTitle, OperationRecord, recordedRestore } from './recorded.js';
@@ -303,7 +303,7 @@ export class ClusterOperations {
     topology: Topology,
     node: string,
     operation: ContainerOperation,
-    { signal, anyway }: { readonly signal: AbortSignal; readonly anyway: boolean },
+    { signal, ...options }: Pick<OperationOptions, 'anyway' | 'onWait'> & { readonly signal: AbortSignal },
   ): Promise<void> {
     const title = AGENT_TITLES[operation](node);
     if (operation !== 'start') await this.confirmProduction(topology, [title]);
@@ -312,7 +312,8 @@ export class ClusterOperations {
     await this.connections.use(topology, signal, (context) => {
       const record = new OperationRecord(topology, context, operation, title);
       return containerOperation(topology, node, operation, reading(context, secrets), {
-        anyway,
+        ...options,
+        secrets: secrets ?? undefined,
         onEnd: (result, connection) => record.endOnLocked(result, connection),
       });
     });
