@@ -1,5 +1,7 @@
 /** Parses a text into a topology, with all findings. */
 
+import { agentSettingsOf, configOf } from '../features/agent-config/document.js';
+import { checkConfigs } from '../features/agent-config/document-rules.js';
 import { applicationsFrom } from '../features/applications/document.js';
 import { checkApplications } from '../features/applications/document-checks.js';
 import { registerContainersFrom } from '../features/registrar/document.js';
@@ -109,6 +111,7 @@ function topologyFrom(written: WrittenDocument): Topology {
     ...(written.label === undefined ? {} : { label: written.label }),
     ...(written.snapshotDays === undefined ? {} : { snapshotDays: written.snapshotDays }),
     ...(written.snapshotToken === true ? { snapshotToken: true as const } : {}),
+    ...agentSettingsOf(written),
     ...applicationsFrom(written.applications),
     ...registerContainersFrom(written.registerContainers),
     datacenters: written.datacenters.map((datacenter) => ({
@@ -120,6 +123,7 @@ function topologyFrom(written: WrittenDocument): Topology {
         bootstrap: node.bootstrap ?? false,
         container: node.container ?? defaultContainer(node.name),
         agentOptions: node.agentOptions ?? [],
+        ...configOf(node.config),
         ...servicesFrom(node.services),
       })),
     })),
@@ -188,7 +192,7 @@ export function checkSource({ value, report, readable }: Source): ReadResult {
   checkAgentOptions(value, report);
   checkSecure(draft, report);
   checkCertificateLifetime(draft, report);
-  checkServices(draft, report);
+  checkServices(draft, report, checkConfigs(value, report));
   checkDns(value, draft, report);
   checkPull(value, report);
   checkApplications(value, draft, report);

@@ -1,6 +1,7 @@
 /** Schema of a document as written: zod defines the fields, fields.ts validates their values. */
 
 import { z } from 'zod';
+import { agentSettingsShape } from '../features/agent-config/document.js';
 import { application, applicationKeys } from '../features/applications/document.js';
 import { registerContainers, registrarOptions } from '../features/registrar/document.js';
 import { isMessage, type Message, msg } from '../text/message.js';
@@ -52,7 +53,8 @@ const node = z.strictObject({
   bootstrap: z.boolean().optional(),
   container: text(rule.containerName).optional(),
   agentOptions,
-  services: z.array(service).max(100).optional(),
+  config: agentSettingsShape.config,
+  services: z.array(service).max(1000).optional(),
 });
 
 const datacenter = z.strictObject({
@@ -106,6 +108,7 @@ export const documentSchema = z.strictObject({
   workdir: text(rule.workingDirectory).optional(),
   raftMultiplier: z.int().min(1).max(10).optional(),
   agentOptions,
+  ...agentSettingsShape,
   scriptChecks: z.boolean().optional(),
   prometheus: z.boolean().optional(),
   disableUpdateCheck: z.boolean().optional(),
@@ -139,6 +142,7 @@ export function knownKeys(path: Path): readonly string[] {
     'datacenters/#/nodes/#': node.shape,
     'datacenters/#/nodes/#/services/#': service.shape,
     'datacenters/#/nodes/#/services/#/checks/#': check.shape,
+    'datacenters/#/nodes/#/services/#/check': check.shape,
     'hosts/#': host.shape,
     'hosts/#/ssh': ssh.shape,
   };

@@ -1,5 +1,6 @@
 /** Serialises a topology to a readable document: choices are written out, defaults are omitted. */
 import { Document } from 'yaml';
+import { agentSettingsOf, configOf } from '../features/agent-config/document.js';
 import { writeApplication } from '../features/applications/document.js';
 import { writeRegisterContainers } from '../features/registrar/document.js';
 import { writeDns } from './dns.js';
@@ -24,6 +25,7 @@ function writeNode(node: Node): Record<string, unknown> {
     ...unless(!node.bootstrap, 'bootstrap', true),
     container: node.container,
     ...unless(node.agentOptions.length === 0, 'agentOptions', node.agentOptions),
+    ...configOf(node.config),
     ...writeServices(node.services),
   };
 }
@@ -84,6 +86,7 @@ export function serialiseTopology(topology: Topology): string {
       ...unless(topology.workdir === DEFAULT_WORKDIR, 'workdir', topology.workdir),
       ...unless(topology.raftMultiplier === 1, 'raftMultiplier', topology.raftMultiplier),
       ...unless(topology.agentOptions.length === 0, 'agentOptions', topology.agentOptions),
+      ...agentSettingsOf(topology),
       ...unless(topology.scriptChecks !== true, 'scriptChecks', true),
       ...unless(topology.prometheus !== true, 'prometheus', true),
       ...unless(topology.disableUpdateCheck !== true, 'disableUpdateCheck', true),

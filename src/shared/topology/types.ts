@@ -1,5 +1,8 @@
 /** The topology document after parsing: all defaults filled in, all references valid. */
 
+import type { AgentSettings } from '../features/agent-config/document.js';
+import type { CheckOptions, ServiceOptions } from '../features/agent-config/document-services.js';
+import type { ConsulConfig } from '../features/agent-config/document-values.js';
 import type { Application } from '../features/applications/document.js';
 import type { RegisterContainers } from '../features/registrar/document.js';
 import type { Message } from '../text/message.js';
@@ -57,7 +60,7 @@ export interface AutopilotSettings {
   readonly serverStabilizationTime?: string;
 }
 
-export interface Topology {
+export interface Topology extends AgentSettings {
   readonly version: typeof DOCUMENT_VERSION;
   /** UUID; the cluster's identity on hosts (label `raftyard.cluster`). */
   readonly id: string;
@@ -125,12 +128,14 @@ export interface Node {
   readonly container: string;
   /** Extra agent options of this node, after the topology's. */
   readonly agentOptions: readonly string[];
+  /** Consul's own configuration for this agent; absent if it is empty. */
+  readonly config?: ConsulConfig;
   /** Services on the node that its agent registers; absent if there are none. */
   readonly services?: readonly Service[];
 }
 
 /** A service that the node's agent registers. https://developer.hashicorp.com/consul/docs/register/service/vm/define */
-export interface Service {
+export interface Service extends ServiceOptions {
   readonly name: string;
   /** Unique on the node; default: the name. */
   readonly id: string;
@@ -143,8 +148,8 @@ export interface Service {
   readonly checks: readonly ServiceCheck[];
 }
 
-/** Health check of a service, defined by exactly one of five keys: `http`, `tcp`, `ttl`, `docker` or `script`. */
-export interface ServiceCheck {
+/** Health check of a service, defined by exactly one key such as `http`, `tcp`, `ttl`, `docker`, `script` or `grpc`. */
+export interface ServiceCheck extends CheckOptions {
   /** URL that the agent requests: 2xx is passing, 429 a warning, anything else critical. */
   readonly http?: string;
   /** `host:port` that the agent connects to. */
