@@ -93,6 +93,7 @@ async function build() {
     'vite.help.config.ts',
     'vite.main.config.ts',
     'vite.preload.config.ts',
+    'vite.registrar.config.ts',
   ];
   const latest = Math.max(...sources.map((name) => newest(join(root, name))));
   const started = new Date();
