@@ -3,13 +3,14 @@
 import { agentArguments, type ImageFamily, imageFamily, portsFor } from '../consul/index.js';
 import { digestOf } from '../digest.js';
 import { RaftyardError } from '../errors.js';
+import { agentListeners, desiredContainerApi } from '../features/container-api/agent.js';
 import { msg } from '../text/message.js';
 import { wanAddress } from '../topology/create.js';
 import { show } from '../topology/text.js';
 import type { Datacenter, Host, Node, Topology } from '../topology/types.js';
 import { runReference, sameAddress } from '../values/index.js';
 import { has } from '../versions/index.js';
-import { agentDns, desiredDns, type FoundOnHosts, KEEP_USER, readsVariable } from './dns.js';
+import { desiredDns, type FoundOnHosts, KEEP_USER, readsVariable } from './dns.js';
 import { desiredImage } from './image.js';
 import { CLUSTER_LABEL, CONFIG_LABEL, FILES_LABEL, NODE_LABEL } from './labels.js';
 import { startScript } from './script.js';
@@ -98,7 +99,7 @@ function configuration(context: Context, node: Node): string {
     ...rejoinAge(topology, node, family),
     ...telemetrySettings(topology, family.version),
     ...checkConsent(node),
-    ...agentDns(topology, family, hostOf(context, node), found).settings,
+    ...agentListeners(topology, family, hostOf(context, node), found).settings,
   };
   return `${JSON.stringify(value, null, 2)}\n`;
 }
@@ -182,7 +183,7 @@ function desiredContainer(
   const { topology } = context;
   const family = context.familyOn(node.host);
   const host = hostOf(context, node);
-  const dns = agentDns(topology, family, host, context.found);
+  const dns = agentListeners(topology, family, host, context.found);
   const configDir = configDirectory(topology);
   const secretDir = hasSecrets(topology) ? secretDirectory(topology.workdir) : undefined;
   const docker = dockerAccess(node, family, context.found);
@@ -301,6 +302,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     workdir: topology.workdir,
     files: [script, ...all],
     ...(dns === undefined ? {} : { dns }),
+    ...desiredContainerApi(topology, host, context.found),
     ...(snapshots === undefined ? {} : { snapshots }),
     firewall: {
       mode: topology.firewall,

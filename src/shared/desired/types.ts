@@ -182,5 +182,7 @@ export interface DesiredNode {
   readonly container: DesiredContainer;
   /** Absent if the document does not enable DNS. */
   readonly dns?: DesiredDns;
+  /** Present with `api: containers`: the interface on whose address the HTTP API listens too. */
+  readonly containerApi?: { readonly bridge: string };
   readonly firewall: DesiredFirewall;
 }

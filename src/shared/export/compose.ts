@@ -3,6 +3,7 @@
 import { DOCKER_SOCKET, mountText, parent } from '../desired/index.js';
 import { testSecret } from '../desired/script-secrets.js';
 import type { DesiredMount, DesiredNode, SecretFile } from '../desired/types.js';
+import { containerApiFiles, containerApiSection } from '../features/container-api/export.js';
 import { commandLine, quote } from '../shell/quote.js';
 import { dnsFiles, dnsSection } from './dns.js';
 import { imageCommands, imageSection } from './image.js';
@@ -149,6 +150,7 @@ function hostReadme(node: DesiredNode, place: Turn): string {
   return page([
     `# ${plainText(node.host)}: Consul ${node.role} ${plainText(node.node)}`,
     ...turnLines(node, place),
+    ...containerApiSection(node),
     '## Start (启动)',
     'As root on this host, in this folder (the paths in compose.yaml are those of the working directory):',
     '以 root 身份在本机的本文件夹中执行:',
@@ -209,6 +211,7 @@ export function composeFiles(input: ExportInput): ExportedFile[] {
         { path: '.env', mode: 0o644, content: environmentFile(node) },
         ...besides(node),
         ...dnsFiles(node),
+        ...containerApiFiles(node),
       ];
       return files
         .map((file) => ({ ...file, path: `${folder(node.host)}/${file.path}` }))

@@ -163,6 +163,8 @@ export function checkSection(
 }
 
 function apiLine({ api }: Topology, server: DesiredNode): string {
+  if (api === 'containers')
+    return 'The HTTP API listens on each host’s loopback and Docker bridge; from elsewhere, reach it with `ssh -L 8500:127.0.0.1:8500 HOST`. HTTP API 监听本机回环地址和 Docker 网桥；其他机器可用 `ssh -L` 访问。';
   return api === 'exposed'
     ? `The HTTP API and the web UI are open on every host, for example http://${bracketed(server.advertise)}:8500/ui/ – to everyone who can reach that port. 所有主机的 8500 端口均已开放,请注意风险。`
     : 'The HTTP API listens on each host’s loopback only; reach it with `ssh -L 8500:127.0.0.1:8500 HOST`. HTTP API 只监听本机回环地址,可用 `ssh -L` 访问。';

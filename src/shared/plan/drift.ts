@@ -126,6 +126,7 @@ const DIFFERS: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'foreign-volume',
   'foreign-file',
   'port-taken',
+  'api-not-listening',
   'other-cluster',
   'orphan',
   'returned',
@@ -199,6 +200,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
       return { cause: 'firewall', what: msg`${action.firewall} lacks: ${action.rules}` };
     case 'firewall-close':
       return { cause: 'firewall', what: msg`${action.firewall} still has: ${action.rules}` };
+    case 'api-guard':
     case 'firewall-enable':
     case 'firewall-disable':
       return { cause: 'firewall', what: msg`${step.before}` };

@@ -2,6 +2,7 @@
 import type { AutopilotValues } from '../consul/index.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
+import type { ContainerApiFacts } from '../features/container-api/plan-types.js';
 import type { OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/index.js';
@@ -295,6 +296,7 @@ export interface ReachableFacts {
   };
   /** Collected if the document enables DNS, or if Raftyard changed DNS settings here. */
   readonly dns?: DnsFacts;
+  readonly containerApi?: ContainerApiFacts;
   /** Reported by the running agent on this host, if it is ours or the one to adopt. */
   readonly agent?: AgentFacts;
   /** Certificate that the server presents on its HTTPS port, with the digest of its PEM form; absent if it presents none. */

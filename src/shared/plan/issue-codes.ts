@@ -1,9 +1,11 @@
 /** The codes of plan issues. Scripts read them from `--json`: add codes, but never rename one. */
 import type { ErrorCode } from '../errors.js';
+import type { ContainerApiIssueCode } from '../features/container-api/plan-types.js';
 
 /** A host whose Docker cannot be used reports the code of that error. */
 export type IssueCode =
   | ErrorCode
+  | ContainerApiIssueCode
   | 'acl-off'
   | 'adopted-beyond'
   | 'adopted-data'

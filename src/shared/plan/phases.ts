@@ -1,5 +1,6 @@
 /** Phases of the plan that brings the hosts to the state in the document. */
 import { agentToken, snapshotToken } from '../desired/index.js';
+import { containerApi } from '../features/container-api/plan.js';
 import type { PlanBuilder } from './builder.js';
 import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
@@ -287,6 +288,7 @@ export const APPLY = {
   leftovers,
   formerRights,
   failedChecks,
+  containerApi,
   consequences,
   leaderless,
   returned,

@@ -32,6 +32,7 @@ function relevant(facts: HostFacts): unknown {
     sourceTowards: facts.sourceTowards,
     firewall: facts.firewall,
     dns: facts.dns ?? null,
+    ...(facts.containerApi === undefined ? {} : { containerApi: facts.containerApi }),
     workdir: {
       exists: facts.workdir.exists,
       files: facts.workdir.files,

@@ -39,6 +39,8 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'firewall-close':    ['host',      'none',     'keeps',   'no',      'no',      4,    []],
   'firewall-disable':  ['host',      'none',     'keeps',   'confirm', 'no',      4,    []],
   'firewall-enable':   ['host',      'none',     'keeps',   'no',      'no',      4,    []],
+  'api-guard':         ['host',      'none',     'keeps',   'no',      'no',      4,    []],
+  'api-check':         ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'docker-chains':     ['host',      'engine',   'keeps',   'confirm', 'no',      null, []],
   'image-pull':        ['image',     'none',     'keeps',   'no',      'no',      4,    []],
   'image-load':        ['image',     'none',     'keeps',   'no',      'no',      4,    []],

@@ -2,6 +2,7 @@
 import type { AutopilotValues } from '../consul/index.js';
 import type { AclPolicy, AclToken, RegisteredService } from '../desired/index.js';
 import type { DesiredContainer } from '../desired/types.js';
+import type { ContainerApiAction } from '../features/container-api/plan-types.js';
 import type { EngineDns, EngineFile } from '../shell/engine-file.js';
 import type { ManagedFirewall, OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
@@ -13,6 +14,7 @@ import type { SnapshotSource } from './snapshot-source.js';
 export type Risk = 'none' | 'low' | 'medium' | 'high';
 
 export type StepAction =
+  | ContainerApiAction
   | { readonly kind: 'directory'; readonly path: string }
   | { readonly kind: 'file'; readonly path: string; readonly mode: number; readonly content: string }
   | {

@@ -2,6 +2,7 @@
 
 import type { StepKind } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
+import { checkApiAnswer, setApiGuard } from '../../features/container-api/steps.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
 import type { Handler, StepContext } from './context.js';
@@ -106,6 +107,8 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   snapshot: saveRunSnapshot,
   'snapshot-timer': setSnapshotTimer,
   'dns-check': checkDnsAnswer,
+  'api-guard': setApiGuard,
+  'api-check': checkApiAnswer,
 };
 
 /** Runs one step on its host. @throws RaftyardError with the host's name */

@@ -5,12 +5,14 @@ import { desiredNodes, resolverPath } from '../../../shared/desired/index.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { guardPaths } from '../../../shared/features/container-api/guard.js';
 import { failedCheckPaths } from '../../../shared/plan/cluster/check-markers.js';
 import type { Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { timerFiles, uploadPath } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { canonicalAddress, isIpAddress } from '../../../shared/values/index.js';
+import { withContainerApi } from '../../features/container-api/preflight.js';
 import { parseFirewall } from '../../host/firewall/index.js';
 import { sections } from '../../host/firewall/sections.js';
 import type { ExecResult, HostConnection } from '../../host/types.js';
@@ -112,6 +114,7 @@ async function hostFacts(
     uploadPath(topology.workdir),
     ...failedCheckPaths(topology.workdir),
     ...timerFiles(topology.id, topology.workdir),
+    ...guardPaths(topology.id, topology.workdir),
   ];
   const peers = topology.hosts.filter((other) => other.name !== host.name);
   const args = [
@@ -211,9 +214,16 @@ async function factsOf(
   const signal: Signal = context.signal === undefined ? {} : { signal: context.signal };
   stopIfAborted(context);
   try {
-    return await withHost(host, context, (connection) =>
-      hostFacts(connection, nodes, topology, registryFor(topology, context.connector), signal),
-    );
+    return await withHost(host, context, async (connection) => {
+      const facts = await hostFacts(
+        connection,
+        nodes,
+        topology,
+        registryFor(topology, context.connector),
+        signal,
+      );
+      return await withContainerApi(connection, topology, facts, signal);
+    });
   } catch (error) {
     stopIfAborted(context);
     return { host: host.name, reachable: false, error: toEnvelope(error, host.name) };

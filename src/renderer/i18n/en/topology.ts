@@ -95,6 +95,8 @@ export const topology = {
       'host-resolver': 'changing its DNS settings…',
       snapshot: 'saving a snapshot…',
       'snapshot-timer': 'changing its daily snapshots…',
+      'api-guard': 'changing the drop rule for its API…',
+      'api-check': 'checking its API for containers…',
       'dns-check': 'querying Consul’s DNS…',
       adopt: 'adopting its container…',
       record: 'recording the current state…',

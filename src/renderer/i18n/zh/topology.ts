@@ -93,6 +93,8 @@ export const topology = {
       'host-resolver': '正在更改解析器…',
       snapshot: '正在保存快照…',
       'snapshot-timer': '正在更改每日快照…',
+      'api-guard': '正在更改 API 的拦截规则…',
+      'api-check': '正在检查供容器使用的 API…',
       'dns-check': '正在询问 Consul 的 DNS…',
       adopt: '正在接管容器…',
       record: '正在记录现状…',

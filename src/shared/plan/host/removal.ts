@@ -2,6 +2,7 @@
 import { provenPath } from '../../desired/index.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { addGuardRemoval } from '../../features/container-api/plan-steps.js';
 import { enableCommands, isManaged } from '../../shell/firewall.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, rulesIn } from '../../text/index.js';
@@ -90,6 +91,7 @@ export function removeNode(
   if (state?.clusterId !== node.clusterId) return;
   if (changeable === undefined) {
     undoFirewall(node, facts, lane);
+    addGuardRemoval(lane, facts);
     undoDns(node, facts, lane);
     addTimerRemoval(lane, facts, options.keepData !== true);
     removeFiles(node, facts, lane);

@@ -21,6 +21,8 @@ export interface Found {
   readonly agent: AgentAnswers | Silent;
   /** `docker run` options that the document does not carry. */
   readonly beyond: readonly string[];
+  /** Besides loopback, its HTTP API listens on Docker's default bridge only. */
+  readonly onBridge?: boolean;
 }
 
 /** Returns whether an agent answered. */

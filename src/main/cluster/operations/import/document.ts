@@ -36,6 +36,13 @@ function isClassic(agents: readonly Described[]): boolean {
   return servers.length > 1 && servers.filter(({ expect }) => expect > 0).length <= 1;
 }
 
+/** Returns the narrowest `api` that covers every agent. */
+function apiOf(agents: readonly Described[]): Topology['api'] {
+  const outward = agents.filter(({ exposed }) => exposed);
+  if (outward.length === 0) return 'loopback';
+  return outward.every(({ found }) => found.onBridge === true) ? 'containers' : 'exposed';
+}
+
 /** Returns the document. */
 export function documentOf(agents: readonly Described[]): string {
   const names = distinct(agents.map(({ datacenter }) => datacenter));
@@ -46,7 +53,7 @@ export function documentOf(agents: readonly Described[]): string {
     name: 'imported',
     image: agents[0]?.found.container.image ?? '',
     bootstrap: groups.some(isClassic) ? 'classic' : 'robust',
-    api: agents.some(({ exposed }) => exposed) ? 'exposed' : 'loopback',
+    api: apiOf(agents),
     // The first plan must not change a running system: keep the owner's firewall.
     firewall: 'leave',
     disableUpdateCheck: false,

@@ -4,6 +4,7 @@ import { msg, type Text } from '../../../../shared/text/index.js';
 import { readTopology } from '../../../../shared/topology/index.js';
 import type { Host } from '../../../../shared/topology/types.js';
 import { sameAddress } from '../../../../shared/values/index.js';
+import { servesBridgeOnly } from '../../../features/container-api/import.js';
 import type { HostConnection } from '../../../host/types.js';
 import { type HostContext, withHost } from '../../../host/with-host.js';
 import { beyondDocument, imageOfContainer } from '../../preflight/run-options.js';
@@ -57,7 +58,15 @@ async function findOn(host: Host, context: HostContext): Promise<Found> {
       docker.info(),
     ]);
     const dataDir = answers(agent) ? agent.setup.dataDir : undefined;
-    return { host, container, agent, beyond: beyondDocument(container.info, image, engine, dataDir) };
+    const onBridge =
+      answers(agent) && container.address === undefined && (await servesBridgeOnly(docker, agent));
+    return {
+      host,
+      container,
+      agent,
+      onBridge,
+      beyond: beyondDocument(container.info, image, engine, dataDir),
+    };
   });
 }
 

@@ -1,0 +1,57 @@
+/** What a host needs for `api: containers`, and what has to be undone without it. Pure. */
+import type { DesiredNode } from '../../desired/types.js';
+import { sha256Hex } from '../../digest.js';
+import type { ReachableFacts } from '../../plan/facts.js';
+import { isOpenable } from '../../shell/firewall.js';
+import { bridgeRules, firewalldRule } from './firewall.js';
+import { guardFiles, guardPaths, guardPlaces } from './guard.js';
+import type { GuardNeed } from './plan-types.js';
+
+export interface OnHost {
+  readonly node: DesiredNode;
+  readonly facts: ReachableFacts;
+}
+
+/** Returns the digest of a file on the host; undefined if it is absent. */
+export const digestAt = ({ workdir }: ReachableFacts, path: string): string | undefined =>
+  workdir.files.find((file) => file.path === path)?.sha256;
+
+/** Returns whether a host has any part of the cluster's guard. */
+export const hasGuard = ({ node, facts }: OnHost): boolean =>
+  facts.containerApi?.guard === 'set' ||
+  guardPaths(node.clusterId, node.workdir).some((path) => digestAt(facts, path) !== undefined);
+
+/**
+ * Returns what the guard of a host needs. An adopted container gets none: Raftyard does not decide where it listens.
+ * @param flushed the plan starts or stops a firewall there, which may flush the rules
+ */
+export function guardNeed(input: OnHost & { readonly adopted: boolean }, flushed: boolean): GuardNeed {
+  const { node, facts, adopted } = input;
+  if (adopted) return { kind: 'none' };
+  if (node.containerApi === undefined) return hasGuard(input) ? { kind: 'off' } : { kind: 'none' };
+  const guard = facts.containerApi?.guard ?? 'missing';
+  if (guard === 'impossible') return { kind: 'none' };
+  const places = guardPlaces(node.clusterId, node.workdir);
+  const [script, service] = guardFiles(places, node.containerApi.bridge);
+  const files = (facts.systemd ? [script, service] : [script]).filter(
+    ({ path, content }) => digestAt(facts, path) !== sha256Hex(content),
+  );
+  const disabled =
+    facts.systemd && (digestAt(facts, places.link) === undefined || facts.containerApi?.watched !== true);
+  return files.length > 0 || disabled || flushed || guard !== 'set'
+    ? { kind: 'on', files }
+    : { kind: 'none' };
+}
+
+/** Returns the rules that let containers through the host's firewall to the API. */
+export function containerApiRules({ node, facts }: OnHost): readonly string[] {
+  const { kind, chains } = facts.firewall;
+  if (node.containerApi === undefined || !isOpenable(kind)) return [];
+  if (kind !== 'firewalld')
+    return bridgeRules(kind, { clusterId: node.clusterId, bridge: node.containerApi.bridge }, chains);
+  const { bridge, bridgeTrusted, guard } = facts.containerApi ?? {};
+  if (bridge === undefined || guard === 'impossible') return [];
+  const rule = firewalldRule(bridge.address);
+  // Docker assigns its zone only while firewalld runs. A rule that was added before stays, so that the next plan is empty.
+  return bridgeTrusted === true && facts.workdir.state?.rules.includes(rule) !== true ? [] : [rule];
+}
