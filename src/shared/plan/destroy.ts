@@ -1,4 +1,5 @@
 import { desiredNodes } from '../desired/index.js';
+import { addRegistrarRemoval } from '../features/registrar/plan-removal.js';
 import { msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { PlanBuilder } from './builder.js';
@@ -22,13 +23,17 @@ export function planDestroy(
 ): Plan {
   const builder = new PlanBuilder();
   const nodes = desiredNodes(topology);
-  const needs = addRevocation(
-    builder,
-    nodes.flatMap((node) => {
-      const found = facts[node.host];
-      return found?.reachable === true ? [{ node, facts: found }] : [];
-    }),
-  );
+  const reached = nodes.flatMap((node) => {
+    const found = facts[node.host];
+    return found?.reachable === true ? [{ node, facts: found }] : [];
+  });
+  const needs = [
+    ...addRevocation(builder, reached),
+    // Data that is kept must not list the registrars' services, and deregistering them needs a leader.
+    ...(options.keepData === true ? reached : []).flatMap(({ node, facts: found }) =>
+      addRegistrarRemoval(builder.lane(node), found, 'kept'),
+    ),
+  ];
   for (const node of nodes) {
     const found = facts[node.host];
     if (found?.reachable !== true) {

@@ -72,6 +72,10 @@ const CAUSES = {
     title: msg`Services in the catalog`,
     ways: [{ by: 'apply', what: msg`apply registers those of the document, and no others of its own` }],
   },
+  registrar: {
+    title: msg`Registrars`,
+    ways: [{ by: 'apply', what: msg`apply starts, re-creates or removes them, as the document says` }],
+  },
   identity: {
     title: msg`Node IDs in the catalog`,
     ways: [{ by: 'apply', what: msg`apply removes the outdated entries, and the agents register again` }],
@@ -228,6 +232,10 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     case 'acl-tokens':
     case 'acl-token-remove':
       return { cause: 'security', what: step.before };
+    case 'registrar-run':
+      return action.cause === 'settings' ? null : { cause: 'registrar', what: msg`${node}: ${step.before}` };
+    case 'registrar-remove':
+      return { cause: 'registrar', what: msg`${node}: a registrar that the document does not have` };
     case 'node-register':
       return { cause: 'identity', what: step.before };
     case 'autopilot':

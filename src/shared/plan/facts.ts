@@ -1,8 +1,10 @@
 /** Facts that preflight collects from a host. Serialisable; a plan is a pure function of these facts and the document. */
+
 import type { AutopilotValues } from '../consul/index.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
 import type { ContainerApiFacts } from '../features/container-api/plan-types.js';
+import type { RegistrarFacts } from '../features/registrar/plan-types.js';
 import type { OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/index.js';
@@ -305,6 +307,8 @@ export interface ReachableFacts {
   readonly agentProblem?: ErrorEnvelope;
   /** The cluster's ACLs; on the host of one server of the primary datacenter, and only while that has a leader. */
   readonly acl?: AclFacts;
+  /** Absent if the host has no registrar and needs none. */
+  readonly registrar?: RegistrarFacts;
 }
 
 export interface MemberFacts {

@@ -1,6 +1,8 @@
 /** The codes of plan issues. Scripts read them from `--json`: add codes, but never rename one. */
+
 import type { ErrorCode } from '../errors.js';
 import type { ContainerApiIssueCode } from '../features/container-api/plan-types.js';
+import type { RegistrarIssueCode } from '../features/registrar/plan-types.js';
 
 /** A host whose Docker cannot be used reports the code of that error. */
 export type IssueCode =
@@ -104,6 +106,7 @@ export type IssueCode =
   | 'prometheus-version'
   | 'quorum-at-risk'
   | 'recover'
+  | RegistrarIssueCode
   | 'restart-due'
   | 'restarts-wait'
   | 'returned'

@@ -4,7 +4,7 @@
 const PLANNED = ['apply', 'destroy', 'recovery', 'upgrade', 'images', 'key-rotation', 'token-reset'] as const;
 
 /** Operations on a single agent. */
-export const ON_AGENT = ['start', 'stop', 'restart', 'maintenance'] as const;
+export const ON_AGENT = ['start', 'stop', 'restart', 'maintenance', 'deregister'] as const;
 
 /** Direct access to Consul: a temporary management token, and its command line with write access. */
 export const DIRECT_ACCESS = ['token', 'consul'] as const;

@@ -1,6 +1,8 @@
 /** Phases of the plan that brings the hosts to the state in the document. */
+
 import { agentToken, snapshotToken } from '../desired/index.js';
 import { containerApi } from '../features/container-api/plan.js';
+import { addRegistrars } from '../features/registrar/plan.js';
 import type { PlanBuilder } from './builder.js';
 import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
@@ -228,6 +230,12 @@ const snapshots = phase((builder, draft) => {
   addTimers(builder, works, led ? { make, remove } : null);
 });
 
+/** Starts, re-creates or removes the registrars. Without a leader they stay as they are. */
+const registrars = phase((builder, draft) => {
+  if (stoppedIn(draft).length === 0 || aclSeen(draft.facts) !== undefined)
+    addRegistrars(builder, draft, tokenMaker(builder, draft));
+});
+
 /** Removes containers that an interrupted re-creation left. */
 const leftovers = phase((builder, draft) => addAsideRemovals(builder, worksOf(draft)));
 
@@ -285,6 +293,7 @@ export const APPLY = {
   minQuorum,
   autopilot,
   snapshots,
+  registrars,
   leftovers,
   formerRights,
   failedChecks,

@@ -11,7 +11,7 @@ type AgentEffect = 'none' | 'create' | 'start' | 'recreate' | 'restart' | 'stop'
  * Later work that waits for a step: removing former nodes (`leaving`), changing autopilot's settings (`autopilot`), removing containers
  * left by an interrupted run (`cleanup`), and closing firewall rules (`closing`).
  */
-export type LaterWork = 'leaving' | 'autopilot' | 'cleanup' | 'closing';
+export type LaterWork = 'leaving' | 'autopilot' | 'cleanup' | 'closing' | 'revoking';
 
 type Row = readonly [
   changes: Changes,
@@ -72,6 +72,8 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'host-resolver':     ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   snapshot:            ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'snapshot-timer':    ['host',      'none',     'keeps',   'no',      'no',      null, []],
+  'registrar-run':     ['host',      'none',     'keeps',   'confirm', 'no',      3,    ['revoking']],
+  'registrar-remove':  ['host',      'none',     'keeps',   'confirm', 'no',      3,    ['revoking']],
   join:                ['none',      'none',     'keeps',   'no',      'no',      null, []],
   quorum:              ['none',      'none',     'keeps',   'no',      'no',      null, ['closing', 'leaving']],
   members:             ['none',      'none',     'keeps',   'no',      'no',      null, ['closing']],

@@ -1,8 +1,10 @@
 /** A plan: steps as serialisable data, shown before they run, stored and applied by ID. */
+
 import type { AutopilotValues } from '../consul/index.js';
 import type { AclPolicy, AclToken, RegisteredService } from '../desired/index.js';
 import type { DesiredContainer } from '../desired/types.js';
 import type { ContainerApiAction } from '../features/container-api/plan-types.js';
+import type { RegistrarAction } from '../features/registrar/plan-types.js';
 import type { EngineDns, EngineFile } from '../shell/engine-file.js';
 import type { ManagedFirewall, OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
@@ -294,6 +296,7 @@ export type StepAction =
     }
   /** Checks from the host that Consul's DNS answers at this address. */
   | { readonly kind: 'dns-check'; readonly address: string; readonly port: number; readonly name: string }
+  | RegistrarAction
   | { readonly kind: 'adopt'; readonly id: string; readonly name: string }
   | { readonly kind: 'record'; readonly statePath: string; readonly state: RecordedState }
   | {

@@ -5,6 +5,7 @@ import { checkConfigs } from '../features/agent-config/document-rules.js';
 import { applicationsFrom } from '../features/applications/document.js';
 import { checkApplications } from '../features/applications/document-checks.js';
 import { registerContainersFrom } from '../features/registrar/document.js';
+import { checkRegisterContainers } from '../features/registrar/document-checks.js';
 import { msg } from '../text/message.js';
 import { isIpAddress, MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
 import { checkAgentOptions } from './agent-options.js';
@@ -193,6 +194,8 @@ export function checkSource({ value, report, readable }: Source): ReadResult {
   checkSecure(draft, report);
   checkCertificateLifetime(draft, report);
   checkServices(draft, report, checkConfigs(value, report));
+  checkServices(draft, report);
+  checkRegisterContainers(value, draft, report);
   checkDns(value, draft, report);
   checkPull(value, report);
   checkApplications(value, draft, report);

@@ -1,7 +1,9 @@
 /** The command tree. Descriptions are message templates, which help.ts translates. */
+
 import { Argument, Command, Option } from 'commander';
 import { msg } from '../../../shared/text/index.js';
 import { addDailyCommands } from '../../features/daily/cli.js';
+import { addContainersCommand } from '../../features/registrar/cli.js';
 import type { App, CommonOptions } from '../app.js';
 import { helpIn } from '../help.js';
 import type { Io } from '../io.js';
@@ -111,6 +113,7 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
   addClusterCommands(program, act);
   addLiveCommands(program, act);
   addDailyCommands(program, act);
+  addContainersCommand(program, act);
   addSnapshotCommands(program, act);
   addUpkeepCommands(program, act);
   addSecretCommands(program, act);

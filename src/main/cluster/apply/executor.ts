@@ -3,6 +3,7 @@
 import type { StepKind } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { checkApiAnswer, setApiGuard } from '../../features/container-api/steps.js';
+import { removeRegistrar, runRegistrar } from '../../features/registrar/steps.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
 import type { Handler, StepContext } from './context.js';
@@ -82,6 +83,8 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   'data-copy': copyData,
   'agent-token': giveAgentToken,
   'node-register': registerNodes,
+  'registrar-run': runRegistrar,
+  'registrar-remove': removeRegistrar,
   autopilot: setAutopilot,
   rejoin: letRejoin,
   keyring: changeKeyring,

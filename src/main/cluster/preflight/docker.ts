@@ -13,7 +13,7 @@ import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import type { ContainerFacts, DockerFacts, ImageFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { english, msg } from '../../../shared/text/index.js';
 import { parseImage } from '../../../shared/values/index.js';
-import { dockerStatus } from '../../host/docker/errors.js';
+import { dockerStatus, orNull } from '../../host/docker/errors.js';
 import { manifestDigests } from '../../host/index.js';
 import type { HostConnection } from '../../host/types.js';
 import { inTime } from '../../lib/wait.js';
@@ -33,16 +33,6 @@ export interface DockerAnswer {
   readonly image?: ImageFacts;
   readonly containers: readonly ContainerFacts[];
   readonly volume?: NonNullable<ReachableFacts['volume']>;
-}
-
-/** Returns the answer; null if Docker responds with 404. */
-async function orNull<T>(question: Promise<T>): Promise<T | null> {
-  try {
-    return await question;
-  } catch (error) {
-    if (dockerStatus(error) === 404) return null;
-    throw error;
-  }
 }
 
 /** Caches the engine's answers during one preflight, since several facts need the same ones. */
@@ -156,7 +146,11 @@ async function containers(
  * Checks whether the engine could pull a missing image: the engine queries the registry without credentials, since a login is sent to hosts
  * only after a plan is approved. Returns no facts if that login is required or the registry does not answer.
  */
-async function pullable(docker: Docker, reference: string, registry: Registry): Promise<Partial<ImageFacts>> {
+export async function pullable(
+  docker: Docker,
+  reference: string,
+  registry: Registry,
+): Promise<Partial<ImageFacts>> {
   try {
     const answer: unknown = await inTime(REGISTRY_TIMEOUT_MS, docker.getImage(reference).distribution());
     if (answer === undefined) return {};

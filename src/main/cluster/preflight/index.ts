@@ -6,6 +6,7 @@ import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { guardPaths } from '../../../shared/features/container-api/guard.js';
+import { registrarFiles } from '../../../shared/features/registrar/places.js';
 import { failedCheckPaths } from '../../../shared/plan/cluster/check-markers.js';
 import type { Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { timerFiles, uploadPath } from '../../../shared/plan/index.js';
@@ -13,6 +14,7 @@ import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { canonicalAddress, isIpAddress } from '../../../shared/values/index.js';
 import { withContainerApi } from '../../features/container-api/preflight.js';
+import { registrarFacts } from '../../features/registrar/preflight.js';
 import { parseFirewall } from '../../host/firewall/index.js';
 import { sections } from '../../host/firewall/sections.js';
 import type { ExecResult, HostConnection } from '../../host/types.js';
@@ -115,6 +117,7 @@ async function hostFacts(
     ...failedCheckPaths(topology.workdir),
     ...timerFiles(topology.id, topology.workdir),
     ...guardPaths(topology.id, topology.workdir),
+    ...registrarFiles(topology.workdir),
   ];
   const peers = topology.hosts.filter((other) => other.name !== host.name);
   const args = [
@@ -202,6 +205,7 @@ async function hostFacts(
     ...dns,
     ...(await certificateOn(connection, nodes, answer.containers)),
     ...agent,
+    ...(answer.docker === undefined ? {} : await registrarFacts(await engine, topology, nodes.length > 0)),
   };
 }
 

@@ -58,7 +58,7 @@ export async function removeInstance(
   const kept = await cluster.secrets.forAsking(topology);
   const secrets = topology.secure.acl ? needManagement(topology, kept) : undefined;
   return await cluster.connections.use(topology, signal, async (context) => {
-    const record = new OperationRecord(topology, context, 'maintenance', title);
+    const record = new OperationRecord(topology, context, 'deregister', title);
     const found = await askAgent(topology, { node }, context, async (asked) => {
       await refuseProvided(topology, wish, asked.connection);
       const api = provenAgent(asked.connection, asked, secrets, WRITE_TOKEN, signal);

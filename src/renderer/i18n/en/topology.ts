@@ -71,6 +71,8 @@ export const topology = {
       leave: 'leaving the cluster…',
       'agent-token': 'getting its token…',
       'node-register': 'repairing the catalog…',
+      'registrar-run': 'starting its registrar…',
+      'registrar-remove': 'removing its registrar…',
       rejoin: 'allowing it to start after a long downtime…',
       autopilot: 'setting autopilot…',
       'agent-reload': 'reloading its configuration…',

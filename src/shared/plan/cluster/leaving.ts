@@ -1,4 +1,5 @@
 /** Makes nodes leave the cluster that the document no longer has, or has on another host. */
+import { addRegistrarRemoval } from '../../features/registrar/plan-removal.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
 import { addressOf, canonicalAddress, endpoint } from '../../values/index.js';
@@ -158,7 +159,11 @@ export function addLeaving(
   let turn: readonly string[] = [];
   for (const member of inOrder(leaving, facts)) {
     if (member.successor !== undefined) continue;
-    const added = addLeave(builder, member, works, [...settled, ...(member.server ? turn : [])]);
+    const needs = [...settled, ...(member.server ? turn : [])];
+    // Its services are deregistered while the agent still answers: kept data would bring them back.
+    if (member.at !== undefined && keepData)
+      addRegistrarRemoval(builder.lane(member.at.node), member.at.facts, 'kept', needs);
+    const added = addLeave(builder, member, works, needs);
     if (member.server) turn = added;
     ids.push(...added);
   }

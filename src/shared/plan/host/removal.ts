@@ -1,8 +1,10 @@
 /** Removes from a host what Raftyard created there for a cluster, and restores what was there before. */
+
 import { provenPath } from '../../desired/index.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { addGuardRemoval } from '../../features/container-api/plan-steps.js';
+import { addRegistrarRemoval } from '../../features/registrar/plan-removal.js';
 import { enableCommands, isManaged } from '../../shell/firewall.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, rulesIn } from '../../text/index.js';
@@ -62,6 +64,7 @@ export function removeNode(
   builder: PlanBuilder,
 ): void {
   const lane = builder.lane(node);
+  addRegistrarRemoval(lane, facts, options.keepData === true ? 'kept' : 'deleted', options.needs);
   const own = facts.containers.filter(({ labels }) => labels[CLUSTER_LABEL] === node.clusterId);
   for (const container of own) {
     if (hasAnonymousData(container))
