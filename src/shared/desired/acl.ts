@@ -1,6 +1,7 @@
 /** ACLs: the tokens of a cluster, their rights, and the ACL settings of its agents. */
 
 import { imageFamily } from '../consul/index.js';
+import { serviceNames } from '../features/agent-config/services.js';
 import { applicationAcls } from '../features/applications/acl.js';
 import { registrarAcls } from '../features/registrar/acl.js';
 import type { Node, Role, Topology } from '../topology/types.js';
@@ -151,7 +152,7 @@ const agentPolicy = ({ name: node, role, services = [] }: Node, version: string 
     'node_prefix "" { policy = "read" }',
     'service_prefix "" { policy = "read" }',
     ...(readsOperator(role, version) ? ['operator = "read"'] : []),
-    ...[...new Set(services.map(({ name }) => name))]
+    ...[...new Set(serviceNames(services))]
       .sort()
       .map((name) => `service ${quoted(name)} { policy = "write" }`),
   ].join('\n'),

@@ -213,9 +213,17 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     case 'host-resolver':
       return { cause: 'names', what: msg`${step.before}` };
     case 'agent-reload':
-      return action.certificate === undefined
+      if (action.certificate !== undefined) return { cause: 'security', what: msg`${node}: ${step.before}` };
+      // Without another step, an interrupted run has left files that the agent has not read.
+      return plan.steps.some(
+        (other) =>
+          other !== step &&
+          other.host === step.host &&
+          other.node === step.node &&
+          other.action.kind !== 'acl-tokens',
+      )
         ? null
-        : { cause: 'security', what: msg`${node}: ${step.before}` };
+        : { cause: 'file', what: msg`${node}: ${step.before}` };
     case 'services': {
       // An agent that is started or re-created registers its services by itself.
       const reloads = plan.steps.some(

@@ -5,6 +5,7 @@ import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
 import type { ContainerApiFacts } from '../features/container-api/plan-types.js';
 import type { RegistrarFacts } from '../features/registrar/plan-types.js';
+import type { LogState } from '../features/agent-config/log.js';
 import type { OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/index.js';
@@ -43,6 +44,8 @@ export interface ContainerFacts {
   readonly env: readonly string[];
   readonly networkMode: string;
   readonly restart: string;
+  /** Absent if its log has a size limit. */
+  readonly log?: LogState;
   readonly mounts: readonly {
     readonly type: string;
     readonly source: string;

@@ -4,6 +4,8 @@ import { carriedOptions, parseAgentCommand } from '../consul/index.js';
 import { CLUSTER_LABEL, desiredNodes, NODE_LABEL, TELEMETRY_OPTION } from '../desired/index.js';
 import { sha256Hex } from '../digest.js';
 import { RaftyardError } from '../errors.js';
+import { boundKeys, portableConfig, withPresentSettings } from '../features/agent-config/plan-twin.js';
+import { mapConfigs } from '../features/agent-config/settings.js';
 import { type Message, msg, named } from '../text/index.js';
 import type { Datacenter, Node, Topology } from '../topology/types.js';
 import type { ContainerFacts, Facts, ReachableFacts } from './facts.js';
@@ -151,8 +153,8 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
     dailySnapshots: _daily,
     snapshotToken: _token,
     ...plain
-  } = topology;
-  const { name = '', nodes = [] } = busiest(topology, facts, plan) ?? {};
+  } = mapConfigs(topology, portableConfig);
+  const { name = '', nodes = [] } = busiest(plain, facts, plan) ?? {};
   const running = runningIn(topology, facts, name);
   const unknown = nodes.flatMap(({ host, container }) => {
     const found = facts[host];
@@ -193,15 +195,17 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
   const hasFile = running.length > 0 && plain.bootstrap === 'robust';
   const settings = hasFile ? fileSettings(topology, facts, running) : undefined;
   const others = plain.datacenters.flatMap((one) => (one.name === name ? [] : one.name));
+  const before = present(
+    settings === undefined ? after : withSettings(after, settings),
+    name,
+    running.filter(({ node }) => kept.has(node.host)),
+    plan,
+  );
+  const bound = boundKeys(topology);
   return {
     datacenter: name,
     after,
-    before: present(
-      settings === undefined ? after : withSettings(after, settings),
-      name,
-      running.filter(({ node }) => kept.has(node.host)),
-      plan,
-    ),
+    before: before === null ? null : withPresentSettings(before, topology, running),
     limits: [
       msg`the real hosts: their disks, networks, firewalls and load, and whether they can get the image`,
       ...(hasFile && settings === undefined
@@ -212,6 +216,7 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
       ...([plain, ...nodes].every(({ agentOptions }) => agentOptions.every(isPortable))
         ? []
         : [msg`agent options that name addresses`]),
+      ...(bound.length === 0 ? [] : [msg`these keys of config: ${bound}`]),
       ...(others.length === 0 ? [] : [msg`WAN gossip, and the other datacenters: ${others}`]),
       ...(kept.size === ranked.length ? [] : [msg`the clients on ${named(ranked.slice(kept.size))}`]),
       ...(dns === undefined && nodes.every(({ services }) => services === undefined)

@@ -3,6 +3,8 @@
 import { agentToken, snapshotToken } from '../desired/index.js';
 import { containerApi } from '../features/container-api/plan.js';
 import { addRegistrars } from '../features/registrar/plan.js';
+import { settingsIssues } from '../features/agent-config/plan.js';
+import { validateFirst } from '../features/agent-config/plan-validate.js';
 import type { PlanBuilder } from './builder.js';
 import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
@@ -39,6 +41,11 @@ import { changesHost } from './step-kinds.js';
 
 /** Reports risky choices in the document. */
 const document = phase((builder, { topology, nodes }) => documentIssues(topology, nodes, builder));
+
+/** Reports settings that have no effect, and logs without a limit. */
+const settings = phase((builder, { topology, nodes, facts }) => {
+  for (const issue of settingsIssues(topology, nodes, facts)) builder.issue(issue);
+});
 
 /** Reports issues of the Consul versions that are to run. */
 const versions = phase((builder, { topology, nodes, facts }) =>
@@ -271,9 +278,10 @@ const safety: Phase = (draft) => ({
   ...withSafetySnapshots(draft, draft.topology, draft.observed, draft.options),
 });
 
-/** Phases in order; each appends its steps and issues, except the last one, whose steps come first. */
+/** Phases in order; each appends its steps and issues, except the last two, whose steps come first. */
 export const APPLY = {
   document,
+  settings,
   versions,
   images,
   secrets,
@@ -301,5 +309,6 @@ export const APPLY = {
   consequences,
   leaderless,
   returned,
+  validateFirst,
   safety,
 } satisfies Readonly<Record<string, Phase>>;

@@ -24,6 +24,7 @@ function relevant(facts: HostFacts): unknown {
           voted: _voted,
           nodeId: _nodeId,
           restarting: _restarting,
+          log: _log,
           ...container
         }) => container,
       )

@@ -79,6 +79,7 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   members:             ['none',      'none',     'keeps',   'no',      'no',      null, ['closing']],
   federation:          ['none',      'none',     'keeps',   'no',      'no',      null, ['closing', 'autopilot']],
   services:            ['none',      'none',     'keeps',   'no',      'no',      null, []],
+  'config-validate':   ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'raft-index':        ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'network-check':     ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'dns-check':         ['none',      'none',     'keeps',   'no',      'no',      null, []],

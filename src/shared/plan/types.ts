@@ -5,6 +5,7 @@ import type { AclPolicy, AclToken, RegisteredService } from '../desired/index.js
 import type { DesiredContainer } from '../desired/types.js';
 import type { ContainerApiAction } from '../features/container-api/plan-types.js';
 import type { RegistrarAction } from '../features/registrar/plan-types.js';
+import type { ValidateAction } from '../features/agent-config/validate.js';
 import type { EngineDns, EngineFile } from '../shell/engine-file.js';
 import type { ManagedFirewall, OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
@@ -87,6 +88,7 @@ export type StepAction =
       /** Skipped if the agent recovers by itself. */
       readonly unlessBack?: true;
     }
+  | ValidateAction
   /** Makes the agent reload its configuration and the files that it names. */
   | {
       readonly kind: 'agent-reload';

@@ -4,6 +4,7 @@ import type { StepKind } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { checkApiAnswer, setApiGuard } from '../../features/container-api/steps.js';
 import { removeRegistrar, runRegistrar } from '../../features/registrar/steps.js';
+import { validateConfig } from '../../features/agent-config/validate.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
 import type { Handler, StepContext } from './context.js';
@@ -73,6 +74,7 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
     }
   },
   'secret-file': writeSecretFile,
+  'config-validate': validateConfig,
   'agent-reload': reloadAgent,
   services: waitForServices,
   'acl-bootstrap': bootstrapAcl,

@@ -7,6 +7,7 @@ import type { DesiredNode } from '../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { guardPaths } from '../../../shared/features/container-api/guard.js';
 import { registrarFiles } from '../../../shared/features/registrar/places.js';
+import { reloadDuePath, settingsPath } from '../../../shared/features/agent-config/settings.js';
 import { failedCheckPaths } from '../../../shared/plan/cluster/check-markers.js';
 import type { Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { timerFiles, uploadPath } from '../../../shared/plan/index.js';
@@ -110,11 +111,14 @@ async function hostFacts(
     ...new Set(
       nodes.flatMap(({ files: own, secret, services }) => [
         ...[...own, ...(secret === undefined ? [] : [secret, ...secret.files])].map((file) => file.path),
-        ...(services === undefined ? [] : [services.path, services.otherPath]),
+        ...(services === undefined
+          ? []
+          : [services.path, services.otherPath, settingsPath(topology.workdir)]),
       ]),
     ),
     uploadPath(topology.workdir),
     ...failedCheckPaths(topology.workdir),
+    reloadDuePath(topology.workdir),
     ...timerFiles(topology.id, topology.workdir),
     ...guardPaths(topology.id, topology.workdir),
     ...registrarFiles(topology.workdir),

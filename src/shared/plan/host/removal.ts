@@ -5,6 +5,7 @@ import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { addGuardRemoval } from '../../features/container-api/plan-steps.js';
 import { addRegistrarRemoval } from '../../features/registrar/plan-removal.js';
+import { reloadDuePath } from '../../features/agent-config/settings.js';
 import { enableCommands, isManaged } from '../../shell/firewall.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, rulesIn } from '../../text/index.js';
@@ -241,7 +242,7 @@ function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane): void
   // Left by an upload that was interrupted and not resumed.
   const upload = uploadPath(node.workdir);
   if (facts.workdir.files.some((file) => file.path === upload)) remove(upload, false);
-  for (const path of failedCheckPaths(node.workdir))
+  for (const path of [...failedCheckPaths(node.workdir), reloadDuePath(node.workdir)])
     if (facts.workdir.files.some((file) => file.path === path)) remove(path, false);
   const proven = provenPath(node.workdir);
   if (facts.workdir.proven !== undefined) remove(proven, false);

@@ -1,0 +1,158 @@
+/** Runs the target image's `consul validate` on an agent's future configuration, in a temporary container. */
+import type Docker from 'dockerode';
+import { pack } from 'tar-stream';
+import { imageFamily, parseAgentCommand } from '../../../shared/consul/index.js';
+import { settingsOf } from '../../../shared/consul/option-keys.js';
+import { baseName, parent } from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { type ConsulConfig, mergeConfigs } from '../../../shared/features/agent-config/document-values.js';
+import { settingsPath } from '../../../shared/features/agent-config/settings.js';
+import { type ValidateAction, validateArguments } from '../../../shared/features/agent-config/validate.js';
+import { msg } from '../../../shared/text/index.js';
+import { pollInStep, type StepContext } from '../../cluster/apply/context.js';
+import type { StepResult } from '../../cluster/apply/scheduler.js';
+import { logOf } from '../../cluster/sessions/last-log-lines.js';
+import { dockerError } from '../../host/docker/errors.js';
+
+const ROOT = '/raftyard-validate';
+/** In the order in which an agent reads them. */
+const DIRECTORIES = ['config', 'secret', 'options'] as const;
+const ENDED = { everyMs: 100, withinMs: 120_000 };
+const MOST_CHARACTERS = 1500;
+
+/** Consul checks only the form of secrets, so no real one is needed. This one is a valid gossip key. */
+const STAND_IN = Buffer.alloc(32).toString('base64');
+
+/** Contents by path below {@link ROOT}. */
+type Files = readonly (readonly [`${(typeof DIRECTORIES)[number]}/${string}`, string | Buffer])[];
+
+/** Returns the agent's options, and what its image adds, as a configuration: `consul validate` takes no options. */
+function optionsFile({ image, hostname, command }: ValidateAction): string {
+  const { settings } = settingsOf(parseAgentCommand(command));
+  const configs = settings.map(
+    ({ path: [key = '', inner], value }): ConsulConfig => ({
+      [key]: inner === undefined ? value : { [inner]: value },
+    }),
+  );
+  return JSON.stringify(
+    mergeConfigs([{ node_name: hostname, data_dir: imageFamily(image).dataDir }, ...configs]),
+  );
+}
+
+const LIST_FILES =
+  'for file in "$1"/*.json "$1"/*.hcl; do if [ -f "$file" ]; then printf "%s\\0" "$file"; fi; done';
+
+/** Returns the files that the host's owner has put into the agent's configuration folder. */
+async function ownersFiles(
+  { directory, files }: ValidateAction,
+  { connection, topology }: StepContext,
+): Promise<Files> {
+  const ours = [
+    ...files.map(({ path }) => path),
+    settingsPath(topology.workdir),
+    `${directory}/services.json`,
+  ];
+  const { stdout } = await connection.exec(['sh', '-c', LIST_FILES, 'sh', directory], { root: true });
+  const paths = stdout.split('\0').filter((path) => parent(path) === directory && !ours.includes(path));
+  const found = [];
+  for (const path of paths)
+    found.push([`config/${baseName(path)}`, (await connection.readFile(path)) ?? ''] as const);
+  return found;
+}
+
+async function archiveOf(files: Files): Promise<Buffer> {
+  const archive = pack();
+  for (const directory of ['', ...DIRECTORIES])
+    archive.entry({ name: `${ROOT.slice(1)}/${directory}`, type: 'directory', mode: 0o755 });
+  for (const [path, content] of files)
+    archive.entry({ name: `${ROOT.slice(1)}/${path}`, mode: 0o644 }, content);
+  archive.finalize();
+  const parts: Buffer[] = [];
+  for await (const part of archive) parts.push(part as Buffer);
+  return Buffer.concat(parts);
+}
+
+function containerOptions({ image, version }: ValidateAction, name: string): Docker.ContainerCreateOptions {
+  const family = imageFamily(image, version);
+  const directories = [family.configDir ?? [], DIRECTORIES.map((directory) => `${ROOT}/${directory}`)].flat();
+  return {
+    name,
+    Image: image,
+    // The entrypoint of any other image takes Consul's commands, as it takes `agent`.
+    ...(family.family === 'plain' ? {} : { Entrypoint: ['consul'] }),
+    Cmd: validateArguments(family, directories),
+    // Address templates name the host's interfaces. The engine's own log driver may not be readable.
+    HostConfig: { NetworkMode: 'host', UsernsMode: 'host', LogConfig: { Type: 'json-file', Config: {} } },
+  };
+}
+
+/** Returns the exit code and the output of the check. */
+async function run(action: ValidateAction, files: Files, context: StepContext) {
+  const docker = await context.connection.docker();
+  const name = `raftyard-validate-${context.topology.id.slice(0, 8)}`;
+  const remove = (): Promise<unknown> =>
+    docker
+      .getContainer(name)
+      .remove({ force: true, v: true })
+      .catch(() => undefined);
+  // A run that was killed may have left one.
+  await remove();
+  try {
+    const container = await docker.createContainer(containerOptions(action, name));
+    await container.putArchive(await archiveOf(files), { path: '/' });
+    await container.start();
+    const { State } = await pollInStep(
+      context,
+      ENDED,
+      () => container.inspect(),
+      (info) => !info.State.Running,
+    );
+    if (State.Running)
+      throw new RaftyardError('timeout', msg`consul validate did not finish`, {
+        host: context.connection.host.name,
+        retryable: true,
+      });
+    return { code: State.ExitCode, output: await logOf(container) };
+  } catch (error) {
+    throw dockerError(
+      context.connection.host.name,
+      msg`cannot run consul validate in ${action.image}`,
+      error,
+    );
+  } finally {
+    await remove();
+  }
+}
+
+/** Checks a configuration; Consul's warnings become the step's output. @throws RaftyardError invalid-topology with Consul's reason; docker-failed */
+export async function validateConfig(action: ValidateAction, context: StepContext): Promise<StepResult> {
+  const files: Files = [
+    ...(await ownersFiles(action, context)),
+    ...action.files.map(
+      ({ path, template }) =>
+        [
+          `${parent(path) === action.directory ? 'config' : 'secret'}/${baseName(path)}`,
+          template.replace(/@@raftyard:[\w./-]+@@/g, STAND_IN),
+        ] as const,
+    ),
+    ['options/options.json', optionsFile(action)],
+  ];
+  const { code, output } = await run(action, files, context);
+  const said = output.replaceAll(`${ROOT}/`, '');
+  if (code === 0) {
+    context.output(`${said}\n`);
+    return 'done';
+  }
+  const reason = said
+    .replace(/^Config validation failed: /m, '')
+    .replace(/\s+/g, ' ')
+    .slice(0, MOST_CHARACTERS);
+  throw new RaftyardError(
+    'invalid-topology',
+    msg`${action.image} rejects the configuration of ${action.hostname}: ${reason || msg`exit code ${code}`}`,
+    {
+      host: context.connection.host.name,
+      hint: msg`No agent was changed. Correct config or services in the document, and apply again.`,
+    },
+  );
+}

@@ -1,0 +1,55 @@
+/** `config` and `logLimit` on the practice hosts of a rehearsal. */
+import { sha256Hex } from '../../digest.js';
+import type { ContainerFacts, ReachableFacts } from '../../plan/facts.js';
+import type { Topology } from '../../topology/types.js';
+import { effectiveConfig } from './document.js';
+import type { ConsulConfig } from './document-values.js';
+import { LOG_LABEL } from './log.js';
+import { mapConfigs, SETTINGS_LABEL, settingsFiles, settingsLabels } from './settings.js';
+
+/** Keys that name addresses or files of the real hosts, or run commands. */
+const BOUND = /^(checks?|watches|telemetry|tagged_addresses|primary_gateways|license_path|serf_\w+_cidrs)$/;
+
+/** Returns the settings that mean the same on other hosts. */
+export const portableConfig = (config: ConsulConfig): ConsulConfig =>
+  Object.fromEntries(Object.entries(config).filter(([key]) => !BOUND.test(key)));
+
+/** Returns the keys of a document's configurations that a twin does not get. */
+export const boundKeys = (topology: Topology): string[] => [
+  ...new Set(
+    topology.datacenters
+      .flatMap(({ nodes }) => nodes.flatMap((node) => Object.keys(effectiveConfig(topology, node))))
+      .filter((key) => BOUND.test(key)),
+  ),
+];
+
+type Running = { readonly container: ContainerFacts; readonly host: ReachableFacts };
+
+/**
+ * Returns a twin with the settings that the real agents run with. Hosts tell only digests, so each agent gets those of the document's
+ * settings that it has already.
+ */
+export function withPresentSettings(
+  twin: Topology,
+  document: Topology,
+  running: readonly Running[],
+): Topology {
+  const { logLimit: _wanted, ...rest } = twin;
+  const sample =
+    running.find(({ container }) => container.labels[LOG_LABEL] !== document.logLimit) ?? running[0];
+  const limit = sample?.container.labels[LOG_LABEL];
+  const nodes = document.datacenters.flatMap((datacenter) => datacenter.nodes);
+  return mapConfigs({ ...rest, ...(limit === undefined ? {} : { logLimit: limit }) }, (_config, node) => {
+    const there = running.find(({ host }) => host.host === node.host);
+    const wanted = effectiveConfig(document, nodes.find(({ host }) => host === node.host) ?? node);
+    const [file] = settingsFiles(document.workdir, wanted);
+    const same = there?.host.workdir.files.some(({ sha256 }) => sha256 === sha256Hex(file?.content ?? ''));
+    const started = there?.container.labels[SETTINGS_LABEL]?.split(',') ?? [];
+    const has = ([key, value]: [string, ConsulConfig[string]]): boolean =>
+      same === true ||
+      (settingsLabels({ [key]: value })[SETTINGS_LABEL] ?? '')
+        .split(',')
+        .every((entry) => started.includes(entry));
+    return portableConfig(Object.fromEntries(Object.entries(wanted).filter(has)));
+  });
+}
