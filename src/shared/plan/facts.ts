@@ -3,9 +3,9 @@
 import type { AutopilotValues } from '../consul/index.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
+import type { LogState } from '../features/agent-config/log.js';
 import type { ContainerApiFacts } from '../features/container-api/plan-types.js';
 import type { RegistrarFacts } from '../features/registrar/plan-types.js';
-import type { LogState } from '../features/agent-config/log.js';
 import type { OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/index.js';

@@ -1,10 +1,10 @@
 /** Phases of the plan that brings the hosts to the state in the document. */
 
 import { agentToken, snapshotToken } from '../desired/index.js';
-import { containerApi } from '../features/container-api/plan.js';
-import { addRegistrars } from '../features/registrar/plan.js';
 import { settingsIssues } from '../features/agent-config/plan.js';
 import { validateFirst } from '../features/agent-config/plan-validate.js';
+import { containerApi } from '../features/container-api/plan.js';
+import { addRegistrars } from '../features/registrar/plan.js';
 import type { PlanBuilder } from './builder.js';
 import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';

@@ -3,9 +3,9 @@
 import type { AutopilotValues } from '../consul/index.js';
 import type { AclPolicy, AclToken, RegisteredService } from '../desired/index.js';
 import type { DesiredContainer } from '../desired/types.js';
+import type { ValidateAction } from '../features/agent-config/validate.js';
 import type { ContainerApiAction } from '../features/container-api/plan-types.js';
 import type { RegistrarAction } from '../features/registrar/plan-types.js';
-import type { ValidateAction } from '../features/agent-config/validate.js';
 import type { EngineDns, EngineFile } from '../shell/engine-file.js';
 import type { ManagedFirewall, OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';

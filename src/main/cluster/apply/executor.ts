@@ -2,9 +2,9 @@
 
 import type { StepKind } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
+import { validateConfig } from '../../features/agent-config/validate.js';
 import { checkApiAnswer, setApiGuard } from '../../features/container-api/steps.js';
 import { removeRegistrar, runRegistrar } from '../../features/registrar/steps.js';
-import { validateConfig } from '../../features/agent-config/validate.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
 import type { Handler, StepContext } from './context.js';

@@ -3,9 +3,9 @@
 import { provenPath } from '../../desired/index.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { reloadDuePath } from '../../features/agent-config/settings.js';
 import { addGuardRemoval } from '../../features/container-api/plan-steps.js';
 import { addRegistrarRemoval } from '../../features/registrar/plan-removal.js';
-import { reloadDuePath } from '../../features/agent-config/settings.js';
 import { enableCommands, isManaged } from '../../shell/firewall.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, rulesIn } from '../../text/index.js';
