@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { imageFamily } from '../../shared/consul/index.js';
 import { MANAGEMENT_TOKEN } from '../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
+import { onPracticeHosts } from '../../shared/features/applications/twin.js';
 import { changeCount, type Miniature, miniatureOf, stepsBeyond } from '../../shared/plan/index.js';
 import { changesHost, traitsOf } from '../../shared/plan/step-kinds.js';
 import type { Plan, Step } from '../../shared/plan/types.js';
@@ -48,7 +49,14 @@ function moved(topology: Topology, twin: Twin): Topology {
   }));
   // Validated like any document: hosts have told parts of it.
   const read = readTopology(
-    serialiseTopology({ ...topology, id: ID, image: twin.imageFor(topology.image), firewall: 'open', hosts }),
+    serialiseTopology({
+      ...topology,
+      ...onPracticeHosts(topology),
+      id: ID,
+      image: twin.imageFor(topology.image),
+      firewall: 'open',
+      hosts,
+    }),
   );
   if (read.topology !== undefined) return read.topology;
   throw new RaftyardError('blocked', msg`the twin has no valid document`, {

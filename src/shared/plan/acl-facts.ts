@@ -1,4 +1,5 @@
 /** What preflight finds of a cluster's ACLs. Contains no secrets. */
+import type { Registrations } from '../features/applications/plan-types.js';
 
 /** Raftyard's tokens and policies in Consul. */
 export interface TokenFacts {
@@ -22,4 +23,6 @@ export interface AclFacts {
   readonly container: string;
   /** `no-token`: the store has no management token. `rejected`: Consul does not know it. */
   readonly found: TokenFacts | 'no-token' | 'rejected';
+  /** Collected only if an application loses a service, or has two tokens. */
+  readonly registrations?: Registrations;
 }

@@ -1,4 +1,5 @@
 /** Reads the ACL tokens and policies that Raftyard created from Consul. Needs the management token. */
+
 import PQueue from 'p-queue';
 import type { AclPolicy } from '../../../shared/desired/index.js';
 import {
@@ -11,10 +12,11 @@ import {
   REPLICATION_TOKEN,
   WRITE_TOKEN,
 } from '../../../shared/desired/index.js';
-import { applicationToken } from '../../../shared/features/applications/acl.js';
+import { applicationOfToken, applicationToken } from '../../../shared/features/applications/acl.js';
 import { tokensOf } from '../../../shared/plan/security/token-state.js';
 import type { AclTokenAnswer } from '../../consul/acl.js';
 import type { ConsulApi } from '../../consul/client.js';
+import { nameByDescription } from '../../features/applications/tokens.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { accessorOf } from '../secrets/tokens.js';
 
@@ -47,16 +49,21 @@ function namesFor(description: string): readonly string[] {
 /** Lists all tokens. Raftyard's are recognized by their accessor IDs, so a user's copy with the same description is not one of them. */
 export async function listTokens(api: ConsulApi, secrets: ClusterSecrets): Promise<readonly ListedToken[]> {
   const { clusterId } = secrets;
-  const stored = new Map(secrets.names.map((name) => [accessorOf(clusterId, name), name]));
-  return (await api.aclTokens()).map(({ accessor, description }) => ({
-    accessor,
-    description,
-    name:
+  const names = secrets.names.flatMap((name) => [name, formerToken(name)]);
+  const stored = new Map(names.map((name) => [accessorOf(clusterId, name), name]));
+  return (await api.aclTokens()).map(({ accessor, description }) => {
+    const name =
       stored.get(accessor) ??
       (description.startsWith('Raftyard: ')
-        ? namesFor(description).find((name) => accessorOf(clusterId, name) === accessor)
-        : undefined),
-  }));
+        ? namesFor(description).find((one) => accessorOf(clusterId, one) === accessor)
+        : undefined);
+    const application = applicationOfToken(name ?? '');
+    return {
+      accessor,
+      description,
+      name: application === undefined ? name : nameByDescription(application, description),
+    };
+  });
 }
 
 /** Returns the management tokens that Raftyard created, except the current one. */

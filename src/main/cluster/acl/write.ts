@@ -1,4 +1,5 @@
 /** Creates, replaces and deletes Raftyard's ACL tokens in Consul. Every function can be repeated after a failure. */
+
 import {
   type AclPolicy,
   DNS_POLICY,
@@ -6,7 +7,9 @@ import {
   PROMETHEUS_POLICY,
   REPLACED,
 } from '../../../shared/desired/index.js';
+import { applicationOfToken } from '../../../shared/features/applications/acl.js';
 import type { ConsulApi } from '../../consul/client.js';
+import { putApplicationToken } from '../../features/applications/tokens.js';
 import { accessorOf } from '../secrets/tokens.js';
 import { ANONYMOUS } from './inventory.js';
 
@@ -34,6 +37,8 @@ export async function putToken(
   { name, ...wanted }: WantedToken,
   keepFormer = false,
 ): Promise<void> {
+  const application = applicationOfToken(name);
+  if (application !== undefined) return await putApplicationToken(api, clusterId, application, wanted);
   const accessor = accessorOf(clusterId, name);
   const found = await api.aclToken(accessor);
   if (found?.secret === wanted.secret) {

@@ -4,6 +4,7 @@
  */
 
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
+import { ENV_FILES_SCRIPT } from '../../features/applications/preflight.js';
 import { FIREWALL_SCRIPT, UNIT_FUNCTIONS } from '../../host/firewall/read.js';
 import { DNS_SCRIPT } from './dns.js';
 
@@ -138,6 +139,7 @@ if [ -e "$workdir" ] && [ ! -d "$workdir" ]; then echo workdir=not-a-directory; 
 inner="$workdir"
 if [ -e "$workdir/.raftyard" ] || [ -L "$workdir/.raftyard" ]; then inner="$workdir/.raftyard"; fi
 changeable "$inner" 2>/dev/null | section workdir-changeable
+${ENV_FILES_SCRIPT}
 state="$workdir/.raftyard/state.json"
 if [ -f "$state" ]; then
   ${PRINT_STATE}

@@ -1,6 +1,9 @@
 /** Changes to a cluster, planned in the same way for the command line and the app. */
+
 import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import { applicationNamed, applicationToken } from '../../../shared/features/applications/acl.js';
+import type { Rotation } from '../../../shared/features/applications/plan-types.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import {
   type LegacyTokens,
@@ -19,7 +22,10 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterSecrets } from './index.js';
 
 export type Change =
-  | { readonly kind: 'apply'; readonly options: Omit<PlanOptions, 'secrets'> }
+  | {
+      readonly kind: 'apply';
+      readonly options: Omit<PlanOptions, 'secrets'> & { readonly rotation?: Rotation | undefined };
+    }
   /** Brings the document's image to every host, and changes nothing else. */
   | { readonly kind: 'images'; readonly options: Pick<PlanOptions, 'archive' | 'archiveKnown'> }
   /** Rotates the gossip key. */
@@ -36,13 +42,20 @@ export type KeptSecrets = ClusterSecrets | undefined | null;
 /** Without a store, all secrets are still to be created. */
 const NOTHING_YET: PlanSecrets = { rotate: false, digest: () => undefined };
 
+const rotationOf = (change: Change): Rotation | undefined =>
+  change.kind === 'apply' ? change.options.rotation : undefined;
+
 /** Rejects a change of keys that the document does not use. @throws RaftyardError usage */
-export function refuseChange({ secure, name }: Topology, { kind }: Change): void {
+export function refuseChange(topology: Topology, change: Change): void {
+  const { secure, name } = topology;
+  const { kind } = change;
+  const rotation = rotationOf(change);
+  if (rotation !== undefined) applicationNamed(topology, rotation.application);
   if (kind === 'rotate' && !secure.gossip)
     throw new RaftyardError('usage', msg`${name} has no gossip key to change`, {
       hint: msg`Set secure.gossip to true in the document, and apply it first.`,
     });
-  if (kind === 'reset-acl' && !secure.acl)
+  if ((kind === 'reset-acl' || rotation !== undefined) && !secure.acl)
     throw new RaftyardError('usage', msg`${name} has no ACLs`, {
       hint: msg`Set secure.acl to true in the document, and apply it.`,
     });
@@ -72,7 +85,9 @@ export function planChange(
   if (change.kind === 'recover') return planRecover(topology, facts, { ...change.options, snapshotAccess });
   const options = { ...(change.kind === 'apply' ? change.options : {}), snapshotAccess };
   if (secrets === undefined) return planApply(topology, facts, options);
+  const rotation = rotationOf(change);
   const known = {
+    ...(rotation === undefined ? {} : { rotation }),
     ...(secrets?.forPlan() ?? NOTHING_YET),
     ...(legacy === undefined ? {} : { legacy }),
   };
@@ -85,9 +100,12 @@ export function planChange(
  * Creates the secrets that a change needs, only once its plan is confirmed: secrets made earlier for hosts that already have their own
  * would pass for the right ones, and every later apply would continue with a pending key. Also allows the plan's hosts to receive them.
  */
-export async function makeSecretsFor({ kind }: Change, secrets: KeptSecrets): Promise<void> {
+export async function makeSecretsFor(change: Change, secrets: KeptSecrets): Promise<void> {
+  const { kind } = change;
   if (kind === 'destroy' || kind === 'images' || kind === 'recover') return;
   await secrets?.admit();
   await secrets?.make();
   if (kind === 'rotate') await secrets?.makeNextKey();
+  const rotation = rotationOf(change);
+  if (rotation?.step === 'begin') await secrets?.overlapToken(applicationToken(rotation.application));
 }

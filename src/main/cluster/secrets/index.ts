@@ -5,6 +5,7 @@ import {
   aclObjects,
   CA_CERTIFICATE,
   CA_KEY,
+  formerToken,
   GOSSIP_KEY,
   GOSSIP_KEY_NEXT,
   MANAGEMENT_TOKEN,
@@ -165,6 +166,15 @@ export class ClusterSecrets {
   async renewTokens(names: readonly string[]): Promise<void> {
     if (names.length > 0)
       await this.#set(Object.fromEntries([...names, TOKENS_AHEAD].map((name) => [name, randomUUID()])));
+  }
+
+  /** Gives an ACL token a new secret, which Consul does not have yet, and keeps the present one as {@link formerToken}. */
+  async overlapToken(name: string): Promise<void> {
+    await this.#set({
+      [formerToken(name)]: this.value(name),
+      [name]: randomUUID(),
+      [TOKENS_AHEAD]: randomUUID(),
+    });
   }
 
   /** Names of the stored secrets. */

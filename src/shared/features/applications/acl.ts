@@ -1,4 +1,5 @@
 /** ACL policy and token of each application. Source: https://developer.hashicorp.com/consul/docs/reference/acl/rule */
+import { RaftyardError } from '../../errors.js';
 import { type Message, msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { ALL_KEYS, type Application } from './document.js';
@@ -19,6 +20,18 @@ export const applicationPolicy = (application: string): string => `${POLICY_PREF
 /** Returns the application that a policy belongs to; undefined for other policies. */
 export const applicationOfPolicy = (name: string): string | undefined =>
   name.startsWith(POLICY_PREFIX) ? name.slice(POLICY_PREFIX.length) : undefined;
+
+/** Returns an application of the document. @throws RaftyardError usage if it has none of this name */
+export function applicationNamed({ applications = [] }: Topology, wanted: string): Application {
+  const found = applications.find(({ name }) => name === wanted);
+  if (found !== undefined) return found;
+  throw new RaftyardError('usage', msg`the document has no application ${wanted}`, {
+    hint:
+      applications.length === 0
+        ? msg`Add it under applications, and apply the document.`
+        : msg`It has these: ${applications.map(({ name }) => name)}.`,
+  });
+}
 
 /** One thing that an application may do. `name` is a service's name, or a prefix of keys as the document has it. */
 export type Grant =

@@ -1,4 +1,5 @@
 /** Secrets in a plan: what a plan may know of them, what blocks it, and the files that contain them. */
+
 import {
   CA_CERTIFICATE,
   type DesiredNode,
@@ -12,6 +13,7 @@ import {
 } from '../../desired/index.js';
 import { FORMER_CA } from '../../desired/tls.js';
 import { sha256Hex } from '../../digest.js';
+import type { Rotation } from '../../features/applications/plan-types.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
 import { isSecured, SECURE_PARTS, type SecurePart } from '../../topology/index.js';
@@ -39,6 +41,8 @@ export interface PlanSecrets {
    * that.
    */
   readonly asked?: 'rotate' | 'reset-acl';
+  /** What a user requests for the token of an application. */
+  readonly rotation?: Rotation;
   /** Undefined if the cluster cannot have such tokens, or its Consul is not to change to one without them. */
   readonly legacy?: LegacyTokens;
   /** Hosts that would receive secrets for the first time, of a cluster whose secrets other hosts have. */

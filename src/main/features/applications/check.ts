@@ -1,0 +1,81 @@
+/** Proves an application's access from inside a container on each of its hosts. */
+import PQueue from 'p-queue';
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import type { AccessCheck, AccessResult } from '../../../shared/features/applications/results.js';
+import { msg } from '../../../shared/text/index.js';
+import { hostOf } from '../../../shared/topology/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ClusterOperations } from '../../cluster/operations/index.js';
+import { placesOf } from '../../cluster/sessions/servers.js';
+import { type HostContext, withHost } from '../../host/with-host.js';
+import { stopIfAborted } from '../../lib/wait.js';
+import { type ApplicationOptions, envOn, lookFor, reached, type Subject } from './env.js';
+import { withProbe } from './probe.js';
+import { tryAccess } from './trials.js';
+
+const AT_ONCE = 8;
+
+function fileResult(path: string, found: string | undefined, wanted: string): AccessResult {
+  const result = { kind: 'file', what: msg`${path} is up to date` } as const;
+  if (found === wanted) return { ...result, ok: true };
+  const reason = found === undefined ? msg`absent` : msg`another token or address, or edited by hand`;
+  return { ...result, ok: false, problem: msg`${reason} — ${msg`Apply the document.`}` };
+}
+
+/** Uses the host's own env file if the application lists the host: that is what its containers get. */
+async function checkOn(
+  subject: Subject,
+  host: string,
+  context: HostContext,
+  signal: AbortSignal,
+): Promise<readonly AccessResult[]> {
+  const { topology, application, secrets } = subject;
+  const facts = reached(subject, host);
+  const agent = placesOf(topology).find((place) => place.host === host)?.container;
+  const image = facts.containers.find(({ name }) => name === agent)?.imageId;
+  if (image === undefined)
+    throw new RaftyardError('blocked', msg`this host has no agent yet`, { hint: msg`Apply the document.` });
+  const { path, content, bridged } = envOn(subject, facts);
+  return await withHost(hostOf(topology, host), context, async (connection) => {
+    if (secrets != null && !(await secrets.heldBy(connection)))
+      throw new RaftyardError('blocked', msg`this host never had the keys of this cluster`);
+    const env = path === undefined ? content : (await connection.readFile(path))?.toString('utf8');
+    const file = path === undefined ? [] : [fileResult(path, env, content)];
+    if (env === undefined) return file;
+    const setting = { acl: topology.secure.acl, bridged, signal };
+    const tried = await withProbe(connection, { image, env, bridged }, (probe) =>
+      tryAccess(probe, application, setting),
+    );
+    return [...file, ...tried];
+  });
+}
+
+/**
+ * Tries everything that the document grants an application, from a temporary container. A host that fails does not stop the others.
+ * @throws RaftyardError usage, secrets-needed, cancelled
+ */
+export async function checkApplication(
+  cluster: ClusterOperations,
+  topology: Topology,
+  name: string,
+  options: ApplicationOptions,
+): Promise<AccessCheck> {
+  const { signal } = options;
+  const subject = await lookFor(cluster, topology, name, options);
+  const failure = (error: unknown): readonly AccessResult[] => {
+    const { message, hint } = toEnvelope(error);
+    const problem = hint === undefined ? message : msg`${message} — ${hint}`;
+    return [{ kind: 'reach', what: msg`start a container on the host`, ok: false, problem }];
+  };
+  // Also after a cancellation, every host is waited for: it removes its container.
+  const hosts = await cluster.connections.use(topology, signal, (context) =>
+    new PQueue({ concurrency: AT_ONCE }).addAll(
+      subject.hosts.map((host) => async () => ({
+        host,
+        results: await checkOn(subject, host, context, signal).catch(failure),
+      })),
+    ),
+  );
+  stopIfAborted({ signal });
+  return { application: name, ok: hosts.every(({ results }) => results.every(({ ok }) => ok)), hosts };
+}

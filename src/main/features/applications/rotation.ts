@@ -1,0 +1,15 @@
+/** A rotation is planned and applied like any change; this tells which ones are open. */
+import { previousToken } from '../../../shared/features/applications/plan-rotation.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ClusterOperations } from '../../cluster/operations/index.js';
+
+/** Returns the applications whose previous token is still in the secret store; none if the store is locked. */
+export async function applicationsInOverlap(
+  cluster: ClusterOperations,
+  topology: Topology,
+): Promise<string[]> {
+  const secrets = await cluster.secrets.readily(topology);
+  return (topology.applications ?? []).flatMap(({ name }) =>
+    secrets?.has(previousToken(name)) === true ? [name] : [],
+  );
+}
