@@ -83,7 +83,7 @@ export function foundOf(topology: Topology, facts: Facts): FoundOnHosts {
       : undefined;
   return new Map(
     looked.map(({ found, running, version = shared }): [string, FoundOnHost] => {
-      const bridge = found.dns?.bridge?.interface;
+      const bridge = (found.dns ?? found.containerApi)?.bridge?.interface;
       const entrypoint = entrypointOf(topology, found, running);
       return [
         found.host,

@@ -1,13 +1,13 @@
 /** A cluster as it is and as a plan leaves it, small enough for practice hosts and without anything that leads elsewhere. Pure. */
 
-import { carriedOptions, parseAgentCommand } from '../consul/index.js';
+import { API_PORT, carriedOptions, parseAgentCommand } from '../consul/index.js';
 import { CLUSTER_LABEL, desiredNodes, NODE_LABEL, TELEMETRY_OPTION } from '../desired/index.js';
 import { sha256Hex } from '../digest.js';
 import { RaftyardError } from '../errors.js';
 import { boundKeys, portableConfig, withPresentSettings } from '../features/agent-config/plan-twin.js';
 import { mapConfigs } from '../features/agent-config/settings.js';
 import { type Message, msg, named } from '../text/index.js';
-import type { Datacenter, Node, Topology } from '../topology/types.js';
+import type { ApiExposure, Datacenter, Node, Topology } from '../topology/types.js';
 import type { ContainerFacts, Facts, ReachableFacts } from './facts.js';
 import { foundOf } from './found.js';
 import { changesHost, STEP_KINDS } from './step-kinds.js';
@@ -51,6 +51,14 @@ const runningIn = ({ id }: Topology, facts: Facts, datacenter: string): Running[
     return { node, container, host };
   });
 
+/** Returns `api` of a running agent. */
+function apiOf({ container, host }: Running): ApiExposure {
+  if (container.command.includes('0.0.0.0')) return 'exposed';
+  const bridge = host.containerApi?.bridge?.address;
+  const isThere = host.listeners.some(({ port, address }) => port === API_PORT && address === bridge);
+  return isThere ? 'containers' : 'loopback';
+}
+
 type FileSettings = Pick<
   Topology,
   'raftMultiplier' | 'disableUpdateCheck' | 'serverRejoinAgeMax' | 'prometheus'
@@ -74,6 +82,8 @@ function fileSettings(
   );
   const { raftMultiplier: likely, serverRejoinAgeMax } = topology;
   const found = foundOf(topology, facts);
+  const server = running.find(({ node }) => node.role === 'server');
+  const before = server === undefined ? topology : { ...topology, api: apiOf(server) };
   return [...new Set([likely, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10])]
     .flatMap((raftMultiplier): FileSettings[] => [
       { raftMultiplier, disableUpdateCheck: true },
@@ -82,7 +92,7 @@ function fileSettings(
     .flatMap((one) => (serverRejoinAgeMax === undefined ? one : [{ ...one, serverRejoinAgeMax }, one]))
     .flatMap((one): FileSettings[] => [one, { ...one, prometheus: true }])
     .find((settings) =>
-      desiredNodes(withSettings(topology, settings), found).some(({ files }) =>
+      desiredNodes(withSettings(before, settings), found).some(({ files }) =>
         files.some(({ path, content }) => path.endsWith('/raftyard.json') && digests.has(sha256Hex(content))),
       ),
     );
@@ -124,7 +134,7 @@ function present(
     ...((robust ? prometheus : command.includes(TELEMETRY_OPTION)) ? { prometheus: true } : {}),
     image,
     agentOptions: [],
-    api: command.includes('0.0.0.0') ? 'exposed' : 'loopback',
+    api: apiOf(server),
     bootstrap: robust ? 'robust' : 'classic',
     data: server.host.volume === undefined ? 'anonymous' : 'volume',
     secure: {
@@ -231,14 +241,15 @@ const OF_HOSTS = /^(firewall-|image-|docker-chains|directory)/;
 
 /** Returns the changes of a plan on these hosts that another plan does not make. */
 export function stepsBeyond(plan: Plan, other: Plan, hosts: readonly string[]): readonly Step[] {
-  const keyOf = ({ host, action }: Step): string =>
-    `${host} ${action.kind} ${'path' in action ? action.path : ''}`;
-  const made = new Set(other.steps.map(keyOf));
+  // Files of systemd are named after the cluster, and a twin has an ID of its own.
+  const keyOf = ({ host, action }: Step, { clusterId }: Plan): string =>
+    `${host} ${action.kind} ${'path' in action ? action.path.replace(clusterId.slice(0, 8), '') : ''}`;
+  const made = new Set(other.steps.map((step) => keyOf(step, other)));
   return plan.steps.filter(
     (step) =>
       changesHost(step) &&
       !OF_HOSTS.test(step.action.kind) &&
       hosts.includes(step.host) &&
-      !made.has(keyOf(step)),
+      !made.has(keyOf(step, plan)),
   );
 }

@@ -2,6 +2,9 @@
 import { LAST_STAGE } from '../../desired/index.js';
 import { asideName, CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { containerApiIssues } from '../../features/container-api/plan-issues.js';
+import { guardNeed } from '../../features/container-api/plan-need.js';
+import { addGuard } from '../../features/container-api/plan-steps.js';
 import { type Message, msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import { newlyFollows } from '../cluster/autopilot.js';
@@ -112,6 +115,10 @@ function firstIssues(
     ...(need === 'run' ? newcomerIssues(node, facts, input.all, life) : []),
     ...(need === 'run' || need === 'replace' ? apiElsewhere(node) : []),
     ...refusedBlocker(node, refused),
+    ...containerApiIssues(
+      input,
+      existing?.running === true && life !== 'leaderless' && (need === 'none' || need === 'later'),
+    ),
     ...dnsBlockers(node, facts, adopted),
     ...restartIssue(node, facts, dns),
     ...dnsNotes(node, facts, dns),
@@ -286,6 +293,7 @@ export function planNode(
   const stops = waits ? reachedOf(rollOut, node.node) < LAST_STAGE : life === 'led' && need === 'replace';
   const turn = (stops || held !== undefined) && hasFiles(files) ? files : undefined;
   const timer = timerNeed(input, options.secrets?.digest);
+  const guard = guardNeed(input, firewall.disable || firewall.enable);
   const changes =
     creating ||
     need === 'start' ||
@@ -298,12 +306,14 @@ export function planNode(
     newlyAdopted ||
     (options.minQuorum === true && newlyFollows(input)) ||
     timer.kind !== 'none' ||
+    guard.kind === 'on' ||
     dnsChanges(dns);
   if (turn !== undefined) addRecordBeforeTurn(lane, input, firewall);
   else if (changes) addRecord(lane, input, recordedState(input, firewall));
   if (newlyAdopted && existing !== undefined) addAdoption(lane, existing);
   addFirewall(lane, input, firewall);
   if (dns !== undefined) addDnsRules(lane, facts, dns.rules);
+  addGuard(lane, facts, guard);
   addSecretFiles(lane, urgent);
   if (turn === undefined) {
     addFiles(lane, input);
@@ -333,6 +343,7 @@ export function planNode(
     ...(restarts ? { certificates: { restart: 'always' } } : {}),
     ...(turn === undefined ? {} : { turn }),
     ...(timer.kind === 'none' ? {} : { timer }),
+    ...(guard.kind === 'none' ? {} : { guard }),
     ...endingOf(input, firewall),
     ...(dns === undefined ? {} : { names: { need: dns, state: recordedState(input, firewall) } }),
   };

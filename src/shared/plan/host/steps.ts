@@ -1,6 +1,7 @@
 /** Steps that prepare one host: record, firewall, directory, files, image, volume. */
 import type { DesiredFile, DesiredNode } from '../../desired/types.js';
 import { digestOf, sha256Hex } from '../../digest.js';
+import { containerApiRules } from '../../features/container-api/plan-need.js';
 import { firewallOfRule, firewallRules, hasRule, isManaged, isOpenable } from '../../shell/firewall.js';
 import { fileOf, isPacketFilter } from '../../shell/packet-filter.js';
 import { commandLine } from '../../shell/quote.js';
@@ -126,7 +127,7 @@ export function firewallNeed({ node, facts, all, adopted, membership }: HostInpu
       `raftyard-${node.clusterId.slice(0, 8)}`,
       firewall.chains,
     );
-  const wanted = rulesFor(peerSources(node, all, membership));
+  const wanted = [...rulesFor(peerSources(node, all, membership)), ...containerApiRules({ node, facts })];
   const needed = new Set(wanted);
   const unwanted = recorded.filter((rule) => !needed.has(rule));
   const kept = keptSources(node, all, membership);

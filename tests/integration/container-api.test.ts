@@ -1,0 +1,198 @@
+/** `api: containers` on real hosts: containers reach the agent, and another machine does not. */
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { importCluster } from '../../src/main/cluster/operations/import/index.js';
+import type { ClusterSecrets } from '../../src/main/cluster/secrets/index.js';
+import { guardPlaces } from '../../src/shared/features/container-api/guard.js';
+import { changeCount } from '../../src/shared/plan/index.js';
+import { readTopology } from '../../src/shared/topology/index.js';
+import type { Topology } from '../../src/shared/topology/types.js';
+import { guardTraces, inContainer, onNewNetwork, routed } from './container-api.js';
+import { install } from './packages.js';
+import { ALL, changesLeft, secretsFor } from './secured.js';
+import { afterEarlierSteps, more } from './steps.js';
+import {
+  applyTo,
+  bareHosts,
+  destroyAll,
+  planFor,
+  RESTART_DOCKER,
+  rangeDocument,
+  reboot,
+  rootScript,
+  sharedContext,
+  statusOf,
+  until,
+} from './support.js';
+
+const [HOST, OTHER] = ['docker01', 'docker02'];
+/** The range's hosts, and a cluster of one server on the first. */
+let hosts: Topology;
+let plain: Topology;
+let guard: ReturnType<typeof guardPlaces>;
+
+const at = (text: string): Promise<string> => rootScript(hosts, HOST, text);
+const fromOutside = (): Promise<string> => routed(hosts, OTHER, HOST);
+const isSet = async (): Promise<boolean> => (await at(`sh ${guard.script} --check; echo $?`)) === '0';
+const services = (): Promise<string> => inContainer(hosts, HOST, 'catalog services');
+
+async function rebooted(): Promise<void> {
+  await reboot(HOST);
+  await until('the API on the bridge', 90_000, async () => (await services().catch(() => '')) === 'consul');
+}
+
+beforeAll(async () => {
+  hosts = await rangeDocument();
+  await bareHosts(hosts);
+  plain = {
+    ...hosts,
+    api: 'containers',
+    hosts: hosts.hosts.slice(0, 1),
+    datacenters: hosts.datacenters.map((datacenter) => ({
+      ...datacenter,
+      nodes: datacenter.nodes.slice(0, 1),
+    })),
+  };
+  guard = guardPlaces(plain.id, plain.workdir);
+});
+afterAll(() => bareHosts(hosts));
+
+describe('a secured cluster', () => {
+  beforeEach(afterEarlierSteps);
+  let topology: Topology;
+  let secrets: ClusterSecrets;
+
+  it('serves containers of old and new networks, within the rights of their token', async () => {
+    topology = { ...plain, ...ALL };
+    secrets = await secretsFor(topology);
+    expect((await applyTo(topology, { secrets })).summary.failed).toEqual([]);
+    await until('the catalog', 20_000, async () => (await services()) === 'consul');
+    expect(await onNewNetwork(hosts, HOST, 'kv put a b')).toContain('Permission denied');
+    expect(await changesLeft(topology, secrets)).toBe(0);
+    expect((await statusOf(topology, secrets)).problems).toEqual([]);
+  });
+
+  it('drops a machine that routes the bridge’s address, and apply restores a missing rule', async () => {
+    // Otherwise firewalld would refuse it as well.
+    await at('firewall-cmd -q --add-port=8500/tcp');
+    expect(await fromOutside()).toBe('closed');
+    await at(`systemctl stop ${guard.unit}; sh ${guard.script} --remove`);
+    expect(await fromOutside()).toBe('open');
+    const { plan } = await applyTo(topology, { secrets });
+    expect(plan.steps.map(({ action }) => action.kind)).toContain('api-guard');
+    expect(await fromOutside()).toBe('closed');
+    await at('firewall-cmd -q --remove-port=8500/tcp');
+  });
+
+  more.it('sets the rule before Docker starts after a reboot', async () => {
+    await rebooted();
+    const time = async (unit: string, property: string): Promise<number> =>
+      Number(await at(`systemctl show --value -p ${property}TimestampMonotonic ${unit}`));
+    const set = await time(guard.unit, 'ActiveEnter');
+    expect(set).toBeGreaterThan(0);
+    expect(set).toBeLessThanOrEqual(await time('docker', 'InactiveExit'));
+    expect(await isSet()).toBe(true);
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  });
+
+  more.it('sets it again after firewalld has flushed it', async () => {
+    for (const command of ['firewall-cmd --reload', 'systemctl restart firewalld']) {
+      await at(command);
+      await until(`the rule after ${command}`, 30_000, isSet);
+      // Docker puts its bridge back into its zone when it learns of the reload.
+      await until(`the API after ${command}`, 30_000, async () => (await services()) === 'consul');
+    }
+  });
+
+  more.it('removes the rule when the setting is turned off, and sets it when it is turned on', async () => {
+    const off: Topology = { ...topology, api: 'loopback' };
+    expect((await applyTo(off, { secrets })).summary.failed).toEqual([]);
+    expect(await guardTraces(hosts, HOST)).toBe('');
+    expect(await services()).toContain('connection refused');
+    expect(await changesLeft(off, secrets)).toBe(0);
+    expect((await applyTo(topology, { secrets })).summary.failed).toEqual([]);
+    expect(await isSet()).toBe(true);
+  });
+
+  it('leaves nothing after destroy', async () => {
+    expect((await destroyAll(topology)).failed).toEqual([]);
+    expect(await guardTraces(hosts, HOST)).toBe('');
+  });
+});
+
+/** Applies, asks from everywhere before and after a reboot, and destroys. @param open lets everybody through the firewall to port 8500 */
+async function proves(topology: Topology, open: string, meanwhile?: () => Promise<void>): Promise<void> {
+  expect((await applyTo(topology)).summary.failed).toEqual([]);
+  for (const first of [true, false]) {
+    if (!first) await rebooted();
+    expect(changeCount(await planFor(topology))).toBe(0);
+    expect(await services()).toBe('consul');
+    expect(await onNewNetwork(hosts, HOST, 'catalog services')).toBe('consul');
+  }
+  await at(open);
+  expect(await fromOutside()).toBe('closed');
+  await meanwhile?.();
+  await at(`systemctl stop ${guard.unit}; sh ${guard.script} --remove`);
+  expect(await fromOutside()).toBe('open');
+  await at(`systemctl start ${guard.unit}`);
+  expect((await destroyAll(topology)).failed).toEqual([]);
+  expect(await guardTraces(hosts, HOST)).not.toMatch(/raftyard|api-guard/);
+}
+
+more.describe('with other firewalls', () => {
+  beforeEach(() => bareHosts(hosts));
+  const WITHOUT_FIREWALLD = 'systemctl disable -q --now firewalld';
+
+  it('none, in the classic style; import recognises it', async () => {
+    await proves({ ...plain, bootstrap: 'classic', firewall: 'disable' }, 'true', async () => {
+      const { text } = await importCluster(plain.hosts, sharedContext(plain));
+      expect(readTopology(text).topology?.api).toBe('containers');
+    });
+  });
+
+  it('iptables', async () => {
+    await at(WITHOUT_FIREWALLD);
+    await install(hosts, HOST, 'netfilter-persistent', 'iptables-persistent');
+    try {
+      await at(`printf '%s\\n' '*filter' ':INPUT DROP [0:0]' '-A INPUT -i lo -j ACCEPT' '-A INPUT -p tcp --dport 22 -j ACCEPT' \\
+        '-A INPUT -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT' COMMIT > /etc/iptables/rules.v4
+        systemctl restart netfilter-persistent; ${RESTART_DOCKER}`);
+      await proves(plain, 'iptables -I INPUT -p tcp --dport 8500 -j ACCEPT');
+    } finally {
+      await at(`iptables -P INPUT ACCEPT; iptables -F INPUT
+        dpkg --purge iptables-persistent netfilter-persistent >/dev/null 2>&1; rm -rf /etc/iptables`);
+    }
+  });
+
+  it('nftables, where the rule has a table of its own', async () => {
+    await at(WITHOUT_FIREWALLD);
+    await install(hosts, HOST, 'nftables', 'libedit2', 'libbsd0');
+    try {
+      await at(`printf '%s\\n' 'flush ruleset' 'table inet filter {' 'chain input {' 'type filter hook input priority filter; policy drop;' \\
+        'iif "lo" accept' 'ct state established,related accept' 'tcp dport 22 accept' } } > /etc/nftables.conf
+        systemctl enable -q --now nftables; ${RESTART_DOCKER}`);
+      await proves(plain, 'nft insert rule inet filter input tcp dport 8500 accept', async () => {
+        // A bridge of the host's network whose name begins like those of Docker.
+        await at('ip link add br-ex type bridge');
+        await until('a rule for br-ex', 30_000, isSet);
+        expect(await at(`nft list table ip ${guard.name}; ip link del br-ex`)).toContain(
+          'iifname "br-ex" drop',
+        );
+      });
+    } finally {
+      await at(
+        'nft delete table inet filter; dpkg --purge nftables >/dev/null 2>&1; rm -f /etc/nftables.conf',
+      );
+    }
+  });
+
+  it('ufw', async () => {
+    await at(WITHOUT_FIREWALLD);
+    await install(hosts, HOST, 'ufw', 'ucf');
+    try {
+      await at(`ufw allow 22/tcp; ufw --force enable; ${RESTART_DOCKER}`);
+      await proves(plain, 'ufw allow 8500/tcp');
+    } finally {
+      await at('ufw --force disable; dpkg --purge ufw ucf >/dev/null 2>&1; rm -rf /etc/ufw');
+    }
+  });
+});
