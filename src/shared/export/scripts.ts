@@ -1,5 +1,7 @@
 /** Exports the start scripts that the app leaves on the hosts, to run manually. */
+
 import type { DesiredNode } from '../desired/types.js';
+import { containerApiFiles, containerApiSection } from '../features/container-api/export.js';
 import { commandLine, quote } from '../shell/quote.js';
 import { dnsFiles, dnsSection } from './dns.js';
 import { imageSection } from './image.js';
@@ -23,6 +25,7 @@ function hostReadme(node: DesiredNode, place: Turn): string {
   return page([
     `# ${plainText(node.host)}: Consul ${node.role} ${plainText(node.node)}`,
     ...turnLines(node, place),
+    ...containerApiSection(node),
     '## Start (启动)',
     'As root on this host, with consul-start.sh from this folder in the current directory:',
     '以 root 身份在本机执行(当前目录中有本文件夹的 consul-start.sh):',
@@ -75,7 +78,10 @@ export function scriptFiles(input: ExportInput): ExportedFile[] {
       const readme = (): string => hostReadme(node, { turn: index + 1, of: nodes.length });
       return [
         { path: `${directory}/consul-start.sh`, mode: script.mode, content: script.content },
-        ...dnsFiles(node).map((file) => ({ ...file, path: `${directory}/${file.path}` })),
+        ...[...dnsFiles(node), ...containerApiFiles(node)].map((file) => ({
+          ...file,
+          path: `${directory}/${file.path}`,
+        })),
         onDemand(`${directory}/README.md`, readme),
       ];
     }),

@@ -1,6 +1,7 @@
 /** Exports an Ansible inventory, a playbook, and the files that it copies. */
 
 import type { DesiredNode } from '../../desired/types.js';
+import { containerApiFiles, containerApiNotes } from '../../features/container-api/export.js';
 import { commandLine } from '../../shell/quote.js';
 import { bridgeRules, DNS_SCRIPT, dnsFiles } from '../dns.js';
 import { imageSection } from '../image.js';
@@ -110,6 +111,7 @@ function readme(input: ExportInput): string {
         ]
       : []),
     ...imageSection(input.nodes),
+    ...input.nodes.slice(0, 1).flatMap(containerApiNotes),
     ...input.nodes.slice(0, 1).flatMap(nameSection),
     ...(nodes.some(({ services }) => services?.file !== undefined)
       ? [
@@ -143,7 +145,10 @@ export function ansibleFiles(input: ExportInput): ExportedFile[] {
           mode,
           content,
         })),
-        ...dnsFiles(node).map((file) => ({ ...file, path: `${directory}/${file.path}` })),
+        ...[...dnsFiles(node), ...containerApiFiles(node)].map((file) => ({
+          ...file,
+          path: `${directory}/${file.path}`,
+        })),
         ...(secret === undefined ? [] : [text(`${directory}/${SECRET_TEMPLATE}`, secret)]),
       ];
     }),

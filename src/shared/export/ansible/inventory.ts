@@ -5,6 +5,8 @@
 import { CONFIG_LABEL, type DesiredNode, parent } from '../../desired/index.js';
 import { testSecret } from '../../desired/script-secrets.js';
 import { RaftyardError } from '../../errors.js';
+import { containerRules } from '../../features/container-api/export.js';
+import { guardVariables } from '../../features/container-api/export-ansible.js';
 import { disableCommands, type ManagedFirewall, openCommands } from '../../shell/firewall.js';
 import { commandLine, quote } from '../../shell/quote.js';
 import { msg } from '../../text/message.js';
@@ -136,7 +138,10 @@ function firewall(node: DesiredNode): Variables {
     raftyard_firewall: mode,
     raftyard_firewalld_rules: rulesFor(node, 'firewalld'),
     raftyard_firewalld_commands: opening('firewalld'),
-    raftyard_ufw_commands: opening('ufw'),
+    raftyard_ufw_commands: [
+      ...opening('ufw'),
+      ...openCommands('ufw', containerRules(node, 'ufw')).map(commandLine),
+    ],
   };
 }
 
@@ -162,6 +167,7 @@ function desired(input: ExportInput, node: DesiredNode): Variables {
     ...files(node),
     ...secrets(node),
     ...firewall(node),
+    ...guardVariables(node),
     ...names(node),
   };
 }

@@ -10,6 +10,7 @@ import { CLUSTER_LABEL, CONFIG_LABEL } from '../../desired/labels.js';
 import { KEY_PATTERN, PEM_END } from '../../desired/script-secrets.js';
 import { freshTemplateOf, GOSSIP_KEY, placeOf } from '../../desired/secrets.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { API_GUARD } from '../../features/container-api/export-ansible.js';
 import { yamlText } from '../yaml.js';
 import { DISABLE_FIREWALL, OPEN_FIREWALL } from './firewall.js';
 import { look, probe, type Task } from './tasks.js';
@@ -355,7 +356,7 @@ const PLAYS = [
     name: 'Prepare and start',
     hosts: 'raftyard',
     gather_facts: false,
-    tasks: [...FILES, ...SECRETS, OPEN_FIREWALL, DISABLE_FIREWALL, ...IMAGE, ...RUN, ...RELOAD],
+    tasks: [...FILES, ...SECRETS, OPEN_FIREWALL, DISABLE_FIREWALL, API_GUARD, ...IMAGE, ...RUN, ...RELOAD],
   },
   {
     name: 'Replace what is outdated, one host at a time',

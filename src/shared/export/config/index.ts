@@ -1,6 +1,8 @@
 /** Exports Consul's own configuration files: for Consul without Docker, or under another orchestrator. */
+
 import { imageFamily } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { containerApiFiles, containerApiSection } from '../../features/container-api/export.js';
 import { commandLine } from '../../shell/quote.js';
 import { has, RELEASES } from '../../versions/index.js';
 import { dnsFiles, dnsSection } from '../dns.js';
@@ -33,6 +35,7 @@ function hostReadme(node: DesiredNode, { value, rest }: ConsulDocument, place: T
   return page([
     `# ${plainText(node.host)}: Consul ${node.role} ${plainText(node.node)}`,
     ...turnLines(node, place),
+    ...containerApiSection(node),
     '## Start (启动)',
     `${code(FILE)} configures the agent as the container of Raftyard would be, for ${version === undefined ? `Consul ${RELEASES.at(-1)?.line ?? ''}, since its image names no version` : `Consul ${plainText(version)}`}: the options of its command, and what its image sets by itself. The data directory is the one inside that container; choose another as you like.`,
     '`consul.json` 与容器中的 agent 配置等价;数据目录可自行修改。',
@@ -88,6 +91,7 @@ export function configFiles(input: ExportInput): ExportedFile[] {
       return [
         { path: FILE, mode: 0o644, content: `${JSON.stringify(document.value, null, 2)}\n` },
         ...dnsFiles(node),
+        ...containerApiFiles(node),
       ]
         .map((file) => ({ ...file, path: `${folder(node.host)}/${file.path}` }))
         .concat(onDemand(`${folder(node.host)}/README.md`, readme));
