@@ -30,7 +30,7 @@ export interface TemplateShape {
 }
 
 /**
- * `tutorial`: names and classic style of the tutorial, with an image that can still be pulled. A template does not expose the API or
+ * `tutorial`: names and classic style of the tutorial, with an image that can still be pulled. A template does not expose the API to the network or
  * disable the firewall: these must be deliberate choices.
  */
 export const TEMPLATE_SHAPES: Readonly<Record<TemplateName, TemplateShape>> = {
