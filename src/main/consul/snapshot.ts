@@ -5,6 +5,7 @@ import { RaftyardError } from '../../shared/errors.js';
 import { chunksOf, type StreamBounds } from '../host/docker/stream.js';
 import { answerLost, readBody } from '../host/ssh/agent.js';
 import type { HttpRequest } from '../host/types.js';
+import { pollUntil } from '../lib/wait.js';
 import type { Asking } from './acl.js';
 import type { OtherDatacenter } from './other-datacenter.js';
 import { keysAnswer } from './schemas.js';
@@ -14,6 +15,10 @@ const ANSWER_MS = 15 * 60_000;
 const SILENCE_MS = 60_000;
 /** More than any state that Consul keeps in memory: a host must not be able to fill this computer's disk. */
 export const MOST_SNAPSHOT_BYTES = 16 * 1024 ** 3;
+
+/** Raft takes no snapshot while the last entry of its log is a change of servers. The leader writes another one within a minute. */
+export const AWAITS_ENTRY = /cannot take snapshot now, wait until the configuration entry/;
+const NEXT_ENTRY = { everyMs: 500, withinMs: 75_000 };
 
 export interface SnapshotApi {
   /**
@@ -66,8 +71,16 @@ export function snapshotMethods(
   return {
     async snapshot({ stale, from }) {
       const path = pathOf(from, stale);
-      const response = await stream('GET', path, { timeoutMs: ANSWER_MS });
-      if (response.statusCode !== 200) refuse(path, await readBody(response, host));
+      const { response, refusal } = await pollUntil(
+        { ...NEXT_ENTRY, signal, host },
+        async () => {
+          const response = await stream('GET', path, { timeoutMs: ANSWER_MS });
+          return { response, refusal: response.statusCode === 200 ? null : await readBody(response, host) };
+        },
+        // Without a leader, no further entry will come.
+        ({ refusal }) => stale || refusal === null || !AWAITS_ENTRY.test(refusal.body),
+      );
+      if (refusal !== null) refuse(path, refusal);
       return unbroken(response, {
         from: 'Consul',
         host,

@@ -79,6 +79,9 @@ const OBSTACLES: Readonly<Record<Obstacle, { readonly why: Message; readonly hin
     why: msg`the SSH server does not allow TCP forwarding`,
     hint: msg`To save one, run consul snapshot save on a server’s host first.`,
   },
+  'servers-changed': {
+    why: msg`the leader was lost directly after a change of servers, and Raft takes no snapshot in that state`,
+  },
   'no-state': { why: msg`the server has had no leader since its start, and has not loaded its data` },
 };
 

@@ -19,7 +19,7 @@ export interface SnapshotSource {
 }
 
 /** Why a server that answers gives no snapshot. */
-export type SnapshotRefusal = 'token-rejected' | 'no-forwarding' | 'no-state';
+export type SnapshotRefusal = 'token-rejected' | 'no-forwarding' | 'no-state' | 'servers-changed';
 
 /** What is known on this computer about saving snapshots. */
 export interface SnapshotAccess {

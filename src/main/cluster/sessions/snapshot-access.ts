@@ -9,6 +9,7 @@ import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { apiPlace } from '../../consul/client.js';
 import { Absent } from '../../consul/refusals.js';
+import { AWAITS_ENTRY } from '../../consul/snapshot.js';
 import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import type { ClusterSecrets } from '../secrets/index.js';
@@ -39,8 +40,10 @@ function refusalOf(error: unknown): SnapshotRefusal | undefined {
   if (!(error instanceof RaftyardError)) return undefined;
   if (error.code === 'forwarding-refused') return 'no-forwarding';
   if (error instanceof Absent && error.status === FORBIDDEN) return 'token-rejected';
-  // Raft's own error, which Consul passes on with status 500.
-  return /nothing new to snapshot/.test(english(error.text)) ? 'no-state' : undefined;
+  // Raft's own errors, which Consul passes on with status 500; without a leader they last.
+  const text = english(error.text);
+  if (AWAITS_ENTRY.test(text)) return 'servers-changed';
+  return /nothing new to snapshot/.test(text) ? 'no-state' : undefined;
 }
 
 /** Returns the hosts whose servers will refuse the snapshots that a plan saves before it deletes data. */

@@ -73,4 +73,8 @@ export const safetySnapshots: Sentences = [
     'raftyard recover 会删除它的旧数据，之后请再次应用。',
   ],
   ['raftyard apply stops it and removes it from {0}.', 'raftyard apply 会停止它，并将它从 {0} 上移除。'],
+  [
+    'the leader was lost directly after a change of servers, and Raft takes no snapshot in that state',
+    'server 变更后立即失去了 leader，Raft 在这种状态下无法生成快照',
+  ],
 ];
