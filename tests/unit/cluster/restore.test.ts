@@ -25,6 +25,8 @@ const plain = threeServers();
 const secured: Topology = { ...plain, secure: { ...plain.secure, acl: true } };
 
 const MANAGEMENT = 'management-secret';
+const NOT_NOW =
+  'Raft error when taking snapshot: cannot take snapshot now, wait until the configuration entry at 793 has been applied (have applied 791)';
 
 /** Hosts on which an agent answers, and what they were sent. */
 class Hosts {
@@ -36,6 +38,11 @@ class Hosts {
   readonly #acls = new StandInApi('1.22.0', []);
   /** Listing the keys fails, as with very many of them. */
   tooManyKeys = false;
+  /** Checks that the restored catalog has, instead of the recorded ones. */
+  checks: readonly object[] | undefined;
+  readonly deregistered: string[] = [];
+  /** Number of requests for a snapshot that Raft still refuses, as after a change of servers. */
+  refusals = 0;
   /** Errors of hosts that cannot be locked. */
   readonly unlocked = new Map<string, ErrorCode>();
 
@@ -71,6 +78,12 @@ class Hosts {
           if (this.sent.length > 0) this.after.push(`${method} ${path.replace(/\?.*/, '')} ${token}`);
           if (this.tooManyKeys && path.startsWith('/v1/kv/'))
             throw new RaftyardError('consul-api', 'too large');
+          if (path === '/v1/catalog/deregister') {
+            this.deregistered.push(`${request.body}`);
+            return { status: 200, headers: {}, body: 'true' };
+          }
+          if (this.checks !== undefined && path.startsWith('/v1/health/state/any'))
+            return { status: 200, headers: {}, body: JSON.stringify(this.checks) };
           const changes = path.startsWith('/v1/acl/') || method === 'PUT';
           const own = changes ? this.#acls.answer(request) : undefined;
           return own === undefined ? answer('1.22.0', form, request) : { status: 200, headers: {}, ...own };
@@ -81,6 +94,8 @@ class Hosts {
             this.sent.push(host.name);
             this.onArchive();
           }
+          if (method === 'GET' && this.refusals-- > 0)
+            return Object.assign(Readable.from([Buffer.from(NOT_NOW)]), { statusCode: 500, headers: {} });
           const content = method === 'PUT' ? [] : [readFileSync(REAL)];
           return Object.assign(Readable.from(content), { statusCode: 200, headers: {} });
         },
@@ -217,6 +232,27 @@ describe('a restore', () => {
       Roles: [{ Name: 'guests' }],
       Policies: [{ Name: 'raftyard-dns' }],
     });
+  });
+
+  it('removes the nodes of former agents, but neither members nor external nodes', async () => {
+    const members = answer('1.22.0', 'secured', { method: 'GET', path: '/v1/agent/members' });
+    const [{ Name: member }] = JSON.parse(members.body) as [{ Name: string }];
+    const check = (Node: string, CheckID: string) => ({
+      Node,
+      CheckID,
+      Status: 'passing',
+      ServiceID: '',
+      ServiceName: '',
+    });
+    hosts.checks = [check(member, 'serfHealth'), check('removed', 'serfHealth'), check('database', 'tcp')];
+    await restoreSecured(await heldBy('docker01'));
+    expect(hosts.deregistered).toEqual(['{"Node":"removed"}']);
+  });
+
+  it('waits for the first snapshot while Raft has not applied a change of servers', async () => {
+    hosts.refusals = 2;
+    await restoreSecured(await heldBy('docker01'));
+    expect(hosts.sent).toEqual(['docker01']);
   });
 
   it('succeeds although the keys cannot be listed', async () => {

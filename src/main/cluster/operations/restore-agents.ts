@@ -2,6 +2,7 @@
 import PQueue from 'p-queue';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg } from '../../../shared/text/index.js';
+import type { ConsulApi, Member, OtherDatacenter } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ConnectionOf } from '../../host/with-host.js';
 import { persistently } from '../apply/steps/acl.js';
@@ -11,6 +12,22 @@ import type { ClusterSecrets } from '../secrets/index.js';
 import { agentApi, inWords, type NodePlace } from '../sessions/servers.js';
 
 const AT_ONCE = 8;
+
+/**
+ * Removes the nodes that a snapshot brought back although their agents are no longer members: their services would pass as healthy.
+ * External nodes have no `serfHealth` check, and stay. Consul does the same, but only in its periodic reconciliation.
+ */
+export async function removeFormerNodes(
+  api: ConsulApi,
+  members: readonly Member[],
+  place?: OtherDatacenter,
+): Promise<void> {
+  const present = new Set(members.flatMap(({ name, status }) => (status === 'left' ? [] : [name])));
+  // Without rights, Consul lists no members at all.
+  if (present.size === 0) return;
+  for (const { node, check } of (await api.checks(undefined, place)).value)
+    if (check === 'serfHealth' && !present.has(node)) await api.deregisterNode(node, place);
+}
 
 /** Restarts a running client, and waits until a server accepts its new certificate. */
 async function restart(connection: HostConnection, node: NodePlace, signal: AbortSignal): Promise<void> {

@@ -26,7 +26,7 @@ import { askManager, needManagement } from '../sessions/manager.js';
 import { provenAgent } from '../sessions/proven-agent.js';
 import { inWords, placesOf } from '../sessions/servers.js';
 import type { UseCaseContext } from '../types.js';
-import { reconnectAgents } from './restore-agents.js';
+import { reconnectAgents, removeFormerNodes } from './restore-agents.js';
 import { saveSnapshot } from './snapshot.js';
 
 const EVERY_MS = 500;
@@ -187,6 +187,12 @@ async function settle(
       }
       onPart(msg`Registering the agents again`);
       await persistently(reach, () => freeNames(apiWith(WRITE_TOKEN), ids, place));
+      await persistently(reach, async () => {
+        const members = await askAgent(topology, { datacenter }, reading(context, secrets), ({ api }) =>
+          api.members(),
+        );
+        await removeFormerNodes(apiWith(WRITE_TOKEN), members, place);
+      });
       if (autopilot !== undefined) await writeAutopilot(apiWith(WRITE_TOKEN), autopilot, reach);
       const reader = apiWith(READ_TOKEN);
       const now = roots.length === 0 ? [] : await reader.connectRoots(place).catch(() => []);
