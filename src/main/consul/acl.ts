@@ -41,6 +41,7 @@ export interface AclApi {
   aclPolicies(): Promise<Readonly<Record<string, string>>>;
   aclPolicy(id: string): Promise<AclPolicy>;
   aclPutPolicy(policy: AclPolicy, id: string | undefined): Promise<void>;
+  aclDeletePolicy(id: string): Promise<void>;
   /** Reads a token by its accessor ID; null if there is none. `from` reads tokens that are local to another datacenter. */
   aclToken(accessor: string, from?: OtherDatacenter): Promise<AclTokenAnswer | null>;
   /** Reads the token used for the request; null if Consul does not know it. */
@@ -106,6 +107,11 @@ export function aclMethods({ send, get, put, read, refuse }: Asking): AclApi {
         Rules: rules,
       };
       await put(id === undefined ? '/v1/acl/policy' : `/v1/acl/policy/${id}`, JSON.stringify(body));
+    },
+    async aclDeletePolicy(id) {
+      const path = `/v1/acl/policy/${id}`;
+      const response = await send('DELETE', path);
+      if (response.status !== 200) refuse(path, response);
     },
     async aclToken(accessor, from) {
       const path = `/v1/acl/token/${accessor}${datacenterQuery(from)}`;

@@ -1,6 +1,8 @@
 /** Common input of every format: the desired nodes in start order, with host names that are safe as folder names. */
+
 import { bootstrapServer, type DesiredFile, type DesiredNode, desiredNodes } from '../desired/index.js';
 import { RaftyardError } from '../errors.js';
+import { applicationNotes } from '../features/applications/export.js';
 import { msg } from '../text/message.js';
 import { show } from '../topology/text.js';
 import type { Topology } from '../topology/types.js';
@@ -79,7 +81,7 @@ export function exportInput(topology: Topology, options: ExportOptions): ExportI
   const { topology: chosen, notes } = withServices(styled);
   const nodes = startOrder(chosen, desiredNodes(chosen));
   for (const node of nodes) folder(node.host);
-  return { topology: chosen, nodes, notes };
+  return { topology: chosen, nodes, notes: [...notes, ...applicationNotes(chosen)] };
 }
 
 /** Returns the start script and the container's configuration files separately. */

@@ -196,6 +196,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
       return { cause: 'missing', what: msg`${node}: there is no volume ${action.name}` };
     case 'file':
     case 'secret-file':
+    case 'application-env':
     case 'file-remove':
       return { cause: 'file', what: msg`${action.path}: ${step.before}` };
     case 'snapshot-timer':
@@ -239,7 +240,10 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     case 'acl-bootstrap':
     case 'acl-tokens':
     case 'acl-token-remove':
+    case 'application-revoke':
       return { cause: 'security', what: step.before };
+    case 'application-deregister':
+      return { cause: 'service', what: step.before };
     case 'registrar-run':
       return action.cause === 'settings' ? null : { cause: 'registrar', what: msg`${node}: ${step.before}` };
     case 'registrar-remove':

@@ -4,6 +4,7 @@ import type { AutopilotValues } from '../consul/index.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
 import type { LogState } from '../features/agent-config/log.js';
+import type { ApplicationFacts } from '../features/applications/plan-types.js';
 import type { ContainerApiFacts } from '../features/container-api/plan-types.js';
 import type { RegistrarFacts } from '../features/registrar/plan-types.js';
 import type { OpenableFirewall } from '../shell/firewall.js';
@@ -310,6 +311,8 @@ export interface ReachableFacts {
   readonly agentProblem?: ErrorEnvelope;
   /** The cluster's ACLs; on the host of one server of the primary datacenter, and only while that has a leader. */
   readonly acl?: AclFacts;
+  /** Collected if the host has a directory of env files, or the document names a group for one. */
+  readonly applications?: ApplicationFacts;
   /** Absent if the host has no registrar and needs none. */
   readonly registrar?: RegistrarFacts;
 }

@@ -1,6 +1,7 @@
 /** The codes of plan issues. Scripts read them from `--json`: add codes, but never rename one. */
 
 import type { ErrorCode } from '../errors.js';
+import type { ApplicationIssueCode } from '../features/applications/plan-types.js';
 import type { ContainerApiIssueCode } from '../features/container-api/plan-types.js';
 import type { RegistrarIssueCode } from '../features/registrar/plan-types.js';
 
@@ -15,6 +16,7 @@ export type IssueCode =
   | 'agent-unreadable'
   | 'api-exposed'
   | 'api-exposed-ports'
+  | ApplicationIssueCode
   | 'archive-unproven'
   | 'at-next-re-creation'
   | 'autopilot-unknown'

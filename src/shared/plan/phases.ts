@@ -1,8 +1,9 @@
 /** Phases of the plan that brings the hosts to the state in the document. */
 
-import { agentToken, snapshotToken } from '../desired/index.js';
+import { snapshotToken } from '../desired/index.js';
 import { settingsIssues } from '../features/agent-config/plan.js';
 import { validateFirst } from '../features/agent-config/plan-validate.js';
+import { addApplications } from '../features/applications/plan.js';
 import { containerApi } from '../features/container-api/plan.js';
 import { addRegistrars } from '../features/registrar/plan.js';
 import type { PlanBuilder } from './builder.js';
@@ -35,7 +36,7 @@ import { askedIssue } from './security/asked.js';
 import { addRounds } from './security/roll-out.js';
 import { addRotation } from './security/rotation.js';
 import { secretIssues } from './security/secrets.js';
-import { aclSeen } from './security/token-state.js';
+import { aclSeen, tokensOf } from './security/token-state.js';
 import { addLeftoverRemoval, addNodeTokenRemoval, writeTokens } from './security/tokens.js';
 import { changesHost } from './step-kinds.js';
 
@@ -96,7 +97,7 @@ const hosts = findingPhase((builder, { topology, nodes, facts, rollOut, membersh
 const tokenMaker =
   (builder: PlanBuilder, draft: Draft): MakeTokens =>
   (needs) =>
-    addTokens(builder, draft.topology, worksOf(draft), needs, draft.options.secrets?.asked === 'reset-acl');
+    addTokens(builder, draft, worksOf(draft), needs);
 
 /** Starts and re-creates agents, with the tokens that they need. */
 const agents = findingPhase((builder, draft) => ({
@@ -199,7 +200,7 @@ const formerRights = phase((builder, draft) => {
   const { membership } = draft;
   const former = [...membership.leaving.filter(({ moved }) => !moved), ...membership.gone];
   const nodes = former.map(({ name }) => name);
-  const tokens = [...nodes.map(agentToken), ...nodes.map(snapshotToken)];
+  const tokens = nodes.flatMap(tokensOf);
   const taken = hasAcls(draft)
     ? [...addNodeTokenRemoval(builder, draft, nodes, tokens), ...addLeftoverRemoval(builder, draft)]
     : [];
@@ -297,6 +298,7 @@ export const APPLY = {
   leaving,
   keys,
   services,
+  applications: phase(addApplications),
   names,
   minQuorum,
   autopilot,

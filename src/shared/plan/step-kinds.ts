@@ -9,7 +9,7 @@ type AgentEffect = 'none' | 'create' | 'start' | 'recreate' | 'restart' | 'stop'
 
 /**
  * Later work that waits for a step: removing former nodes (`leaving`), changing autopilot's settings (`autopilot`), removing containers
- * left by an interrupted run (`cleanup`), and closing firewall rules (`closing`).
+ * left by an interrupted run (`cleanup`), closing firewall rules (`closing`), and taking rights from tokens (`revoking`).
  */
 export type LaterWork = 'leaving' | 'autopilot' | 'cleanup' | 'closing' | 'revoking';
 
@@ -59,6 +59,9 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'acl-bootstrap':     ['host',      'none',     'keeps',   'no',      'secrets', 1,    ['cleanup', 'autopilot']],
   'acl-tokens':        ['host',      'none',     'keeps',   'no',      'secrets', 4,    ['cleanup', 'autopilot']],
   'acl-token-remove':  ['host',      'none',     'keeps',   'no',      'secrets', null, []],
+  'application-env':   ['host',      'none',     'keeps',   'no',      'secrets', 4,    []],
+  'application-deregister': ['host', 'none',     'keeps',   'confirm', 'secrets', 3,    ['revoking']],
+  'application-revoke': ['host',     'none',     'keeps',   'confirm', 'secrets', 3,    []],
   'agent-token':       ['host',      'none',     'keeps',   'no',      'secrets', null, ['autopilot']],
   'node-register':     ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   leave:               ['host',      'stop',     'keeps',   'confirm', 'no',      1,    ['closing', 'autopilot']],

@@ -4,6 +4,7 @@ import type { AutopilotValues } from '../consul/index.js';
 import type { AclPolicy, AclToken, RegisteredService } from '../desired/index.js';
 import type { DesiredContainer } from '../desired/types.js';
 import type { ValidateAction } from '../features/agent-config/validate.js';
+import type { ApplicationAction } from '../features/applications/plan-types.js';
 import type { ContainerApiAction } from '../features/container-api/plan-types.js';
 import type { RegistrarAction } from '../features/registrar/plan-types.js';
 import type { EngineDns, EngineFile } from '../shell/engine-file.js';
@@ -124,6 +125,7 @@ export type StepAction =
       /** Also replaces the token of Prometheus, and revokes Raftyard's tokens that are not listed. */
       readonly reset?: true;
     }
+  | ApplicationAction
   /** Deletes tokens of former agents and timers, by their names in the secret store. */
   | {
       readonly kind: 'acl-token-remove';

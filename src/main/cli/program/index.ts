@@ -2,6 +2,7 @@
 
 import { Argument, Command, Option } from 'commander';
 import { msg } from '../../../shared/text/index.js';
+import { addApplicationCommands } from '../../features/applications/cli.js';
 import { addDailyCommands } from '../../features/daily/cli.js';
 import { addContainersCommand } from '../../features/registrar/cli.js';
 import type { App, CommonOptions } from '../app.js';
@@ -114,6 +115,7 @@ export function buildProgram(io: Io, style: Style, perform: Perform, version: st
   addLiveCommands(program, act);
   addDailyCommands(program, act);
   addContainersCommand(program, act);
+  addApplicationCommands(program, act);
   addSnapshotCommands(program, act);
   addUpkeepCommands(program, act);
   addSecretCommands(program, act);

@@ -1,4 +1,5 @@
 /** Carries Raftyard's ACL tokens across a restore, which replaces all tokens with those of the snapshot. */
+
 import { randomUUID } from 'node:crypto';
 import {
   type AclPolicy,
@@ -6,9 +7,12 @@ import {
   MANAGEMENT_DESCRIPTION,
   MANAGEMENT_TOKEN,
   PROMETHEUS_POLICY,
+  REPLACED,
 } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import { applicationOfPolicy } from '../../../shared/features/applications/acl.js';
 import { isTemporary } from '../../../shared/features/daily/token.js';
+import { REGISTRAR_POLICY_PREFIX } from '../../../shared/features/registrar/acl.js';
 import { OUTDATED_STORE } from '../../../shared/plan/security/token-state.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -58,7 +62,8 @@ export async function tokensToCarry(
       });
   if (tokens.has(PROMETHEUS_POLICY.name)) policies.set(PROMETHEUS_POLICY.name, PROMETHEUS_POLICY);
   const used = new Set([...tokens.values()].flatMap((token) => token.policies));
-  const nodeless = ({ name }: AclPolicy): boolean => name.startsWith('raftyard-agent-') && !used.has(name);
+  const nodeless = ({ name }: AclPolicy): boolean =>
+    ['raftyard-agent-', REGISTRAR_POLICY_PREFIX].some((prefix) => name.startsWith(prefix)) && !used.has(name);
   return { policies: [...policies.values()].filter((one) => !nodeless(one)), tokens: [...tokens.values()] };
 }
 
@@ -134,7 +139,14 @@ export async function restoreTokens(
       }
       await api.aclDeleteToken(token.accessor);
     }
-    for (const token of tokens.values()) await putToken(api, secrets.clusterId, token);
+    // An application's previous token may be the snapshot's current one.
+    const previousFirst = [...tokens.values()].toSorted(
+      (a, b) => Number(b.description.endsWith(REPLACED)) - Number(a.description.endsWith(REPLACED)),
+    );
+    for (const token of previousFirst) await putToken(api, secrets.clusterId, token);
+    for (const [name, id] of Object.entries(await api.aclPolicies()))
+      if (applicationOfPolicy(name) !== undefined && !carried.policies.some((one) => one.name === name))
+        await api.aclDeletePolicy(id);
   });
   await secrets.setTokensAhead(false);
   return known;

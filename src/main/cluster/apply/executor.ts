@@ -3,6 +3,7 @@
 import type { StepKind } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { validateConfig } from '../../features/agent-config/validate.js';
+import { deregisterServices, revokeAccess, writeEnvFile } from '../../features/applications/steps.js';
 import { checkApiAnswer, setApiGuard } from '../../features/container-api/steps.js';
 import { removeRegistrar, runRegistrar } from '../../features/registrar/steps.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
@@ -80,6 +81,9 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   'acl-bootstrap': bootstrapAcl,
   'acl-tokens': makeTokens,
   'acl-token-remove': removeTokens,
+  'application-env': writeEnvFile,
+  'application-deregister': deregisterServices,
+  'application-revoke': revokeAccess,
   leave: makeLeave,
   'server-rename': renameServer,
   'data-copy': copyData,

@@ -1,10 +1,12 @@
 /** Compares the ACL tokens in Consul with those in the secret store. Secrets are compared here and never become facts. */
+
 import { MANAGEMENT_TOKEN, primaryDatacenter } from '../../../shared/desired/index.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { AclFacts, Facts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
+import { findRegistrations } from '../../features/applications/registrations.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import { readInventory } from '../acl/inventory.js';
@@ -65,18 +67,30 @@ export async function withAclFacts(
 ): Promise<Facts> {
   for (const { found, name, container } of serversOf(topology, facts)) {
     if (found.agent?.leader === '' || found.agent?.acl?.enabled === false) continue;
-    const seen = await withHost(hostOf(topology, found.host), context, async (connection) => {
-      if ((await agentApi(connection, container).leader()) === '') return undefined;
-      if (secrets === null || secrets.token(MANAGEMENT_TOKEN) === null) return 'no-token';
-      if (!(await secrets.heldBy(connection))) return undefined;
-      const server = { name, container, role: 'server' } as const;
-      return await compareTokens(
-        provenAgent(connection, server, secrets, MANAGEMENT_TOKEN, context.signal),
-        secrets,
-      );
-    }).catch(() => void stopIfAborted(context));
+    const seen = await withHost(
+      hostOf(topology, found.host),
+      context,
+      async (connection): Promise<Pick<AclFacts, 'found' | 'registrations'> | undefined> => {
+        if ((await agentApi(connection, container).leader()) === '') return undefined;
+        if (secrets === null || secrets.token(MANAGEMENT_TOKEN) === null) return { found: 'no-token' };
+        if (!(await secrets.heldBy(connection))) return undefined;
+        const server = { name, container, role: 'server' } as const;
+        const apiWith = (token: string | (() => string)): ConsulApi =>
+          provenAgent(connection, server, secrets, token, context.signal);
+        const tokens = await compareTokens(apiWith(MANAGEMENT_TOKEN), secrets);
+        if (typeof tokens !== 'object') return { found: tokens };
+        const accepts = async (token: string): Promise<boolean> =>
+          (await apiWith(() => token).aclSelf()) !== null;
+        const registrations = await findRegistrations(topology, facts, context, {
+          found: tokens,
+          secrets,
+          accepts,
+        });
+        return { found: tokens, ...(registrations === undefined ? {} : { registrations }) };
+      },
+    ).catch(() => void stopIfAborted(context));
     if (seen !== undefined)
-      return { ...facts, [found.host]: { ...found, acl: { node: name, container, found: seen } } };
+      return { ...facts, [found.host]: { ...found, acl: { node: name, container, ...seen } } };
   }
   return facts;
 }

@@ -14,6 +14,7 @@ import { timerFiles, uploadPath } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { canonicalAddress, isIpAddress } from '../../../shared/values/index.js';
+import { applicationFacts } from '../../features/applications/preflight.js';
 import { withContainerApi } from '../../features/container-api/preflight.js';
 import { registrarFacts } from '../../features/registrar/preflight.js';
 import { parseFirewall } from '../../host/firewall/index.js';
@@ -207,6 +208,7 @@ async function hostFacts(
       ...(restartDue === undefined ? {} : { restartDue }),
     },
     ...dns,
+    ...(await applicationFacts(connection, topology, all, signal)),
     ...(await certificateOn(connection, nodes, answer.containers)),
     ...agent,
     ...(answer.docker === undefined ? {} : await registrarFacts(await engine, topology, nodes.length > 0)),

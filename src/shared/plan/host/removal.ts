@@ -4,6 +4,7 @@ import { provenPath } from '../../desired/index.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { reloadDuePath } from '../../features/agent-config/settings.js';
+import { addEnvRemoval } from '../../features/applications/plan-removal.js';
 import { addGuardRemoval } from '../../features/container-api/plan-steps.js';
 import { addRegistrarRemoval } from '../../features/registrar/plan-removal.js';
 import { enableCommands, isManaged } from '../../shell/firewall.js';
@@ -98,6 +99,7 @@ export function removeNode(
     addGuardRemoval(lane, facts);
     undoDns(node, facts, lane);
     addTimerRemoval(lane, facts, options.keepData !== true);
+    addEnvRemoval(lane, facts);
     removeFiles(node, facts, lane);
     return;
   }

@@ -8,7 +8,6 @@ import {
   templateOf,
 } from '../../desired/index.js';
 import { type Message, msg } from '../../text/index.js';
-import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
 import type { TokenFacts } from '../facts.js';
 import type { NodeWork } from '../host/work.js';
@@ -145,18 +144,18 @@ export function addAllTokens(
  */
 export function addTokens(
   builder: PlanBuilder,
-  topology: Topology,
+  wanted: Wanted,
   works: readonly NodeWork[],
   needs: readonly string[],
-  reset = false,
 ): readonly string[] {
+  const reset = wanted.options.secrets?.asked === 'reset-acl';
   const written = builder.steps.flatMap(({ id, action }) => (action.kind === 'acl-tokens' ? [id] : []));
   const compared = works.some(({ facts }) => typeof facts.acl?.found === 'object');
   if (written.length > 0 || (!reset && compared)) return [...new Set([...needs, ...written])];
-  const primary = primaryDatacenter(topology);
+  const primary = primaryDatacenter(wanted.topology);
   const server = works.find(({ node }) => node.role === 'server' && node.datacenter === primary)?.node;
   if (server === undefined) return needs;
-  const inputs = { topology, nodes: works.map(({ node }) => node) };
+  const inputs = { ...wanted, nodes: works.map(({ node }) => node) };
   return [addAllTokens(builder, inputs, { ...server, container: server.container.name }, needs, reset)];
 }
 

@@ -1,10 +1,13 @@
 /** Compares the ACL tokens and policies that Consul has with those that the document needs. */
+
 import { type AclPolicy, type AclToken, aclObjects, agentToken, snapshotToken } from '../../desired/index.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { overlapTokens } from '../../features/applications/plan-rotation.js';
 import { registrarToken } from '../../features/registrar/acl.js';
 import { type Message, msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { AclFacts, Facts, TokenFacts } from '../facts.js';
+import type { PlanSecrets } from './secrets.js';
 
 /** What is said wherever the secret store turns out to be older than the cluster's tokens. */
 export const OUTDATED_STORE = {
@@ -39,14 +42,16 @@ export const tokensOf = (node: string): readonly string[] => [
 export interface Wanted {
   readonly topology: Topology;
   readonly nodes: readonly DesiredNode[];
+  readonly facts: Facts;
+  readonly options: { readonly secrets?: PlanSecrets | undefined };
 }
-type Inputs = Wanted & { readonly facts: Facts };
 
-/** Returns the policies and tokens that the document needs, for the versions that its nodes will run. */
-export function wantedAcls({ topology, nodes }: Wanted): ReturnType<typeof aclObjects> {
+/** Returns the policies and tokens that the document needs, for the versions that its nodes will run. Previous tokens come first. */
+export function wantedAcls({ topology, nodes, facts, options }: Wanted): ReturnType<typeof aclObjects> {
   const versions = new Map(nodes.map(({ node, version }) => [node, version]));
   const fallback = nodes.find(({ version }) => version !== undefined)?.version;
-  return aclObjects(topology, (name) => versions.get(name) ?? fallback);
+  const { policies, tokens } = aclObjects(topology, (name) => versions.get(name) ?? fallback);
+  return { policies, tokens: [...overlapTokens(topology, options.secrets, tokensSeen(facts)), ...tokens] };
 }
 
 /** Returns whether a node's host never had its token, because the node is new or comes from another machine. */
@@ -71,7 +76,7 @@ export interface TokenNeeds {
 }
 
 /** Returns what has to be written to Consul. Policies that a user added to a token are no difference. */
-export function tokenNeeds(inputs: Inputs, found: TokenFacts): TokenNeeds {
+export function tokenNeeds(inputs: Wanted, found: TokenFacts): TokenNeeds {
   const wanted = wantedAcls(inputs);
   const onNewHosts = new Set(
     inputs.nodes.flatMap((node) => (isNewHost(node, inputs.facts) ? tokensOf(node.node) : [])),

@@ -1,4 +1,5 @@
 /** ACL tokens of a cluster that has a leader: they are written before any host is changed, and revoked after former nodes have left. */
+
 import {
   agentToken,
   formerToken,
@@ -8,6 +9,12 @@ import {
   primaryDatacenter,
   REPLICATION_TOKEN,
 } from '../../desired/index.js';
+import { applicationOfToken, applicationToken } from '../../features/applications/acl.js';
+import {
+  addDeregistrations,
+  addRequestedRotation,
+  addRevocations,
+} from '../../features/applications/plan-tokens.js';
 import { type Message, msg } from '../../text/index.js';
 import { PlanBuilder } from '../builder.js';
 import { addTokenRemoval } from '../cluster/former-nodes.js';
@@ -81,6 +88,7 @@ function addDifferences(
   draft: Draft,
   seen: Seen,
   found: TokenFacts,
+  needs: readonly string[],
 ): readonly string[] {
   const { policies, tokens, renew, unknown } = tokenNeeds(draft, found);
   if (unknown.length > 0) {
@@ -95,7 +103,7 @@ function addDifferences(
     .map(({ secret }) => secret)
     .filter((name) => found.tokens[name]?.stored === false || renew.includes(name))
     .filter((name) => name === REPLICATION_TOKEN || alive.includes(name));
-  const id = addTokenWrites(builder, seen, { policies, tokens, renew, keepFormer }, found);
+  const id = addTokenWrites(builder, seen, { policies, tokens, renew, keepFormer }, found, needs);
   const changed = new Set(tokens.map(({ secret }) => secret));
   for (const { node, host } of draft.nodes)
     if (changed.has(REPLICATION_TOKEN) || tokensOf(node).some((name) => changed.has(name)))
@@ -110,17 +118,24 @@ export const writeTokens: Phase = (draft) => {
   if (!topology.secure.acl || secrets === undefined) return draft;
   const builder = new PlanBuilder(draft);
   const seen = aclSeen(facts);
+  const asked = typeof seen?.found === 'object' ? { ...seen, found: seen.found } : undefined;
+  if (asked !== undefined) addDeregistrations(builder, draft, asked);
+  const rotated = addRequestedRotation(builder, draft, asked);
+  const needs = [...builder.before('revoking'), ...rotated];
   let renewed: readonly string[] = [];
   if (secrets.asked === 'reset-acl') {
     renewed = wantedAcls(draft).tokens.map(({ secret }) => secret);
     sayAffected(builder, draft);
     if (seen !== undefined && rollOut.change !== 'roll-out') {
-      const id = addAllTokens(builder, draft, seen, [], true);
+      const id = addAllTokens(builder, draft, seen, needs, true);
       for (const { host } of nodes) builder.last.set(host, id);
     }
-  } else if (typeof seen?.found === 'object') renewed = addDifferences(builder, draft, seen, seen.found);
+  } else if (asked !== undefined) renewed = addDifferences(builder, draft, asked, asked.found, needs);
   else if (seen?.found === 'rejected' && hasTokens(draft, secrets))
     refuseOutdated(builder, OUTDATED_STORE.management);
+  if (asked !== undefined) addRevocations(builder, draft, asked);
+  if (secrets.rotation?.step === 'begin')
+    renewed = [...renewed, applicationToken(secrets.rotation.application)];
   const { steps, issues, last } = builder;
   return { ...draft, steps, issues, last, options: { ...options, secrets: replacing(secrets, renewed) } };
 };
@@ -167,7 +182,7 @@ function stillUsed({ topology, nodes, facts, membership }: Draft): readonly stri
 
 /**
  * Adds the step that revokes the tokens which Raftyard created and nothing needs any more: replaced ones, and those that a snapshot brought
- * back.
+ * back. Those of applications have a step of their own.
  */
 export function addLeftoverRemoval(builder: PlanBuilder, draft: Draft): readonly string[] {
   const { topology, facts, membership, options } = draft;
@@ -184,7 +199,9 @@ export function addLeftoverRemoval(builder: PlanBuilder, draft: Draft): readonly
     action.kind === 'acl-tokens' ? (action.keepFormer ?? []) : [],
   );
   const all = [...(membership.known ? Object.keys(found?.tokens ?? {}) : []), ...replaced.map(formerToken)];
-  const tokens = [...new Set(all)].filter((name) => !kept.has(name)).sort();
+  const tokens = [...new Set(all)]
+    .filter((name) => !kept.has(name) && applicationOfToken(name) === undefined)
+    .sort();
   const accessors = found?.earlier ?? [];
   const server = worksOf(draft).find(
     ({ node }) => node.role === 'server' && node.datacenter === primaryDatacenter(topology),
@@ -200,9 +217,12 @@ export function addLeftoverRemoval(builder: PlanBuilder, draft: Draft): readonly
       before: msg`still valid: ${names}`,
       after: msg`these tokens no longer have any permissions`,
       commands: names.map((name) => `consul acl token delete -id …   # ${name}`),
-      needs: builder.steps.flatMap((step) =>
-        ['quorum', 'leave', 'acl-tokens', 'agent-token'].includes(step.action.kind) ? [step.id] : [],
-      ),
+      needs: [
+        ...builder.steps.flatMap((step) =>
+          ['quorum', 'leave', 'acl-tokens', 'agent-token'].includes(step.action.kind) ? [step.id] : [],
+        ),
+        ...builder.before('revoking'),
+      ],
     },
   );
   return [id];

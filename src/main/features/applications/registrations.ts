@@ -1,0 +1,107 @@
+/**
+ * Finds the service instances that applications registered. No API tells whose an instance is, but an agent saves each one with the token
+ * that registered it. Those tokens are compared here and never become facts.
+ */
+import PQueue from 'p-queue';
+import { z } from 'zod';
+import { imageFamily } from '../../../shared/consul/index.js';
+import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
+import { applicationToken } from '../../../shared/features/applications/acl.js';
+import { previousToken } from '../../../shared/features/applications/plan-rotation.js';
+import { withdrawnServices } from '../../../shared/features/applications/plan-tokens.js';
+import type { Registration, Registrations } from '../../../shared/features/applications/plan-types.js';
+import type { Facts, TokenFacts } from '../../../shared/plan/facts.js';
+import { hostOf } from '../../../shared/topology/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ClusterSecrets } from '../../cluster/secrets/index.js';
+import { type NodePlace, placesOf } from '../../cluster/sessions/servers.js';
+import { runInContainer } from '../../consul/exec-http.js';
+import { type HostContext, withHost } from '../../host/with-host.js';
+import { stopIfAborted } from '../../lib/wait.js';
+
+const AT_ONCE = 16;
+const END = 'end';
+
+/** Argument: the agent's data directory. Each file is one line of JSON. */
+const PRINT_SAVED = `cd "$1" || exit; for file in services/*; do [ ! -f "$file" ] || { cat "$file"; echo; }; done; echo ${END}`;
+
+const saved = z
+  .object({ Token: z.string().default(''), Service: z.object({ ID: z.string(), Service: z.string() }) })
+  .transform(({ Token, Service }) => ({ token: Token, id: Service.ID, service: Service.Service }));
+type Saved = z.output<typeof saved>;
+
+function parseLine(line: string): readonly Saved[] {
+  try {
+    return [saved.parse(JSON.parse(line))];
+  } catch {
+    // An agent ignores a file that it cannot read, too.
+    return [];
+  }
+}
+
+/** Returns the instances that a node's agent has saved: none before its first start, null if it cannot be asked. */
+async function savedOn(
+  topology: Topology,
+  facts: Facts,
+  { host }: NodePlace,
+  context: HostContext,
+): Promise<readonly Saved[] | null> {
+  const found = facts[host];
+  if (found?.reachable !== true) return null;
+  const own = found.containers.filter(({ labels }) => labels[CLUSTER_LABEL] === topology.id);
+  const running = own.find((container) => container.running);
+  if (running === undefined) return own.length === 0 && found.volume === undefined ? [] : null;
+  const argv = ['sh', '-c', PRINT_SAVED, 'sh', imageFamily(running.image).dataDir];
+  const output = await withHost(hostOf(topology, host), context, (connection) =>
+    runInContainer(connection, running.id, argv, context.signal),
+  ).catch(() => void stopIfAborted(context));
+  const lines = output?.stdout.trim().split('\n') ?? [];
+  return lines.pop() === END ? lines.flatMap(parseLine) : null;
+}
+
+/** What is needed to tell whose a token is. */
+interface Known {
+  readonly found: TokenFacts;
+  readonly secrets: ClusterSecrets;
+  /** Returns whether Consul accepts a token. */
+  readonly accepts: (token: string) => Promise<boolean>;
+}
+
+/**
+ * Returns the instances of applications that lose a service or have two tokens; undefined if there is no such application. Instances with
+ * another valid token belong to someone else.
+ * @throws RaftyardError cancelled; errors of `accepts`
+ */
+export async function findRegistrations(
+  topology: Topology,
+  facts: Facts,
+  context: HostContext,
+  { found, secrets, accepts }: Known,
+): Promise<Registrations | undefined> {
+  const watched = new Map(withdrawnServices(topology, found.rules));
+  for (const { name, services } of topology.applications ?? [])
+    if (services.length > 0 && found.tokens[previousToken(name)] !== undefined)
+      watched.set(name, [...(watched.get(name) ?? []), ...services]);
+  if (watched.size === 0) return undefined;
+  const answers = await new PQueue({ concurrency: AT_ONCE }).addAll(
+    placesOf(topology).map((place) => async () => ({
+      node: place.name,
+      all: await savedOn(topology, facts, place, context),
+    })),
+  );
+  const accepted = new Map<string, boolean>([['', false]]);
+  const kindOf = async (application: string, token: string): Promise<Registration['token'] | null> => {
+    if (token === secrets.token(applicationToken(application))) return 'current';
+    if (token === secrets.token(previousToken(application))) return 'former';
+    if (!accepted.has(token)) accepted.set(token, await accepts(token));
+    return accepted.get(token) === true ? null : 'invalid';
+  };
+  const instances: Registration[] = [];
+  for (const { node, all } of answers)
+    for (const { id, service, token: secret } of (all ?? []).toSorted((a, b) => (a.id < b.id ? -1 : 1)))
+      for (const [application, services] of watched) {
+        const token = services.includes(service) ? await kindOf(application, secret) : null;
+        if (token !== null) instances.push({ application, node, id, service, token });
+      }
+  return { instances, unread: answers.flatMap(({ node, all }) => (all === null ? [node] : [])) };
+}
