@@ -3,7 +3,7 @@ import { msg } from '../../text/message.js';
 import type { Draft } from '../../topology/draft.js';
 import { fields, list, text } from '../../topology/lenient.js';
 import type { Report } from '../../topology/report.js';
-import { parseImage } from '../../values/index.js';
+import { isImageReference, parseImage } from '../../values/index.js';
 import { neededFor } from '../../versions/index.js';
 
 const KEY = 'registerContainers';
@@ -25,7 +25,7 @@ export function checkRegisterContainers(value: unknown, draft: Draft, report: Re
       { at: 'key' },
     );
   const image = text(fields(written)['image']);
-  if (image === undefined) return;
+  if (image === undefined || !isImageReference(image)) return;
   const { tag = 'latest', digest } = parseImage(image);
   if (digest === undefined && tag === 'latest')
     report.warn(

@@ -1,0 +1,94 @@
+/** Containers beside the services of their agent. */
+import { describe, expect, it } from 'vitest';
+import { type AgentView, listed, staleInstances } from '../../../../src/main/features/registrar/listing.js';
+import { mapContainers } from '../../../../src/shared/features/container-labels/mapping.js';
+import { CONTAINER_META } from '../../../../src/shared/features/container-labels/ownership.js';
+import { said } from '../../../../src/shared/text/index.js';
+
+function container(name: string, Labels: Record<string, string>, Running = true) {
+  const inspected = {
+    Id: `id-${name}`,
+    Name: `/${name}`,
+    State: { Running },
+    Config: { Image: 'nginx', Labels, Env: ['DB_PASSWORD=hunter2'] },
+    NetworkSettings: { Ports: { '80/tcp': [{ HostIp: '0.0.0.0', HostPort: '8080' }] } },
+  };
+  const [mapping] = mapContainers([inspected], { node: 'node1', address: '192.0.2.1' });
+  if (mapping === undefined) throw new Error('no mapping');
+  return { ...mapping, image: 'nginx', state: Running ? 'running' : 'exited' };
+}
+
+const instance = (id: string, owner?: string, name = 'web') => ({
+  ...{ id, name, address: '192.0.2.1', port: 8080 },
+  meta: owner === undefined ? {} : { [CONTAINER_META]: owner },
+});
+const agent = (view: Partial<AgentView>): AgentView => ({ instances: [], checks: [], catalog: [], ...view });
+const critical = (serviceId: string, id = `service:${serviceId}`) => ({
+  id,
+  serviceId,
+  status: 'critical' as const,
+});
+
+const WEB = container('web', { SERVICE_NAME: 'web' });
+const ID = 'node1:web:80';
+
+describe('a listed container', () => {
+  it.each([
+    ['passing', agent({ instances: [instance(ID, 'id-web')], checks: [critical('other')] })],
+    ['critical', agent({ instances: [instance(ID, 'id-web')], checks: [critical(ID)] })],
+    ['unregistered', agent({ instances: [instance(ID, 'id-of-its-predecessor')] })],
+    ['unknown', undefined],
+  ])('has a service that is %s', (status, view) => {
+    const found = listed(WEB, view, undefined);
+    expect(found).toMatchObject({ services: [{ name: 'web', port: 8080, status }], refused: false });
+    expect(JSON.stringify(found)).not.toContain('hunter2');
+  });
+
+  it('has the reasons of the mapping, of the running registrar, and of the document', () => {
+    const script = container('bad', { SERVICE_NAME: 'web', SERVICE_CHECK_SCRIPT: 'id' });
+    expect(said(listed(script, agent({}), undefined))).toMatchObject({
+      services: [],
+      refused: true,
+      reason: expect.stringContaining('SERVICE_CHECK_SCRIPT is refused'),
+    });
+    const status = {
+      startedAt: 0,
+      writtenAt: 0,
+      services: 0,
+      containers: { 'id-web': [{ code: 'id-taken', id: ID } as const] },
+    };
+    expect(said(listed(WEB, agent({}), status))).toMatchObject({
+      refused: true,
+      reason: expect.stringContaining(ID),
+    });
+    expect(said(listed(WEB, agent({}), 'off')).reason).toBe('The document does not set registerContainers.');
+  });
+});
+
+describe('stale instances', () => {
+  it('are those without a container, without an agent, or failing; never those of the document or in maintenance', () => {
+    const instances = [
+      instance(ID, 'id-web'),
+      instance('gone', 'id-gone'),
+      instance('stopped', 'id-old'),
+      ...['failing', 'healthy', 'declared', 'paused'].map((id) => instance(id)),
+    ];
+    const view = agent({
+      instances,
+      checks: [
+        critical(ID),
+        critical('failing'),
+        critical('declared'),
+        critical('paused', '_service_maintenance:paused'),
+      ],
+      catalog: [...instances, instance('consul', undefined, 'consul'), instance('ghost')],
+    });
+    const found = staleInstances([WEB, container('old', { SERVICE_NAME: 'web' }, false)], view, ['declared']);
+    expect(said(found).map(({ id, reason }) => `${id}: ${reason}`)).toEqual([
+      'gone: Its container no longer exists.',
+      'stopped: Its container old no longer provides it.',
+      "failing: It was registered through the agent's API, and its check is critical.",
+      'ghost: It is in the catalog, but its agent does not have it.',
+    ]);
+  });
+});

@@ -1,0 +1,231 @@
+/** Plans that start, change and remove registrars. */
+import { describe, expect, it } from 'vitest';
+import { CLUSTER_LABEL } from '../../../../src/shared/desired/index.js';
+import { sha256Hex } from '../../../../src/shared/digest.js';
+import { registrarAcls, registrarToken } from '../../../../src/shared/features/registrar/acl.js';
+import { REGISTRAR_IMAGE } from '../../../../src/shared/features/registrar/image.js';
+import { registrarPaths } from '../../../../src/shared/features/registrar/places.js';
+import type { RegistrarFacts } from '../../../../src/shared/features/registrar/plan-types.js';
+import type { Facts } from '../../../../src/shared/plan/facts.js';
+import {
+  changeCount,
+  driftOf,
+  needsName,
+  planApply,
+  planDestroy,
+  stoppers,
+} from '../../../../src/shared/plan/index.js';
+import { changesHost } from '../../../../src/shared/plan/step-kinds.js';
+import type { Plan } from '../../../../src/shared/plan/types.js';
+import { english, said } from '../../../../src/shared/text/index.js';
+import { NOT_SECURED } from '../../../../src/shared/topology/index.js';
+import type { Topology } from '../../../../src/shared/topology/types.js';
+import { bareFacts, threeServers } from '../../plan/fixture.js';
+import { before, blockers, KNOWN, knowing, of, plain } from '../../plan/secured.js';
+import { changed, IMAGE, running, withRegistrars } from './fixture.js';
+
+const on = threeServers({ registerContainers: {} });
+const started = (topology: Topology): Facts =>
+  withRegistrars(running(topology), planApply(topology, running(topology)));
+const STARTED = started(on);
+const DIGEST = `sha256:${'a'.repeat(64)}`;
+const PATHS = registrarPaths(on.workdir);
+
+const changes = ({ steps }: Plan) => steps.filter(changesHost);
+const kinds = (plan: Plan): string[] => changes(plan).map(({ action }) => action.kind);
+const asked = ({ issues }: Plan): string[] =>
+  issues.flatMap(({ severity, code }) => (severity === 'confirm' ? [code] : []));
+const onSecond = (change: (registrar: RegistrarFacts) => RegistrarFacts, facts = STARTED): Facts =>
+  changed(facts, ({ registrar = {} }) => ({ registrar: change(registrar) }), 'docker02');
+const withContainer = (change: Partial<NonNullable<RegistrarFacts['container']>>): Facts =>
+  onSecond(({ container, ...rest }) => ({
+    ...rest,
+    ...(container && { container: { ...container, ...change } }),
+  }));
+
+describe('turning the registrar on', () => {
+  it('touches no agent, asks for the socket, and leaves nothing for a second plan', () => {
+    const plan = planApply(on, running(on));
+    expect(kinds(plan)).toEqual([1, 2, 3].flatMap(() => ['image-pull', 'file', 'registrar-run']));
+    expect(asked(plan)).toEqual(['registrar-socket']);
+    expect(said(plan.issues.find(({ code }) => code === 'registrar-socket')?.message)).toMatch(
+      /root access.*any container may claim any service name/,
+    );
+    expect(needsName(plan)).toBe(true);
+    const again = planApply(on, STARTED);
+    expect([changeCount(again), asked(again)]).toEqual([0, []]);
+  });
+
+  it('does not give the container the label by which agents are found', () => {
+    const [step] = of(planApply(on, running(on)), 'registrar-run');
+    expect(step?.action).toMatchObject({ container: { labels: { 'raftyard.registrar': on.id } } });
+    expect(step?.action).not.toHaveProperty(['container', 'labels', CLUSTER_LABEL]);
+  });
+
+  it('waits for the tokens and the agent of a new secured cluster, and shows no token', () => {
+    const secured = { ...on, secure: { ...NOT_SECURED, acl: true } };
+    const secrets = knowing({ [registrarToken('node2')]: 'never-shown' });
+    const plan = planApply(secured, bareFacts(secured), { secrets });
+    expect(of(plan, 'registrar-run')).toHaveLength(3);
+    for (const step of of(plan, 'registrar-run'))
+      expect([...before(plan, step)]).toEqual(
+        expect.arrayContaining(['docker01/acl-tokens/1', `${step.host}/container-run/1`]),
+      );
+    expect(of(plan, 'secret-file').map(({ action }) => action)).toContainEqual(
+      expect.objectContaining({
+        path: PATHS.settings,
+        mode: 0o600,
+        template: expect.stringContaining('acl-registrar/node2'),
+      }),
+    );
+    expect(JSON.stringify(plan)).not.toContain('never-shown');
+  });
+
+  it('refuses a container of that name that is not ours, and a Consul without service metadata', () => {
+    const foreign = planApply(on, withContainer({ labels: {} }));
+    expect(stoppers(foreign)).toMatchObject([{ severity: 'conflict', code: 'foreign-container' }]);
+    expect(
+      of(planDestroy(on, withContainer({ labels: {} })), 'registrar-remove')[1]?.action,
+    ).not.toHaveProperty('id');
+    const old = { ...on, image: 'consul:1.0.6' };
+    expect(blockers(planApply(old, bareFacts(old), { secrets: KNOWN }))).toContain('registrar-version');
+  });
+});
+
+describe('the token of a registrar', () => {
+  it('writes any service but consul, or only the listed ones', () => {
+    const rules = (topology: Topology) => registrarAcls(topology).policies[0]?.rules.split('\n');
+    expect(rules(on)).toEqual([
+      'node "node1" { policy = "read" }',
+      'service_prefix "" { policy = "write" }',
+      'service "consul" { policy = "read" }',
+    ]);
+    const limited = rules({ ...on, registerContainers: { services: ['web', 'api', 'web'] } });
+    expect(limited?.filter((rule) => rule.includes('write'))).toEqual([
+      'service "api" { policy = "write" }',
+      'service "web" { policy = "write" }',
+    ]);
+    expect(registrarAcls(plain)).toEqual({ policies: [], tokens: [] });
+  });
+});
+
+describe('the image of a registrar', () => {
+  const pulls = (topology: Topology, options = {}) =>
+    changes(planApply(topology, running(topology), options))[0]?.action;
+
+  it('needs confirmation unless it is the official one from Docker Hub', () => {
+    const other = { ...on, registerContainers: { image: 'example.org/node:22' } };
+    expect(asked(planApply(other, STARTED))).toEqual(['registrar-image']);
+    const mirrored = { ...on, pull: { mirror: 'mirror.example' } };
+    expect(asked(planApply(mirrored, running(mirrored)))).toEqual(['registrar-socket', 'registrar-image']);
+    expect(pulls(mirrored)).toMatchObject({ from: `mirror.example/library/${REGISTRAR_IMAGE}` });
+    const pinned = { ...on, registerContainers: { image: `${REGISTRAR_IMAGE}@${DIGEST}` } };
+    expect(asked(planApply(pinned, STARTED))).toEqual([]);
+  });
+
+  it('gets the login only at the registry that it is for', () => {
+    const pull = { user: 'deploy', password: 'prompt' };
+    expect(pulls({ ...on, pull })).toHaveProperty('user', 'deploy');
+    expect(pulls({ ...on, pull, image: 'registry.example/consul:1.20.1' })).not.toHaveProperty('user');
+    expect(pulls({ ...on, pull, registerContainers: { image: 'evil.example/node:22' } })).not.toHaveProperty(
+      'user',
+    );
+  });
+
+  it('is loaded from an archive that has it, and pulled otherwise', () => {
+    expect(pulls(on, { archive: true, archiveKnown: { registrar: true } })?.kind).toBe('image-load');
+    expect(pulls(on, { archive: true, archiveKnown: {} })?.kind).toBe('image-pull');
+  });
+
+  it('counts as the pinned one only by its digest, or by the record of a verified archive', () => {
+    const pinned = { ...on, registerContainers: { image: `${REGISTRAR_IMAGE}@${DIGEST}` } };
+    const facts = started(pinned);
+    expect(of(planApply(pinned, facts), 'image-pull')).toHaveLength(3);
+    const pulled = changed(facts, ({ registrar }) => ({
+      registrar: { ...registrar, image: { ...IMAGE, digests: [DIGEST] } },
+    }));
+    expect(changeCount(planApply(pinned, pulled))).toBe(0);
+    const record = { path: PATHS.proven, mode: 0o644, sha256: sha256Hex(`${DIGEST} ${IMAGE.id}\n`) };
+    const loaded = changed(facts, ({ workdir }) => ({
+      workdir: { ...workdir, files: [...workdir.files, record] },
+    }));
+    expect(changeCount(planApply(pinned, loaded))).toBe(0);
+  });
+});
+
+describe('drift of a registrar', () => {
+  it.each([
+    ['stopped', withContainer({ running: false }), 'node2: the registrar does not run'],
+    ['removed', onSecond(({ container: _, ...rest }) => rest), 'node2: there is no registrar'],
+    [
+      'older than this Raftyard',
+      onSecond((found) => ({ ...found, program: sha256Hex('newer') })),
+      'node2: the registrar has another image, program or settings',
+    ],
+  ])('is seen and repaired when it is %s', (_name, facts, what) => {
+    const plan = planApply(on, facts);
+    expect(changes(plan).map(({ id }) => id)).toEqual(['docker02/registrar-run/1']);
+    expect(said(driftOf(on, facts, plan)).groups).toMatchObject([
+      { cause: 'registrar', differences: [{ what }] },
+    ]);
+  });
+
+  it('follows a change of the allowed names without asking again', () => {
+    const plan = planApply({ ...on, registerContainers: { services: ['web'] } }, STARTED);
+    expect(kinds(plan)).toEqual([1, 2, 3].flatMap(() => ['file', 'registrar-run']));
+    expect(asked(plan)).toEqual([]);
+    expect(english(changes(plan)[1]?.after ?? '')).toContain('only the registrar refuses others: web');
+  });
+});
+
+describe('removing registrars', () => {
+  it('deregisters their services when they are turned off, also if only files are left', () => {
+    const plan = planApply(
+      plain,
+      onSecond(() => ({})),
+    );
+    expect(changes(plan).map(({ action }) => action)).toMatchObject(
+      [1, 2, 3].map((n) => ({
+        kind: 'registrar-remove',
+        folder: PATHS.root,
+        deregister: { agent: { name: `node${n}` }, required: true },
+      })),
+    );
+  });
+
+  it('is part of destroy, whatever the document says, and precedes the removal of its folder', () => {
+    const plan = planDestroy(plain, STARTED, { snapshot: false });
+    expect(of(plan, 'registrar-remove')).toHaveLength(3);
+    for (const step of of(plan, 'file-remove'))
+      expect(before(plan, step)).toContain(`${step.host}/registrar-remove/1`);
+  });
+
+  it('deregisters on all hosts before any server stops if the data is kept', () => {
+    const plan = planDestroy(on, STARTED, { keepData: true, snapshot: false });
+    const removals = of(plan, 'registrar-remove');
+    expect(removals.map(({ action }) => action)).toMatchObject(
+      [1, 2, 3].map(() => ({ deregister: { required: false } })),
+    );
+    for (const step of of(plan, 'container-remove'))
+      expect([...before(plan, step)]).toEqual(expect.arrayContaining(removals.map(({ id }) => id)));
+  });
+
+  it.each([true, false])('goes with a node that leaves (data kept: %s)', (keepData) => {
+    const two = {
+      ...on,
+      datacenters: on.datacenters.map((one) => ({ ...one, nodes: one.nodes.slice(0, 2) })),
+    };
+    const plan = planApply(two, STARTED, { keepData, snapshot: false });
+    expect(of(plan, 'registrar-remove').map(({ host }) => host)).toEqual(['docker03']);
+    const [leave] = of(plan, 'leave');
+    expect(leave && before(plan, leave).has('docker03/registrar-remove/1')).toBe(keepData);
+  });
+
+  it('leaves the folder where another user could redirect it', () => {
+    const facts = changed(STARTED, ({ workdir }) => ({ workdir: { ...workdir, changeable: '/opt' } }));
+    expect(of(planDestroy(on, facts), 'registrar-remove')[0]?.action).toEqual({
+      kind: 'registrar-remove',
+      id: 'registrar-docker01',
+    });
+  });
+});
