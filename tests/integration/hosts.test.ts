@@ -1,7 +1,7 @@
 /** Hosts that differ from the range's own: a cluster on IPv6 alone, an engine that maps users, another release. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { rangeDown, rangeTopology, rangeUp } from '../../src/main/range/index.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { readTopology } from '../../src/shared/topology/index.js';
@@ -135,7 +135,7 @@ more.describe('an engine that maps users, on a host without a docker program', (
   }, 180_000);
 });
 
-describe('hosts of Debian 13', () => {
+more.describe('hosts of Debian 13', () => {
   const NAME = `${range.name}-trixie`;
   let topology: Topology;
   beforeAll(async () => {

@@ -3,6 +3,7 @@ import { beforeAll, beforeEach, describe, it } from 'vitest';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { interruptedApply } from '../soak/moments.js';
 import { expectSurvived } from '../soak/survived.js';
+import { more } from './steps.js';
 import { bareHosts, madeWhole, rangeDocument, statusOf } from './support.js';
 
 let topology: Topology;
@@ -21,9 +22,13 @@ describe('an apply', () => {
   it.each([
     ['engine-killed', 11],
     ['connection-cut', 13],
-    ['second-computer', 15],
-    ['other-document', 20],
-  ])('is gone on with, and nothing written is lost: %s', async (kind, seed) => {
+    ...(more.MORE
+      ? ([
+          ['second-computer', 15],
+          ['other-document', 20],
+        ] as const)
+      : []),
+  ] as const)('is gone on with, and nothing written is lost: %s', async (kind, seed) => {
     await expectSurvived(topology, seed, (nth, scene) => interruptedApply(kind, nth, scene));
   });
 });

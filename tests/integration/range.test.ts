@@ -21,7 +21,7 @@ import { readKnownHosts, trustKey } from '../../src/main/store/known-hosts.js';
 import { raftyardHome } from '../../src/main/store/paths.js';
 import { english } from '../../src/shared/text/index.js';
 import { temporaryFolder } from '../temporary.js';
-import { afterEarlierSteps } from './steps.js';
+import { afterEarlierSteps, more } from './steps.js';
 import { range as shared } from './support.js';
 import { tinyRegistry } from './tiny-registry.js';
 
@@ -165,7 +165,7 @@ describe('a range', () => {
     expect(rangeTopology(NAME)).toContain(range.hosts[2]?.address);
   });
 
-  it('runs the Consul that it is given, and names it by what it says of itself', async () => {
+  more.it('runs the Consul that it is given, and names it by what it says of itself', async () => {
     const { program, layers } = await consulFiles();
     const saved = join(given, 'saved.tar');
     const name = `mirror.example/hashicorp/consul:${DEBIAN_CONSUL_VERSION}`;
