@@ -3,6 +3,7 @@
 import { bootstrapServer, type DesiredFile, type DesiredNode, desiredNodes } from '../desired/index.js';
 import { RaftyardError } from '../errors.js';
 import { applicationNotes } from '../features/applications/export.js';
+import { registrarNotes } from '../features/registrar/export.js';
 import { msg } from '../text/message.js';
 import { show } from '../topology/text.js';
 import type { Topology } from '../topology/types.js';
@@ -81,7 +82,11 @@ export function exportInput(topology: Topology, options: ExportOptions): ExportI
   const { topology: chosen, notes } = withServices(styled);
   const nodes = startOrder(chosen, desiredNodes(chosen));
   for (const node of nodes) folder(node.host);
-  return { topology: chosen, nodes, notes: [...notes, ...applicationNotes(chosen)] };
+  return {
+    topology: chosen,
+    nodes,
+    notes: [...notes, ...applicationNotes(chosen), ...registrarNotes(chosen)],
+  };
 }
 
 /** Returns the start script and the container's configuration files separately. */

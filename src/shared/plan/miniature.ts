@@ -6,6 +6,7 @@ import { sha256Hex } from '../digest.js';
 import { RaftyardError } from '../errors.js';
 import { boundKeys, portableConfig, withPresentSettings } from '../features/agent-config/plan-twin.js';
 import { mapConfigs } from '../features/agent-config/settings.js';
+import { withDefaultRegistrarImage, withPresentRegistrar } from '../features/registrar/plan-twin.js';
 import { type Message, msg, named } from '../text/index.js';
 import type { ApiExposure, Datacenter, Node, Topology } from '../topology/types.js';
 import type { ContainerFacts, Facts, ReachableFacts } from './facts.js';
@@ -163,7 +164,7 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
     dailySnapshots: _daily,
     snapshotToken: _token,
     ...plain
-  } = mapConfigs(topology, portableConfig);
+  } = withDefaultRegistrarImage(mapConfigs(topology, portableConfig));
   const { name = '', nodes = [] } = busiest(plain, facts, plan) ?? {};
   const running = runningIn(topology, facts, name);
   const unknown = nodes.flatMap(({ host, container }) => {
@@ -215,7 +216,8 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
   return {
     datacenter: name,
     after,
-    before: before === null ? null : withPresentSettings(before, topology, running),
+    before:
+      before === null ? null : withPresentRegistrar(withPresentSettings(before, topology, running), running),
     limits: [
       msg`the real hosts: their disks, networks, firewalls and load, and whether they can get the image`,
       ...(hasFile && settings === undefined
