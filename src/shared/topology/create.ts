@@ -1,7 +1,6 @@
 /** Creates topologies and looks up their hosts and nodes. */
 
 import { RaftyardError } from '../errors.js';
-import { defaultApi } from '../features/container-api/document.js';
 import { msg } from '../text/message.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
 import { DEFAULT_WORKDIR, defaultAdvertise, sshSettings } from './read.js';
@@ -40,7 +39,6 @@ export interface NewTopology {
   readonly servers?: number;
   readonly image?: string;
   readonly bootstrap?: BootstrapStyle;
-  /** Default: `containers` with ACLs, else `loopback`. */
   readonly api?: ApiExposure;
   readonly firewall?: FirewallMode;
   readonly data?: DataMode;
@@ -61,7 +59,7 @@ export function newTopology(options: NewTopology): Topology {
     name: options.name,
     image: options.image ?? DEFAULT_IMAGE,
     bootstrap: options.bootstrap ?? 'robust',
-    api: options.api ?? defaultApi(options.secure ?? NOT_SECURED, options.bootstrap ?? 'robust'),
+    api: options.api ?? 'loopback',
     firewall: options.firewall ?? 'open',
     data: options.data ?? 'volume',
     secure: options.secure ?? NOT_SECURED,

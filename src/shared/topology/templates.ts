@@ -1,5 +1,6 @@
 /** Templates for new documents. */
 
+import { defaultApi } from '../features/container-api/document.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
 import { newTopology } from './create.js';
 import { DEFAULT_SEARCH } from './dns.js';
@@ -89,6 +90,7 @@ export function fromTemplate(template: TemplateName, choice: TemplateChoice): st
     name: choice.name,
     image: choice.image ?? DEFAULT_IMAGE,
     bootstrap: shape.style,
+    api: defaultApi({ acl: secure }, shape.style),
     secure: secure ? WHOLLY_SECURED : NOT_SECURED,
     servers: hostsOf(template) - (shape.clients ?? 0),
     hosts: Array.from({ length: hostsOf(template) }, (_, i) => ({
