@@ -249,6 +249,20 @@ describe('apply', () => {
     expect(kinds().filter((kind) => kind === 'container-replace')).toHaveLength(3);
   });
 
+  it('opens the API to containers without ACLs only with the same option', async () => {
+    const open = threeServers({ api: 'containers' });
+    writeFileSync(document, serialiseTopology(open));
+    const bridge = { interface: 'docker0', address: '172.17.0.1' };
+    const containerApi = { bridge, bridgeTrusted: true, guard: 'missing', watched: false } as const;
+    const hosts = Object.values(bareFacts(open)).map((facts) => [facts.host, { ...facts, containerApi }]);
+    const services = cluster({ facts: Object.fromEntries(hosts) });
+    const refused = await raftyard(['apply', document, '--yes'], fakeIo(), services);
+    expect([refused.code, applied]).toEqual([64, []]);
+    expect(refused.stderr).toContain('every container on the hosts controls the cluster');
+    const forced = await raftyard(['apply', document, '--yes', '--expose-api'], fakeIo(), services);
+    expect([forced.code, applied.length]).toEqual([0, 1]);
+  });
+
   it('opens the API to the network without ACLs only where that is said, a general yes not counting', async () => {
     const open = threeServers({ api: 'exposed' });
     writeFileSync(document, serialiseTopology(open));

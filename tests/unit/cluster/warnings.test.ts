@@ -63,6 +63,10 @@ describe('a host', () => {
       'warning docker01 listens on port 2375 beyond its loopback',
     ]);
     expect((await signsOf('docker01', hostWith(both), { ...topology, api: 'exposed' })).open).toEqual([2375]);
+    const openWith = async (place: string) =>
+      (await signsOf('docker01', hostWith(listening(place)), { ...topology, api: 'containers' })).open;
+    expect(await openWith('172.17.0.1:8500')).toBeUndefined();
+    for (const place of ['*:8500', '192.0.2.1:8500']) expect(await openWith(place)).toEqual([8500]);
   });
 
   it('tells by one script what it has recorded, and when it saved a snapshot', async () => {

@@ -1,13 +1,15 @@
 /** Recognises an imported agent that serves its API as `api: containers` does. */
 import type Docker from 'dockerode';
-import { ipv4Network, isLoopback, isUnspecified } from '../../../shared/values/index.js';
+import { ipv4Network, isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
 import type { AgentAnswers } from '../../cluster/operations/import/agent.js';
 
 /** Returns whether an agent in the host's network serves HTTP on Docker's default bridge, and otherwise on loopback only. */
 export async function servesBridgeOnly(docker: Docker, { listens, setup }: AgentAnswers): Promise<boolean> {
   const addresses = listens.length > 0 ? listens : setup.http.map(({ address }) => address);
   const outward = addresses.filter((address) => !isLoopback(address));
-  if (outward.length === 0 || outward.some(isUnspecified)) return false;
+  const isOnNetwork = (address: string): boolean =>
+    isUnspecified(address) || sameAddress(address, setup.advertise);
+  if (outward.length === 0 || outward.some(isOnNetwork)) return false;
   const networks = await docker.listNetworks({ filters: { driver: ['bridge'] } });
   // Older engines report the subnet without its gateway.
   const subnets = (networks.find(({ Name }) => Name === 'bridge')?.IPAM?.Config ?? []).flatMap(
