@@ -80,7 +80,9 @@ export const application = z.strictObject({
   keys: applicationKeys.optional(),
   locks: z.boolean().optional(),
   readAgent: z.boolean().optional(),
-  group: text(groupName).optional(),
+  group: z
+    .preprocess((value) => (typeof value === 'number' ? String(value) : value), text(groupName))
+    .optional(),
 });
 
 /** Returns the applications with their defaults; no key if there are none. */
