@@ -3,6 +3,9 @@
 import { agentArguments, type ImageFamily, imageFamily, portsFor } from '../consul/index.js';
 import { digestOf } from '../digest.js';
 import { RaftyardError } from '../errors.js';
+import { configOf } from '../features/agent-config/document.js';
+import { LOG_LABEL, logOptions } from '../features/agent-config/log.js';
+import { mapConfigs, settingsFiles, settingsLabels } from '../features/agent-config/settings.js';
 import { agentListeners, desiredContainerApi } from '../features/container-api/agent.js';
 import { msg } from '../text/message.js';
 import { wanAddress } from '../topology/create.js';
@@ -228,7 +231,9 @@ function desiredContainer(
     env: [...docker.env, ...dns.env],
     mounts,
     ...(docker.dockerUser === undefined ? {} : { dockerUser: docker.dockerUser }),
+    ...(topology.logLimit === undefined ? {} : { logOptions: logOptions(topology.logLimit) }),
   };
+  const settings = settingsLabels(node.config);
   assertCarriable(made);
   const contents = files.map(({ path, content }) => ({ path, content }));
   return {
@@ -237,8 +242,10 @@ function desiredContainer(
     labels: {
       [CLUSTER_LABEL]: topology.id,
       [NODE_LABEL]: node.name,
-      [CONFIG_LABEL]: digestOf({ ...made, files: contents }),
+      [CONFIG_LABEL]: digestOf({ ...made, files: contents, ...settings }),
       ...(contents.length === 0 ? {} : { [FILES_LABEL]: digestOf(contents) }),
+      ...settings,
+      ...(topology.logLimit === undefined ? {} : { [LOG_LABEL]: topology.logLimit }),
     },
     networkMode: 'host',
     usernsMode: 'host',
@@ -268,8 +275,12 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
         };
   const files = configFiles(context, node);
   const services = desiredServices(topology, node, family);
-  // Not part of what the container is created from: the running agent reloads it.
-  const all = services?.file === undefined ? files : [...files, services.file];
+  // Not in the digest of the container's files: the running agent can reload them.
+  const all = [
+    ...files,
+    ...settingsFiles(topology.workdir, node.config),
+    ...(services?.file === undefined ? [] : [services.file]),
+  ];
   const agent = context.agents.get(node.name);
   const secret = agent === undefined ? undefined : secretFileOf(topology, agent);
   const dns = desiredDns(topology, family, host, context.found);
@@ -301,6 +312,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     ...(host.httpApi === undefined ? {} : { httpApi: host.httpApi }),
     workdir: topology.workdir,
     files: [script, ...all],
+    ...configOf(node.config),
     ...(dns === undefined ? {} : { dns }),
     ...desiredContainerApi(topology, host, context.found),
     ...(snapshots === undefined ? {} : { snapshots }),
@@ -325,7 +337,8 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
  * @throws RaftyardError invalid-topology for a document that validation rejects: a node on an unknown host, two nodes on one host (they
  *   would share ports, working directory and start script), a value that Docker cannot take.
  */
-export function desiredNodes(topology: Topology, found?: FoundOnHosts): DesiredNode[] {
+export function desiredNodes(written: Topology, found?: FoundOnHosts): DesiredNode[] {
+  const topology = mapConfigs(written);
   const familyOn = (host: string): ImageFamily => imageFamily(topology.image, found?.get(host)?.version);
   const context = {
     topology,

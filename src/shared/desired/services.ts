@@ -1,5 +1,8 @@
 /** The services of a node as a configuration file of its agent, and as the catalog reports them once the agent has read it. */
 import type { ImageFamily } from '../consul/index.js';
+import { digestOf } from '../digest.js';
+import { checksIn, commandEntries, isDockerEntry } from '../features/agent-config/document-values.js';
+import { catalogPort, isInDefaultScope } from '../features/agent-config/services.js';
 import { kindOf } from '../topology/index.js';
 import type { Node, Service, ServiceCheck, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
@@ -12,7 +15,8 @@ export const NOTES_PREFIX = 'Raftyard: ';
 
 export const DOCKER_SOCKET = '/var/run/docker.sock';
 
-const words = (command: readonly string[] | undefined): string => (command ?? []).join(' ');
+const words = (command: readonly string[] | undefined): string =>
+  (command ?? []).join(' ').replace(/[\t\r\n]+/g, ' ');
 
 /** Returns a short description of a check, used as its name. */
 function nameOf(check: ServiceCheck): string {
@@ -23,6 +27,14 @@ function nameOf(check: ServiceCheck): string {
       return `TCP ${check.tcp}`;
     case 'ttl':
       return `TTL ${check.ttl}`;
+    case 'grpc':
+      return `gRPC ${check.grpc}`;
+    case 'h2ping':
+      return `HTTP/2 ping ${check.h2ping}`;
+    case 'udp':
+      return `UDP ${check.udp}`;
+    case 'alias':
+      return `Alias of ${[check.alias_service, check.alias_node].filter(Boolean).join(' on ')}`;
     case 'docker':
       return `${words(check.command)} in ${check.docker}`;
     default:
@@ -30,7 +42,17 @@ function nameOf(check: ServiceCheck): string {
   }
 }
 
+/** Returns the keys of a check that are passed on as they are written. */
+function optionsOf(check: ServiceCheck): Settings {
+  const own = ['http', 'tcp', 'ttl', 'docker', 'command', 'script', 'interval', 'timeout', 'notes'];
+  return Object.fromEntries(Object.entries(check).filter(([key]) => !own.includes(key)));
+}
+
 function notesOf(check: ServiceCheck): string {
+  const options = optionsOf(check);
+  // A digest, since everyone can read the notes in the catalog.
+  const more = Object.keys(options).length === 0 ? '' : `, options ${digestOf(options).slice(0, 8)}`;
+  const notes = check.notes === undefined ? '' : `. ${check.notes}`;
   const every = check.interval === undefined ? '' : ` every ${check.interval}`;
   const within = check.timeout === undefined ? '' : `, timeout ${check.timeout}`;
   // The command is a list, as in the document: two commands can look alike when they are joined.
@@ -42,7 +64,7 @@ function notesOf(check: ServiceCheck): string {
       : check.script !== undefined
         ? 'script'
         : nameOf(check);
-  return `${NOTES_PREFIX}${what}${exactly}${every}${within}`;
+  return `${NOTES_PREFIX}${what}${exactly}${every}${within}${more}${notes}`;
 }
 
 /** https://developer.hashicorp.com/consul/docs/reference/service/health-check */
@@ -58,12 +80,13 @@ function checkSettings(check: ServiceCheck, family: ImageFamily): Settings {
     ...(script === undefined ? {} : { args: script }),
     ...(interval === undefined ? {} : { interval }),
     ...(timeout === undefined ? {} : { timeout }),
+    ...optionsOf(check),
   };
 }
 
 /** https://developer.hashicorp.com/consul/docs/reference/service */
 function serviceSettings(service: Service, family: ImageFamily, token: string | undefined): Settings {
-  const { name, id, port, address, tags, meta, checks } = service;
+  const { name, id, port, address, tags, meta, checks, ...options } = service;
   return {
     id,
     name,
@@ -71,28 +94,33 @@ function serviceSettings(service: Service, family: ImageFamily, token: string | 
     ...(address === undefined ? {} : { address }),
     ...(tags.length === 0 ? {} : { tags }),
     ...(Object.keys(meta).length === 0 ? {} : { meta }),
+    ...options,
     ...(checks.length === 0 ? {} : { checks: checks.map((check) => checkSettings(check, family)) }),
     ...(token === undefined ? {} : { token }),
   };
 }
 
-const registeredOf = ({ id, name, port, address, tags, meta, checks }: Service): RegisteredService => ({
-  id,
-  name,
-  port: port ?? 0,
-  address: address ?? '',
-  tags,
-  meta,
-  checks: checks.map(notesOf).sort(),
-});
+function registeredOf(service: Service): RegisteredService {
+  const { id, name, address = '', tags, meta, checks } = service;
+  return {
+    ...{ id, name, port: catalogPort(service), address, tags, meta, checks: checks.map(notesOf).sort() },
+    ...(service.enable_tag_override === true ? { anyTags: true } : {}),
+  };
+}
+
+/** Returns what runs commands in a node's `config` and in the sidecars of its services. */
+const otherCommands = ({ config, services = [] }: Node) =>
+  commandEntries([config, ...services.map(({ connect }) => connect)]);
 
 /** Returns whether any check of a node needs the Docker socket. */
-export const needsDockerSocket = ({ services = [] }: Node): boolean =>
-  services.some(({ checks }) => checks.some(({ docker }) => docker !== undefined));
+export const needsDockerSocket = (node: Node): boolean =>
+  otherCommands(node).some(isDockerEntry) ||
+  (node.services ?? []).some(({ checks }) => checks.some(({ docker }) => docker !== undefined));
 
 /** Returns whether any check of a node runs a command, in whichever container. */
-export const runsCommands = ({ services = [] }: Node): boolean =>
-  services.some(({ checks }) =>
+export const runsCommands = (node: Node): boolean =>
+  otherCommands(node).length > 0 ||
+  (node.services ?? []).some(({ checks }) =>
     checks.some(({ docker, script }) => docker !== undefined || script !== undefined),
   );
 
@@ -105,7 +133,7 @@ export const checkConsent = (node: Node): Settings =>
   runsCommands(node) ? { enable_local_script_checks: true } : {};
 
 /**
- * Returns the services file of a node; undefined in the classic style, which has no place for one.
+ * Returns the services file of a node, which also has the checks of its `config`; undefined in the classic style, which has no place for one.
  *
  * A service is registered with its own token, else with the agent's default one. Anyone who queries this agent without a token would get
  * the rights of the default one; so each service has the agent's token instead, in a file that only root can reach.
@@ -122,10 +150,15 @@ export function desiredServices(
   const hidden = `${secretDirectory(topology.workdir)}/services.json`;
   const { acl } = topology.secure;
   const places = acl ? { path: hidden, otherPath: plain } : { path: plain, otherPath: hidden };
-  const registered = services.map(registeredOf);
-  if (services.length === 0) return { ...places, registered };
+  const registered = services.filter(isInDefaultScope).map(registeredOf);
+  const checks = checksIn(node.config ?? {});
+  if (services.length + checks.length === 0) return { ...places, registered };
   const token = acl ? placeOf(agentToken(node.name)) : undefined;
-  const content = `${JSON.stringify({ services: services.map((entry) => serviceSettings(entry, family, token)) }, null, 2)}\n`;
+  const definitions = {
+    services: services.map((entry) => serviceSettings(entry, family, token)),
+    ...(checks.length === 0 ? {} : { checks: checks.map((check) => ({ ...check, token })) }),
+  };
+  const content = `${JSON.stringify(definitions, null, 2)}\n`;
   return acl
     ? { ...places, secret: { path: hidden, template: content }, registered }
     : { ...places, file: { path: plain, mode: 0o644, content }, registered };
@@ -139,7 +172,7 @@ function same(a: RegisteredService, b: RegisteredService): boolean {
     a.name === b.name &&
     a.port === b.port &&
     a.address === b.address &&
-    JSON.stringify(a.tags) === JSON.stringify(b.tags) &&
+    (a.anyTags === true || JSON.stringify(a.tags) === JSON.stringify(b.tags)) &&
     sorted(a.meta) === sorted(b.meta) &&
     JSON.stringify(a.checks) === JSON.stringify(b.checks)
   );

@@ -2,6 +2,7 @@
 
 import { bootstrapServer, type DesiredFile, type DesiredNode, desiredNodes } from '../desired/index.js';
 import { RaftyardError } from '../errors.js';
+import { withoutConfigs } from '../features/agent-config/export.js';
 import { applicationNotes } from '../features/applications/export.js';
 import { registrarNotes } from '../features/registrar/export.js';
 import { msg } from '../text/message.js';
@@ -79,13 +80,14 @@ function withServices(topology: Topology): Pick<ExportInput, 'topology' | 'notes
 /** Returns the input of every format. @throws RaftyardError invalid-topology for a document that validation rejects. */
 export function exportInput(topology: Topology, options: ExportOptions): ExportInput {
   const styled = options.style === undefined ? topology : { ...topology, bootstrap: options.style };
-  const { topology: chosen, notes } = withServices(styled);
+  const configured = withoutConfigs(styled);
+  const { topology: chosen, notes } = withServices(configured.topology);
   const nodes = startOrder(chosen, desiredNodes(chosen));
   for (const node of nodes) folder(node.host);
   return {
     topology: chosen,
     nodes,
-    notes: [...notes, ...applicationNotes(chosen), ...registrarNotes(chosen)],
+    notes: [...notes, ...configured.notes, ...applicationNotes(chosen), ...registrarNotes(chosen)],
   };
 }
 

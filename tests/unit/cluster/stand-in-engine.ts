@@ -151,6 +151,7 @@ export class StandInEngine {
   }
 
   readonly docker = {
+    info: async () => ({ LoggingDriver: 'json-file' }),
     getContainer: (key: string) => this.#container(key),
     createContainer: async (options: Docker.ContainerCreateOptions) => {
       this.#away = this.awayAtCreate;

@@ -50,8 +50,8 @@ describe('what findings say', () => {
     expect(both(spoil(['name'], 5), 'wrong-type')[0]).toBe('must be text; put it in quotes');
     expect(both(service({ meta: ['a'] }), 'wrong-type')[0]).toBe('must be a mapping (key: value)');
     expect(both(service({ tags: [null] }), 'missing')[0]).toBe('this entry is empty');
-    expect(both(service({ tags: Array.from({ length: 65 }, (_, i) => `t${i}`) }), 'too-many')[0]).toBe(
-      'must not have more than 64 entries',
+    expect(both(service({ tags: Array.from({ length: 1001 }, (_, i) => `t${i}`) }), 'too-many')[0]).toBe(
+      'must not have more than 1000 entries',
     );
   });
 

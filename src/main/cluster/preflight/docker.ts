@@ -10,6 +10,7 @@ import {
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
+import { logStateOf } from '../../../shared/features/agent-config/log.js';
 import type { ContainerFacts, DockerFacts, ImageFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { english, msg } from '../../../shared/text/index.js';
 import { parseImage } from '../../../shared/values/index.js';
@@ -72,6 +73,7 @@ export function containerFacts(info: Docker.ContainerInspectInfo): ContainerFact
     env: info.Config.Env ?? [],
     networkMode: info.HostConfig.NetworkMode ?? '',
     restart: info.HostConfig.RestartPolicy?.Name ?? '',
+    ...logStateOf(info.HostConfig.LogConfig),
     mounts: (info.Mounts ?? [])
       .map((mount) => ({
         type: mount.Type,

@@ -3,7 +3,7 @@ import type { ConfigValue, ConsulConfig } from './document-values.js';
 
 const MAX_DEPTH = 16;
 const TOKEN =
-  /\s+|(?:#|\/\/).*|\/\*[\s\S]*?\*\/|(<<-?(\w+)\r?\n(?:[\s\S]*?\n)??[ \t]*\2(?=\r?\n|$)|"(?:[^"\\\n]|\\.)*"|[\w.+-]+|[{}[\]=,])/y;
+  /\s+|(?:#|\/\/).*|\/\*[\s\S]*?\*\/|(<<-?(\w+)\r?\n(?:[\s\S]*?\n)??[ \t]*\2(?=\r?\n|$)|"(?:[^"\\\n]|\\.)*"|[\w.+-]+|[{}[\]=:,])/y;
 
 function tokensOf(text: string): string[] {
   const tokens: string[] = [];
@@ -46,7 +46,7 @@ function readEntry(tokens: string[], depth: number): [string, ConfigValue] {
   const token = tokens.pop() ?? '';
   if (!/^["\w]/.test(token) || depth > MAX_DEPTH) throw new SyntaxError('a key is missing');
   const key = token.startsWith('"') ? (JSON.parse(token) as string) : token;
-  if (tokens.at(-1) === '=') tokens.pop();
+  if (tokens.at(-1) === '=' || tokens.at(-1) === ':') tokens.pop();
   else if (tokens.at(-1) !== '{') return [key, Object.fromEntries([readEntry(tokens, depth + 1)])];
   return [key, readValue(tokens, depth)];
 }
@@ -67,11 +67,13 @@ function readBody(tokens: string[], end: '}' | undefined, depth: number): Consul
   );
 }
 
-/** Returns the value of a file in JSON or HCL; undefined if it is neither. The parser's message is dropped: it could quote a secret. */
+/** Returns the value of a file in HCL or JSON, also with comments and trailing commas; undefined if it is neither. The parser's message is dropped: it could quote a secret. */
 export function parseConsulFile(text: string): unknown {
-  const trimmed = text.trim();
   try {
-    return /^[{[]/.test(trimmed) ? JSON.parse(trimmed) : readBody(tokensOf(trimmed), undefined, 0);
+    const tokens = tokensOf(text);
+    const isJson = tokens.at(-1) === '{' || tokens.at(-1) === '[';
+    const value = isJson ? readValue(tokens, 0) : readBody(tokens, undefined, 0);
+    return tokens.length === 0 ? value : undefined;
   } catch {
     return undefined;
   }

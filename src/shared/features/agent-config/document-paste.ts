@@ -117,7 +117,7 @@ const failed = (error: Message): ServiceFile => ({ services: [], notes: [], erro
 /** Reads JSON or HCL with `service` or `services`, a single definition, or a list of them. Tokens and other secrets are left out. Never throws. */
 export function readServiceFile(text: string): ServiceFile {
   if (text.length > MAX_TEXT) return failed(msg`the text is larger than 4 MiB`);
-  const file = parseConsulFile(text);
+  const file = parseConsulFile(text.trim().replace(/^```\w*|```$/g, ''));
   if (file === undefined) return failed(msg`the text is neither valid JSON nor valid HCL`);
   const secrets = new Set<string>();
   try {

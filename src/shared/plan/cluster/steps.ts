@@ -2,6 +2,8 @@
 import { joinAddress } from '../../consul/index.js';
 import { DOCKER_SOCKET, mountText } from '../../desired/index.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
+import { logArguments } from '../../features/agent-config/log.js';
+import { restartReasons } from '../../features/agent-config/plan.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
@@ -29,6 +31,7 @@ export function dockerRun(container: DesiredContainer): string[] {
     ...container.env.flatMap((entry) => ['-e', entry]),
     ...container.mounts.flatMap((mount) => ['-v', mountText(mount)]),
     ...(container.dockerUser === undefined ? [] : ['--user', `${container.dockerUser}:DOCKER_GID`]),
+    ...logArguments(container.logOptions),
     container.image,
     ...container.command,
   ];
@@ -56,7 +59,11 @@ export function containerNeed(
       staleConfiguration(node, facts, existing),
     );
     const unpinned = notPinned(node, facts, existing);
-    const now = [...(unpinned === null ? [] : [unpinned]), ...(difference?.now ?? [])];
+    const now = [
+      ...(unpinned === null ? [] : [unpinned]),
+      ...(difference?.now ?? []),
+      ...restartReasons(node, facts, existing),
+    ];
     if (now.length > 0) return { need: 'replace', why: now };
     if (difference?.bootstrapOnly === true && !bootstrapped)
       return { need: 'replace', why: [msg`bootstrap flags`] };

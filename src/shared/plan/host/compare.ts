@@ -5,6 +5,7 @@ import { CLUSTER_LABEL, FILES_LABEL, NODE_LABEL } from '../../desired/labels.js'
 import { DOCKER_SOCKET } from '../../desired/services.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
+import { settingsPath } from '../../features/agent-config/settings.js';
 import { type Message, msg } from '../../text/index.js';
 import { parseImage, runReference } from '../../values/index.js';
 import type { ContainerFacts, HostFacts, ReachableFacts } from '../facts.js';
@@ -94,8 +95,8 @@ export function staleConfiguration(
   const made = existing.labels[FILES_LABEL];
   if (made !== undefined && made !== node.container.labels[FILES_LABEL]) return true;
   return node.files.slice(1).some((file) => {
-    // A running agent reloads this file.
-    if (file === node.services?.file) return false;
+    // A running agent can reload these files.
+    if (file === node.services?.file || file.path === settingsPath(node.workdir)) return false;
     const have = facts.workdir.files.find((entry) => entry.path === file.path);
     return have !== undefined && have.sha256 !== sha256Hex(file.content);
   });

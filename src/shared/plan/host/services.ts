@@ -1,6 +1,8 @@
 /** Services in a plan: the file that defines them, the agent that reloads it, and the catalog that confirms it. */
 import { imageFamily } from '../../consul/index.js';
 import { type DesiredNode, DOCKER_SOCKET, servicesAmiss } from '../../desired/index.js';
+import { needsReload, unwantedSettings } from '../../features/agent-config/plan.js';
+import { settingsPath } from '../../features/agent-config/settings.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
@@ -20,7 +22,7 @@ export function servicesNeed(input: HostInput, secrets: PlanSecrets | undefined)
   const { state, files } = facts.workdir;
   const ours = (path: string): boolean =>
     state?.files.some((file) => file.path === path) === true || state?.secretFiles?.includes(path) === true;
-  const empty = services.registered.length === 0;
+  const empty = (services.file ?? services.secret) === undefined;
   const unwanted = [services.otherPath, ...(empty ? [services.path] : [])].flatMap((path) => {
     const have = files.find((file) => file.path === path);
     return have === undefined || !ours(path) ? [] : [{ path, sha256: have.sha256 }];
@@ -38,11 +40,19 @@ export function servicesNeed(input: HostInput, secrets: PlanSecrets | undefined)
     told === undefined ? { missing: [], left: [] } : servicesAmiss(services.registered, gone, told);
   return {
     ...(lacks ? { secret } : {}),
-    unwanted,
+    unwanted: [...unwanted, ...unwantedSettings(node, facts)],
     gone,
     reload: written || unwanted.length > 0 || missing.length > 0 || left.length > 0,
   };
 }
+
+const isSettings = ({ path }: { readonly path: string }): boolean => path.endsWith(settingsPath(''));
+
+/** Returns the changes that do not wait for the agent's token while ACLs are being enabled. */
+export const beforeTokens = ({ unwanted }: ServicesNeed): ServicesNeed => ({
+  ...NO_SERVICES,
+  unwanted: unwanted.filter(isSettings),
+});
 
 /** Adds the steps that write the file with a token, and remove files that are no longer wanted. */
 export function addServiceFiles(lane: Lane, { secret, unwanted }: ServicesNeed): void {
@@ -63,13 +73,21 @@ export function addServiceFiles(lane: Lane, { secret, unwanted }: ServicesNeed):
     });
 }
 
-function addReload(lane: Lane, needs: readonly string[]): void {
+function addReload(lane: Lane, settings: boolean, needs: readonly string[]): void {
   lane.add(
     { kind: 'agent-reload' },
     {
-      title: msg`Reload the services of ${lane.node.node}`,
-      before: msg`the previous services are registered`,
-      after: msg`the services of the document are registered; nothing is restarted`,
+      ...(settings
+        ? {
+            title: msg`Reload the configuration of ${lane.node.node}`,
+            before: msg`the previous configuration is in use`,
+            after: msg`the configuration of the document is in use; nothing is restarted`,
+          }
+        : {
+            title: msg`Reload the services of ${lane.node.node}`,
+            before: msg`the previous services are registered`,
+            after: msg`the services of the document are registered; nothing is restarted`,
+          }),
       needs,
       commands: [commandLine(['docker', 'exec', lane.node.container.name, 'consul', 'reload'])],
     },
@@ -78,6 +96,8 @@ function addReload(lane: Lane, needs: readonly string[]): void {
 
 function addCheck(lane: Lane, { node, services: { gone } }: NodeWork, needs: readonly string[]): void {
   const registered = node.services?.registered ?? [];
+  if (registered.length + gone.length === 0 && (node.services?.file ?? node.services?.secret) !== undefined)
+    return;
   lane.add(
     { kind: 'services', registered, gone },
     {
@@ -115,18 +135,30 @@ export function addServices(
   options: Registering,
 ): void {
   const starts = ({ need }: NodeWork): boolean => need !== 'none' && need !== 'later';
+  const settings = (work: NodeWork): boolean =>
+    !starts(work) && needsReload(work.node, work.facts, work.existing);
   const concerned = works.filter(
-    (work) => work.services.reload || (starts(work) && (work.node.services?.registered.length ?? 0) > 0),
+    (work) =>
+      work.services.reload ||
+      (starts(work) && (work.node.services?.file ?? work.node.services?.secret) !== undefined),
   );
+  // Settings alone need no new policy.
+  for (const work of works.filter((one) => !concerned.includes(one) && settings(one)))
+    addReload(builder.lane(work.node), true, options.tokens ?? []);
   if (concerned.length === 0) return;
   const started = works.some(starts) ? options.proven : [];
   const gate = acl ? (options.tokens ?? options.makeTokens(started)) : [];
   for (const work of concerned) {
     const lane = builder.lane(work.node);
-    if (options.late) addServiceFiles(lane, work.services);
+    if (options.late)
+      addServiceFiles(lane, {
+        ...work.services,
+        unwanted: work.services.unwanted.filter((file) => !isSettings(file)),
+      });
     const needs = [...gate, ...(starts(work) ? options.proven : [])];
     // An agent that was started before its token was valid retries immediately when it reloads its files.
-    if (options.late || !starts(work) || (acl && work.node.role === 'server')) addReload(lane, needs);
+    if (options.late || !starts(work) || (acl && work.node.role === 'server'))
+      addReload(lane, settings(work), needs);
     addCheck(lane, work, needs);
   }
 }

@@ -2,9 +2,11 @@
  * Previous versions of the files that an agent restart replaces: an old container that is restored starts with its old files. Kept in
  * memory only, since they include secrets; an interrupted apply does not roll back either.
  */
+import { reloadDuePath, settingsPath } from '../../../../shared/features/agent-config/settings.js';
 import { traitsOf } from '../../../../shared/plan/step-kinds.js';
 import type { StepAction } from '../../../../shared/plan/types.js';
 import type { FormerFile, StepContext } from '../context.js';
+import { inspectOrNull } from './containers.js';
 import { must } from './files.js';
 
 /** Returns the path of the file that a step writes or removes; undefined for other steps. */
@@ -18,14 +20,28 @@ function pathOf(action: StepAction): string | undefined {
 /** Returns the key of the services files that a node's agent has not reloaded yet. */
 export const servicesKey = ({ step }: StepContext): string => `services of ${step.node ?? ''}`;
 
-/** Saves a file before a step of an agent's restart overwrites or removes it, and a services file that the agent is to reload. */
+/** Records that the running agent has a file to read, so that the next plan reloads it if this run ends before. */
+async function noteReloadDue({ connection, nodes, step, topology, cutOff, run }: StepContext): Promise<void> {
+  const name = nodes.get(step.node ?? '')?.container;
+  if (name === undefined || run.kind === 'destroy') return;
+  const state = (await inspectOrNull(await connection.docker(), name))?.State;
+  if (state?.Running === true)
+    await connection.writeFile(reloadDuePath(topology.workdir), state.StartedAt, 0o644, {
+      parents: true,
+      signal: cutOff,
+    });
+}
+
+/** Saves a file before a step of an agent's restart overwrites or removes it, and a file that the agent is to reload. */
 export async function remember(context: StepContext): Promise<void> {
   const { step, apply, connection } = context;
   // An agent that starts reads the new services file.
   if (traitsOf(step).changes === 'container') apply.former.delete(servicesKey(context));
   const path = pathOf(step.action);
   if (path === undefined || step.node === undefined) return;
-  if (step.turn === undefined && !path.endsWith('/services.json')) return;
+  const reloaded = path.endsWith('/services.json') || path === settingsPath(context.topology.workdir);
+  if (step.turn === undefined && !reloaded) return;
+  if (step.turn === undefined) await noteReloadDue(context);
   const key = step.turn === undefined ? servicesKey(context) : step.node;
   const files = apply.former.get(key) ?? new Map<string, FormerFile>();
   apply.former.set(key, files);

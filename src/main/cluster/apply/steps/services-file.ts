@@ -1,25 +1,47 @@
-/** Restores a services file that the agent rejects on reload: with that file, the agent would not start after the next reboot. */
+/** Restores a file of services or settings that the agent rejects on reload: with that file, the agent would not start after the next reboot. */
 import { RaftyardError } from '../../../../shared/errors.js';
+import { reloadDuePath, settingsPath } from '../../../../shared/features/agent-config/settings.js';
 import { statePath } from '../../../../shared/plan/host/steps.js';
 import { msg } from '../../../../shared/text/index.js';
-import { Absent } from '../../../consul/refusals.js';
+import { Absent, TooManyConnections } from '../../../consul/refusals.js';
 import { sha256 } from '../../sha256.js';
 import { readState, writeState } from '../../state-file.js';
-import type { StepContext } from '../context.js';
+import { pollInStep, type StepContext } from '../context.js';
+import { hangUp } from './certificates.js';
+import { must } from './files.js';
 import { putBack, servicesKey } from './former-files.js';
 
-/** Reloads an agent; if that fails, restores the services files that this run replaced. @throws RaftyardError of the reload */
+const ACCEPTS_AGAIN = { everyMs: 500, withinMs: 15_000 };
+
+/** Reloads an agent. One that accepts no more connections gets a signal first, since its new files may raise that limit. */
+async function reloadDespiteLimit(context: StepContext, reload: () => Promise<void>): Promise<void> {
+  const attempt = (): Promise<TooManyConnections | null> =>
+    reload().then(
+      () => null,
+      (error: unknown) => (error instanceof TooManyConnections ? error : Promise.reject(error)),
+    );
+  if ((await attempt()) !== null) {
+    await hangUp(context);
+    const refusal = await pollInStep(context, ACCEPTS_AGAIN, attempt);
+    if (refusal !== null) throw refusal;
+  }
+  await must(context.connection, ['rm', '-f', reloadDuePath(context.topology.workdir)]);
+}
+
+/** Reloads an agent; if that fails, restores the files that this run replaced. @throws RaftyardError of the reload */
 export async function reloadOrRestore(context: StepContext, reload: () => Promise<void>): Promise<void> {
   const { apply, connection, topology, run, cutOff } = context;
   const key = servicesKey(context);
   try {
-    await reload();
+    await reloadDespiteLimit(context, reload);
     apply.former.delete(key);
   } catch (error) {
     const files = apply.former.get(key);
     // A refused token or a lost connection says nothing about the file.
     const rejected =
-      error instanceof RaftyardError && error.code === 'consul-api' && !(error instanceof Absent);
+      error instanceof RaftyardError &&
+      error.code === 'consul-api' &&
+      !(error instanceof Absent || error instanceof TooManyConnections);
     if (files === undefined || !rejected) throw error;
     await putBack(context, key);
     // Otherwise the next plan would take the restored file for a manual edit.
@@ -33,7 +55,13 @@ export async function reloadOrRestore(context: StepContext, reload: () => Promis
       await writeState(connection, record, { ...state, files: recorded }, run, cutOff);
     }
     // A reload that fails midway may have unloaded the previous services.
-    await reload().catch(() => undefined);
+    await reloadDespiteLimit(context, reload).catch(() => undefined);
+    if (files.has(settingsPath(topology.workdir)))
+      throw new RaftyardError(error.code, msg`${error.text}; the previous configuration was restored`, {
+        host: connection.host.name,
+        hint: msg`Correct config or services in the document, and apply again.`,
+        cause: error,
+      });
     throw new RaftyardError(error.code, msg`${error.text}; the previous services were restored`, {
       host: connection.host.name,
       hint: msg`Correct the services in the document, and apply again.`,

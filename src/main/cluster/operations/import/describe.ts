@@ -10,6 +10,7 @@ import {
   sameAddress,
 } from '../../../../shared/values/index.js';
 import type { ApiPlace } from '../../../consul/client.js';
+import type { ImportedConfig } from '../../../features/agent-config/import.js';
 import { dataPlace, usualDataDir } from '../../preflight/run-options.js';
 import type { AgentAnswers, Silent } from './agent.js';
 import type { AgentContainer } from './containers.js';
@@ -19,6 +20,8 @@ export interface Found {
   readonly host: Host;
   readonly container: AgentContainer;
   readonly agent: AgentAnswers | Silent;
+  /** What its configuration files say. */
+  readonly settings: ImportedConfig;
   /** `docker run` options that the document does not carry. */
   readonly beyond: readonly string[];
   /** Besides loopback, its HTTP API listens on Docker's default bridge only. */

@@ -1,5 +1,8 @@
 /** Creates the document of a cluster from what its agents say. */
 import { carriedOptions } from '../../../../shared/consul/index.js';
+import { configOf } from '../../../../shared/features/agent-config/document.js';
+import { sharedConfigs } from '../../../../shared/features/agent-config/document-import.js';
+import { groupBy } from '../../../../shared/group-by.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { newTopology, serialiseTopology } from '../../../../shared/topology/index.js';
 import type { Datacenter, Node, Topology } from '../../../../shared/topology/types.js';
@@ -12,7 +15,12 @@ export const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];
 const flaggedIn = (agents: readonly Described[]): Described | undefined =>
   agents.find(({ server, expect }) => server && expect > 0) ?? agents.find(({ server }) => server);
 
-function datacenterOf(name: string, agents: readonly Described[], common: ReadonlySet<string>): Datacenter {
+function datacenterOf(
+  name: string,
+  agents: readonly Described[],
+  common: ReadonlySet<string>,
+  own: (agent: Described) => Pick<Node, 'config'>,
+): Datacenter {
   const flagged = flaggedIn(agents);
   return {
     name,
@@ -25,6 +33,7 @@ function datacenterOf(name: string, agents: readonly Described[], common: Readon
         bootstrap: entry === flagged,
         container: container.name,
         agentOptions: carriedOptions(container.options).filter((option) => !common.has(option)),
+        ...own(entry),
       };
     }),
   };
@@ -43,16 +52,26 @@ function apiOf(agents: readonly Described[]): Topology['api'] {
   return outward.every(({ found }) => found.onBridge === true) ? 'containers' : 'exposed';
 }
 
+/** Returns whether the document gets the classic style, which has no `config`. */
+export const hasClassicStyle = (agents: readonly Described[]): boolean =>
+  [...groupBy(agents, ({ datacenter }) => datacenter).values()].some(isClassic);
+
 /** Returns the document. */
 export function documentOf(agents: readonly Described[]): string {
   const names = distinct(agents.map(({ datacenter }) => datacenter));
   const groups = names.map((name) => agents.filter(({ datacenter }) => datacenter === name));
   const options = agents.map(({ found }) => carriedOptions(found.container.options));
   const common = new Set(options[0]?.filter((option) => options.every((other) => other.includes(option))));
+  const classic = hasClassicStyle(agents);
+  const configured = ({ server, found }: Described) => ({
+    server,
+    config: classic ? {} : found.settings.config,
+  });
+  const { settings, ownOf } = sharedConfigs(agents.map(configured));
   const base: Topology = newTopology({
     name: 'imported',
     image: agents[0]?.found.container.image ?? '',
-    bootstrap: groups.some(isClassic) ? 'classic' : 'robust',
+    bootstrap: classic ? 'classic' : 'robust',
     api: apiOf(agents),
     // The first plan must not change a running system: keep the owner's firewall.
     firewall: 'leave',
@@ -73,7 +92,10 @@ export function documentOf(agents: readonly Described[]): string {
     // One is enough: no agent that Raftyard re-creates may lose its metrics.
     ...(agents.some(({ prometheus }) => prometheus) ? { prometheus: true } : {}),
     agentOptions: [...common],
-    datacenters: groups.map((group, index) => datacenterOf(names[index] ?? '', group, common)),
+    ...settings,
+    datacenters: groups.map((group, index) =>
+      datacenterOf(names[index] ?? '', group, common, (agent) => configOf(ownOf(configured(agent)))),
+    ),
   });
 }
 

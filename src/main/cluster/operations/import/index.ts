@@ -4,6 +4,7 @@ import { msg, type Text } from '../../../../shared/text/index.js';
 import { readTopology } from '../../../../shared/topology/index.js';
 import type { Host } from '../../../../shared/topology/types.js';
 import { sameAddress } from '../../../../shared/values/index.js';
+import { importConfig } from '../../../features/agent-config/import.js';
 import { servesBridgeOnly } from '../../../features/container-api/import.js';
 import type { HostConnection } from '../../../host/types.js';
 import { type HostContext, withHost } from '../../../host/with-host.js';
@@ -52,10 +53,11 @@ async function findOn(host: Host, context: HostContext): Promise<Found> {
         hint: msg`Start it first, or leave this host out. Agents that run without Docker cannot be imported.`,
       });
     if (all.length > 1) throw await severalOn(connection, all);
-    const [agent, image, engine] = await Promise.all([
+    const [agent, image, engine, settings] = await Promise.all([
       askContainer(connection, container, context.signal),
       imageOfContainer(docker, container.info),
       docker.info(),
+      importConfig(docker, container),
     ]);
     const dataDir = answers(agent) ? agent.setup.dataDir : undefined;
     const onBridge =
@@ -65,6 +67,7 @@ async function findOn(host: Host, context: HostContext): Promise<Found> {
       container,
       agent,
       onBridge,
+      settings,
       beyond: beyondDocument(container.info, image, engine, dataDir),
     };
   });

@@ -3,7 +3,7 @@ import { groupBy } from '../../../../shared/group-by.js';
 import { folded, msg, patternOf, type Text, type Told, together } from '../../../../shared/text/index.js';
 import type { AgentAnswers } from './agent.js';
 import { answers, type Described } from './describe.js';
-import { distinct } from './document.js';
+import { distinct, hasClassicStyle } from './document.js';
 
 const dataNote = ({ found, name, dataIn }: Described): Text =>
   dataIn === undefined
@@ -32,6 +32,28 @@ function containerNotes(described: Described): readonly Text[] {
     ...(beyond.length === 0
       ? []
       : [msg`${host.name}: the document does not carry what ${container.name} was started with: ${beyond}`]),
+  ];
+}
+
+function configNotes({ found: { host, settings }, name }: Described, classic: boolean): readonly Text[] {
+  const keys = Object.keys(settings.config);
+  const { leftOut, unread } = settings;
+  return [
+    ...(keys.length === 0
+      ? []
+      : [
+          classic
+            ? msg`${host.name}: the classic style has no config, so the document lacks these settings of ${name}: ${keys}`
+            : msg`${host.name}: config has these settings of ${name}: ${keys}`,
+        ]),
+    ...(leftOut.length === 0
+      ? []
+      : [
+          msg`${host.name}: config lacks these settings of ${name}, which are secrets, run commands or have no place there: ${leftOut}`,
+        ]),
+    ...(unread.length === 0
+      ? []
+      : [msg`${host.name}: the settings of ${name} in ${unread} could not be read`]),
   ];
 }
 
@@ -129,6 +151,7 @@ function prometheusNotes(agents: readonly Described[]): readonly Text[] {
 
 /** Returns notes agent by agent; what holds for all of many agents is said once. */
 function notesOnEach(agents: readonly Described[]): readonly Text[] {
+  const classic = hasClassicStyle(agents);
   const notes = agents.flatMap((described) => {
     const { found, server, name } = described;
     const { host, container } = found;
@@ -138,6 +161,7 @@ function notesOnEach(agents: readonly Described[]): readonly Text[] {
         : msg`${host.name}: ${container.name} (${container.image}), client`,
       ...agentNotes(described),
       ...containerNotes(described),
+      ...configNotes(described, classic),
     ].map((text) => ({ text, own: [host.name, container.name, name] }));
   });
   const alike = groupBy(notes, patternOf);
