@@ -194,7 +194,6 @@ export function checkSource({ value, report, readable }: Source): ReadResult {
   checkSecure(draft, report);
   checkCertificateLifetime(draft, report);
   checkServices(draft, report, checkConfigs(value, report));
-  checkServices(draft, report);
   checkRegisterContainers(value, draft, report);
   checkDns(value, draft, report);
   checkPull(value, report);
