@@ -1,5 +1,6 @@
 import { Document } from 'yaml';
 import { RaftyardError } from '../../shared/errors.js';
+import { DEFAULT_LOG_LIMIT } from '../../shared/features/agent-config/document.js';
 import { msg } from '../../shared/text/index.js';
 import type { ApiExposure, BootstrapStyle, DataMode, FirewallMode } from '../../shared/topology/types.js';
 import { identityPath, passwordPath, readState } from './state.js';
@@ -75,6 +76,7 @@ export function rangeTopology(name = 'default', options: RangeTopologyOptions = 
     data: options.data ?? 'volume',
     workdir: '/opt/consul',
     raftMultiplier: 1,
+    logLimit: DEFAULT_LOG_LIMIT,
     // As in every new document: practice hosts cannot reach the update check's server.
     ...(bootstrap === 'classic' ? {} : { disableUpdateCheck: true }),
     datacenters: [

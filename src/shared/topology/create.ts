@@ -1,6 +1,15 @@
 /** Creates topologies and looks up their hosts and nodes. */
 
 import { RaftyardError } from '../errors.js';
+
+<<<<<<< Updated upstream
+=======
+
+import { DEFAULT_LOG_LIMIT } from '../features/agent-config/document.js';
+import { defaultApi } from '../features/container-api/document.js';
+
+>>>>>>> Stashed changes
+
 import { msg } from '../text/message.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
 import { DEFAULT_WORKDIR, defaultAdvertise, sshSettings } from './read.js';
@@ -66,6 +75,7 @@ export function newTopology(options: NewTopology): Topology {
     workdir: DEFAULT_WORKDIR,
     raftMultiplier: 1,
     agentOptions: [],
+    logLimit: DEFAULT_LOG_LIMIT,
     ...((options.disableUpdateCheck ?? options.bootstrap !== 'classic')
       ? { disableUpdateCheck: true as const }
       : {}),

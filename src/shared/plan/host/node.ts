@@ -37,7 +37,7 @@ import {
   leftAside,
   upgradeBlocker,
 } from './issues.js';
-import { addServiceFiles, NO_SERVICES, serviceIssues, servicesNeed } from './services.js';
+import { addServiceFiles, beforeTokens, NO_SERVICES, serviceIssues, servicesNeed } from './services.js';
 import { timerIssue, timerNeed } from './snapshots.js';
 import {
   addFiles,
@@ -287,7 +287,7 @@ export function planNode(
   const creating = need === 'run' || need === 'replace';
   const newlyAdopted = adopted && !recorded;
   // While ACLs are being enabled, the files of services stay until every agent has its token.
-  const servicesNow = rollOut.active.has('acl') ? NO_SERVICES : services;
+  const servicesNow = rollOut.active.has('acl') ? beforeTokens(services) : services;
   const files: TurnFiles = { input, firewall, secrets, services: servicesNow };
   const waits = runs && need !== 'replace' && rollOut.change === 'roll-out';
   const stops = waits ? reachedOf(rollOut, node.node) < LAST_STAGE : life === 'led' && need === 'replace';
