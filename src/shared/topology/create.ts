@@ -1,15 +1,7 @@
 /** Creates topologies and looks up their hosts and nodes. */
 
 import { RaftyardError } from '../errors.js';
-
-<<<<<<< Updated upstream
-=======
-
 import { DEFAULT_LOG_LIMIT } from '../features/agent-config/document.js';
-import { defaultApi } from '../features/container-api/document.js';
-
->>>>>>> Stashed changes
-
 import { msg } from '../text/message.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
 import { DEFAULT_WORKDIR, defaultAdvertise, sshSettings } from './read.js';
