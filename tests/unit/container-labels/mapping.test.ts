@@ -154,6 +154,13 @@ describe('containers without a service', () => {
     ['invalid-value', { labels: { ...WEB, SERVICE_CHECK_TCP: '1', SERVICE_CHECK_INTERVAL: '0s' } }],
     ['invalid-value', { labels: { ...WEB, SERVICE_CHECK_INITIAL_STATUS: 'up' } }],
     ['credentials-required', { labels: { ...WEB, SERVICE_CHECK_HTTP: '/health?token=abc' } }],
+    [
+      'too-many-ports',
+      {
+        labels: WEB,
+        ports: Object.fromEntries(Array.from({ length: 101 }, (_, n) => [`${n + 1}/udp`, n + 1])),
+      },
+    ],
     ['too-large', { labels: { ...WEB, SERVICE_TAGS: 'é'.repeat(70_000) } }],
   ])('gives the reason %s (%#), in both languages', (code, run) => {
     const mapping = map(run);

@@ -17,6 +17,9 @@ import type {
 /** A Raft entry should stay under 512 KiB, and each of a service's two checks repeats its tags. */
 export const MAX_SERVICE_BYTES = 128 * 1024;
 
+/** A general name with a published range such as 10000-20000 would keep the registrar from all other containers for minutes. */
+export const MAX_SERVICES = 100;
+
 const VALID_NAME = /^[A-Za-z0-9][\w.-]{0,254}$/;
 const DNS_NAME = /^[\w-]{1,63}$/;
 /** An ID is part of the path of a URL, which the agent normalises: one with slashes might never be deregistered. */
@@ -144,6 +147,7 @@ function mapServices(
     else if (typeof port.reached === 'string') reasons.push({ code: port.reached, port: portText(port) });
     else candidates.push({ port, reached: port.reached, settings });
   }
+  if (candidates.length > MAX_SERVICES) return none({ code: 'too-many-ports' });
   if (candidates.length === 0)
     return reasons.length === 0 ? none({ code: 'no-ports' }) : { services: [], reasons };
 

@@ -1,7 +1,7 @@
 /** The reasons and problems in words. The registrar does not import this file: its bundle has only the codes. */
 import { type Message, msg } from '../../text/index.js';
 import type { RegistrarProblem } from './health.js';
-import { MAX_SERVICE_BYTES } from './mapping.js';
+import { MAX_SERVICE_BYTES, MAX_SERVICES } from './mapping.js';
 import { MAX_META_LABELS, MAX_META_VALUE_BYTES } from './meta.js';
 import type { Reason, ValueKind } from './types.js';
 
@@ -34,6 +34,7 @@ const SEVERITY: Readonly<Record<Reason['code'], ReasonSeverity>> = {
   'name-not-dns': 'warning',
   'duplicate-id': 'error',
   'id-taken': 'error',
+  'too-many-ports': 'error',
   'too-large': 'error',
   credentials: 'warning',
   'credentials-required': 'error',
@@ -84,6 +85,8 @@ export function reasonMessage(reason: Reason): Message {
       return msg`Container ${reason.container} already uses the service ID ${reason.id}. Give each port its own ID, or none.`;
     case 'id-taken':
       return msg`The ID ${reason.id} belongs to a service or check that the registrar did not register. Remove that one, or set another SERVICE_ID.`;
+    case 'too-many-ports':
+      return msg`It would have more than ${MAX_SERVICES} services. Name only the ports that you need, with SERVICE_<port>_NAME.`;
     case 'too-large':
       return msg`Its tags and metadata exceed ${MAX_SERVICE_BYTES / 1024} KiB.`;
     case 'credentials':

@@ -83,7 +83,7 @@ export type ValueKind = 'name' | 'id' | 'path' | 'method' | 'duration' | 'status
  * is the container's own, such as `80/tcp`. No reason contains a value that might be secret.
  */
 export type Reason =
-  | { readonly code: 'not-labelled' | 'not-running' | 'paused' | 'no-ports' | 'too-large' }
+  | { readonly code: 'not-labelled' | 'not-running' | 'paused' | 'no-ports' | 'too-many-ports' | 'too-large' }
   | { readonly code: 'port-not-published' | 'port-local' | 'port-other-family'; readonly port: string }
   | { readonly code: 'ignored' | 'script-check' | 'reserved' | 'credentials-required'; readonly key: string }
   | { readonly code: 'invalid-value'; readonly key: string; readonly expected: ValueKind }

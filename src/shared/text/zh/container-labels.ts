@@ -47,6 +47,10 @@ export const containerLabels: Sentences = [
     'The ID {0} belongs to a service or check that the registrar did not register. Remove that one, or set another SERVICE_ID.',
     'ID {0} 已被并非由注册器注册的服务或检查占用。请将其移除，或另设 SERVICE_ID。',
   ],
+  [
+    'It would have more than {0} services. Name only the ports that you need, with SERVICE_<port>_NAME.',
+    '该容器的服务将超过 {0} 个。请用 SERVICE_<port>_NAME 只为需要的端口命名。',
+  ],
   ['Its tags and metadata exceed {0} KiB.', '标签和元数据超过 {0} KiB。'],
   [
     '{0} seems to hold a credential, which was left out: the catalog is readable without a token.',
