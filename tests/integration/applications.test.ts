@@ -1,0 +1,229 @@
+/** The access of applications on a secured cluster, through the command line, judged from containers that have only their env file. */
+import { randomUUID } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import type { Application } from '../../src/shared/features/applications/document.js';
+import { presetApplication } from '../../src/shared/features/applications/presets.js';
+import type { AccessCheck } from '../../src/shared/features/applications/results.js';
+import { serialiseTopology } from '../../src/shared/topology/index.js';
+import type { Topology } from '../../src/shared/topology/types.js';
+import { temporaryFolder } from '../temporary.js';
+import { ALL } from './secured.js';
+import { afterEarlierSteps, more } from './steps.js';
+import { bareHosts, CONSUL, raftyard, rangeDocument, rootScript, until } from './support.js';
+
+const [SERVER, CLIENT] = ['docker01', 'docker02'];
+const ENV = '/opt/consul/applications/shop.env';
+
+const SHOP: Application = {
+  name: 'shop',
+  hosts: [CLIENT],
+  services: ['shop', 'shop-worker'],
+  keys: { read: ['config/'], write: ['shop/'] },
+  locks: true,
+  readAgent: true,
+};
+/** Shares a service name with the shop. */
+const OTHER: Application = {
+  ...presetApplication('generic', 'other'),
+  services: ['shop'],
+  hosts: [CLIENT],
+  group: 'adm',
+};
+
+describe('applications', { timeout: 400_000 }, () => {
+  const folder = temporaryFolder('raftyard-applications-');
+  const file = join(folder, 'cluster.raftyard');
+  const passphrase = join(folder, 'passphrase');
+  let topology: Topology;
+  let vault = join(folder, 'vault.json');
+  /** The output of every command but `app env`. */
+  let printed = '';
+  const tokens = new Set<string>();
+
+  /** Runs a command, in which FILE is the document. Returns its output. */
+  async function command(code: number, line: string): Promise<string> {
+    const words = line.split(' ').map((word) => (word === 'FILE' ? file : word));
+    const options = ['--accept-new-host-keys', '--allow-secret-references'];
+    const ran = await raftyard(...options, ...words, '--vault', vault, '--vault-passphrase-file', passphrase);
+    expect(ran.code, `${line}\n${ran.stdout}${ran.stderr}`).toBe(code);
+    if (!line.startsWith('app env')) printed += ran.stdout + ran.stderr;
+    return code === 0 || line.includes('--json') ? ran.stdout : ran.stdout + ran.stderr;
+  }
+  const save = (applications: readonly Application[]): void =>
+    writeFileSync(
+      file,
+      serialiseTopology({ ...topology, ...(applications.length === 0 ? {} : { applications }) }),
+    );
+  const apply = (...applications: readonly Application[]): Promise<string> => {
+    save(applications);
+    return command(0, 'apply FILE --yes');
+  };
+  const settled = (): Promise<string> => command(0, 'plan FILE --detailed-exitcode');
+  const onClient = async (script: string): Promise<string> =>
+    (await rootScript(topology, CLIENT, script)).trim();
+  /** Runs Consul's command line in a container on the default bridge. */
+  const consul = (env: string, words: string): Promise<string> =>
+    onClient(`docker run --rm --env-file ${env} --entrypoint consul ${CONSUL} ${words} 2>&1`);
+  const token = async (): Promise<string> => {
+    const found = await onClient(`sed -n 's/^CONSUL_HTTP_TOKEN=//p' ${ENV}`);
+    tokens.add(found);
+    return found;
+  };
+  /** Asks the server, which caches no token. */
+  const isValid = async (secret: string): Promise<boolean> =>
+    (
+      await rootScript(
+        topology,
+        SERVER,
+        `curl -s -H 'X-Consul-Token: ${secret}' 127.0.0.1:8500/v1/acl/token/self`,
+      )
+    ).includes('AccessorID');
+  const instances = async (service: string): Promise<string[]> => {
+    const found = await onClient(`curl -s 127.0.0.1:8500/v1/catalog/service/${service}`);
+    return (JSON.parse(found) as { ServiceID: string }[]).map(({ ServiceID }) => ServiceID).sort();
+  };
+
+  beforeEach(afterEarlierSteps);
+  beforeAll(async () => {
+    const three = await rangeDocument({ ...ALL, id: randomUUID(), name: 'apps', api: 'containers' });
+    topology = {
+      ...three,
+      hosts: three.hosts.slice(0, 2),
+      datacenters: three.datacenters.map(({ name, nodes }) => ({
+        name,
+        nodes: nodes
+          .slice(0, 2)
+          .map((node, index) =>
+            index === 0 ? node : { ...node, role: 'client' as const, bootstrap: false },
+          ),
+      })),
+    };
+    writeFileSync(passphrase, 'a passphrase for this test', { mode: 0o600 });
+    await bareHosts(topology);
+  }, 240_000);
+  afterAll(() => bareHosts(topology), 240_000);
+
+  it('get an env file with which a container can do what is granted, and no more', async () => {
+    await apply(SHOP, OTHER);
+    expect(await onClient('cd /opt/consul/applications; stat -c "%n %a %U %G" *')).toBe(
+      'other.env 640 root adm\nshop.env 600 root root',
+    );
+    await token();
+    await consul(ENV, 'kv put shop/a 1');
+    await expect(consul(ENV, 'kv put config/a 1')).rejects.toThrow('403');
+    const { hosts } = JSON.parse(await command(0, 'app check FILE shop --json')) as AccessCheck;
+    expect(hosts.flatMap(({ results }) => results.map(({ kind }) => kind)).join(' ')).toBe(
+      'file reach token catalog service service read write locks agent limit',
+    );
+    expect(await onClient('docker ps -aq | wc -l; docker volume ls -q | wc -l')).toBe('1\n1');
+    expect([await instances('shop'), await consul(ENV, 'kv get -keys shop/')]).toEqual([[], 'shop/a']);
+  });
+
+  more.it('are printed like their file, which apply repairs', async () => {
+    expect(await command(0, 'app env FILE shop')).toBe(`${await onClient(`cat ${ENV}`)}\n`);
+    await settled();
+    await onClient(
+      `sed -i 's/^CONSUL_HTTP_TOKEN=.*/CONSUL_HTTP_TOKEN=${randomUUID()}/' ${ENV}; chmod 644 ${ENV}`,
+    );
+    expect(await command(1, 'app check FILE shop')).toMatch(/✗ .*shop.env[\s\S]*✗ Consul accepts the token/);
+    save([{ ...SHOP, services: ['shop', 'new'] }, OTHER]);
+    expect(await command(1, `app check FILE shop --host ${SERVER}`)).toContain('✗ register the service new');
+    save([{ ...SHOP, group: 'nobody-has-this' }, OTHER]);
+    expect(await command(1, 'apply FILE --yes')).toContain('has no group nobody-has-this');
+    await apply(SHOP, OTHER);
+    expect([await onClient(`stat -c %a ${ENV}`), await isValid(await token())]).toEqual(['600', true]);
+  });
+
+  more.it('keep both tokens of a rotation through an older snapshot, until it is finished', async () => {
+    const old = await token();
+    await consul(ENV, 'services register -name shop -id early');
+    const [before, during] = ['before', 'during'].map((name) => join(folder, `${name}.snap`));
+    await command(0, `snapshot save FILE --out ${before}`);
+    await command(0, 'app rotate FILE shop --yes');
+    const fresh = await token();
+    const valid = (): Promise<boolean[]> => Promise.all([old, fresh].map(isValid));
+    expect([fresh === old, await valid()]).toEqual([false, [true, true]]);
+    expect(await settled()).toMatch(/early\s+on\s+node2/);
+    expect(await command(1, 'app rotate FILE shop --yes')).toContain('is still valid');
+    await command(0, `snapshot save FILE --out ${during}`);
+    await command(0, `snapshot restore FILE ${before} --replace apps`);
+    expect(await valid()).toEqual([true, true]);
+    await consul(ENV, 'services register -name shop -id early');
+    expect(await command(0, 'app rotate FILE shop --finish --yes')).not.toContain('early');
+    expect(await valid()).toEqual([false, true]);
+    await command(0, `snapshot restore FILE ${during} --replace apps`);
+    expect(await valid()).toEqual([false, true]);
+    await settled();
+  });
+
+  more.it('keep both tokens on wiped hosts, from the recovery kit alone', async () => {
+    const old = await token();
+    await command(0, 'app rotate FILE shop --yes');
+    const fresh = await token();
+    const [kit, snapshot] = ['kit.json', 'last.snap'].map((name) => join(folder, name));
+    await command(0, `secrets kit FILE --out ${kit} --kit-passphrase-file ${passphrase}`);
+    await command(0, `snapshot save FILE --out ${snapshot}`);
+    await bareHosts(topology);
+    vault = join(folder, 'second-vault.json');
+    await command(0, `secrets restore ${kit} --kit-passphrase-file ${passphrase}`);
+    await command(0, 'apply FILE --yes');
+    await command(0, `snapshot restore FILE ${snapshot} --replace apps`);
+    expect([await token(), await isValid(old), await consul(ENV, 'kv get shop/a')]).toEqual([
+      fresh,
+      true,
+      '1',
+    ]);
+    await settled();
+  });
+
+  more.it('lose both tokens at an ACL reset, which names them', async () => {
+    await consul(ENV, 'services register -name shop-worker -id stranded');
+    expect(await command(0, 'acl-reset FILE --yes')).toMatch(/shop\s+\(docker02\),\s+other\s+\(docker02\)/);
+    expect(await Promise.all([...tokens].map(isValid))).not.toContain(true);
+    expect(await isValid(await token())).toBe(true);
+    await settled();
+  });
+
+  more.it(
+    'lose the instances of a service that is no longer granted, even with a revoked token',
+    async () => {
+      expect(await instances('shop-worker')).toEqual(['stranded']);
+      await apply({ ...SHOP, services: ['shop'] }, OTHER);
+      expect(await instances('shop-worker')).toEqual([]);
+      await settled();
+    },
+  );
+
+  it('lose their own instances, their token and their file when they are removed', async () => {
+    const secret = await token();
+    await consul(ENV, 'services register -name shop -id ours');
+    await consul(ENV.replace('shop', 'other'), 'services register -name shop -id theirs');
+    await until('both are in the catalog', 30_000, async () => (await instances('shop')).length === 2);
+    await apply(OTHER);
+    expect([await instances('shop'), await isValid(secret)]).toEqual([['theirs'], false]);
+    expect(await onClient('curl -s 127.0.0.1:8500/v1/agent/services')).not.toContain('ours');
+    expect(await onClient('ls /opt/consul/applications')).toBe('other.env');
+    for (const one of tokens) expect(printed + readFileSync(file, 'utf8')).not.toContain(one);
+  });
+
+  more.it('leave nothing after a destroy, and get the address alone without ACLs', async () => {
+    await settled();
+    await command(0, 'destroy FILE --yes --no-snapshot');
+    expect(await onClient('ls -A /opt')).not.toContain('consul');
+    topology = {
+      ...topology,
+      id: randomUUID(),
+      api: 'loopback',
+      secure: { gossip: false, tls: false, acl: false },
+    };
+    await apply(SHOP);
+    expect(await onClient(`sed 1d ${ENV}`)).toBe(
+      'CONSUL_HTTP_ADDR=127.0.0.1:8500\nSPRING_CLOUD_CONSUL_HOST=127.0.0.1\nSPRING_CLOUD_CONSUL_PORT=8500',
+    );
+    expect(await command(0, 'app check FILE shop')).toContain('bridge networks need api: containers');
+    await apply();
+    expect(await onClient('ls /opt/consul')).not.toContain('applications');
+  });
+});
