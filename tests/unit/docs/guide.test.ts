@@ -5,6 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { textsFor } from '../../../src/main/app/texts.js';
 import { en } from '../../../src/renderer/i18n/en/index.js';
 import { zh } from '../../../src/renderer/i18n/zh/index.js';
+import { zh as catalogue } from '../../../src/shared/text/zh/index.js';
+import { guideExamples } from '../../compatibility/applications/guide.js';
 import { raftyard } from '../cli/fake-io.js';
 
 const LANGUAGES = ['en', 'zh'] as const;
@@ -16,6 +18,11 @@ const all = (text: string, pattern: RegExp): string[] =>
 const pictures = (text: string): string[] => all(text, /images\/([\w.-]+\.png)/g);
 const texts = (value: object | string): string[] =>
   typeof value === 'string' ? [value] : Object.values(value).flatMap(texts);
+/** The texts that the window has as messages, in both languages. */
+const WINDOW = readdirSync('src/renderer', { recursive: true, encoding: 'utf8' })
+  .filter((file) => /\.tsx?$/.test(file))
+  .flatMap((file) => all(readFileSync(join('src/renderer', file), 'utf8'), /msg`([^`]+)`/g));
+const MESSAGES = { en: WINDOW, zh: catalogue.flatMap(([key, text]) => (WINDOW.includes(key) ? text : [])) };
 const anchor = (heading: string): string =>
   heading
     .toLowerCase()
@@ -26,7 +33,7 @@ describe.each(LANGUAGES)('the guide in %s', (language) => {
   const whole = PAGES.map((page) => read(language, page)).join('\n');
 
   it('has in bold only what the app says', () => {
-    const said = texts([{ en, zh }[language], textsFor(language, '')]).map((text) =>
+    const said = texts([{ en, zh }[language], textsFor(language, ''), MESSAGES[language]]).map((text) =>
       text.replace(/^\+ | ?…$/g, ''),
     );
     const bold = all(whole.replaceAll(/\s+/g, ' '), /\*\*(.+?)\*\*/g);
@@ -61,6 +68,11 @@ it.each(PAGES)('%s has the same sections and pictures in both languages', (page)
     all(read(language, page), new RegExp(`(^#+ |[\\w-]+(?=\\.${language}\\.png))`, 'gm'));
   expect(shape('zh')).toEqual(shape('en'));
   expect(pictures(read('en', page))).not.toEqual([]);
+});
+
+it('has the examples that the compatibility stories run in both languages', () => {
+  expect(guideExamples('en').size).toBeGreaterThan(10);
+  expect(guideExamples('zh')).toEqual(guideExamples('en'));
 });
 
 it('keeps no picture that it does not show', () => {

@@ -1,0 +1,17 @@
+/** The examples of the guide's page on applications. The stories run exactly these. */
+import { readFileSync } from 'node:fs';
+
+/** Returns the page's YAML examples by the name in their first line. */
+export function guideExamples(language: 'en' | 'zh' = 'en'): ReadonlyMap<string, string> {
+  const page = readFileSync(`docs/guide/${language}/applications.md`, 'utf8');
+  return new Map(
+    [...page.matchAll(/^```yaml\n# ([^\n]+)\n(.*?)^```/gms)].map(([, name = '', text = '']) => [name, text]),
+  );
+}
+
+/** Returns one example. */
+export function guideExample(name: string): string {
+  const text = guideExamples().get(name);
+  if (text === undefined) throw new Error(`the guide has no example ${name}`);
+  return text;
+}
