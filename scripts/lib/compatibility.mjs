@@ -20,6 +20,19 @@ export const STORIES = [
   ['eight-days-off', 'Start all servers with the time that they were last seen set back by eight days'],
   ['firewalls', 'Raise, reboot and destroy with iptables, nftables and ufw; rules of others stay'],
   ['side-load', 'Send the image from an archive to a host that no registry serves'],
+  [
+    'traefik',
+    'Traefik routes to containers that Compose scales on two hosts, and loses no request while those of one host stop. Needs micromamba',
+  ],
+  [
+    'spring',
+    'A Spring Cloud Consul application registers itself, and reads and reloads its configuration. Needs micromamba and Maven',
+  ],
+  [
+    'prometheus',
+    'Prometheus discovers labelled containers, scrapes them, and drops one that stops. Needs micromamba',
+  ],
+  ['patroni', 'Patroni elects a PostgreSQL primary, and another when that stops. Needs micromamba'],
   ['destroy', 'Destroy a wholly secured cluster: the hosts are as they were'],
 ].map(([name, about, { extra = false, second = false } = {}]) => ({ name, about, extra, second }));
 
