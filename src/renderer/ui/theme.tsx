@@ -29,6 +29,14 @@ const teal: MantineColorsTuple = [
 /** Mantine picks one text colour of filled elements for both colour schemes; this theme has one for each. */
 const variantColorResolver: VariantColorsResolver = (input) => {
   const colors = defaultVariantColorsResolver(input);
+  // White on Mantine's reds is below 4.5:1 in both schemes.
+  if (input.variant === 'filled' && input.color === 'red')
+    return {
+      ...colors,
+      background: 'var(--ry-bad)',
+      hover: 'color-mix(in srgb, var(--ry-bad) 88%, var(--ry-text))',
+      color: 'var(--ry-panel)',
+    };
   const own = input.color === undefined || input.color === 'raft';
   return input.variant === 'filled' && own ? { ...colors, color: 'var(--ry-on-accent)' } : colors;
 };

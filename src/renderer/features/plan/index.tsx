@@ -45,6 +45,11 @@ export function PlanPage() {
   useEffect(() => {
     if (summary !== null) top.current?.scrollTo({ top: 0, behavior: 'smooth' });
   }, [summary]);
+  const discard = (): void => {
+    run.discard();
+    // The button that has the focus disappears with the plan.
+    top.current?.focus();
+  };
   if (!valid && view === null && checks === null)
     return (
       <EmptyState icon={<ListChecks size={26} />} title={t('invalid.title')} text={t('invalid.text')}>
@@ -61,7 +66,7 @@ export function PlanPage() {
   if (view === null && checks === null && error === null && upgrade === null && phase === 'idle')
     return <Nothing />;
   return (
-    <div className={styles.page} ref={top}>
+    <div className={styles.page} ref={top} tabIndex={-1}>
       {outdated && phase === 'idle' && (
         <Note>
           {t('outdated')}
@@ -80,7 +85,7 @@ export function PlanPage() {
       {summary !== null && view !== null && <Summary summary={summary} view={view} />}
       {view !== null && (
         <section aria-label={t('plan')}>
-          <PlanHead />
+          <PlanHead onDiscard={discard} />
           {summary === null && <Outline view={view} />}
           {summary === null && phase !== 'applying' && <SnapshotChoice />}
           {summary === null && run.rehearsal?.plan === view.plan.id && (
@@ -191,7 +196,7 @@ function Rehearse({ plan }: { readonly plan: string }) {
   );
 }
 
-function PlanHead() {
+function PlanHead({ onDiscard }: { onDiscard(): void }) {
   const { t } = useTranslation('plan');
   const say = useSay();
   const run = useRun();
@@ -227,7 +232,7 @@ function PlanHead() {
         <Button
           variant="default"
           disabled={run.phase !== 'idle'}
-          onClick={run.discard}
+          onClick={onDiscard}
           data-testid="discard-plan"
         >
           {t('discard')}
