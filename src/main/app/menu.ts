@@ -133,6 +133,7 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
         item('view-consul-ui', texts.consulUi, 'CmdOrCtrl+4'),
         item('view-logs', texts.logs, 'CmdOrCtrl+5'),
         item('view-export', texts.exportView, 'CmdOrCtrl+6'),
+        item('view-access', texts.access, 'CmdOrCtrl+7'),
         separator,
         item('toggle-problems', texts.problems, 'CmdOrCtrl+Shift+M'),
         item('toggle-yaml', texts.yaml, 'CmdOrCtrl+Shift+Y'),

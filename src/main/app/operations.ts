@@ -3,6 +3,9 @@
 import { join } from 'node:path';
 import { safeStorage } from 'electron';
 import { ClusterOperations } from '../cluster/index.js';
+import { applicationHandlers } from '../features/applications/ipc.js';
+import { dailyHandlers } from '../features/daily/ipc.js';
+import { registrarHandlers } from '../features/registrar/ipc.js';
 import { clusterHandlers } from '../ipc/cluster.js';
 import type { Dialogs } from '../ipc/dialogs.js';
 import { exportHandlers } from '../ipc/exports.js';
@@ -69,6 +72,9 @@ export function setupOperations({
     ...clusterHandlers(cluster, tasks, dialogs),
     ...secretHandlers(cluster, dialogs),
     ...snapshotHandlers(cluster, tasks),
+    ...applicationHandlers(cluster, tasks),
+    ...registrarHandlers(cluster, tasks),
+    ...dailyHandlers(cluster, tasks),
     ...rangeHandlers(tasks, dialogs),
     ...new LabSession(tasks, window).handlers(),
     ...live.handlers(),

@@ -91,7 +91,12 @@ export function clusterHandlers(cluster: ClusterOperations, tasks: Tasks, dialog
       return path === null ? null : { path };
     },
     'cluster:pin': ({ task, text }) =>
-      tasks.run(task, (signal) => cluster.images.pin(topologyOf(text), signal)),
+      tasks.run(task, async (signal) => {
+        const topology = topologyOf(text);
+        const pinned = await cluster.images.pin(topology, signal);
+        const registrar = await cluster.images.pinRegistrar(topology, signal);
+        return registrar === undefined ? pinned : { ...pinned, registrar: registrar.image };
+      }),
     'cluster:versions': ({ task, text, thorough }) =>
       tasks.run(task, (signal) => cluster.images.versions(topologyOf(text), thorough === true, signal)),
     'cluster:fetch-image': ({ task, plan: id }) =>

@@ -1,8 +1,19 @@
 /** All that the first screen does not need: the views of an open document, and the dialogs. */
-import { FileUp, Layers, ListChecks, PanelsTopLeft, ScrollText, Settings, Share2 } from 'lucide-react';
+import {
+  FileUp,
+  KeyRound,
+  Layers,
+  ListChecks,
+  PanelsTopLeft,
+  ScrollText,
+  Settings,
+  Share2,
+} from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useTranslation } from 'react-i18next';
+import { msg } from '../../shared/text/index.js';
 import { labelKind } from '../../shared/values/index.js';
+import { AccessView } from '../features/access/index.js';
 import { ConsulUiView } from '../features/consul-ui/index.js';
 import { ExportView } from '../features/export/index.js';
 import { HostDialogs } from '../features/hosts/index.js';
@@ -14,6 +25,7 @@ import { ServicesView } from '../features/services/index.js';
 import { SettingsDialogs } from '../features/settings/index.js';
 import { TopologyView } from '../features/topology/index.js';
 import { WelcomeDialogs } from '../features/welcome/index.js';
+import { useSay } from '../i18n/index.js';
 import { documentLabel, useDocument } from '../stores/document.js';
 import { useUi, VIEWS, type View } from '../stores/ui.js';
 import styles from './App.module.css';
@@ -23,14 +35,21 @@ const VIEW: Readonly<Record<View, () => ReactNode>> = {
   topology: TopologyView,
   plan: PlanPage,
   services: ServicesView,
+  access: AccessView,
   'consul-ui': ConsulUiView,
   logs: LogsView,
   export: ExportView,
 };
 
+function useViewName(): (view: View) => string {
+  const { t } = useTranslation();
+  const say = useSay();
+  return (view) => (view === 'access' ? say(msg`Access`) : t(`view.${view}`));
+}
+
 /** Renders the open document with navigation rail, top bar and selected view. */
 export function Workspace() {
-  const { t } = useTranslation();
+  const nameOf = useViewName();
   const label = useDocument(documentLabel);
   const view = useUi((state) => state.view);
   const View = VIEW[view];
@@ -38,7 +57,7 @@ export function Workspace() {
     <div className={styles.shell} data-label={label && labelKind(label)}>
       <TopBar />
       <Rail />
-      <main className={styles.main} aria-label={t(`view.${view}`)}>
+      <main className={styles.main} aria-label={nameOf(view)}>
         <View />
       </main>
     </div>
@@ -62,6 +81,7 @@ const ICONS: Readonly<Record<View, typeof Share2>> = {
   topology: Share2,
   plan: ListChecks,
   services: Layers,
+  access: KeyRound,
   'consul-ui': PanelsTopLeft,
   logs: ScrollText,
   export: FileUp,
@@ -70,6 +90,7 @@ const ICONS: Readonly<Record<View, typeof Share2>> = {
 /** Renders the navigation between the views of the open cluster. */
 function Rail() {
   const { t } = useTranslation();
+  const nameOf = useViewName();
   const { view, show, openDialog } = useUi();
   return (
     <nav className={styles.rail} aria-label="Raftyard">
@@ -84,7 +105,7 @@ function Rail() {
             onClick={() => show(name)}
           >
             <Icon size={20} strokeWidth={1.75} aria-hidden />
-            {t(`view.${name}`)}
+            {nameOf(name)}
           </button>
         );
       })}

@@ -45,6 +45,7 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
   'view-topology': () => ui().show('topology'),
   'view-plan': () => ui().show('plan'),
   'view-services': () => ui().show('services'),
+  'view-access': () => ui().show('access'),
   'view-consul-ui': () => ui().show('consul-ui'),
   'view-logs': () => ui().show('logs'),
   'view-export': () => ui().show('export'),

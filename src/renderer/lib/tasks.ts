@@ -85,6 +85,7 @@ export function keepReading<T>(
   read: () => Promise<T>,
   onAnswer: (answer: T) => void,
   onError: (error: ErrorEnvelope) => void,
+  againMs = AGAIN_MS,
 ): () => void {
   let gone = false;
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -95,7 +96,7 @@ export function keepReading<T>(
     } catch (error) {
       if (!gone) onError(toEnvelope(error));
     }
-    if (!gone) timer = setTimeout(() => void once(), AGAIN_MS);
+    if (!gone) timer = setTimeout(() => void once(), againMs);
   };
   void once();
   return () => {

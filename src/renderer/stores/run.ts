@@ -146,7 +146,7 @@ export const useRun = create<RunState & RunActions>((set, get) => {
     plan: async (options) => {
       // Options that select another operation or drop the snapshot count only when they are given.
       const { recover: _gone, image: _later, rotate: _key, resetAcl: _tokens, ...rest } = get().options;
-      const { snapshot: _dropped, ...before } = rest;
+      const { snapshot: _dropped, rotation: _token, ...before } = rest;
       const chosen = options ?? before;
       // The typed confirmation is valid for one plan only.
       const { withoutLeader: _typed, ...kept } = chosen;

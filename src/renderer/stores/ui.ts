@@ -4,7 +4,7 @@ import { create } from 'zustand';
 import type { ExportFormat } from '../../shared/export/types.js';
 import type { TemplateName } from '../../shared/topology/index.js';
 
-export const VIEWS = ['topology', 'plan', 'services', 'consul-ui', 'logs', 'export'] as const;
+export const VIEWS = ['topology', 'plan', 'services', 'access', 'consul-ui', 'logs', 'export'] as const;
 export type View = (typeof VIEWS)[number];
 export type DrawerTab = 'problems' | 'events' | 'history' | 'yaml';
 
@@ -24,6 +24,7 @@ export type Dialog =
   | { readonly kind: 'range' }
   | { readonly kind: 'templates'; readonly template?: TemplateName }
   | { readonly kind: 'destroy' }
+  | { readonly kind: 'access'; readonly which: 'add' | 'edit' | 'remove' | 'token' }
   | { readonly kind: 'copy'; readonly original: string }
   | { readonly kind: 'unsaved'; readonly next: () => void };
 

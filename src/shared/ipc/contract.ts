@@ -25,7 +25,9 @@ import type {
   StoredSnapshot,
 } from '../snapshots/index.js';
 import type { Text } from '../text/index.js';
+import { applicationChannels } from './applications.js';
 import { ask } from './channel.js';
+import { dailyChannels } from './daily.js';
 import type { EventName, Events } from './events.js';
 import {
   bounds,
@@ -45,6 +47,7 @@ import {
   task,
   value,
 } from './fields.js';
+import { registrarChannels } from './registrar.js';
 import type {
   AppInfo,
   ConsulUiState,
@@ -62,6 +65,10 @@ import type {
 
 /** Every request of the renderer: the schema that main validates, and the response type. */
 export const channels = {
+  ...applicationChannels,
+  ...registrarChannels,
+  ...dailyChannels,
+
   'app:info': ask(nothing).answers<AppInfo>(),
   'app:set-settings': ask(
     z.strictObject({
@@ -186,6 +193,8 @@ export const channels = {
     readonly image: string;
     readonly host: string;
     readonly from: 'registry' | 'host';
+    /** The registrar's pinned image; absent if the document has no registrar. */
+    readonly registrar?: string;
   }>(),
   /**
    * Returns the full versions in the registry, newest first. `thorough`: may ask for the password and query through hosts; `host`: the host

@@ -16,6 +16,7 @@ export const options = z.strictObject({
   adopt: z.boolean().optional(),
   imageArchive: path.optional(),
   rotate: z.boolean().optional(),
+  rotation: z.strictObject({ application: name, step: z.enum(['begin', 'finish']) }).optional(),
   resetAcl: z.boolean().optional(),
   minQuorum: z.boolean().optional(),
   keepData: z.boolean().optional(),

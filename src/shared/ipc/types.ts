@@ -1,6 +1,7 @@
 /** IPC types in addition to the domain's own. */
 
 import type { ErrorEnvelope } from '../errors.js';
+import type { Rotation } from '../features/applications/plan-types.js';
 import type { StepResult } from '../lab/types.js';
 import type { Hop, LiveCheck, LiveService, Presence } from '../live/index.js';
 import type { LiveEvent, LiveSnapshot } from '../live/types.js';
@@ -82,6 +83,8 @@ export interface Recoverable {
 export interface PlanOptionsInput {
   /** Rotate the gossip key. */
   readonly rotate?: boolean | undefined;
+  /** Give an application a new token, or revoke its previous one. */
+  readonly rotation?: Rotation | undefined;
   /** Create a new management token, and any other missing tokens. */
   readonly resetAcl?: boolean | undefined;
   /** Set autopilot's MinQuorum according to the number of servers. */
@@ -247,6 +250,7 @@ export const MENU_COMMANDS = [
   'view-topology',
   'view-plan',
   'view-services',
+  'view-access',
   'view-consul-ui',
   'view-logs',
   'view-export',

@@ -1,6 +1,16 @@
 import { Screen } from './screen.js';
 
-export type Section = 'image' | 'start' | 'network' | 'security' | 'dns' | 'data' | 'autopilot' | 'upkeep';
+export type Section =
+  | 'image'
+  | 'start'
+  | 'network'
+  | 'security'
+  | 'dns'
+  | 'containers'
+  | 'config'
+  | 'data'
+  | 'autopilot'
+  | 'upkeep';
 
 /** The panel beside the canvas. */
 export class InspectorPage extends Screen {

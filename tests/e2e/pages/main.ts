@@ -1,7 +1,7 @@
 import type { Locator } from 'playwright';
 import { Screen } from './screen.js';
 
-export type ViewName = 'Topology' | 'Plan' | 'Services' | 'Consul UI' | 'Logs' | 'Export';
+export type ViewName = 'Topology' | 'Plan' | 'Services' | 'Access' | 'Consul UI' | 'Logs' | 'Export';
 
 /** What stands around every view of a document: rail and top bar. */
 export class MainPage extends Screen {

@@ -3,7 +3,7 @@ import { Screen } from './screen.js';
 
 /** What Consul knows: services, health, keys, Raft, look-ups. */
 export class ServicesPage extends Screen {
-  async tab(name: 'Services' | 'Key/value' | 'Metrics' | 'Raft' | 'Look up'): Promise<void> {
+  async tab(name: 'Services' | 'Containers' | 'Key/value' | 'Metrics' | 'Raft' | 'Look up'): Promise<void> {
     const tabs = this.page.getByRole('radiogroup', { name: 'View' });
     await tabs.getByText(name, { exact: true }).click();
   }

@@ -7,8 +7,11 @@ import {
   type LiveDatacenter,
   type LiveSnapshot,
 } from '../../../shared/live/index.js';
+import { msg } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
 import { ErrorNote, NotWatching, Stale } from '../../ui/parts.js';
+import { Containers } from './Containers.js';
 import { DatacenterBar, PathLine } from './DatacenterBar.js';
 import { agentOf, useDatacenter, useReading, withReading } from './datacenter.js';
 import { KvBrowser } from './KvBrowser.js';
@@ -22,7 +25,7 @@ const Metrics = lazy(async () => {
   return { default: component };
 });
 
-type Tab = 'services' | 'health' | 'kv' | 'raft' | 'metrics' | 'look-up';
+type Tab = 'services' | 'containers' | 'health' | 'kv' | 'raft' | 'metrics' | 'look-up';
 
 /** Shows Consul's data: services with their checks, keys, the Raft configuration, and name lookups. */
 export function ServicesView() {
@@ -34,6 +37,7 @@ export function ServicesView() {
 function Known({ live }: { readonly live: LiveSnapshot }) {
   const { t } = useTranslation('services');
   const words = useTranslation('lookup').t;
+  const say = useSay();
   const [tab, setTab] = useState<Tab>('services');
   const { datacenter, agent } = useDatacenter();
   const asked = agentOf(live, agent);
@@ -55,6 +59,7 @@ function Known({ live }: { readonly live: LiveSnapshot }) {
           onChange={(value) => setTab(value as Tab)}
           data={[
             { value: 'services', label: t('services') },
+            { value: 'containers', label: say(msg`Containers`) },
             { value: 'health', label: words('health') },
             { value: 'kv', label: t('kv') },
             { value: 'raft', label: t('raft') },
@@ -62,7 +67,7 @@ function Known({ live }: { readonly live: LiveSnapshot }) {
             { value: 'look-up', label: words('lookUp') },
           ]}
         />
-        {tab !== 'raft' && tab !== 'metrics' && (
+        {tab !== 'raft' && tab !== 'metrics' && tab !== 'containers' && (
           <DatacenterBar snapshot={live} all={shows} asks={tab === 'look-up'} />
         )}
       </div>
@@ -76,6 +81,7 @@ function Known({ live }: { readonly live: LiveSnapshot }) {
       )}
       {shows && error !== null && <ErrorNote error={error} />}
       {tab === 'services' && <ServiceBrowser snapshot={snapshot} datacenter={datacenter} />}
+      {tab === 'containers' && <Containers snapshot={live} />}
       {tab === 'health' && <HealthTable snapshot={snapshot} />}
       {tab === 'kv' && (
         <KvBrowser key={place} datacenter={place} through={several ? (asked?.node ?? null) : null} />

@@ -74,6 +74,7 @@ export const topology = {
       leave: 'leaving the cluster…',
       'agent-token': 'getting its token…',
       'node-register': 'repairing the catalog…',
+      'config-validate': 'validating its configuration…',
       'registrar-run': 'starting its registrar…',
       'registrar-remove': 'removing its registrar…',
       rejoin: 'allowing it to start after a long downtime…',

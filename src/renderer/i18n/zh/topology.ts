@@ -72,6 +72,7 @@ export const topology = {
       leave: '正在离开集群…',
       'agent-token': '正在设置令牌…',
       'node-register': '正在修复服务目录…',
+      'config-validate': '正在校验配置…',
       'registrar-run': '正在启动注册器…',
       'registrar-remove': '正在移除注册器…',
       rejoin: '正在允许它在长时间离线后启动…',

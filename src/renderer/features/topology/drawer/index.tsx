@@ -1,11 +1,12 @@
 import { ActionIcon, Tabs } from '@mantine/core';
-import { ChevronDown, CircleAlert, FileText, LifeBuoy, Radio, TriangleAlert } from 'lucide-react';
+import { ChevronDown, CircleAlert, FileText, LifeBuoy, ListChecks, Radio, TriangleAlert } from 'lucide-react';
 import { lazy, Suspense } from 'react';
 import { Trans, useTranslation } from 'react-i18next';
 import type { LiveProblem } from '../../../../shared/live/index.js';
 import type { HostCheck } from '../../../../shared/plan/checks/index.js';
-import { causeOf, english, folded } from '../../../../shared/text/index.js';
+import { causeOf, english, folded, msg } from '../../../../shared/text/index.js';
 import type { Finding } from '../../../../shared/topology/index.js';
+import { runCommand } from '../../../commands/commands.js';
 import { useSay, useTime } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useFailedChecks } from '../../../stores/host-problems.js';
@@ -199,6 +200,16 @@ function LiveRow({
         <span className={styles.place}>{t('severity.live')}</span>
       </button>
       {(code === 'quorum-lost' || code === 'returned') && <Recover />}
+      {code === 'registrar-down' && (
+        <button
+          type="button"
+          className={styles.toYaml}
+          onClick={() => runCommand('plan')}
+          data-testid="plan-registrar"
+        >
+          <ListChecks size={13} aria-hidden /> {say(msg`Plan to start it`)}
+        </button>
+      )}
       <Alike others={others} />
     </li>
   );

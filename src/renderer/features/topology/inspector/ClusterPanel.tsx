@@ -1,6 +1,7 @@
 import { Autocomplete } from '@mantine/core';
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
+import { msg } from '../../../../shared/text/index.js';
 import {
   DEFAULT_SEARCH,
   DEFAULT_WORKDIR,
@@ -8,9 +9,12 @@ import {
   writtenAt,
 } from '../../../../shared/topology/index.js';
 import { LABELS } from '../../../../shared/values/index.js';
+import { useSay } from '../../../i18n/index.js';
 import { documentName, useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { Autopilot } from './Autopilot.js';
+import { ClusterConfigFields } from './ConfigFields.js';
+import { API_CHOICES, ApiField, RegistrarFields, registrationSummary } from './ContainerFields.js';
 import { useDraft, write } from './edit.js';
 import { asText, multiplierKind } from './fields.js';
 import { ImageField } from './ImageField.js';
@@ -66,9 +70,10 @@ function LabelField() {
 /** Shows the cluster's settings while nothing is selected. Each setting explains its trade-offs. */
 export function ClusterPanel() {
   const { t } = useTranslation('inspector');
+  const say = useSay();
   const name = useDocument(documentName);
   const [bootstrap, bootstrapWritten] = useChoice('bootstrap', ['robust', 'classic']);
-  const [api, apiWritten] = useChoice('api', ['loopback', 'exposed']);
+  const [api, apiWritten] = useChoice('api', API_CHOICES);
   const guarded = useWritten(['secure', 'acl']) === true;
   const [firewall, firewallWritten] = useChoice('firewall', ['open', 'disable', 'leave']);
   const [data, dataWritten] = useChoice('data', ['volume', 'anonymous']);
@@ -85,6 +90,7 @@ export function ClusterPanel() {
   const resolved = PARTS.filter((part) => writtenAt(dns, [part]) === true);
   const document = useDocument((state) => state.shown.value);
   const upkept = SECTIONS.upkeep.filter((key) => isChanged(document, [key]));
+  const configured = SECTIONS.config.filter((key) => isChanged(document, [key]));
   const listed = (words: readonly string[]): string =>
     words.length === 0 ? t('settings.off') : words.join(' · ');
   // A search ends when another part of the window asks for a field, which it may hide.
@@ -139,19 +145,9 @@ export function ClusterPanel() {
         </Section>
         <Section
           name="network"
-          summary={`${t(`settings.api.${api}`)} · ${t(`settings.firewall.${firewall}`)}`}
+          summary={`${api === 'containers' ? say(msg`API for containers`) : t(`settings.api.${api}`)} · ${t(`settings.firewall.${firewall}`)}`}
         >
-          <ChoiceField
-            path={['api']}
-            label={t('cluster.api')}
-            value={apiWritten}
-            data={(['loopback', 'exposed'] as const).map((value) => ({
-              value,
-              label: t(`cluster.apis.${value}`),
-            }))}
-            help={t(`cluster.apiHelp.${api === 'exposed' && guarded ? 'guarded' : api}`)}
-            onChoose={set('api')}
-          />
+          <ApiField api={api} written={apiWritten} />
           <ChoiceField
             path={['firewall']}
             label={t('cluster.firewall')}
@@ -170,6 +166,15 @@ export function ClusterPanel() {
         </Section>
         <Section name="dns" summary={listed(resolved.map((part) => t(`settings.part.${part}`)))}>
           <DnsFields />
+        </Section>
+        <Section name="containers" summary={say(registrationSummary(document['registerContainers']))}>
+          <RegistrarFields />
+        </Section>
+        <Section
+          name="config"
+          summary={configured.length === 0 ? t('settings.standard') : configured.join(' · ')}
+        >
+          <ClusterConfigFields />
         </Section>
         <Section
           name="data"

@@ -1,6 +1,8 @@
 import { Button } from '@mantine/core';
 import { Pin, PinOff } from 'lucide-react';
 import { useTranslation } from 'react-i18next';
+import { registrarImage } from '../../../../shared/features/registrar/image.js';
+import { setRegistrarImage } from '../../../../shared/features/registrar/image-edit.js';
 import { setField, writtenAt } from '../../../../shared/topology/index.js';
 import { withoutDigest } from '../../../../shared/values/index.js';
 import { call } from '../../../lib/ipc.js';
@@ -18,8 +20,18 @@ const IMAGE = ['image'];
 const USER = ['pull', 'user'];
 const PASSWORD = ['pull', 'password'];
 
-/** Writes the image as a separate undo step, not merged with typing. */
-const setImage = (image: string): void => change((text) => setField(text, IMAGE, image));
+/** Returns the registrar's image in the open document; undefined if it has no registrar, or errors. */
+function currentRegistrar(): string | undefined {
+  const { topology } = useDocument.getState().model;
+  return topology === undefined ? undefined : registrarImage(topology)?.image;
+}
+
+/** Writes Consul's image and the registrar's as one undo step, not merged with typing. */
+function setImages(image: string, registrar: string | undefined): void {
+  const { topology } = useDocument.getState().model;
+  const differs = topology !== undefined && registrar !== undefined && registrar !== currentRegistrar();
+  change((text) => setField(differs ? setRegistrarImage(text, topology, registrar) : text, IMAGE, image));
+}
 
 /** Writes the registry user. Registries reject a user without a password, so it is prompted for unless another source is set. */
 function writeUser(user: string, password: unknown): void {
@@ -37,10 +49,15 @@ function PinButton() {
   const plain = withoutDigest(image);
   const setting = useSetting(t('cluster.pull.pin'), t('cluster.pull.pinHelp'), t('cluster.pull.unpin'));
   const pin = async (): Promise<void> => {
+    const registrar = currentRegistrar();
     const pinned = await run((task) => call('cluster:pin', { task, text: useDocument.getState().text }));
     // If the image was changed meanwhile, the digest belongs to another image.
     if (pinned !== null && asText(writtenAt(useDocument.getState().shown.value, IMAGE)) === image)
-      setImage(pinned.image);
+      setImages(pinned.image, currentRegistrar() === registrar ? pinned.registrar : undefined);
+  };
+  const unpin = (): void => {
+    const registrar = currentRegistrar();
+    setImages(plain, registrar === undefined ? undefined : withoutDigest(registrar));
   };
   if (plain !== image)
     return (
@@ -50,7 +67,7 @@ function PinButton() {
           size="xs"
           fullWidth
           leftSection={<PinOff size={14} />}
-          onClick={() => setImage(plain)}
+          onClick={unpin}
           data-testid="unpin-image"
         >
           {t('cluster.pull.unpin')}

@@ -4,6 +4,7 @@ import { useMemo } from 'react';
 import { useTranslation } from 'react-i18next';
 import { type DesiredNode, desiredNodes } from '../../../../shared/desired/index.js';
 import { commandLine } from '../../../../shared/shell/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import {
   assignHost,
   type DocumentPath,
@@ -19,15 +20,25 @@ import { runCommand } from '../../../commands/commands.js';
 import { copyText } from '../../../commands/notify.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
+import { ConfigField } from './ConfigFields.js';
 import { change, rename, write } from './edit.js';
 import { asText, commandLines } from './fields.js';
-import { type Choice, ChoiceField, LinesField, SwitchField, TextField } from './inputs.js';
+import { type Choice, ChoiceField, LinesField, SwitchField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { LiveFacts } from './LiveFacts.js';
 import { Glossary, Panel } from './Panel.js';
 import { ServicesFields } from './Services.js';
 
-const FIELDS = ['name', 'host', 'role', 'bootstrap', 'container', 'agentOptions', 'services'] as const;
+const FIELDS = [
+  'name',
+  'host',
+  'role',
+  'bootstrap',
+  'container',
+  'agentOptions',
+  'config',
+  'services',
+] as const;
 
 /** Shows one agent: its host, role, start options and current state. */
 export function NodePanel({ at }: { readonly at: NodeRef }) {
@@ -35,6 +46,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
   const draft = useDocument((state) => state.shown.draft);
   const datacenter = draft.datacenters[at.datacenter];
   const node = datacenter?.nodes[at.node];
+  const configured = useWritten([...(node?.path ?? []), 'config']) !== undefined;
   if (datacenter === undefined || node === undefined) return null;
   const path = (field: (typeof FIELDS)[number]): DocumentPath => [...node.path, field];
   const name = node.name === undefined || node.name === '' ? t('kind.unnamed') : node.name;
@@ -85,6 +97,13 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
         placeholder={node.container}
       />
       <LinesField path={path('agentOptions')} label={t('node.options')} help={t('node.optionsHelp')} />
+      {(style === 'robust' || configured) && (
+        <ConfigField
+          path={path('config')}
+          label={msg`Configuration`}
+          help={msg`Consul’s own keys for this agent, as YAML or JSON. Overrides those of the cluster and the role.`}
+        />
+      )}
       <ServicesFields at={at} services={node.services} />
       <Command datacenter={datacenter.name ?? ''} node={node.name ?? ''} />
       <LiveFacts datacenter={datacenter.name ?? ''} node={node.name ?? ''} />

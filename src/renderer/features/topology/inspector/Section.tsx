@@ -2,7 +2,9 @@ import { TextInput } from '@mantine/core';
 import { ChevronRight, CircleAlert, Search, Undo2 } from 'lucide-react';
 import { createContext, type ReactNode, useContext } from 'react';
 import { useTranslation } from 'react-i18next';
+import { type Message, msg } from '../../../../shared/text/index.js';
 import type { DocumentPath } from '../../../../shared/topology/index.js';
+import { useSay } from '../../../i18n/index.js';
 import { matching } from '../../../lib/search.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
@@ -50,6 +52,10 @@ export function Settings({ words, onSearch, children }: SettingsProps) {
   );
 }
 
+const TITLES = { containers: msg`Containers`, config: msg`Configuration` } as const satisfies Partial<
+  Record<SectionName, Message>
+>;
+
 interface SectionProps {
   readonly name: SectionName;
   /** What is set, shown while the section is closed. */
@@ -60,6 +66,7 @@ interface SectionProps {
 /** Renders settings that belong together; closed, they are one line. A search opens every section that has what is sought. */
 export function Section({ name, summary, children }: SectionProps) {
   const { t } = useTranslation('inspector');
+  const say = useSay();
   const searching = useSearching();
   const { sections, openSection } = useUi();
   const paths = SECTIONS[name].map((key) => [key]);
@@ -80,7 +87,9 @@ export function Section({ name, summary, children }: SectionProps) {
     >
       <summary className={styles.groupHead}>
         <ChevronRight size={14} aria-hidden className={styles.groupChevron} />
-        <span className={styles.groupTitle}>{t(`settings.${name}`)}</span>
+        <span className={styles.groupTitle}>
+          {name === 'containers' || name === 'config' ? say(TITLES[name]) : t(`settings.${name}`)}
+        </span>
         {wrong && (
           <CircleAlert size={14} className={styles.bad} role="img" aria-label={t('settings.wrong')} />
         )}

@@ -1,12 +1,13 @@
 import { ActionIcon, Button } from '@mantine/core';
-import { Plus, X } from 'lucide-react';
+import { ClipboardPaste, Plus, X } from 'lucide-react';
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
+import { msg } from '../../../../shared/text/index.js';
 import {
+  ALL_CHECK_KINDS,
+  type AnyCheckKind,
   addCheck,
   addService,
-  CHECK_KINDS,
-  type CheckKind,
   type DocumentPath,
   type DraftCheck,
   type DraftService,
@@ -16,17 +17,39 @@ import {
   setCheckKind,
   writtenAt,
 } from '../../../../shared/topology/index.js';
+import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { change, write } from './edit.js';
+import { findingsFor } from './fields.js';
 import { ChoiceField, LinesField, MetaField, SwitchField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
+import { OtherKeys } from './OtherKeys.js';
+import { PasteServices } from './PasteServices.js';
 
 interface ServicesFieldsProps {
   readonly at: NodeRef;
   readonly services: readonly DraftService[];
 }
 
-const kindOf = ({ keys }: DraftCheck): CheckKind => CHECK_KINDS.find((kind) => keys.includes(kind)) ?? 'http';
+const kindOf = ({ kind }: DraftCheck): AnyCheckKind => kind ?? 'http';
+
+/** Names and help of the kinds whose target is `address:port` or another service. */
+const TARGETS = {
+  grpc: [msg`gRPC health check`, msg`Address and port`, msg`Append /NAME to check one gRPC service.`],
+  h2ping: [
+    msg`HTTP/2 ping`,
+    msg`Address and port`,
+    msg`Passing while the ping is answered. Uses TLS unless h2ping_use_tls is false.`,
+  ],
+  udp: [msg`UDP datagram`, msg`Address and port`, msg`Critical if the datagram is refused.`],
+  alias: [
+    msg`Health of another service`,
+    msg`ID of the other service`,
+    msg`This check has the same status as that service.`,
+  ],
+} as const;
+
+const hasTarget = (kind: AnyCheckKind): kind is keyof typeof TARGETS => kind in TARGETS;
 
 /** Optional fields that most services do not need. */
 const MORE = ['id', 'address', 'tags', 'meta'];
@@ -34,7 +57,14 @@ const MORE = ['id', 'address', 'tags', 'meta'];
 /** Edits the services that the node's agent registers, and their health checks. */
 export function ServicesFields({ at, services }: ServicesFieldsProps) {
   const { t } = useTranslation('inspector');
-  const consent = useDocument((state) => state.shown.draft.scriptChecks);
+  const say = useSay();
+  const [pasting, setPasting] = useState(false);
+  const config = ['datacenters', at.datacenter, 'nodes', at.node, 'config'];
+  const inConfig = useDocument(
+    ({ shown }) =>
+      (shown.draft.scriptChecks && writtenAt(shown.value, config) !== undefined) ||
+      findingsFor(shown.findings, config).some(({ code }) => code === 'script-checks'),
+  );
   const commands = services.some(({ checks }) =>
     checks.some((check) => /^(docker|script)$/.test(kindOf(check))),
   );
@@ -50,15 +80,7 @@ export function ServicesFields({ at, services }: ServicesFieldsProps) {
           onRemove={() => change((text) => removeService(text, at, index))}
         />
       ))}
-      {commands && (
-        <SwitchField
-          path={['scriptChecks']}
-          label={t('services.consent')}
-          help={t('services.consentHelp')}
-          checked={consent}
-          onSwitch={(on) => write(['scriptChecks'], on ? true : undefined)}
-        />
-      )}
+      {(commands || inConfig) && <ScriptChecksField />}
       <Button
         variant="default"
         size="xs"
@@ -67,7 +89,32 @@ export function ServicesFields({ at, services }: ServicesFieldsProps) {
       >
         {t('services.add')}
       </Button>
+      <Button
+        variant="default"
+        size="xs"
+        leftSection={<ClipboardPaste size={14} />}
+        onClick={() => setPasting(true)}
+        data-testid="paste-services"
+      >
+        {say(msg`Paste a service file…`)}
+      </Button>
+      {pasting && <PasteServices at={at} services={services} onClose={() => setPasting(false)} />}
     </section>
+  );
+}
+
+/** Allows checks and watches that run commands, in the whole cluster. */
+export function ScriptChecksField() {
+  const { t } = useTranslation('inspector');
+  const consent = useDocument((state) => state.shown.draft.scriptChecks);
+  return (
+    <SwitchField
+      path={['scriptChecks']}
+      label={t('services.consent')}
+      help={t('services.consentHelp')}
+      checked={consent}
+      onSwitch={(on) => write(['scriptChecks'], on ? true : undefined)}
+    />
   );
 }
 
@@ -121,6 +168,7 @@ function ServiceFields({
           <MetaField path={[...path, 'meta']} label={t('services.meta')} help={t('services.metaHelp')} />
         </div>
       </details>
+      <OtherKeys of={service} shown={['name', 'port', 'checks', 'check', ...MORE]} />
       {checks.length === 0 && <p className={styles.note}>{t('services.noChecks')}</p>}
       {checks.map((check, index) => (
         <CheckFields key={check.path.join('.')} check={check} service={path} index={index} />
@@ -145,8 +193,18 @@ interface CheckFieldsProps {
 
 function CheckFields({ check, service, index }: CheckFieldsProps) {
   const { t } = useTranslation('inspector');
-  const { path } = check;
+  const say = useSay();
+  const { path, keys } = check;
   const kind = kindOf(check);
+  // Consul's spelling is edited where it is written.
+  const spelled = (own: string, consul: string): string =>
+    keys.includes(consul) && !keys.includes(own) ? consul : own;
+  const target =
+    kind === 'alias'
+      ? 'alias_service'
+      : spelled(kind, kind === 'docker' ? 'docker_container_id' : kind === 'script' ? 'args' : kind);
+  const command = spelled('command', 'args');
+  const timed = kind !== 'ttl' && kind !== 'alias';
   const title = t('services.check', { number: index + 1 });
   return (
     <fieldset className={styles.check} data-testid={`check-fields-${index}`}>
@@ -167,14 +225,19 @@ function CheckFields({ check, service, index }: CheckFieldsProps) {
         itself
         label={t('services.kind')}
         value={kind}
-        data={CHECK_KINDS.map((value) => ({ value, label: t(`services.kinds.${value}`) }))}
-        onChoose={(next) => change((text) => setCheckKind(text, service, index, next as CheckKind))}
+        data={ALL_CHECK_KINDS.map((value) => ({
+          value,
+          label: hasTarget(value) ? say(TARGETS[value][0]) : t(`services.kinds.${value}`),
+        }))}
+        onChoose={(next) => change((text) => setCheckKind(text, service, index, next as AnyCheckKind))}
       />
       {kind === 'script' ? (
-        <LinesField path={[...path, 'script']} label={t('services.script')} help={t('services.scriptHelp')} />
+        <LinesField path={[...path, target]} label={t('services.script')} help={t('services.scriptHelp')} />
+      ) : hasTarget(kind) ? (
+        <TextField path={[...path, target]} label={say(TARGETS[kind][1])} help={say(TARGETS[kind][2])} mono />
       ) : (
         <TextField
-          path={[...path, kind]}
+          path={[...path, target]}
           label={t(`services.${kind}`)}
           help={t(`services.${kind}Help`)}
           mono
@@ -182,12 +245,12 @@ function CheckFields({ check, service, index }: CheckFieldsProps) {
       )}
       {kind === 'docker' && (
         <LinesField
-          path={[...path, 'command']}
+          path={[...path, command]}
           label={t('services.command')}
           help={t('services.commandHelp')}
         />
       )}
-      {kind !== 'ttl' && (
+      {timed && (
         <div className={styles.pair}>
           <TextField path={[...path, 'interval']} label={t('services.interval')} mono />
           <TextField
@@ -199,6 +262,10 @@ function CheckFields({ check, service, index }: CheckFieldsProps) {
           />
         </div>
       )}
+      <OtherKeys
+        of={check}
+        shown={[target, ...(kind === 'docker' ? [command] : []), ...(timed ? ['interval', 'timeout'] : [])]}
+      />
     </fieldset>
   );
 }

@@ -57,6 +57,7 @@ export function TextField(props: TextFieldProps) {
 
 interface TextareaFieldProps extends FieldProps {
   readonly placeholder?: string;
+  readonly onDefault?: () => void;
   readonly minRows: number;
   readonly maxRows: number;
   /** Current value as lines. */
@@ -96,18 +97,27 @@ function TextareaField(props: TextareaFieldProps) {
   );
 }
 
+interface LinesFieldProps extends FieldProps {
+  readonly placeholder?: string;
+  /** Replaces writing to the path itself; undefined stands for an empty list. */
+  readonly store?: (list: readonly string[] | undefined) => void;
+}
+
 /** Edits a list, one entry per line. */
-export function LinesField(field: FieldProps & { readonly placeholder?: string }) {
+export function LinesField({ store, ...field }: LinesFieldProps) {
   return (
     <TextareaField
       {...field}
+      {...(store === undefined ? {} : { onDefault: () => store(undefined) })}
       minRows={2}
       maxRows={8}
       value={listToLines(asList(useWritten(field.path)))}
       normalise={(lines) => listToLines(linesToList(lines))}
       commit={(lines) => {
         const list = linesToList(lines);
-        write(field.path, list.length === 0 ? undefined : list);
+        const value = list.length === 0 ? undefined : list;
+        if (store === undefined) write(field.path, value);
+        else store(value);
       }}
     />
   );
@@ -212,12 +222,13 @@ export function SwitchField({
   help,
   hint,
   problem,
+  itself = false,
   checked,
   disabled,
   onSwitch,
 }: SwitchFieldProps) {
   const id = useId();
-  const { description, error } = useNotes(path, { help, hint, problem });
+  const { description, error } = useNotes(path, { help, hint, problem, itself });
   return (
     <div className={styles.field} data-field={fieldKey(path)} {...useSetting(label, help, fieldKey(path))}>
       <div className={styles.switchRow}>

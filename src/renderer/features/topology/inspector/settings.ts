@@ -14,6 +14,8 @@ export const SECTIONS = {
   network: ['api', 'firewall'],
   security: ['secure', 'certificateLifetime'],
   dns: ['dns'],
+  containers: ['registerContainers'],
+  config: ['config', 'serverConfig', 'clientConfig', 'logLimit'],
   data: ['data', 'dailySnapshots', 'snapshotDays', 'snapshotToken'],
   autopilot: ['autopilot'],
   upkeep: ['clientsAtOnce', 'serverRejoinAgeMax', 'disableUpdateCheck', 'prometheus'],

@@ -1,0 +1,279 @@
+import { Button, Modal, TextInput } from '@mantine/core';
+import { RefreshCw, Search } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import type { ErrorEnvelope } from '../../../shared/errors.js';
+import type {
+  ClusterContainers,
+  ContainerService,
+  HostContainers,
+  ListedContainer,
+  RegistrarState,
+  StaleInstance,
+} from '../../../shared/features/registrar/live-containers.js';
+import type { LiveSnapshot } from '../../../shared/live/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { endpoint } from '../../../shared/values/index.js';
+import { runCommand } from '../../commands/commands.js';
+import { tell } from '../../commands/notify.js';
+import { useSay, useTime } from '../../i18n/index.js';
+import { call, newTask } from '../../lib/ipc.js';
+import { matching } from '../../lib/search.js';
+import { keepReading, useTask } from '../../lib/tasks.js';
+import { useDocument } from '../../stores/document.js';
+import { useUi } from '../../stores/ui.js';
+import { Dot, ErrorNote, TaskProgress, type Tone } from '../../ui/parts.js';
+import styles from './containers.module.css';
+
+/** Each reading inspects every container of every host. */
+const AGAIN_MS = 10_000;
+
+const REGISTRAR: Readonly<Record<RegistrarState, readonly [Tone, Message]>> = {
+  off: ['muted', msg`No registrar`],
+  running: ['good', msg`Registrar running`],
+  lagging: ['warn', msg`Registrar lagging`],
+  stopped: ['bad', msg`Registrar stopped`],
+  missing: ['bad', msg`Registrar missing`],
+  unknown: ['muted', msg`Registrar state unknown`],
+};
+
+const STATUS: Readonly<Record<ContainerService['status'], readonly [Tone, Message]>> = {
+  passing: ['good', msg`Passing`],
+  warning: ['warn', msg`Warning`],
+  critical: ['bad', msg`Critical`],
+  unregistered: ['warn', msg`Not registered`],
+  unknown: ['muted', msg`Unknown`],
+};
+
+interface Removal {
+  readonly node: string;
+  readonly instance: StaleInstance;
+}
+
+/** Lists every container of every host with its services, or with the reason it has none. */
+export function Containers({ snapshot }: { readonly snapshot: LiveSnapshot }) {
+  const say = useSay();
+  const time = useTime();
+  const [words, setWords] = useState('');
+  const [read, setRead] = useState<(ClusterContainers & { readonly at: string }) | null>(null);
+  const [error, setError] = useState<ErrorEnvelope | null>(null);
+  const [turn, setTurn] = useState(0);
+  const [removal, setRemoval] = useState<Removal | null>(null);
+  const text = useDocument((state) => state.text);
+  const registers = useDocument((state) => state.model.topology?.registerContainers !== undefined);
+  const instances = snapshot.services.reduce((sum, service) => sum + service.instances.length, 0);
+  // A change in the catalog or among the problems is worth an earlier reading.
+  useEffect(
+    () =>
+      keepReading(
+        () => call('containers:list', { task: newTask('containers'), text }),
+        (answer) => {
+          setRead({ ...answer, at: new Date().toISOString() });
+          setError(null);
+        },
+        setError,
+        AGAIN_MS,
+      ),
+    [text, turn, instances, snapshot.problems.length],
+  );
+  return (
+    <section className={styles.page} aria-label={say(msg`Containers`)} data-testid="containers">
+      <div className={styles.tools}>
+        <TextInput
+          w={280}
+          aria-label={say(msg`Search containers and services`)}
+          placeholder={say(msg`Search containers and services`)}
+          leftSection={<Search size={14} />}
+          value={words}
+          onChange={(event) => setWords(event.currentTarget.value)}
+        />
+        <span className={`muted ${styles.end}`}>{read !== null && say(msg`As of ${time(read.at)}`)}</span>
+        <Button
+          variant="default"
+          leftSection={<RefreshCw size={13} />}
+          onClick={() => setTurn(turn + 1)}
+          data-testid="refresh-containers"
+        >
+          {say(msg`Refresh`)}
+        </Button>
+      </div>
+      {!registers && (
+        <div className={styles.notice}>
+          <span>{say(msg`Containers do not register themselves in this cluster.`)}</span>
+          <Button
+            size="compact-sm"
+            variant="default"
+            onClick={() => useUi.getState().goToField(['registerContainers'])}
+          >
+            {say(msg`Open the setting`)}
+          </Button>
+        </div>
+      )}
+      {error !== null && <ErrorNote error={error} />}
+      {read === null && error === null && (
+        <div role="status">
+          <TaskProgress note={null} title={say(msg`Reading the containers of all hosts`)} />
+        </div>
+      )}
+      {read?.hosts.map((host) => (
+        <Host
+          key={host.host}
+          host={host}
+          words={words}
+          onRemove={(instance) => setRemoval({ node: host.node, instance })}
+        />
+      ))}
+      {removal !== null && (
+        <RemoveInstance
+          {...removal}
+          onClose={() => {
+            setRemoval(null);
+            setTurn(turn + 1);
+          }}
+        />
+      )}
+    </section>
+  );
+}
+
+interface HostProps {
+  readonly host: HostContainers;
+  readonly words: string;
+  onRemove(instance: StaleInstance): void;
+}
+
+const searched = ({ name, image, services }: ListedContainer): string =>
+  [name, image, ...services.flatMap((service) => [service.name, ...service.tags])].join(' ');
+
+function Host({ host: { host, node, registrar, problem, containers, stale }, words, onRemove }: HostProps) {
+  const say = useSay();
+  const [tone, state] = REGISTRAR[registrar];
+  const shown = matching(containers, words, searched);
+  const leftovers = matching(stale, words, ({ id, name }) => `${id} ${name}`);
+  return (
+    <article className={styles.host} data-testid={`containers-${host}`} data-registrar={registrar}>
+      <header>
+        <h2>{host}</h2>
+        <span className="muted">{node}</span>
+        <span className={`${styles.state} ${styles.end}`}>
+          <Dot tone={tone} /> {say(state)}
+        </span>
+        {tone === 'bad' && (
+          <Button size="compact-xs" variant="default" onClick={() => runCommand('plan')}>
+            {say(msg`Plan to start it`)}
+          </Button>
+        )}
+      </header>
+      {problem !== undefined && <p className={styles.problem}>{say(problem)}</p>}
+      {shown.length + leftovers.length > 0 ? (
+        <table>
+          <thead>
+            <tr>
+              {[msg`Container`, msg`Image`, msg`Service`].map((column) => (
+                <th key={column.template} scope="col">
+                  {say(column)}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {shown.map((container) => (
+              <ContainerRow key={container.id} container={container} />
+            ))}
+            {leftovers.map((instance) => (
+              <tr key={instance.id} data-testid={`stale-${instance.name}`}>
+                <th scope="row" colSpan={2}>
+                  <span className={styles.warning}>{say(msg`Stale instance`)}</span>{' '}
+                  <span className="mono muted">{instance.id}</span>
+                </th>
+                <td>
+                  <div className={styles.state}>
+                    <Dot tone="warn" size={7} />
+                    <strong>{instance.name}</strong>
+                    <span className="mono">{endpoint(instance.address, instance.port)}</span>
+                    <Button
+                      className={styles.end}
+                      size="compact-xs"
+                      variant="default"
+                      aria-label={say(msg`Remove the instance ${instance.id}`)}
+                      onClick={() => onRemove(instance)}
+                    >
+                      {say(msg`Remove…`)}
+                    </Button>
+                  </div>
+                  <div className="muted">{say(instance.reason)}</div>
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      ) : (
+        problem === undefined && (
+          <p className="muted">
+            {say(containers.length === 0 ? msg`No containers` : msg`No container matches the search`)}
+          </p>
+        )
+      )}
+    </article>
+  );
+}
+
+function ContainerRow({ container }: { readonly container: ListedContainer }) {
+  const say = useSay();
+  const { name, image, state, services, reason, refused } = container;
+  return (
+    <tr data-testid={`container-${name}`} data-refused={refused}>
+      <th scope="row">
+        {name} {state !== 'running' && <span className="mono muted">{state}</span>}
+      </th>
+      <td className="mono muted">{image}</td>
+      <td>
+        {services.map((service) => (
+          <div key={service.id} className={styles.state} data-status={service.status}>
+            <Dot tone={STATUS[service.status][0]} size={7} />
+            <strong>{service.name}</strong>
+            <span className="mono">{endpoint(service.address, service.port)}</span>
+            <span className={`muted ${styles.end}`}>{say(STATUS[service.status][1])}</span>
+          </div>
+        ))}
+        {reason !== undefined && <div className={refused ? styles.refused : 'muted'}>{say(reason)}</div>}
+      </td>
+    </tr>
+  );
+}
+
+/** Deregisters an instance at its agent, after confirmation. */
+function RemoveInstance({ node, instance: { id, name }, onClose }: Removal & { onClose(): void }) {
+  const say = useSay();
+  const { running, error, run, cancel } = useTask('remove-instance');
+  const remove = async (): Promise<void> => {
+    const { text } = useDocument.getState();
+    const result = await run((task) => call('containers:remove-instance', { task, text, node, id }));
+    if (result === null) return;
+    tell(say(result.removed ? msg`Removed ${id} from ${node}` : msg`${id} was already gone from ${node}`));
+    onClose();
+  };
+  const close = running ? cancel : onClose;
+  return (
+    <Modal
+      opened
+      size={520}
+      onClose={close}
+      title={<strong>{say(msg`Remove this instance of ${name}?`)}</strong>}
+    >
+      <p className={styles.question}>
+        {say(
+          msg`The agent on ${node} deregisters ${id}. DNS and the catalog no longer return it, unless a program registers it again.`,
+        )}
+      </p>
+      {error !== null && <ErrorNote error={error} />}
+      <div className="dialog-buttons">
+        <Button variant="default" data-autofocus onClick={close}>
+          {say(msg`Cancel`)}
+        </Button>
+        <Button color="red" loading={running} onClick={() => void remove()} data-testid="remove-instance">
+          {say(msg`Remove instance`)}
+        </Button>
+      </div>
+    </Modal>
+  );
+}

@@ -1,0 +1,104 @@
+/** Fields for Consul's own configuration, and for the size of the agents' logs. */
+import { Textarea } from '@mantine/core';
+import { useState } from 'react';
+import { CONFIG_KEYS, DEFAULT_LOG_LIMIT } from '../../../../shared/features/agent-config/document.js';
+import { configText, setConfig } from '../../../../shared/features/agent-config/document-edits.js';
+import { type Message, msg } from '../../../../shared/text/index.js';
+import { type DocumentPath, valueAt } from '../../../../shared/topology/index.js';
+import { useSay } from '../../../i18n/index.js';
+import { useDocument } from '../../../stores/document.js';
+import { rename } from './edit.js';
+import { findingsFor } from './fields.js';
+import { TextField, useWritten } from './inputs.js';
+import styles from './inspector.module.css';
+import { Field } from './Panel.js';
+import { ScriptChecksField } from './Services.js';
+
+interface ConfigFieldProps {
+  readonly path: DocumentPath;
+  readonly label: Message;
+  readonly help: Message;
+  readonly placeholder?: string;
+}
+
+interface Typed {
+  readonly input: string;
+  /** The document's value after this input. The input is obsolete once that changes, as by undo. */
+  readonly value: string;
+  /** Why the input cannot be read; the document then keeps its previous value. */
+  readonly error?: Message;
+}
+
+/** Edits a `config` as YAML or JSON. Text that cannot be parsed stays in the field until it is corrected. */
+export function ConfigField({ path, label, help, placeholder }: ConfigFieldProps) {
+  const say = useSay();
+  const value = configText(useWritten(path));
+  const [last, setLast] = useState<Typed | null>(null);
+  const typed = last?.value === value ? last : null;
+  const type = (input: string): void =>
+    rename(path, (text) => {
+      const result = setConfig(text, path, input);
+      if ('error' in result) setLast({ input, value, error: result.error });
+      else setLast({ input, value: configText(valueAt(result.text, path)) });
+      return 'error' in result ? text : result.text;
+    });
+  const problem = typed?.error === undefined ? undefined : say(msg`Not in the document yet: ${typed.error}`);
+  return (
+    <Field path={path} label={say(label)} help={say(help)} problem={problem}>
+      {(input) => (
+        <Textarea
+          {...input}
+          value={typed?.input ?? value}
+          onChange={(event) => type(event.currentTarget.value)}
+          onBlur={() => typed?.error === undefined && setLast(null)}
+          className={`${styles.mono} ${styles.config}`}
+          placeholder={placeholder}
+          autosize
+          minRows={2}
+          maxRows={14}
+          spellCheck={false}
+        />
+      )}
+    </Field>
+  );
+}
+
+const FIELDS: Readonly<Record<(typeof CONFIG_KEYS)[number], Omit<ConfigFieldProps, 'path'>>> = {
+  config: {
+    label: msg`For all agents`,
+    help: msg`Consul’s own configuration keys, as YAML or JSON. The plan says whether agents reload or restart.`,
+    placeholder: 'limits:\n  http_max_conns_per_client: 500',
+  },
+  serverConfig: { label: msg`For servers`, help: msg`Overrides the configuration for all agents.` },
+  clientConfig: { label: msg`For clients`, help: msg`Overrides the configuration for all agents.` },
+};
+
+/** Edits the configuration of the cluster and of each role, and the log limit. */
+export function ClusterConfigFields() {
+  const say = useSay();
+  const commands = useDocument(
+    ({ shown }) =>
+      (shown.draft.scriptChecks && CONFIG_KEYS.some((key) => shown.value[key] !== undefined)) ||
+      CONFIG_KEYS.some((key) =>
+        findingsFor(shown.findings, [key]).some(({ code }) => code === 'script-checks'),
+      ),
+  );
+  return (
+    <>
+      {CONFIG_KEYS.map((key) => (
+        <ConfigField key={key} path={[key]} {...FIELDS[key]} />
+      ))}
+      {commands && <ScriptChecksField />}
+      <TextField
+        path={['logLimit']}
+        label={say(msg`Log size limit`)}
+        help={say(
+          msg`Disk space for each agent’s log, such as ${DEFAULT_LOG_LIMIT}. Changing it re-creates the agents’ containers.`,
+        )}
+        mono
+        optional
+        placeholder={say(msg`As set in Docker`)}
+      />
+    </>
+  );
+}

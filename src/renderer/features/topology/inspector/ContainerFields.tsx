@@ -1,0 +1,114 @@
+/** The cluster's settings that concern containers: whether they reach the API, and whether they register themselves. */
+import { useTranslation } from 'react-i18next';
+import { REGISTRAR_IMAGE } from '../../../../shared/features/registrar/image.js';
+import { type Message, msg } from '../../../../shared/text/index.js';
+import {
+  type ApiExposure,
+  type DocumentValue,
+  setField,
+  writtenAt,
+} from '../../../../shared/topology/index.js';
+import { useSay } from '../../../i18n/index.js';
+import { rename, write } from './edit.js';
+import { ChoiceField, LinesField, SwitchField, TextField, useWritten } from './inputs.js';
+
+export const API_CHOICES = ['loopback', 'containers', 'exposed'] as const satisfies readonly ApiExposure[];
+
+interface ApiFieldProps {
+  readonly api: ApiExposure;
+  /** As in the document, also if it is invalid. */
+  readonly written: string;
+}
+
+/** Chooses who can reach the HTTP API. */
+export function ApiField({ api, written }: ApiFieldProps) {
+  const { t } = useTranslation('inspector');
+  const say = useSay();
+  const acl = useWritten(['secure', 'acl']) === true;
+  const help =
+    api !== 'containers'
+      ? t(`cluster.apiHelp.${api === 'exposed' && acl ? 'guarded' : api}`)
+      : say(
+          acl
+            ? msg`Containers reach their host’s agent on Docker’s bridge address, and their tokens determine what they can do. Other machines cannot reach it.`
+            : msg`Containers reach their host’s agent on Docker’s bridge address. Other machines cannot reach it. Without ACLs, the plan asks you to confirm this.`,
+        );
+  return (
+    <ChoiceField
+      path={['api']}
+      label={t('cluster.api')}
+      value={written}
+      data={API_CHOICES.map((value) => ({
+        value,
+        label:
+          value === 'containers' ? say(msg`On loopback, and for containers`) : t(`cluster.apis.${value}`),
+      }))}
+      help={help}
+      onChoose={(value) => write(['api'], value)}
+    />
+  );
+}
+
+const KEY = 'registerContainers';
+
+const isOn = (written: unknown): boolean => written !== undefined && written !== null && written !== false;
+
+/** Returns what the closed section says about registering containers. */
+export function registrationSummary(written: unknown): Message {
+  if (!isOn(written)) return msg`Not registered`;
+  return writtenAt(written, ['services']) === undefined ? msg`Registered by labels` : msg`Listed names only`;
+}
+
+/** Turns the registrar on or off, and limits the names that containers may claim. */
+export function RegistrarFields() {
+  const say = useSay();
+  const written = useWritten([KEY]);
+  const acl = useWritten(['secure', 'acl']) === true;
+  const on = isOn(written);
+  // `true` is the form without options.
+  const setOption = (option: 'services' | 'image', value: DocumentValue | undefined): void => {
+    const others =
+      typeof written === 'object' ? Object.keys(written ?? {}).filter((key) => key !== option) : [];
+    rename([KEY, option], (text) =>
+      others.length > 0
+        ? setField(text, [KEY, option], value)
+        : setField(text, [KEY], value === undefined ? true : { [option]: value }),
+    );
+  };
+  return (
+    <>
+      <SwitchField
+        path={[KEY]}
+        itself
+        label={say(msg`Register containers as services`)}
+        help={say(
+          msg`A registrar on each host registers containers that have a SERVICE_NAME label, also while Raftyard is closed. It gets the Docker socket, which the plan asks you to confirm.`,
+        )}
+        checked={on}
+        onSwitch={(next) => write([KEY], next ? true : undefined)}
+      />
+      {on && (
+        <>
+          <LinesField
+            path={[KEY, 'services']}
+            label={say(msg`Allowed service names`)}
+            help={say(
+              acl
+                ? msg`One per line. The registrar’s token can register only these.`
+                : msg`One per line. The registrar refuses all others.`,
+            )}
+            placeholder={say(msg`Any name except consul`)}
+            store={(names) => setOption('services', names)}
+          />
+          <TextField
+            path={[KEY, 'image']}
+            label={say(msg`Node.js image of the registrar`)}
+            mono
+            placeholder={REGISTRAR_IMAGE}
+            commit={(next) => setOption('image', next === '' ? undefined : next)}
+          />
+        </>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,75 @@
+import { Button, Modal, Textarea } from '@mantine/core';
+import { useMemo, useState } from 'react';
+import { readServiceFile } from '../../../../shared/features/agent-config/document-paste.js';
+import { english, msg, named } from '../../../../shared/text/index.js';
+import { addServices, type DraftService, type NodeRef } from '../../../../shared/topology/index.js';
+import { useSay } from '../../../i18n/index.js';
+import { change } from './edit.js';
+import { asText } from './fields.js';
+import styles from './inspector.module.css';
+
+interface PasteServicesProps {
+  readonly at: NodeRef;
+  /** The node's services so far. */
+  readonly services: readonly DraftService[];
+  onClose(): void;
+}
+
+const EXAMPLE = '{\n  "service": {\n    "name": "web",\n    "port": 80\n  }\n}';
+
+/** Adds the services of a pasted JSON service file to a node, and says first which ones it replaces and what it leaves out. */
+export function PasteServices({ at, services, onClose }: PasteServicesProps) {
+  const say = useSay();
+  const [json, setJson] = useState('');
+  const file = useMemo(() => (json.trim() === '' ? null : readServiceFile(json)), [json]);
+  const ids = (file?.services ?? []).map(({ id, name }) => asText(id ?? name));
+  const exists = (id: string): boolean => services.some((service) => service.id === id);
+  const [replaced, added] = [ids.filter(exists), ids.filter((id) => !exists(id))];
+  const add = (): void => {
+    if (file !== null) change((text) => addServices(text, at, file.services));
+    onClose();
+  };
+  return (
+    <Modal
+      opened
+      size={560}
+      onClose={onClose}
+      closeOnClickOutside={false}
+      title={<strong>{say(msg`Paste a service file`)}</strong>}
+    >
+      <Textarea
+        data-autofocus
+        className={styles.mono}
+        label={say(msg`Service definition in JSON`)}
+        description={say(
+          msg`A file from Consul’s configuration directory, or the body of a registration request.`,
+        )}
+        placeholder={EXAMPLE}
+        rows={13}
+        spellCheck={false}
+        value={json}
+        error={file?.error === undefined ? undefined : say(file.error)}
+        onChange={(event) => setJson(event.currentTarget.value)}
+      />
+      <div role="status" className={styles.pasted} data-testid="pasted-services">
+        {added.length > 0 && <p>{say(msg`Adds ${named(added)}.`)}</p>}
+        {replaced.length > 0 && (
+          <p data-warning>{say(msg`Replaces the definition of ${named(replaced)}.`)}</p>
+        )}
+        {file?.notes.map((note) => (
+          <p key={english(note)} data-warning>
+            {say(note)}
+          </p>
+        ))}
+      </div>
+      <div className="dialog-buttons">
+        <Button variant="default" onClick={onClose}>
+          {say(msg`Cancel`)}
+        </Button>
+        <Button disabled={ids.length === 0} onClick={add} data-testid="add-pasted">
+          {say(msg`Add to document`)}
+        </Button>
+      </div>
+    </Modal>
+  );
+}
