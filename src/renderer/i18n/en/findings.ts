@@ -75,6 +75,7 @@ export const findings = {
       maintenance: 'Maintenance',
       token: 'Management token',
       consul: 'Consul command',
+      deregister: 'Instance removal',
     },
   },
   drawer: {

@@ -74,6 +74,7 @@ export const findings = {
       maintenance: '维护模式',
       token: '管理令牌',
       consul: 'Consul 命令',
+      deregister: '移除实例',
     },
   },
   drawer: {
