@@ -1,6 +1,18 @@
 /** Collects findings: limited in number, each with its position in the source text. */
 import { type Message, msg } from '../text/message.js';
-import type { Finding, Severity } from './types.js';
+
+export type Severity = 'error' | 'warning';
+
+/** One finding of validation. `line` and `column` are 1-based; absent for documents without source text. */
+export interface Finding {
+  readonly code: string;
+  readonly severity: Severity;
+  readonly message: Message;
+  /** Path into the document, e.g. `['datacenters', 0, 'nodes', 2, 'name']`. */
+  readonly path: readonly (string | number)[];
+  readonly line?: number;
+  readonly column?: number;
+}
 
 export type Path = readonly (string | number)[];
 export interface Place {

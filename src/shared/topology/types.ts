@@ -5,7 +5,9 @@ import type { CheckOptions, ServiceOptions } from '../features/agent-config/docu
 import type { ConsulConfig } from '../features/agent-config/document-values.js';
 import type { Application } from '../features/applications/document.js';
 import type { RegisterContainers } from '../features/registrar/document.js';
-import type { Message } from '../text/message.js';
+import type { Finding } from './report.js';
+
+export type { Finding, Severity } from './report.js';
 
 export const DOCUMENT_VERSION = 1;
 
@@ -203,19 +205,6 @@ export interface SshSettings {
   readonly hostKeys: readonly string[];
   /** Names of other entries of `hosts` that are used as jump hosts, first hop first. */
   readonly jump: readonly string[];
-}
-
-export type Severity = 'error' | 'warning';
-
-/** One finding of validation. `line` and `column` are 1-based; absent for documents without source text. */
-export interface Finding {
-  readonly code: string;
-  readonly severity: Severity;
-  readonly message: Message;
-  /** Path into the document, e.g. `['datacenters', 0, 'nodes', 2, 'name']`. */
-  readonly path: readonly (string | number)[];
-  readonly line?: number;
-  readonly column?: number;
 }
 
 /** Result of reading a document: `topology` is present only if no finding has severity `error`. */

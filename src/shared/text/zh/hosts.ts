@@ -281,10 +281,6 @@ export const hosts: Sentences = [
     'Consul limits the rate of requests to {0} (HTTP {1}): {2}',
     'Consul 限制了对 {0} 的请求速率（HTTP {1}）：{2}',
   ],
-  [
-    'Wait a moment, or raise limits.request_limits of this agent.',
-    '请稍候，或提高该 agent 的 limits.request_limits。',
-  ],
   ['Consul answered {0} to {1}', 'Consul 对 {1} 返回 {0}'],
   ['Consul answered {0} to {1}: {2}', 'Consul 对 {1} 返回 {0}：{2}'],
   ['gossip of this cluster is not encrypted: it has no keyring', '此集群的 gossip 未加密：它没有密钥环'],

@@ -7,10 +7,6 @@ export const services: Sentences = [
     '“{0}” 不能作为服务名称：只能使用字母、数字和中间的 . _ / -，最多 128 个字符',
   ],
   [
-    '"{0}" is not a valid service id: use letters, digits and inner . _ / -, at most 128 characters',
-    '“{0}” 不能作为服务 id：只能使用字母、数字和中间的 . _ / -，最多 128 个字符',
-  ],
-  [
     '"{0}" is registered by the servers themselves; use another name',
     '“{0}” 由 server 自行注册；请换一个名称',
   ],
@@ -38,10 +34,6 @@ export const services: Sentences = [
     '经典方式没有给 agent 配置文件，无处存放服务定义；请使用 robust',
   ],
   // Checks
-  [
-    'a check has exactly one of http, tcp, ttl, docker and script',
-    '一个检查只能有 http、tcp、ttl、docker、script 之一',
-  ],
   [
     'a ttl check has no interval: the service reports its state',
     'ttl 检查没有 interval：由服务上报自己的状态',
