@@ -24,7 +24,7 @@ const open = documentWith('open', { secure: NOT_SECURED });
 const secured = documentWith('secured', { secure: WHOLLY_SECURED });
 const production = documentWith('production', { secure: WHOLLY_SECURED, label: 'production' });
 
-it.each([
+it.each<readonly [readonly string[], string]>([
   [['consul', open, '--', 'kv', 'put', 'a', 'b'], 'consul kv put is not on the list'],
   [['consul', secured, '--', 'kv', 'delete', '--write'], 'consul kv delete is not on the list'],
   [['consul', production, '--write', '--', 'kv', 'put', 'a', 'b'], '--production NAME'],
