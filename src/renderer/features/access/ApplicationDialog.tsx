@@ -6,6 +6,7 @@ import { type Message, msg } from '../../../shared/text/index.js';
 import { allNodes, type Topology } from '../../../shared/topology/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { useSay } from '../../i18n/index.js';
+import { useFocusBack } from '../../lib/focus.js';
 import { useDocument } from '../../stores/document.js';
 import styles from './access.module.css';
 import { PresetChoice, Snippets } from './Code.js';
@@ -29,6 +30,7 @@ const SUGGESTED_NAMES: Readonly<Record<Preset, string>> = {
 
 /** Adds an application to the document, or edits one. A new one follows its preset and name until the user changes a grant. */
 export function ApplicationDialog({ topology, index, onClose }: ApplicationDialogProps) {
+  useFocusBack();
   const say = useSay();
   const text = useDocument((state) => state.text);
   const { applications = [], secure } = topology;

@@ -21,6 +21,7 @@ const LIFETIMES = [
 
 /** Creates a short-lived management token after confirmation. The window forgets it when the dialog closes. */
 export function TokenDialog({ cluster, onClose }: { readonly cluster: string; onClose(): void }) {
+  useFocusBack();
   const say = useSay();
   const { running, error, run, cancel } = useTask('token');
   const [ttlMs, setTtlMs] = useState<number>(TOKEN_TTL.defaultMs);

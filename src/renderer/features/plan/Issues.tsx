@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { causeOf, english, folded, msg, subjectOf } from '../../../shared/text/index.js';
+import { causeOf, english, folded, type Message, msg, subjectOf } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
@@ -31,6 +31,11 @@ const ADOPTABLE: ReadonlySet<IssueCode> = new Set<IssueCode>([
 /** Issues that can be resolved with an image file from this computer. */
 const LOADABLE: ReadonlySet<IssueCode> = new Set<IssueCode>(['schema-1-image', 'image-unavailable']);
 
+/** Hints that name a place in the window, instead of the plan's own, which name a command. */
+const HINTS: Partial<Record<IssueCode, Message>> = {
+  'token-overlap': msg`Re-create its containers with the new env file, then end the overlap on the Access page.`,
+};
+
 /** Lists blocking issues, confirmations and notes, most severe first. */
 export function Issues({ issues }: { readonly issues: readonly PlanIssue[] }) {
   const { t } = useTranslation('plan');
@@ -55,6 +60,7 @@ function IssueRow({ issue, others }: IssueProps) {
   const { t } = useTranslation('plan');
   const say = useSay();
   const Icon = ICON[issue.severity];
+  const hint = HINTS[issue.code] ?? issue.hint;
   return (
     <li className={styles.issue} data-severity={issue.severity} data-testid={`issue-${issue.code}`}>
       <Icon size={16} aria-hidden className={styles.issueIcon} />
@@ -66,7 +72,7 @@ function IssueRow({ issue, others }: IssueProps) {
           </strong>{' '}
           {say(issue.message)}
         </p>
-        {issue.hint !== undefined && <p className="muted">{say(issue.hint)}</p>}
+        {hint !== undefined && <p className="muted">{say(hint)}</p>}
         <Alike others={others} />
         {issue.severity === 'confirm' && others.length > 0 && (
           <p>{say(msg`${[issue, ...others].map(subjectOf)}`)}</p>

@@ -1,4 +1,5 @@
 import { Button, Modal, TextInput } from '@mantine/core';
+import { useDebouncedValue, useDocumentVisibility } from '@mantine/hooks';
 import { RefreshCw, Search } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
@@ -16,6 +17,7 @@ import { endpoint } from '../../../shared/values/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { tell } from '../../commands/notify.js';
 import { useSay, useTime } from '../../i18n/index.js';
+import { useFocusBack } from '../../lib/focus.js';
 import { call, newTask } from '../../lib/ipc.js';
 import { matching } from '../../lib/search.js';
 import { keepReading, useTask } from '../../lib/tasks.js';
@@ -26,6 +28,7 @@ import styles from './containers.module.css';
 
 /** Each reading inspects every container of every host. */
 const AGAIN_MS = 10_000;
+const SETTLE_MS = 1000;
 
 const REGISTRAR: Readonly<Record<RegistrarState, readonly [Tone, Message]>> = {
   off: ['muted', msg`No registrar`],
@@ -61,20 +64,26 @@ export function Containers({ snapshot }: { readonly snapshot: LiveSnapshot }) {
   const text = useDocument((state) => state.text);
   const registers = useDocument((state) => state.model.topology?.registerContainers !== undefined);
   const instances = snapshot.services.reduce((sum, service) => sum + service.instances.length, 0);
-  // A change in the catalog or among the problems is worth an earlier reading.
-  useEffect(
-    () =>
-      keepReading(
-        () => call('containers:list', { task: newTask('containers'), text }),
-        (answer) => {
-          setRead({ ...answer, at: new Date().toISOString() });
-          setError(null);
-        },
-        setError,
-        AGAIN_MS,
-      ),
-    [text, turn, instances, snapshot.problems.length],
-  );
+  // A change in the catalog or among the problems is worth an earlier reading, once a burst of them has ended.
+  const [changes] = useDebouncedValue(`${instances}/${snapshot.problems.length}`, SETTLE_MS);
+  const visible = useDocumentVisibility() === 'visible';
+  useEffect(() => {
+    if (!visible) return;
+    const task = newTask('containers');
+    const stop = keepReading(
+      () => call('containers:list', { task, text }),
+      (answer) => {
+        setRead({ ...answer, at: new Date().toISOString() });
+        setError(null);
+      },
+      setError,
+      AGAIN_MS,
+    );
+    return () => {
+      stop();
+      void call('task:cancel', { task }).catch(() => undefined);
+    };
+  }, [text, turn, changes, visible]);
   return (
     <section className={styles.page} aria-label={say(msg`Containers`)} data-testid="containers">
       <div className={styles.tools}>
@@ -243,6 +252,7 @@ function ContainerRow({ container }: { readonly container: ListedContainer }) {
 
 /** Deregisters an instance at its agent, after confirmation. */
 function RemoveInstance({ node, instance: { id, name }, onClose }: Removal & { onClose(): void }) {
+  useFocusBack();
   const say = useSay();
   const { running, error, run, cancel } = useTask('remove-instance');
   const remove = async (): Promise<void> => {

@@ -183,7 +183,9 @@ function LiveRow({
   const select = useUi((state) => state.select);
   const target = nodeNamed(draft, problem);
   const say = useSay();
-  const { code, severity, message, hint } = problem;
+  const { code, severity, message } = problem;
+  // The button next to this problem replaces its hint, which names a command.
+  const hint = code === 'registrar-down' ? undefined : problem.hint;
   return (
     <li className={styles.problem} data-severity={severity} data-testid={`problem-${code}`}>
       <button

@@ -4,6 +4,7 @@ import { readServiceFile } from '../../../../shared/features/agent-config/docume
 import { english, msg, named } from '../../../../shared/text/index.js';
 import { addServices, type DraftService, type NodeRef } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
+import { useFocusBack } from '../../../lib/focus.js';
 import { change } from './edit.js';
 import { asText } from './fields.js';
 import styles from './inspector.module.css';
@@ -19,6 +20,7 @@ const EXAMPLE = '{\n  "service": {\n    "name": "web",\n    "port": 80\n  }\n}';
 
 /** Adds the services of a pasted JSON service file to a node, and says first which ones it replaces and what it leaves out. */
 export function PasteServices({ at, services, onClose }: PasteServicesProps) {
+  useFocusBack();
   const say = useSay();
   const [json, setJson] = useState('');
   const file = useMemo(() => (json.trim() === '' ? null : readServiceFile(json)), [json]);
