@@ -54,6 +54,8 @@ function isChoosing(target: EventTarget | null): boolean {
 export function listenToKeys(): void {
   window.addEventListener('keydown', (event) => {
     if (event.defaultPrevented || useUi.getState().dialog !== null) return;
+    // A dialog that a panel opens by itself is not in the store.
+    if (event.target instanceof Element && event.target.closest('[aria-modal="true"]') !== null) return;
     const command = commandOf(event);
     const undoing = (command === 'undo' || command === 'redo') && isChoosing(event.target);
     if (isTyping(event.target) && !undoing) return;

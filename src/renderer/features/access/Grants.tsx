@@ -54,7 +54,11 @@ export function Grants({ application, acl }: { readonly application: Application
             data-testid="access-verdict"
             data-ok={checked.ok}
           >
-            {say(checked.ok ? msg`Every check passed from inside a container.` : msg`Some checks failed.`)}
+            {say(
+              checked.ok
+                ? msg`Every check passed from inside a container.`
+                : msg`Some checks failed. If you have changed the application, plan and apply first.`,
+            )}
           </p>
           <div className={styles.results}>
             {checked.hosts.map(({ host, results }) => (

@@ -84,7 +84,10 @@ export const applicationsWindow: Sentences = [
   ['Check access', '检查权限'],
   ['This cluster has no ACLs, so grants are not enforced.', '此集群未启用 ACL，权限设置不会生效。'],
   ['Every check passed from inside a container.', '容器内的各项检查均已通过。'],
-  ['Some checks failed.', '部分检查未通过。'],
+  [
+    'Some checks failed. If you have changed the application, plan and apply first.',
+    '部分检查未通过。如果修改过该应用，请先生成并执行计划。',
+  ],
   ['Trying each grant from a container', '正在容器内逐项验证权限'],
   ['Passed', '已通过'],
   ['Failed', '未通过'],
@@ -204,7 +207,7 @@ export const applicationsWindow: Sentences = [
     '此 agent 的 Consul 原生配置项，使用 YAML 或 JSON，优先于集群和角色的配置。',
   ],
   ['Paste a service file', '粘贴服务文件'],
-  ['Service definition in JSON', 'JSON 格式的服务定义'],
+  ['Service definition in JSON or HCL', 'JSON 或 HCL 格式的服务定义'],
   [
     'A file from Consul’s configuration directory, or the body of a registration request.',
     'Consul 配置目录中的文件，或注册请求的正文。',

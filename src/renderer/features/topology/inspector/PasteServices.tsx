@@ -18,12 +18,12 @@ interface PasteServicesProps {
 
 const EXAMPLE = '{\n  "service": {\n    "name": "web",\n    "port": 80\n  }\n}';
 
-/** Adds the services of a pasted JSON service file to a node, and says first which ones it replaces and what it leaves out. */
+/** Adds the services of a pasted service file to a node, and says first which ones it replaces and what it leaves out. */
 export function PasteServices({ at, services, onClose }: PasteServicesProps) {
   useFocusBack();
   const say = useSay();
-  const [json, setJson] = useState('');
-  const file = useMemo(() => (json.trim() === '' ? null : readServiceFile(json)), [json]);
+  const [input, setInput] = useState('');
+  const file = useMemo(() => (input.trim() === '' ? null : readServiceFile(input)), [input]);
   const ids = (file?.services ?? []).map(({ id, name }) => asText(id ?? name));
   const exists = (id: string): boolean => services.some((service) => service.id === id);
   const [replaced, added] = [ids.filter(exists), ids.filter((id) => !exists(id))];
@@ -42,16 +42,16 @@ export function PasteServices({ at, services, onClose }: PasteServicesProps) {
       <Textarea
         data-autofocus
         className={styles.mono}
-        label={say(msg`Service definition in JSON`)}
+        label={say(msg`Service definition in JSON or HCL`)}
         description={say(
           msg`A file from Consul’s configuration directory, or the body of a registration request.`,
         )}
         placeholder={EXAMPLE}
         rows={13}
         spellCheck={false}
-        value={json}
+        value={input}
         error={file?.error === undefined ? undefined : say(file.error)}
-        onChange={(event) => setJson(event.currentTarget.value)}
+        onChange={(event) => setInput(event.currentTarget.value)}
       />
       <div role="status" className={styles.pasted} data-testid="pasted-services">
         {added.length > 0 && <p>{say(msg`Adds ${named(added)}.`)}</p>}
