@@ -40,6 +40,16 @@ let untouched: string;
 const sh = (script: string): Promise<string> => rootScript(bare, HOST, script);
 const get = async (path: string): Promise<unknown> =>
   JSON.parse(await sh(`curl -sf http://127.0.0.1:8500/v1/${path}`));
+const ask = (method: 'GET' | 'PUT', path: string, body?: string) =>
+  asking(cluster, HOST, secrets.token(MANAGEMENT_TOKEN), (_api, connection) =>
+    connection.http({
+      method,
+      address: '127.0.0.1',
+      port: 8500,
+      path: `/v1/${path}`,
+      ...(body === undefined ? {} : { body }),
+    }),
+  );
 const started = (): Promise<string> => sh(`docker inspect -f '{{.Id}} {{.State.StartedAt}}' consul01`);
 const logConfig = async (): Promise<unknown> =>
   JSON.parse(await sh(`docker inspect -f '{{json .HostConfig.LogConfig}}' consul01`));
@@ -115,9 +125,7 @@ describe('a secured agent with config', () => {
     expect([await started(), await files()]).toEqual(before);
 
     await applied(configured({ node_meta: { rack: 'b' } }));
-    await until('the catalog has it', 30_000, async () =>
-      /"rack":"b"/.test(JSON.stringify(await get('catalog/nodes'))),
-    );
+    expect(JSON.parse((await ask('GET', 'agent/self')).body)).toMatchObject({ Meta: { rack: 'b' } });
     expect(await started()).toBe(before[0]);
   }, 240_000);
 
@@ -177,17 +185,7 @@ describe('a secured agent with config', () => {
   more.it(
     'is re-created for a key that Consul reads only at start, and when that key is removed',
     async () => {
-      const put = (): Promise<number> =>
-        asking(cluster, HOST, secrets.token(MANAGEMENT_TOKEN), async (_api, connection) => {
-          const request = {
-            method: 'PUT',
-            address: '127.0.0.1',
-            port: 8500,
-            path: '/v1/kv/a',
-            body: 'x'.repeat(200),
-          } as const;
-          return (await connection.http(request)).status;
-        });
+      const put = async (): Promise<number> => (await ask('PUT', 'kv/a', 'x'.repeat(200))).status;
       const plan = await applied(configured({ limits: { kv_max_value_size: 100 } }));
       expect(kinds(plan.steps, 'container-replace')).toHaveLength(1);
       expect(await put()).toBe(413);

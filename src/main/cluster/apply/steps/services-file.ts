@@ -6,25 +6,35 @@ import { msg } from '../../../../shared/text/index.js';
 import { Absent, TooManyConnections } from '../../../consul/refusals.js';
 import { sha256 } from '../../sha256.js';
 import { readState, writeState } from '../../state-file.js';
-import { pollInStep, type StepContext } from '../context.js';
+import { agentOf, pollInStep, type StepContext } from '../context.js';
 import { hangUp } from './certificates.js';
 import { must } from './files.js';
 import { putBack, servicesKey } from './former-files.js';
 
 const ACCEPTS_AGAIN = { everyMs: 500, withinMs: 15_000 };
 
+/** Asks over HTTP: over HTTPS, such an agent closes the connection without a reason. */
+const isAtLimit = (context: StepContext): Promise<boolean> =>
+  agentOf(context)
+    .leader()
+    .then(
+      () => false,
+      (error: unknown) => error instanceof TooManyConnections,
+    );
+
 /** Reloads an agent. One that accepts no more connections gets a signal first, since its new files may raise that limit. */
 async function reloadDespiteLimit(context: StepContext, reload: () => Promise<void>): Promise<void> {
-  const attempt = (): Promise<TooManyConnections | null> =>
-    reload().then(
-      () => null,
-      (error: unknown) => (error instanceof TooManyConnections ? error : Promise.reject(error)),
-    );
-  if ((await attempt()) !== null) {
+  await reload().catch(async (error: unknown) => {
+    if (!(await isAtLimit(context))) throw error;
     await hangUp(context);
-    const refusal = await pollInStep(context, ACCEPTS_AGAIN, attempt);
-    if (refusal !== null) throw refusal;
-  }
+    await pollInStep(
+      context,
+      ACCEPTS_AGAIN,
+      () => isAtLimit(context),
+      (full) => !full,
+    );
+    await reload();
+  });
   await must(context.connection, ['rm', '-f', reloadDuePath(context.topology.workdir)]);
 }
 
