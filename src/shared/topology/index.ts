@@ -33,7 +33,7 @@ export {
 export { serialiseTopology } from './serialise.js';
 export * from './service-edits.js';
 export * from './services-draft.js';
-export { ALL_CHECK_KINDS, type AnyCheckKind, CHECK_KINDS, type CheckKind, kindOf } from './services-shape.js';
+export { ALL_CHECK_KINDS, type AnyCheckKind, kindOf } from './services-shape.js';
 export * from './templates.js';
 export { suggest } from './text.js';
 export * from './types.js';

@@ -19,10 +19,6 @@ export const ALL_CHECK_KINDS = [
 ] as const;
 export type AnyCheckKind = (typeof ALL_CHECK_KINDS)[number];
 
-/** Kinds that the inspector offers. */
-export const CHECK_KINDS = ['http', 'tcp', 'ttl', 'docker', 'script'] as const;
-export type CheckKind = (typeof CHECK_KINDS)[number];
-
 /** Returns the kinds that the keys of a check define, in Raftyard's or Consul's spelling; a valid check has one. */
 export function kindsOf(keys: readonly string[]): AnyCheckKind[] {
   const docker = keys.includes('docker') || keys.includes('docker_container_id');
