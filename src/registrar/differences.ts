@@ -1,5 +1,4 @@
 /** Compares the services that containers ask for with those of the agent. Pure. */
-import { createHmac } from 'node:crypto';
 import {
   containerOfService,
   healthCheckId,
@@ -23,16 +22,6 @@ export interface Differences {
   readonly renewals: readonly Change[];
   /** Services whose ID, or the ID of one of whose checks, belongs to someone else. */
   readonly taken: readonly { readonly container: string; readonly id: string }[];
-}
-
-/**
- * Returns a service with its revision. The token is part of it because the agent keeps using the token that a service was registered with.
- * The status of checks is not: it changes without a new registration.
- */
-export function withRevision(service: ServiceDefinition, token = ''): ServiceDefinition {
-  const fixed = { ...service, Checks: service.Checks.map(({ Status: _, ...check }) => check) };
-  const revision = createHmac('sha256', token).update(JSON.stringify(fixed)).digest('hex').slice(0, 16);
-  return { ...service, Meta: { ...service.Meta, [REVISION_META]: revision } };
 }
 
 function isSame(wanted: ServiceDefinition, found: AgentService): boolean {

@@ -8,15 +8,12 @@ import {
 } from '../shared/features/container-labels/ownership.js';
 import type { RegistrarSettings } from '../shared/features/container-labels/settings.js';
 import { PASS_INTERVAL_MS } from '../shared/features/container-labels/status.js';
-import type {
-  InspectedContainer,
-  RuntimeReason,
-  ServiceDefinition,
-} from '../shared/features/container-labels/types.js';
+import type { RuntimeReason, ServiceDefinition } from '../shared/features/container-labels/types.js';
 import type { AgentApi, AgentState } from './agent.js';
 import type { Containers, ContainerView } from './containers.js';
-import { type Change, type Differences, differences, withRevision } from './differences.js';
+import { type Change, type Differences, differences } from './differences.js';
 import { HttpError } from './http.js';
+import { Mapper } from './mapper.js';
 
 /** How long a pass waits for inspections. One that takes longer starts another pass. */
 const INSPECTION_WAIT_MS = 50;
@@ -45,9 +42,7 @@ interface Refusal {
 const keyOf = ({ kind, container, id }: Change): string => `${kind} ${container} ${id}`;
 
 export class Reconciler {
-  #mapped:
-    | { settings: RegistrarSettings; running: readonly InspectedContainer[]; services: ServiceDefinition[] }
-    | undefined;
+  #mapper: Mapper | undefined;
   #refusals = new Map<string, Refusal>();
   /** When each health check was last updated, by {@link keyOf}. */
   #renewedAt = new Map<string, number>();
@@ -78,7 +73,8 @@ export class Reconciler {
     const [state] = await Promise.all([agent.read(), containers.settled(INSPECTION_WAIT_MS)]);
     this.#isInterrupted = false;
     const view = containers.view(Date.now());
-    const wanted = this.#wanted(settings, view.running);
+    if (this.#mapper?.settings !== settings) this.#mapper = new Mapper(settings);
+    const wanted = this.#mapper.services(view.running);
     const found = differences(wanted, view.unsettled, state);
     const writes = this.#due(found);
 
@@ -110,22 +106,6 @@ export class Reconciler {
       services: wanted.length - found.taken.length - missing,
       containers: this.#reasons(settings, view, found),
     };
-  }
-
-  /** Maps again only if a container or the settings changed. */
-  #wanted(settings: RegistrarSettings, running: readonly InspectedContainer[]): readonly ServiceDefinition[] {
-    const last = this.#mapped;
-    if (
-      last?.settings === settings &&
-      last.running.length === running.length &&
-      last.running.every((one, index) => one === running[index])
-    )
-      return last.services;
-    const services = mapContainers(running, settings).flatMap((mapping) =>
-      mapping.services.map((service) => withRevision(service, settings.token)),
-    );
-    this.#mapped = { settings, running, services };
-    return services;
   }
 
   /** Returns the writes to try now, and forgets those that are no longer needed. */

@@ -238,6 +238,14 @@ describe('addresses', () => {
   );
 });
 
+it('does not cache the ports of a shared network, which change when its owner restarts', () => {
+  const cache = new WeakMap();
+  const app = container('app', { labels: WEB, network: 'container:vpn' });
+  const withOwnerOn = (port: number) =>
+    mapContainers([app, container('vpn', { ports: { '80/tcp': port } })], OPTIONS, cache).flatMap(endpoints);
+  expect([withOwnerOn(1), withOwnerOn(2)]).toEqual([['10.0.0.1 1'], ['10.0.0.1 2']]);
+});
+
 describe('checks', () => {
   const every = { Interval: '10s' };
   it.each<[Record<string, string>, object]>([

@@ -3,7 +3,7 @@ import { checkProblem, serviceChecks } from './checks.js';
 import { type PortSettings, readSettings, type Setting, settingsOfPort } from './labels.js';
 import { byteLength, serviceMeta } from './meta.js';
 import { CONTAINER_META } from './ownership.js';
-import { type ContainerPort, portText, publishedPorts, type Reached } from './ports.js';
+import { type ContainerPort, portText, publishedPorts, type Reached, sharedNetwork } from './ports.js';
 import { serviceTags, traefikTags } from './tags.js';
 import type {
   ContainerMapping,
@@ -163,15 +163,19 @@ function mapServices(
   };
 }
 
+export type MappingCache = WeakMap<InspectedContainer, Pick<ContainerMapping, 'services' | 'reasons'>>;
+
 const createdAt = ({ Created = '' }: InspectedContainer): number => Date.parse(Created) || 0;
 
 /**
  * Returns, for each container in the given order, its services and the reasons for what is missing. Pass all containers of the host: one
  * may share another's network, and of two that claim the same service ID, the older one gets it.
+ * @param cache of earlier calls with the same options, so that only new inspections are mapped
  */
 export function mapContainers(
   containers: readonly InspectedContainer[],
   options: MappingOptions,
+  cache: MappingCache = new WeakMap(),
 ): ContainerMapping[] {
   const holders = new Map<string, string>();
   const mappings: ContainerMapping[] = [];
@@ -182,7 +186,8 @@ export function mapContainers(
     const health = HEALTH.find((one) => one === container.State?.Health?.Status);
     const name = container.Name.replace(/^\//, '');
     const identity = { id: container.Id, name, ...(health === undefined ? {} : { health }) };
-    const mapped = mapServices(container, identity, containers, options);
+    const mapped = cache.get(container) ?? mapServices(container, identity, containers, options);
+    if (sharedNetwork(container) === undefined) cache.set(container, mapped);
     const reasons = [...mapped.reasons];
     const services = mapped.services.filter(({ ID }) => {
       const holder = holders.get(ID.toLowerCase());

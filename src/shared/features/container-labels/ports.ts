@@ -47,12 +47,16 @@ function parsePort(text: string): { number: number; protocol: string } {
   return { number: Number(number), protocol };
 }
 
-/** Returns the container whose network a container shares (`--network container:NAME`), else the container itself. */
+/** Returns NAME of `--network container:NAME`, a name or an ID. */
+export const sharedNetwork = ({ HostConfig }: InspectedContainer): string | undefined =>
+  /^container:(.+)$/.exec(HostConfig?.NetworkMode ?? '')?.[1];
+
+/** Returns the container whose network a container shares, else the container itself. */
 function networkOwner(
   container: InspectedContainer,
   all: readonly InspectedContainer[],
 ): InspectedContainer | undefined {
-  const reference = /^container:(.+)$/.exec(container.HostConfig?.NetworkMode ?? '')?.[1];
+  const reference = sharedNetwork(container);
   if (reference === undefined) return container;
   return all.find(({ Name }) => Name === `/${reference}`) ?? all.find(({ Id }) => Id.startsWith(reference));
 }
