@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 /**
- * npm run bench [-- --rounds N] [--only PART] [--consul FILE] [--keep]: runs the PARTS below, each figure beside its comparison, on a
- * practice range of its own.
+ * npm run bench [-- --rounds N] [--only PART] [--consul FILE] [--registrator FILE] [--keep]: runs the PARTS below, each figure beside
+ * its comparison, on a practice range of its own.
  * Five rounds or more write docs/benchmarks.md and docs/rolling-changes.md. Exit code 1 when a target is missed.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,6 +14,7 @@ import { setUp, systemPackages } from '../../scripts/lib/setup.mjs';
 import { backgroundPart } from './lib/background.mjs';
 import { Hosts, output } from './lib/hosts.mjs';
 import { leaderPart } from './lib/live.mjs';
+import { registrarPart } from './lib/registrar.mjs';
 import { judge, median, page, spread, withSections } from './lib/report.mjs';
 import { startPart } from './lib/starts.mjs';
 import { ansible, apply, floor, scripts, seedScript } from './lib/ways.mjs';
@@ -29,16 +30,22 @@ function options() {
         rounds: { type: 'string', default: String(MINIMUM) },
         keep: { type: 'boolean' },
         only: { type: 'string' },
+        registrator: { type: 'string' },
         consul: { type: 'string', multiple: true, default: [] },
       },
     });
     if (!/^[1-9]\d{0,2}$/.test(values.rounds)) throw new Error('--rounds is a whole number from 1');
     if (![undefined, ...Object.keys(PARTS)].includes(values.only))
       throw new Error(`--only is one of ${Object.keys(PARTS).join(', ')}`);
+    if (
+      values.registrator !== undefined &&
+      !statSync(values.registrator, { throwIfNoEntry: false })?.isFile()
+    )
+      throw new Error('--registrator is the file of a registrator program for Linux');
     return { ...values, rounds: Number(values.rounds), keep: values.keep === true };
   } catch (error) {
     throw new Stop(
-      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--consul FILE] [--keep]`,
+      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--consul FILE] [--registrator FILE] [--keep]`,
     );
   }
 }
@@ -161,10 +168,12 @@ const PARTS = {
     );
     return { verdicts: judgeRolling(measured), file: 'rolling-changes.md', text: rollingSection(measured) };
   },
+  registrar: async (hostsOf, _folder, rounds, rangeTopology, registrator) =>
+    registrarPart(await hostsOf(2), rounds, rangeTopology, registrator),
 };
 
 await main(async () => {
-  const { rounds, keep, only, consul } = options();
+  const { rounds, keep, only, consul, registrator } = options();
   heading('Set-up');
   await setUp();
   await systemPackages({ ssh: 'openssh-client', 'ansible-playbook': 'ansible-core' }, 'The bench');
@@ -186,7 +195,12 @@ await main(async () => {
   try {
     let missed = false;
     for (const part of only === undefined ? Object.values(PARTS) : [PARTS[only]]) {
-      const { verdicts, file, text, pictures = {} } = await part(hostsOf, folder, rounds, rangeTopology);
+      const {
+        verdicts,
+        file,
+        text,
+        pictures = {},
+      } = await part(hostsOf, folder, rounds, rangeTopology, registrator);
       for (const { what, ratio, target, met } of verdicts)
         console.log(`${String(ratio).padStart(6)}    ${what}: ${target}, ${met ? 'met' : 'MISSED'}`);
       missed ||= verdicts.some(({ met }) => !met);

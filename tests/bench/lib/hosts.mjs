@@ -126,11 +126,15 @@ export class Hosts {
     }
   }
 
+  /** Returns the URL on this computer of a path of the nth host's agent. */
+  url(nth, path) {
+    return `http://127.0.0.1:${this.#forwards[nth].port}/v1/${path}`;
+  }
+
   /** Asks the agent of the nth host; null if it does not answer with success within two seconds. */
   async ask(nth, path, options = {}) {
     try {
-      const url = `http://127.0.0.1:${this.#forwards[nth].port}/v1/${path}`;
-      const response = await fetch(url, { ...options, signal: AbortSignal.timeout(2000) });
+      const response = await fetch(this.url(nth, path), { ...options, signal: AbortSignal.timeout(2000) });
       const text = await response.text();
       return response.ok ? JSON.parse(text) : null;
     } catch {
