@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import {
+  ALL_CHECK_KINDS,
   addCheck,
   addService,
-  CHECK_KINDS,
   readModel,
   readTopology,
   removeCheck,
@@ -49,8 +49,8 @@ describe('edits of services', () => {
   it('make a check look in every other way, with nothing left of the former that is wrong there', () => {
     const base = addCheck(addService(setField(TEXT, ['scriptChecks'], true), REF), SERVICE);
     const timed = setField(base, [...SERVICE, 'checks', 0, 'timeout'], '2s');
-    for (const first of CHECK_KINDS)
-      for (const kind of CHECK_KINDS) {
+    for (const first of ALL_CHECK_KINDS)
+      for (const kind of ALL_CHECK_KINDS) {
         const text = setCheckKind(setCheckKind(timed, SERVICE, 0, first), SERVICE, 0, kind);
         expect(readModel(text).findings.filter(({ severity }) => severity === 'error')).toEqual([]);
         expect(Object.keys(services(text)?.[0]?.checks[0] ?? {})).toContain(kind);
