@@ -53,7 +53,9 @@ describe('edits of services', () => {
       for (const kind of ALL_CHECK_KINDS) {
         const text = setCheckKind(setCheckKind(timed, SERVICE, 0, first), SERVICE, 0, kind);
         expect(readModel(text).findings.filter(({ severity }) => severity === 'error')).toEqual([]);
-        expect(Object.keys(services(text)?.[0]?.checks[0] ?? {})).toContain(kind);
+        expect(Object.keys(services(text)?.[0]?.checks[0] ?? {})).toContain(
+          kind === 'alias' ? 'alias_service' : kind,
+        );
       }
     expect(services(setCheckKind(timed, SERVICE, 0, 'tcp'))?.[0]?.checks).toEqual([
       { tcp: '127.0.0.1:80', interval: '10s', timeout: '2s' },
