@@ -15,6 +15,7 @@ import {
   addRequestedRotation,
   addRevocations,
 } from '../../features/applications/plan-tokens.js';
+import { registrarToken } from '../../features/registrar/acl.js';
 import { type Message, msg } from '../../text/index.js';
 import { PlanBuilder } from '../builder.js';
 import { addTokenRemoval } from '../cluster/former-nodes.js';
@@ -163,7 +164,8 @@ export function addNodeTokenRemoval(
 }
 
 /** Returns the tokens that agents outside the plan's reach still depend on. */
-function stillUsed({ topology, nodes, facts, membership }: Draft): readonly string[] {
+function stillUsed(draft: Draft): readonly string[] {
+  const { topology, nodes, facts, membership } = draft;
   const leaving = new Set(membership.leaving.map(({ name }) => name));
   const members = Object.values(facts).flatMap((found) =>
     found.reachable ? (found.agent?.members ?? []) : [],
@@ -173,8 +175,12 @@ function stillUsed({ topology, nodes, facts, membership }: Draft): readonly stri
   const replicating = away.some(
     ({ role, datacenter }) => role === 'server' && datacenter !== primaryDatacenter(topology),
   );
+  // The plan removes the registrars on these hosts unless the document wants them.
+  const reached = new Set(worksOf(draft).map(({ node }) => registrarToken(node.node)));
   return [
-    ...[...staying, ...membership.stuck].flatMap(({ name }) => tokensOf(name)),
+    ...[...staying, ...membership.stuck]
+      .flatMap(({ name }) => tokensOf(name))
+      .filter((name) => !reached.has(name)),
     ...membership.stuck.map(({ name }) => formerToken(agentToken(name))),
     ...(replicating ? [formerToken(REPLICATION_TOKEN)] : []),
   ];
