@@ -92,6 +92,12 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     health: [(consul) => consul.health('client1'), '/v1/health/node/client1', [0, 'Status']],
     checks: [(consul) => consul.checks(), '/v1/health/state/any', [0, 'ServiceID']],
     agentServices: [(consul) => consul.agentServices(), '/v1/agent/services', ['web-1', 'Service']],
+    agentInstances: [(consul) => consul.agentInstances(), '/v1/agent/services', ['web-1', 'ID']],
+    catalogInstances: [
+      (consul) => consul.catalogInstances('client1'),
+      '/v1/catalog/node/client1',
+      ['Services', 'web-1', 'ID'],
+    ],
     agentChecks: [(consul) => consul.agentChecks(), '/v1/agent/checks', ['service:web-1', 'Status']],
     executeQuery: [(consul) => consul.executeQuery('web'), '/v1/query/web/execute', ['Nodes', 0, 'Service']],
     coordinates: [(consul) => consul.coordinates(), '/v1/coordinate/nodes', []],
@@ -116,6 +122,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
  */
 const OTHERS =
   'aclGrant aclPolicy connectRoots ' +
+  'aclCreateExpiring aclDeletePolicy deregisterAtAgent deregisterInCatalog ' +
   'aclBootstrap aclDeleteToken aclPutPolicy aclPutToken changeKeyring deregisterNode forceLeave join leave reload removePeer ' +
   'kvCommit sessions restoreSnapshot setAgentToken setAutopilot setMaintenance snapshot transferLeader';
 

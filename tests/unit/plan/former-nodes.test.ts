@@ -110,7 +110,9 @@ describe('a node that has left the document', () => {
     const plan = planApply(without3(acl), gone, { secrets: KNOWN });
     const [removal, ...others] = steps(plan, 'acl-token-remove');
     expect(others).toEqual([]);
-    expect(removal?.action).toMatchObject({ tokens: ['acl-agent/node3', 'acl-snapshot/node3'] });
+    expect(removal?.action).toMatchObject({
+      tokens: ['acl-agent/node3', 'acl-snapshot/node3', 'acl-registrar/node3'],
+    });
     const last = steps(plan, 'record').findLast(({ host }) => host === 'docker02');
     expect(last?.needs).toContain(removal?.id);
     expect(last?.action).toMatchObject({ state: { nodes: [{ name: 'node1' }, { name: 'node2' }] } });

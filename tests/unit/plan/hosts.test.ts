@@ -21,7 +21,8 @@ const each = (
   );
 
 describe('an engine that maps users (userns-remap)', () => {
-  const topology = threeServers();
+  // Documents from the time of the earlier scripts have no log limit.
+  const { logLimit: _logLimit, ...topology } = threeServers();
   const remapped = (found: ReachableFacts): Partial<ReachableFacts> =>
     found.docker === undefined ? {} : { docker: { ...found.docker, usernsRemap: true } };
 
