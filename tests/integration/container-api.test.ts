@@ -7,7 +7,9 @@ import { changeCount } from '../../src/shared/plan/index.js';
 import { readTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { guardTraces, inContainer, onNewNetwork, routed } from './container-api.js';
+import { commandsOf, upload, written } from './exported.js';
 import { install } from './packages.js';
+import { nothingChanged, playbook } from './playbook.js';
 import { ALL, changesLeft, secretsFor } from './secured.js';
 import { afterEarlierSteps, more } from './steps.js';
 import {
@@ -119,80 +121,118 @@ describe('a secured cluster', () => {
   });
 });
 
-/** Applies, asks from everywhere before and after a reboot, and destroys. @param open lets everybody through the firewall to port 8500 */
-async function proves(topology: Topology, open: string, meanwhile?: () => Promise<void>): Promise<void> {
-  expect((await applyTo(topology)).summary.failed).toEqual([]);
-  for (const first of [true, false]) {
-    if (!first) await rebooted();
-    expect(changeCount(await planFor(topology))).toBe(0);
-    expect(await services()).toBe('consul');
-    expect(await onNewNetwork(hosts, HOST, 'catalog services')).toBe('consul');
-  }
-  await at(open);
-  expect(await fromOutside()).toBe('closed');
-  await meanwhile?.();
-  await at(`systemctl stop ${guard.unit}; sh ${guard.script} --remove`);
-  expect(await fromOutside()).toBe('open');
-  await at(`systemctl start ${guard.unit}`);
-  expect((await destroyAll(topology)).failed).toEqual([]);
-  expect(await guardTraces(hosts, HOST)).not.toMatch(/raftyard|api-guard/);
+interface Firewall {
+  readonly name: string;
+  readonly change?: Partial<Topology>;
+  readonly packages?: readonly string[];
+  /** Scripts that start it, let everybody through to port 8500, and remove it. */
+  readonly start?: string;
+  readonly open?: string;
+  readonly remove?: string;
 }
 
-more.describe('with other firewalls', () => {
-  beforeEach(() => bareHosts(hosts));
-  const WITHOUT_FIREWALLD = 'systemctl disable -q --now firewalld';
+const FIREWALLS: readonly Firewall[] = [
+  { name: 'none, in the classic style', change: { bootstrap: 'classic', firewall: 'disable' } },
+  {
+    name: 'iptables',
+    packages: ['netfilter-persistent', 'iptables-persistent'],
+    start: `printf '%s\\n' '*filter' ':INPUT DROP [0:0]' '-A INPUT -i lo -j ACCEPT' '-A INPUT -p tcp --dport 22 -j ACCEPT' \\
+      '-A INPUT -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT' COMMIT > /etc/iptables/rules.v4
+      systemctl restart netfilter-persistent`,
+    open: 'iptables -I INPUT -p tcp --dport 8500 -j ACCEPT',
+    remove: `iptables -P INPUT ACCEPT; iptables -F INPUT
+      dpkg --purge iptables-persistent netfilter-persistent; rm -rf /etc/iptables`,
+  },
+  {
+    name: 'nftables',
+    packages: ['nftables', 'libedit2', 'libbsd0'],
+    start: `printf '%s\\n' 'flush ruleset' 'table inet filter {' 'chain input {' 'type filter hook input priority filter; policy drop;' \\
+      'iif "lo" accept' 'ct state established,related accept' 'tcp dport 22 accept' } } > /etc/nftables.conf
+      systemctl enable --now nftables`,
+    open: 'nft insert rule inet filter input tcp dport 8500 accept',
+    remove: 'nft delete table inet filter; dpkg --purge nftables; rm -f /etc/nftables.conf',
+  },
+  {
+    name: 'ufw',
+    packages: ['ufw', 'ucf'],
+    start: 'ufw allow 22/tcp; ufw --force enable',
+    open: 'ufw allow 8500/tcp',
+    remove: 'ufw --force disable; dpkg --purge ufw ucf; rm -rf /etc/ufw',
+  },
+];
 
-  it('none, in the classic style; import recognises it', async () => {
-    await proves({ ...plain, bootstrap: 'classic', firewall: 'disable' }, 'true', async () => {
-      const { text } = await importCluster(plain.hosts, sharedContext(plain));
-      expect(readTopology(text).topology?.api).toBe('containers');
-    });
+more.describe.each(FIREWALLS)('with the firewall $name', ({ change, packages, start, open, remove }) => {
+  let topology: Topology;
+  beforeEach(afterEarlierSteps);
+  beforeAll(async () => {
+    topology = { ...plain, ...change };
+    await bareHosts(plain);
+    if (packages === undefined) return;
+    await at('systemctl disable --now firewalld');
+    await install(hosts, HOST, ...packages);
+    await at(`${start}\n${RESTART_DOCKER}`);
+  });
+  afterAll(() => at(remove ?? 'true'));
+
+  async function expectServed(): Promise<void> {
+    await until('the catalog', 20_000, async () => (await services()) === 'consul');
+    expect(await onNewNetwork(hosts, HOST, 'catalog services')).toBe('consul');
+    expect(changeCount(await planFor(topology))).toBe(0);
+  }
+
+  it('serves containers of old and new networks, and import recognises that', async () => {
+    expect((await applyTo(topology)).summary.failed).toEqual([]);
+    await expectServed();
+    const { text } = await importCluster(plain.hosts, sharedContext(plain));
+    expect(readTopology(text).topology?.api).toBe('containers');
   });
 
-  it('iptables', async () => {
-    await at(WITHOUT_FIREWALLD);
-    await install(hosts, HOST, 'netfilter-persistent', 'iptables-persistent');
-    try {
-      await at(`printf '%s\\n' '*filter' ':INPUT DROP [0:0]' '-A INPUT -i lo -j ACCEPT' '-A INPUT -p tcp --dport 22 -j ACCEPT' \\
-        '-A INPUT -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT' COMMIT > /etc/iptables/rules.v4
-        systemctl restart netfilter-persistent; ${RESTART_DOCKER}`);
-      await proves(plain, 'iptables -I INPUT -p tcp --dport 8500 -j ACCEPT');
-    } finally {
-      await at(`iptables -P INPUT ACCEPT; iptables -F INPUT
-        dpkg --purge iptables-persistent netfilter-persistent >/dev/null 2>&1; rm -rf /etc/iptables`);
-    }
+  it('does so after a reboot', async () => {
+    await rebooted();
+    await expectServed();
   });
 
-  it('nftables, where the rule has a table of its own', async () => {
-    await at(WITHOUT_FIREWALLD);
-    await install(hosts, HOST, 'nftables', 'libedit2', 'libbsd0');
-    try {
-      await at(`printf '%s\\n' 'flush ruleset' 'table inet filter {' 'chain input {' 'type filter hook input priority filter; policy drop;' \\
-        'iif "lo" accept' 'ct state established,related accept' 'tcp dport 22 accept' } } > /etc/nftables.conf
-        systemctl enable -q --now nftables; ${RESTART_DOCKER}`);
-      await proves(plain, 'nft insert rule inet filter input tcp dport 8500 accept', async () => {
-        // A bridge of the host's network whose name begins like those of Docker.
-        await at('ip link add br-ex type bridge');
-        await until('a rule for br-ex', 30_000, isSet);
-        expect(await at(`nft list table ip ${guard.name}; ip link del br-ex`)).toContain(
-          'iifname "br-ex" drop',
-        );
-      });
-    } finally {
-      await at(
-        'nft delete table inet filter; dpkg --purge nftables >/dev/null 2>&1; rm -f /etc/nftables.conf',
-      );
-    }
+  it('drops another machine, whatever the firewall accepts', async () => {
+    await at(open ?? 'true');
+    expect(await fromOutside()).toBe('closed');
+    await at(`systemctl stop ${guard.unit}; sh ${guard.script} --remove`);
+    expect(await fromOutside()).toBe('open');
+    await at(`systemctl start ${guard.unit}`);
   });
 
-  it('ufw', async () => {
-    await at(WITHOUT_FIREWALLD);
-    await install(hosts, HOST, 'ufw', 'ucf');
-    try {
-      await at(`ufw allow 22/tcp; ufw --force enable; ${RESTART_DOCKER}`);
-      await proves(plain, 'ufw allow 8500/tcp');
-    } finally {
-      await at('ufw --force disable; dpkg --purge ufw ucf >/dev/null 2>&1; rm -rf /etc/ufw');
-    }
+  it('drops a bridge whose name only begins like those of Docker', async () => {
+    await at('ip link add br-ex type bridge');
+    await until('a rule for br-ex', 30_000, isSet);
+    expect(await guardTraces(hosts, HOST).finally(() => at('ip link del br-ex'))).toMatch(/br-ex.* drop/i);
+  });
+
+  it('leaves nothing after destroy', async () => {
+    expect((await destroyAll(topology)).failed).toEqual([]);
+    expect(await guardTraces(hosts, HOST)).toBe('');
+  });
+});
+
+more.describe('an exported cluster', () => {
+  beforeEach(async () => {
+    await bareHosts(plain);
+    await at(RESTART_DOCKER);
+  });
+
+  it('has the guard of apply by the playbook, whose second run changes nothing', async () => {
+    const directory = written(plain, 'ansible');
+    const first = await playbook(directory);
+    expect(first, first.output).toMatchObject({ code: 0 });
+    await until('the catalog', 20_000, async () => (await services()) === 'consul');
+    expect(await isSet()).toBe(true);
+    expect((await playbook(directory)).recap).toEqual(nothingChanged(1));
+  }, 400_000);
+
+  it('has it by the commands of the README, which also remove it', async () => {
+    await upload(plain, 'scripts', HOST, '/run/exported');
+    const [add, , , remove] = commandsOf(plain, 'scripts', HOST);
+    await at(`set -e; cd /run/exported\n${add}`);
+    expect(await isSet()).toBe(true);
+    await at(`set -e\n${remove}rm -r /run/exported`);
+    expect(await guardTraces(hosts, HOST)).toBe('');
   });
 });
