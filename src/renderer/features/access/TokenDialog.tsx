@@ -5,6 +5,7 @@ import { type TemporaryToken, TOKEN_TTL, tokenWarning } from '../../../shared/fe
 import { msg } from '../../../shared/text/index.js';
 import { copyText } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
+import { useFocusBack } from '../../lib/focus.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { useDocument } from '../../stores/document.js';
