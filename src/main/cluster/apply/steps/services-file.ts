@@ -13,13 +13,20 @@ import { putBack, servicesKey } from './former-files.js';
 
 const ACCEPTS_AGAIN = { everyMs: 500, withinMs: 15_000 };
 
+/** Older versions, such as 1.8.7, accept a connection beyond the limit and close it, instead of answering 429. */
+const wasClosed = (error: unknown): boolean =>
+  error instanceof Error &&
+  error.cause instanceof Error &&
+  'code' in error.cause &&
+  error.cause.code === 'ECONNRESET';
+
 /** Asks over HTTP: over HTTPS, such an agent closes the connection without a reason. */
 const isAtLimit = (context: StepContext): Promise<boolean> =>
   agentOf(context)
     .leader()
     .then(
       () => false,
-      (error: unknown) => error instanceof TooManyConnections,
+      (error: unknown) => error instanceof TooManyConnections || wasClosed(error),
     );
 
 /** Reloads an agent. One that accepts no more connections gets a signal first, since its new files may raise that limit. */
