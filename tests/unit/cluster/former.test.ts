@@ -30,6 +30,7 @@ function host(start: Readonly<Record<string, string>>) {
     ({
       connection,
       apply: { former },
+      topology: { workdir: '/opt/consul' },
       // A client can always be spared.
       nodes: new Map([['node1', { role: 'client' }]]),
       step: { node: 'node1', ...step },
