@@ -226,4 +226,24 @@ describe('applications', { timeout: 400_000 }, () => {
     await apply();
     expect(await onClient('ls /opt/consul')).not.toContain('applications');
   });
+
+  more.it('are removed from a second datacenter, whose agent was down at first', async () => {
+    await bareHosts(topology);
+    const nodes = topology.datacenters.flatMap((datacenter) => datacenter.nodes);
+    const datacenters = nodes.map((node, index) => ({
+      name: `dc${index + 1}`,
+      nodes: [{ ...node, role: 'server' as const, bootstrap: true }],
+    }));
+    topology = { ...topology, ...ALL, id: randomUUID(), api: 'containers', datacenters };
+    await apply(SHOP);
+    await command(0, 'app check FILE shop');
+    const secret = await token();
+    await consul(ENV, 'services register -name shop -id far');
+    await onClient('docker stop $(docker ps -q)');
+    expect(await apply()).toMatch(/node2\s+cannot\s+be\s+asked/);
+    expect([await isValid(secret), await instances('shop')]).toEqual([false, ['far']]);
+    await apply();
+    expect(await instances('shop')).toEqual([]);
+    await settled();
+  });
 });

@@ -2,7 +2,6 @@
 import { randomUUID } from 'node:crypto';
 import { MANAGEMENT_TOKEN, parent } from '../../../shared/desired/index.js';
 import { applicationOfToken, applicationPolicy } from '../../../shared/features/applications/acl.js';
-import { groupBy } from '../../../shared/group-by.js';
 import type { Action, StepContext } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
 import { persistently } from '../../cluster/apply/steps/acl.js';
@@ -65,31 +64,26 @@ export async function deregisterServices(
 ): Promise<StepResult> {
   const api = manager(context, container);
   const accessor = accessorOf(context.topology.id, `deregistration/${application}`);
-  const places = [...context.nodes.values()].filter(({ name }) =>
-    instances.some(({ node }) => node === name),
-  );
-  for (const [datacenter, there] of groupBy(places, (place) => place.datacenter)) {
-    const secret = randomUUID();
-    const revoke = async (): Promise<void> => {
-      if ((await api.aclToken(accessor, { datacenter })) !== null)
-        await api.aclDeleteToken(accessor, { datacenter });
-    };
-    try {
-      await persistently(context, async () => {
-        await revoke();
-        const description = `Raftyard: deregistration for ${application}`;
-        const policies = [applicationPolicy(application)];
-        await api.aclPutToken({ accessor, secret, description, policies, local: true }, false, {
-          datacenter,
-        });
-      });
-      for (const place of there) {
-        const ids = instances.flatMap(({ node, id }) => (node === place.name ? [id] : []));
-        await deregisterOn(context, place, ids, secret);
-      }
-    } finally {
+  const secret = randomUUID();
+  const revoke = async (): Promise<void> => {
+    if ((await api.aclToken(accessor)) !== null) await api.aclDeleteToken(accessor);
+  };
+  try {
+    await persistently(context, async () => {
       await revoke();
+      const description = `Raftyard: deregistration for ${application}`;
+      // Global: Consul creates a local token in the datacenter of the server that is asked, whatever `?dc=` says.
+      await api.aclPutToken(
+        { accessor, secret, description, policies: [applicationPolicy(application)] },
+        false,
+      );
+    });
+    for (const place of context.nodes.values()) {
+      const ids = instances.flatMap(({ node, id }) => (node === place.name ? [id] : []));
+      if (ids.length > 0) await deregisterOn(context, place, ids, secret);
     }
+  } finally {
+    await revoke();
   }
   return 'done';
 }
