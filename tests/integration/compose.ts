@@ -10,7 +10,7 @@ import { range, rootScript, until } from './support.js';
 const COMPOSE_MISSING =
   'Docker Compose is needed: apt-get install docker-compose, or the plugin of the Docker command line';
 
-class RemoteEngine {
+export class RemoteEngine {
   readonly #socket: string;
   readonly #ssh: ReturnType<typeof spawn>;
 
@@ -31,9 +31,14 @@ class RemoteEngine {
     );
   }
 
-  async compose(cwd: string, ...argv: string[]): Promise<string> {
+  /** Returns the value for DOCKER_HOST. */
+  async address(): Promise<string> {
     await until('a way to the engine', 60_000, () => Promise.resolve(existsSync(this.#socket)));
-    const env = { DOCKER_HOST: `unix://${this.#socket}`, COMPOSE_HTTP_TIMEOUT: '120' };
+    return `unix://${this.#socket}`;
+  }
+
+  async compose(cwd: string, ...argv: string[]): Promise<string> {
+    const env = { DOCKER_HOST: await this.address(), COMPOSE_HTTP_TIMEOUT: '120' };
     const plugin = await run('docker', ['compose', 'version']).catch(() => ({ code: 1 }));
     const { code, output } = await (plugin.code === 0
       ? run('docker', ['compose', ...argv], { cwd, env })
@@ -56,20 +61,21 @@ class RemoteEngine {
 /** The engines of all hosts of the range; close them when done. */
 export function remoteEngines(): {
   up(topology: Topology, directory: string): Promise<void>;
+  compose(host: string, directory: string, ...argv: string[]): Promise<string>;
   close(): Promise<void>;
 } {
   const engines = range.hosts.map((host) => ({ name: host.name, engine: new RemoteEngine(host) }));
+  const compose = (host: string, directory: string, ...argv: string[]): Promise<string> => {
+    const engine = engines.find(({ name }) => name === host)?.engine;
+    if (engine === undefined) throw new Error(`no engine of ${host}`);
+    return engine.compose(directory, ...argv);
+  };
   return {
     /** `docker compose up -d` on every host, in its folder of the export. */
     up: async (topology, directory) => {
-      await Promise.all(
-        topology.hosts.map(async ({ name }) => {
-          const engine = engines.find((entry) => entry.name === name)?.engine;
-          if (engine === undefined) throw new Error(`no engine of ${name}`);
-          await engine.compose(join(directory, name), 'up', '-d');
-        }),
-      );
+      await Promise.all(topology.hosts.map(({ name }) => compose(name, join(directory, name), 'up', '-d')));
     },
+    compose,
     close: async () => {
       await Promise.all(engines.map(({ engine }) => engine.close()));
     },

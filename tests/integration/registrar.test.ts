@@ -1,0 +1,293 @@
+/** Containers register themselves on a secured cluster, judged by DNS. */
+import { setMaxListeners } from 'node:events';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { ClusterOperations, ClusterSecrets } from '../../src/main/cluster/index.js';
+import { askDns } from '../../src/main/consul/dns.js';
+import { listContainers } from '../../src/main/features/registrar/containers.js';
+import { removeInstance } from '../../src/main/features/registrar/deregister.js';
+import { preparePracticeHosts } from '../../src/main/range/index.js';
+import { memoryStore } from '../../src/main/store/secrets/memory.js';
+import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
+import { registrarToken } from '../../src/shared/features/registrar/acl.js';
+import { registrarName } from '../../src/shared/features/registrar/places.js';
+import { said } from '../../src/shared/text/index.js';
+import type { Topology } from '../../src/shared/topology/types.js';
+import { temporaryFolder } from '../temporary.js';
+import { remoteEngines } from './compose.js';
+import { ALL, changesLeft, kinds } from './secured.js';
+import { afterEarlierTests, more } from './steps.js';
+import {
+  applyTo,
+  bareHosts,
+  CONSUL,
+  destroyAll,
+  onHost,
+  range,
+  rangeDocument,
+  reboot,
+  rootScript,
+  statusOf,
+  until,
+} from './support.js';
+
+const folder = temporaryFolder('raftyard-registrar-');
+const store = memoryStore();
+const engines = remoteEngines();
+const { signal } = new AbortController();
+setMaxListeners(0, signal);
+const cluster = new ClusterOperations({
+  prompts: { hostKey: async () => false, consent: async () => 'given', secret: async () => null },
+  secrets: { keyring: store, vault: '', passphrase: async () => null },
+});
+
+/** BusyBox's web server; `init` makes it stop on SIGTERM. */
+const COMPOSE = `version: "2.4"
+services:
+  web:
+    image: ${CONSUL}
+    entrypoint: [httpd, -f, -p, "80", -h, /etc]
+    init: true
+    network_mode: bridge
+    ports: ["80"]
+    labels:
+      SERVICE_NAME: web
+`;
+
+let three: Topology;
+let topology: Topology;
+let secrets: ClusterSecrets;
+
+const addressOf = (host: string): string => range.hosts.find(({ name }) => name === host)?.address ?? '';
+const on = (host: string, script: string): Promise<string> => rootScript(three, host, script);
+
+/** One server and one client, on these hosts. */
+function placed(server: string, client?: string): Topology['datacenters'] {
+  const node = (host: string, role: 'server' | 'client') => ({
+    ...{ name: `node${host.at(-1)}`, host, role, bootstrap: role === 'server' },
+    ...{ container: `consul0${host.at(-1)}`, agentOptions: [] },
+  });
+  return [
+    {
+      name: 'dc1',
+      nodes: [node(server, 'server'), ...(client === undefined ? [] : [node(client, 'client')])],
+    },
+  ];
+}
+
+async function apply(asked?: 'reset-acl') {
+  await preparePracticeHosts(topology);
+  secrets = await ClusterSecrets.of(topology, store);
+  const { plan, summary } = await applyTo(topology, { secrets, ...(asked && { asked }) });
+  expect(summary.failed).toEqual([]);
+  return plan;
+}
+
+/** Returns the instances that the DNS of a host's agent has for a service, as `address:port`. */
+async function resolved(service: string, host = 'docker01'): Promise<string[]> {
+  const { status, answers, additional } = await onHost(three, host, (connection) =>
+    askDns(connection, { address: '127.0.0.1', port: 8600 }, `${service}.service.consul`, 'SRV'),
+  );
+  expect(['NOERROR', 'NXDOMAIN']).toContain(status);
+  return answers
+    .map(({ data }) => {
+      const [, , port, target] = data.split(' ');
+      return `${additional.find(({ name, type }) => type === 'A' && `${name}.` === target)?.data}:${port}`;
+    })
+    .sort();
+}
+
+/** Returns where the running web containers of these hosts are published. */
+async function published(...hosts: string[]): Promise<string[]> {
+  const ports =
+    'for id in $(docker ps -q -f label=SERVICE_NAME=web); do docker port $id 80 | head -n 1; done';
+  const found = hosts.map(async (host) =>
+    (await on(host, ports)).split('\n').map((line) => line.replace('0.0.0.0', addressOf(host))),
+  );
+  return (await Promise.all(found)).flat().sort();
+}
+
+async function resolvesTo(service: string, expected: readonly string[], host?: string): Promise<void> {
+  await until(`${service} resolves to ${expected.join(', ')}`, 90_000, async () => {
+    expect(await resolved(service, host)).toEqual(expected);
+    return true;
+  });
+}
+
+const run = (host: string, name: string, options: string): Promise<string> =>
+  on(host, `docker run -d --init --name ${name} ${options} --entrypoint httpd ${CONSUL} -f -p 80`);
+
+const curl = (host: string, token: string, args: string): Promise<string> =>
+  on(host, `curl -s -H 'X-Consul-Token: ${token}' ${args.replace('/v1', '127.0.0.1:8500/v1')}`);
+
+const remains = (host: string): Promise<string> =>
+  on(
+    host,
+    'docker ps -aq -f label=raftyard.registrar; ls -d /opt/consul/.raftyard/registrar 2>/dev/null || true',
+  );
+
+beforeAll(async () => {
+  three = await rangeDocument({ ...ALL, registerContainers: {} });
+  topology = { ...three, datacenters: placed('docker01', 'docker02') };
+  mkdirSync(join(folder, 'shop'));
+  writeFileSync(join(folder, 'shop', 'docker-compose.yml'), COMPOSE);
+  await bareHosts(three);
+}, 240_000);
+afterAll(async () => {
+  await engines.close();
+  await cluster.connections.close();
+  await bareHosts(three);
+}, 120_000);
+beforeEach(afterEarlierTests);
+
+describe('containers that Compose scales on two hosts', () => {
+  it('resolve by DNS, and a second plan is empty', async () => {
+    const plan = await apply();
+    expect(plan.issues).toContainEqual(
+      expect.objectContaining({ code: 'registrar-socket', severity: 'confirm' }),
+    );
+    expect(JSON.stringify(plan)).not.toContain(secrets.value(registrarToken('node2')));
+    await Promise.all(
+      ['docker01', 'docker02'].map((host) =>
+        engines.compose(host, join(folder, 'shop'), 'up', '-d', '--scale', 'web=2'),
+      ),
+    );
+    const all = await published('docker01', 'docker02');
+    expect(all).toHaveLength(4);
+    await resolvesTo('web', all);
+    await on('docker01', `curl -sf http://${all.at(-1)}/passwd`);
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }, 300_000);
+
+  it('lose the instance of one that is stopped, and the listing says why', async () => {
+    await on('docker02', 'docker stop $(docker ps -q -f label=SERVICE_NAME=web | head -n 1)');
+    const left = await published('docker01', 'docker02');
+    expect(left).toHaveLength(3);
+    await resolvesTo('web', left);
+    const { hosts } = said(await listContainers(cluster, topology, { signal, node: 'node2' }));
+    expect(hosts).toMatchObject([{ node: 'node2', registrar: 'running', stale: [] }]);
+    expect(hosts[0]?.containers.filter(({ name }) => name.startsWith('shop'))).toEqual(
+      expect.arrayContaining([
+        expect.objectContaining({ services: [expect.objectContaining({ name: 'web', status: 'passing' })] }),
+        expect.objectContaining({ state: 'exited', services: [], reason: 'It is not running.' }),
+      ]),
+    );
+  }, 120_000);
+});
+
+more.describe('a registrar', () => {
+  it('is a problem in status and drift while it is stopped, and its stale instance can be removed', async () => {
+    await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
+    await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
+    const wish = { node: 'node2', id: 'node2:api:80' };
+    await expect(removeInstance(cluster, topology, wish, signal)).rejects.toThrow(
+      'the running container api',
+    );
+    await on('docker02', `docker stop ${registrarName(topology.id)}; docker rm -f api`);
+    expect((await statusOf(topology, secrets)).problems).toEqual([
+      'the registrar of node2 does not run: the catalog no longer follows its containers',
+    ]);
+    expect(said(await cluster.drift(topology, { signal })).groups).toMatchObject([
+      { cause: 'registrar', differences: [{ host: 'docker02', what: 'node2: the registrar does not run' }] },
+    ]);
+    expect(said(await listContainers(cluster, topology, { signal })).hosts[1]).toMatchObject({
+      registrar: 'stopped',
+      stale: [{ id: wish.id, reason: 'Its container no longer exists.' }],
+    });
+    expect(await removeInstance(cluster, topology, wish, signal)).toEqual({ removed: true });
+    await resolvesTo('api', []);
+    await apply();
+    expect((await statusOf(topology, secrets)).problems).toEqual([]);
+  }, 300_000);
+
+  it('loses the instances and the right of a name that is no longer allowed', async () => {
+    await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
+    await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
+    topology = { ...topology, registerContainers: { services: ['web', 'late'] } };
+    await apply();
+    expect(await resolved('api')).toEqual([]);
+    expect(await resolved('web')).toEqual(await published('docker01', 'docker02'));
+    // At the server: a client caches the previous policy for half a minute.
+    for (const name of ['api', 'consul'])
+      expect(
+        await curl(
+          'docker01',
+          secrets.value(registrarToken('node1')),
+          `-X PUT -d '{"Name":"${name}"}' /v1/agent/service/register`,
+        ),
+      ).toContain('Permission denied');
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }, 300_000);
+
+  it('works with its new token after acl-reset', async () => {
+    const before = secrets.value(registrarToken('node2'));
+    await apply('reset-acl');
+    expect(await curl('docker01', before, '/v1/acl/token/self')).toContain('not found');
+    await on('docker02', 'docker start $(docker ps -aq -f label=SERVICE_NAME=web -f status=exited)');
+    await on('docker01', 'docker stop $(docker ps -q -f label=SERVICE_NAME=web | head -n 1)');
+    await resolvesTo('web', await published('docker01', 'docker02'));
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }, 300_000);
+
+  it('corrects what a restored snapshot has of its containers', async () => {
+    await run('docker02', 'early', '-p 8082:80 -l SERVICE_NAME=late');
+    await resolvesTo('late', [`${addressOf('docker02')}:8082`]);
+    const path = join(folder, 'one.snap');
+    await cluster.snapshots.save(topology, { out: path }, signal);
+    await on('docker02', 'docker rm -f early');
+    await run('docker02', 'late', '-p 8083:80 -l SERVICE_NAME=late');
+    await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
+    const planned = await cluster.snapshots.planRestore(topology, path, undefined, signal);
+    await cluster.snapshots.restore(topology, planned, {
+      signal,
+      onPart: () => undefined,
+      before: join(folder, 'two.snap'),
+    });
+    await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }, 300_000);
+
+  it('starts again after a reboot', async () => {
+    await on('docker02', 'docker update --restart always $(docker ps -q -f label=SERVICE_NAME=web)');
+    await reboot('docker02');
+    await until('the host is back', 120_000, async () => (await published('docker02')).length === 2);
+    await resolvesTo('late', []);
+    await resolvesTo('web', await published('docker01', 'docker02'));
+  }, 400_000);
+
+  it('moves with a migration of the only server', async () => {
+    topology = { ...topology, datacenters: placed('docker03', 'docker02') };
+    await apply();
+    expect(await remains('docker01')).toBe('');
+    await run('docker03', 'web', '-p 8080:80 -l SERVICE_NAME=web');
+    await resolvesTo('web', await published('docker02', 'docker03'), 'docker03');
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }, 400_000);
+
+  it('is removed with its services and its token when it is turned off', async () => {
+    const token = secrets.value(registrarToken('node2'));
+    const { registerContainers: _, ...off } = topology;
+    topology = off;
+    expect(kinds((await apply()).steps, 'registrar-remove')).toHaveLength(2);
+    expect(await resolved('web', 'docker03')).toEqual([]);
+    expect(await curl('docker02', secrets.value(MANAGEMENT_TOKEN), '/v1/agent/services')).toBe('{}');
+    expect(await curl('docker03', token, '/v1/acl/token/self')).toContain('not found');
+    expect([await remains('docker02'), await remains('docker03')]).toEqual(['', '']);
+    expect(await changesLeft(topology, secrets)).toBe(0);
+  }, 300_000);
+
+  it('leaves no service in the data that a destroy without the vault keeps', async () => {
+    const off = topology;
+    topology = { ...off, registerContainers: {} };
+    await apply();
+    await resolvesTo('web', await published('docker02', 'docker03'), 'docker03');
+    expect((await destroyAll(topology, true)).failed).toEqual([]);
+    for (const host of ['docker02', 'docker03']) {
+      expect(await on(host, 'docker ps -aq -f label=raftyard.registrar; ls -A /opt')).not.toMatch(
+        /consul|\w{12}/,
+      );
+      expect(await on(host, 'find /var/lib/docker/volumes/raftyard-*/_data -path "*/services/*"')).toBe('');
+    }
+  }, 400_000);
+});
