@@ -1,13 +1,15 @@
 #!/usr/bin/env node
 /**
  * npm run demo: from a fresh clone to a real three-server Consul cluster on three practice hosts, in the app.
+ * Once it is up, two web containers register themselves, and a third one reaches them by name.
  * `npm run demo -- --apply` raises it at once; without a display that is what happens in any case, and
  * pictures of the window are left instead of the window. `--cli` uses the command line only, `--consul FILE` another Consul.
  */
 import { spawn } from 'node:child_process';
-import { existsSync, renameSync } from 'node:fs';
+import { appendFileSync, existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { rangeConsul } from './lib/consul-files.mjs';
+import { DOCUMENT_LINES, showContainers, untilApplied } from './lib/demo-containers.mjs';
 import { display, hasDisplay } from './lib/display.mjs';
 import { electronRuntime } from './lib/electron.mjs';
 import { installElectronPackages } from './lib/electron-packages.mjs';
@@ -15,6 +17,7 @@ import { heading, main, must, root, run, seconds } from './lib/run.mjs';
 import { setUp } from './lib/setup.mjs';
 
 const document = 'demo.raftyard';
+const range = 'default';
 const pictures = 'demo-pictures';
 const raftyard = (...argv) => [process.execPath, ['bin/raftyard.js', ...argv]];
 const asked = new Set(process.argv.slice(2));
@@ -29,23 +32,44 @@ async function writeTopology() {
     console.log(`${document} of an earlier run is now ${document}.old.`);
   }
   await must('Writing the topology', ...raftyard('range', 'topology', '--out', document));
+  appendFileSync(file, DOCUMENT_LINES);
+}
+
+async function startContainers() {
+  heading('Containers that register themselves');
+  await showContainers(range);
+  await must('Listing the containers', ...raftyard('containers', document));
 }
 
 async function onCommandLine() {
   await must('Raising the cluster', ...raftyard('apply', document, '--yes'));
+  await startContainers();
   return await run(...raftyard('status', document));
 }
 
 /** The window, for as long as the person keeps it open. */
 async function inTheApp(executable) {
   const flags = isRoot && process.platform === 'linux' ? ['--no-sandbox'] : [];
-  const apply = asked.has('--apply') ? ['--apply'] : [];
+  // The window never applies a plan unattended that needs a confirmation, as the registrar's does.
+  if (asked.has('--apply')) await onCommandLine();
+  else console.log('Apply the plan in the window; then two web containers are started.');
   console.log('The window is open; this ends when you close it.');
-  return await new Promise((done, fail) => {
-    const child = spawn(executable, [...flags, root, join(root, document), ...apply], { stdio: 'inherit' });
-    child.once('error', fail);
-    child.once('close', (code) => done(code ?? 0));
-  });
+  const closed = new AbortController();
+  const containers = asked.has('--apply')
+    ? undefined
+    : untilApplied(range, closed.signal)
+        .then((applied) => (applied ? startContainers() : undefined))
+        .catch((error) => console.error(error.message));
+  try {
+    return await new Promise((done, fail) => {
+      const child = spawn(executable, [...flags, root, join(root, document)], { stdio: 'inherit' });
+      child.once('error', fail);
+      child.once('close', (code) => done(code ?? 0));
+    });
+  } finally {
+    closed.abort();
+    await containers;
+  }
 }
 
 /** Without a screen: the same in a window that nobody sees, driven as a person would, with pictures of it. */
@@ -59,6 +83,7 @@ async function inPictures(executable) {
       file: join(root, document),
       folder: join(root, pictures),
       say: (line) => console.log(line),
+      startContainers,
     });
   } finally {
     await screen.stop();
@@ -102,6 +127,7 @@ Done in ${seconds(Date.now() - started)}. Now try, in ${root}:
 
   npm start -- ${document}                  the cluster in the app
   bin/raftyard.js status ${document}        the cluster as Consul sees it
+  bin/raftyard.js containers ${document}    the containers of every host, with their services
   bin/raftyard.js plan ${document}          edit the document first: what would change
   bin/raftyard.js destroy ${document} --yes take the cluster off the hosts
   bin/raftyard.js range down                remove the hosts and all that is on them
