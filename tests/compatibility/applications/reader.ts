@@ -2,7 +2,7 @@
 import { createReadStream, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { Readable } from 'node:stream';
-import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { inside } from '../../../src/main/range/exec.js';
 import type { LookupResult } from '../../../src/shared/live/lookup.js';
@@ -122,6 +122,11 @@ export function story(images: Readonly<Record<string, readonly ImageName[]>>): (
     for (const [host, names] of Object.entries(images)) await equip(host, names);
   }, SET_UP_MS);
   beforeEach(afterEarlierTests);
+  afterEach(async ({ task }) => {
+    if (task.result?.state !== 'fail') return;
+    const logs = `for name in $(docker ps -a --format {{.Names}}); do echo "== $name"; docker logs --tail 60 $name 2>&1; done`;
+    for (const host of Object.keys(images)) process.stderr.write(`${host}:\n${await shell(host, logs)}\n`);
+  });
   afterAll(async () => {
     await raftyard('destroy', reader.life.file, '--yes', '--no-snapshot', ...reader.life.unlock);
     await bareHosts(reader.life.plain);
