@@ -110,7 +110,11 @@ const IMAGES = {
   },
   'prom/prometheus': {
     changes: ['ENTRYPOINT ["/usr/bin/prometheus", "--config.file=/etc/prometheus/prometheus.yml"]'],
-    build: (root) => debian(root, 'prometheus'),
+    // Debian 12 builds Prometheus without Consul discovery.
+    build: async (root) => {
+      await debian(root, 'libc6');
+      cpSync(await conda('prometheus=2.34.0'), join(root, 'usr/bin/prometheus'));
+    },
   },
   'prom/node-exporter': {
     changes: [
