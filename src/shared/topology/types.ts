@@ -7,7 +7,7 @@ import type { Application } from '../features/applications/document.js';
 import type { RegisterContainers } from '../features/registrar/document.js';
 import type { Finding } from './report.js';
 
-export type { Finding, Severity } from './report.js';
+export type { Finding } from './report.js';
 
 export const DOCUMENT_VERSION = 1;
 
