@@ -1,14 +1,18 @@
 /** Reconnects the agents of a datacenter to the state that a restore has put in place. */
+
 import PQueue from 'p-queue';
+import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { ConsulApi, Member, OtherDatacenter } from '../../consul/client.js';
+import { withdrawRestored } from '../../features/registrar/withdraw.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ConnectionOf } from '../../host/with-host.js';
 import { persistently } from '../apply/steps/acl.js';
 import { STOP_SECONDS } from '../apply/steps/containers.js';
 import { syncNow } from '../apply/steps/register.js';
 import type { ClusterSecrets } from '../secrets/index.js';
+import { provenAgent } from '../sessions/proven-agent.js';
 import { agentApi, inWords, type NodePlace } from '../sessions/servers.js';
 
 const AT_ONCE = 8;
@@ -63,6 +67,11 @@ export async function reconnectAgents(
           await restart(connection, node, signal);
           restarted.push(node.name);
         } else if (await answers(connection, node)) await syncNow(connection, node, secrets, signal);
+        if (secrets != null && secrets.token(WRITE_TOKEN) !== null)
+          // What is left, as on an agent that is stopped, is listed as stale by `raftyard containers`.
+          await withdrawRestored(provenAgent(connection, node, secrets, WRITE_TOKEN), node.name).catch(
+            () => undefined,
+          );
         return [];
       } catch (error) {
         return [

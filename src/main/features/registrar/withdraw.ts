@@ -1,4 +1,5 @@
 /** Deregisters service instances of a node. */
+import { containerOfService } from '../../../shared/features/container-labels/ownership.js';
 import type { ConsulApi } from '../../consul/client.js';
 import type { NodeInstance } from '../../consul/instances.js';
 
@@ -19,4 +20,18 @@ export async function withdraw(
   const left = (await api.catalogInstances(node)).filter(matches).map(({ id }) => id);
   for (const id of left) await api.deregisterInCatalog(node, id);
   return [...new Set([...local, ...left])];
+}
+
+/**
+ * Removes the registrar's instances that a restored catalog has and the node's agent does not. With ACLs, an agent before 1.15 cannot: it
+ * no longer knows the token that registered them.
+ * @throws RaftyardError consul-api, and connection errors
+ */
+export async function withdrawRestored(api: ConsulApi, node: string): Promise<void> {
+  const listed = (await api.catalogInstances(node)).filter(
+    ({ meta }) => containerOfService(meta) !== undefined,
+  );
+  if (listed.length === 0) return;
+  const local = new Set((await api.agentInstances()).map(({ id }) => id));
+  for (const { id } of listed) if (!local.has(id)) await api.deregisterInCatalog(node, id);
 }
