@@ -1,4 +1,4 @@
-/** An application with a token and a policy of its own. It remembers every write that Consul acknowledged. */
+/** The document's application, with the token of its env file. It remembers every write that Consul acknowledged. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from './agent.js';
 import type { Machine } from './machine.js';
@@ -6,13 +6,21 @@ import type { Machine } from './machine.js';
 export const SERVICE = 'shop';
 const PREFIX = 'shop/';
 const WRITE_EVERY_MS = 200;
+export const ENV_FILE = '/opt/consul/applications/shop.env';
 
-/** Its own keys and service, and the right to see who leads. */
-const RULES = `key_prefix "${PREFIX}" { policy = "write" }
-service "${SERVICE}" { policy = "write" }
-node_prefix "" { policy = "read" }
-agent_prefix "" { policy = "read" }
-operator = "read"`;
+/** Its entry in the document, without hosts. It reads the agents to learn their IDs and the Raft term. */
+export const GRANTS = { name: 'shop', services: [SERVICE], keys: { write: [PREFIX] }, readAgent: true };
+
+/** Returns the token in the env files of these hosts. @throws Error unless all have the same one */
+async function tokenOn(machines: readonly Machine[]): Promise<string> {
+  const found = await Promise.all(
+    machines.map((machine) => machine.run(`sed -n 's/^CONSUL_HTTP_TOKEN=//p' ${ENV_FILE}`)),
+  );
+  const [token = ''] = found;
+  if (token === '' || found.some((other) => other !== token))
+    throw new Error(`the env files on ${machines.map(({ name }) => name).join(', ')} do not have one token`);
+  return token;
+}
 
 export class Application {
   /** Keys that have to be there. Each is written once, with its own name as the value. */
@@ -21,16 +29,24 @@ export class Application {
   #undone = new Set<string>();
   #written = 0;
 
-  private constructor(readonly token: string) {}
+  private constructor(private token: string) {}
 
-  /** Creates the policy and the token, as an administrator does once. */
-  static async install(administrator: Agent): Promise<Application> {
-    await administrator.put('acl/policy', { Name: SERVICE, Rules: RULES });
-    const { SecretID } = await administrator.put<{ SecretID: string }>('acl/token', {
-      Description: 'The application of the lifecycle test',
-      Policies: [{ Name: SERVICE }],
-    });
-    return new Application(SecretID);
+  /** Starts with the token that apply wrote on its hosts. */
+  static async start(machines: readonly Machine[]): Promise<Application> {
+    return new Application(await tokenOn(machines));
+  }
+
+  /** @throws Error unless every host's env file has the token that the application is using */
+  async checkEnvFiles(machines: readonly Machine[]): Promise<void> {
+    if ((await tokenOn(machines)) !== this.token) throw new Error('the env files have another token');
+  }
+
+  /** Reads its env files again, as after an ACL reset. Returns the token that it had. @throws Error if that is still in them */
+  async restart(machines: readonly Machine[]): Promise<string> {
+    const old = this.token;
+    this.token = await tokenOn(machines);
+    if (this.token === old) throw new Error('the env files still have the old token');
+    return old;
   }
 
   on(machine: Machine): Agent {

@@ -2,7 +2,7 @@
 import type { ClusterStatus } from '../../src/main/cluster/types.js';
 import { until } from '../until.js';
 import { Agent } from './agent.js';
-import { type Application, SERVICE } from './application.js';
+import { type Application, ENV_FILE, SERVICE } from './application.js';
 import type { Node, Operator } from './operator.js';
 
 /** How long Consul may take to spread a change. It covers one round of the leader's reconciliation, which runs every minute. */
@@ -46,16 +46,29 @@ const raftAddressOf = ({ machine }: Node): string => `${machine.address}:8300`;
 export class Judge {
   #round = 0;
 
-  constructor(
+  private constructor(
     readonly operator: Operator,
     readonly application: Application,
+    /** Reads the Raft configuration. Raftyard does not know this token, and it has to last as well. */
+    private readonly ownToken: string,
   ) {}
+
+  /** Creates the judge's own policy and token, as an administrator does by hand. */
+  static async appoint(operator: Operator, application: Application, administrator: Agent): Promise<Judge> {
+    await administrator.put('acl/policy', { Name: 'judge', Rules: 'operator = "read"' });
+    const { SecretID } = await administrator.put<{ SecretID: string }>('acl/token', {
+      Description: 'The judge of the lifecycle test',
+      Policies: [{ Name: 'judge' }],
+    });
+    return new Judge(operator, application, SecretID);
+  }
 
   /** @throws Error with the first thing that is wrong */
   async judge(): Promise<void> {
     this.#round += 1;
     await eventually('one leader', () => this.#leader());
     await this.#noOtherAgents();
+    await this.application.checkEnvFiles(this.operator.busy);
     await this.#data();
     await this.#onEachNode('the members', (agent) => this.#members(agent));
     await this.#onEachNode('the token of the agent', (agent) => this.#agentToken(agent));
@@ -86,9 +99,9 @@ export class Judge {
     const leader = servers.find((server) => answers.every((answer) => answer === raftAddressOf(server)));
     if (leader === undefined)
       throw new Error(nodes.map(({ name }, index) => `${name} follows "${answers[index]}"`).join(', '));
-    const { Servers } = await this.application
-      .on(leader.machine)
-      .get<{ Servers: { Node: string; Address: string; Voter: boolean }[] }>('operator/raft/configuration');
+    const { Servers } = await new Agent(leader.machine, this.ownToken).get<{
+      Servers: { Node: string; Address: string; Voter: boolean }[];
+    }>('operator/raft/configuration');
     expectSame(
       'the Raft configuration',
       Servers.map(({ Node, Address, Voter }) => `${Node} ${Address}${Voter ? '' : ' (non-voter)'}`),
@@ -97,11 +110,13 @@ export class Judge {
     return leader;
   }
 
-  /** An agent on another host could lead a second cluster. */
+  /** An agent on another host could lead a second cluster, and an env file there has a valid token. */
   async #noOtherAgents(): Promise<void> {
     for (const machine of this.operator.idle) {
-      const running = await machine.run("docker ps --format '{{.Names}}'");
-      if (running !== '') throw new Error(`${machine.name} has no node, but runs ${running}`);
+      const running = await machine.run(
+        `docker ps --format '{{.Names}}' && { ls ${ENV_FILE} 2>/dev/null || true; }`,
+      );
+      if (running !== '') throw new Error(`${machine.name} has no node, but has ${running}`);
     }
   }
 

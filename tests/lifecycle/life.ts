@@ -50,7 +50,7 @@ export class Life {
     return { shape: this.operator.shape, last: this.sequence.at(-1) ?? null };
   }
 
-  /** Wipes the hosts, creates the cluster and installs the application. @throws Error if the judge finds a fault */
+  /** Wipes the hosts, creates the cluster and starts the application. @throws Error if the judge finds a fault */
   async begin(): Promise<void> {
     const { operator } = this;
     await Promise.all(operator.machines.map((machine) => machine.wipe()));
@@ -60,8 +60,8 @@ export class Life {
     await operator.apply();
     const [first] = hosts;
     if (first === undefined) throw new Error('the range has no hosts');
-    const application = await Application.install(new Agent(first, await operator.secret(MANAGEMENT_TOKEN)));
-    this.#judge = new Judge(operator, application);
+    const administrator = new Agent(first, await operator.secret(MANAGEMENT_TOKEN));
+    this.#judge = await Judge.appoint(operator, await Application.start(hosts), administrator);
     await this.#judge.judge();
   }
 

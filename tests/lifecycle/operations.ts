@@ -1,6 +1,7 @@
 /** Each operation with the edits and commands that the guide gives for it, and nothing more. */
 import { join } from 'node:path';
 import { until } from '../until.js';
+import { Agent } from './agent.js';
 import type { Application } from './application.js';
 import type { Dice } from './dice.js';
 import { expireCertificate } from './expiry.js';
@@ -208,6 +209,21 @@ async function expireCertificates(scene: Scene): Promise<void> {
   await apply(scene);
 }
 
+/** The application's token is replaced too, so it is started again with its new env file. */
+async function resetAcls(scene: Scene): Promise<void> {
+  const { operator, application } = scene;
+  await writing(scene, () => operator.change('acl-reset'));
+  const old = await application.restart(operator.busy);
+  await all(operator.withRole('server'), ({ name, machine }) =>
+    until(`${name} rejects the old token`, NOTICE_MS, () =>
+      new Agent(machine, old).get('acl/token/self').then(
+        () => false,
+        (error: unknown) => String(error).includes('answered 403'),
+      ),
+    ),
+  );
+}
+
 export const PERFORM: Readonly<Record<Operation, (scene: Scene) => Promise<void>>> = {
   'add-server': (scene) => add(scene, 'server'),
   'remove-server': (scene) => remove(scene, 'server'),
@@ -217,7 +233,7 @@ export const PERFORM: Readonly<Record<Operation, (scene: Scene) => Promise<void>
   'add-client': (scene) => add(scene, 'client'),
   'remove-client': (scene) => remove(scene, 'client'),
   rotate: (scene) => writing(scene, () => scene.operator.change('rotate')),
-  'acl-reset': (scene) => writing(scene, () => scene.operator.change('acl-reset')),
+  'acl-reset': resetAcls,
   'restore-older': restoreOlder,
   'restore-wiped': restoreWiped,
   recover,

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { stringify } from 'yaml';
 import { clusterPrefix } from '../../src/main/cluster/secrets/index.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
+import { GRANTS } from './application.js';
 import type { Machine } from './machine.js';
 import type { Shape } from './shape.js';
 
@@ -76,6 +77,11 @@ export class Operator {
     return this.machines.filter((machine) => this.#listed.has(machine));
   }
 
+  /** Hosts that have a node. */
+  get busy(): Machine[] {
+    return this.nodes.map(({ machine }) => machine);
+  }
+
   /** Hosts that have no node. */
   get idle(): Machine[] {
     return this.machines.filter((machine) => !this.nodes.some((node) => node.machine === machine));
@@ -113,6 +119,7 @@ export class Operator {
       // All hosts share a few cores: with the default, a leader that gets no processor time for a second is replaced.
       raftMultiplier: 2,
       autopilot: { serverStabilizationTime: '1s' },
+      applications: [{ ...GRANTS, hosts: this.busy.map(({ name }) => name) }],
       datacenters: [
         {
           name: 'dc1',
