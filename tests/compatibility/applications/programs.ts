@@ -124,7 +124,7 @@ const IMAGES = {
   },
   'example/shop': {
     changes: [
-      'ENTRYPOINT ["/usr/lib/jvm/default-java/bin/java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-BytecodeVerificationRemote", "-Xms256m", "-Xmx256m", "-jar", "/shop.jar"]',
+      'ENTRYPOINT ["/usr/lib/jvm/default-java/bin/java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms256m", "-Xmx256m", "-jar", "/shop.jar"]',
     ],
     sources: [`${SPRING}/pom.xml`, `${SPRING}/src/main/java/shop/Shop.java`],
     build: async (root) => {
