@@ -2,13 +2,23 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../src/main/cluster/index.js';
+import { setMaintenance } from '../../src/main/cluster/operations/maintenance.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../src/shared/desired/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { putKey } from './keys.js';
 import { ALL, asking, changesLeft, kinds, secretsFor, withEast } from './secured.js';
 import { afterEarlierSteps } from './steps.js';
-import { applyTo, bareHosts, destroyAll, rangeDocument, rootScript, statusOf, traces } from './support.js';
+import {
+  applyTo,
+  bareHosts,
+  destroyAll,
+  rangeDocument,
+  rootScript,
+  sharedContext,
+  statusOf,
+  traces,
+} from './support.js';
 
 let both: Topology;
 let before: string;
@@ -73,6 +83,25 @@ describe('two datacenters with everything on', () => {
     expect(kinds(plan.steps, 'container-replace').map(({ node }) => node)).toEqual([]);
     await secured(secrets);
   }, 300_000);
+
+  it('puts a service of the second into maintenance and back, and keeps no token for it', async () => {
+    const secrets = await secretsFor(both, store);
+    const register = `consul services register -name web`;
+    await rootScript(
+      both,
+      'docker03',
+      `docker exec -e CONSUL_HTTP_TOKEN='${secrets.token(WRITE_TOKEN)}' consul03 ${register}`,
+    );
+    const tokens = async (): Promise<number> =>
+      (await asking(both, 'docker01', secrets.token(MANAGEMENT_TOKEN), (api) => api.aclTokens())).length;
+    const count = await tokens();
+    for (const on of [true, false]) {
+      const request = { node: 'node3', service: 'web', on, reason: '' };
+      const done = await setMaintenance(both, request, sharedContext(both), secrets);
+      expect(done).toMatchObject({ changed: true, told: true });
+    }
+    expect(await tokens()).toBe(count);
+  });
 
   it('leaves nothing behind, and comes up at once, both together', async () => {
     expect((await destroyAll(both)).result).toBe('done');

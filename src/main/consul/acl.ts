@@ -47,12 +47,12 @@ export interface AclApi {
   /** Reads the token used for the request; null if Consul does not know it. */
   aclSelf(): Promise<AclTokenAnswer | null>;
   aclTokens(): Promise<z.output<typeof tokensAnswer>>;
-  aclPutToken(token: AclTokenWish, exists: boolean, to?: OtherDatacenter): Promise<void>;
+  aclPutToken(token: AclTokenWish, exists: boolean): Promise<void>;
   /** Creates a token that Consul deletes after `ttlMs`. Returns when that is; null if this Consul ignores the limit (before 1.5). */
   aclCreateExpiring(token: Omit<AclTokenWish, 'services' | 'local'>, ttlMs: number): Promise<string | null>;
   /** Adds a policy to a token, which keeps its other policies, its roles and its identities. Does nothing if there is no such token. */
   aclGrant(accessor: string, policy: string): Promise<void>;
-  aclDeleteToken(accessor: string, from?: OtherDatacenter): Promise<void>;
+  aclDeleteToken(accessor: string): Promise<void>;
   /** Sets one of the agent's tokens immediately; it lasts until the agent stops. */
   setAgentToken(kind: 'agent' | 'replication', token: string): Promise<void>;
 }
@@ -126,7 +126,7 @@ export function aclMethods({ send, get, put, read, refuse }: Asking): AclApi {
       return response.status === 200 ? read(tokenAnswer, path, response) : refuse(path, response);
     },
     aclTokens: () => get(tokensAnswer, '/v1/acl/tokens'),
-    async aclPutToken({ accessor, secret, description, policies, services, local = false }, exists, to) {
+    async aclPutToken({ accessor, secret, description, policies, services, local = false }, exists) {
       const body = JSON.stringify({
         AccessorID: accessor,
         ...(secret === undefined ? {} : { SecretID: secret }),
@@ -137,7 +137,7 @@ export function aclMethods({ send, get, put, read, refuse }: Asking): AclApi {
           : { ServiceIdentities: services.map((ServiceName) => ({ ServiceName })) }),
         Local: local,
       });
-      const path = `/v1/acl/token${exists ? `/${accessor}` : ''}${datacenterQuery(to)}`;
+      const path = `/v1/acl/token${exists ? `/${accessor}` : ''}`;
       const response = await send('PUT', path, body, { secret: true });
       if (response.status !== 200) refuse(path, response);
     },
@@ -166,8 +166,8 @@ export function aclMethods({ send, get, put, read, refuse }: Asking): AclApi {
       const response = await send('PUT', path, body, { secret: true });
       if (response.status !== 200) refuse(path, response);
     },
-    async aclDeleteToken(accessor, from) {
-      const path = `/v1/acl/token/${accessor}${datacenterQuery(from)}`;
+    async aclDeleteToken(accessor) {
+      const path = `/v1/acl/token/${accessor}`;
       const response = await send('DELETE', path);
       if (response.status !== 200) refuse(path, response);
     },

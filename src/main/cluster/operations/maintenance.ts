@@ -40,6 +40,7 @@ const PAUSE_MS = 200;
 const TOLD_WITHIN_MS = 10_000;
 /** A new token reaches every server well within this time. */
 const TOKEN_WITHIN_MS = 5000;
+const REPLICATED_WITHIN_MS = 30_000;
 
 interface Service {
   readonly id: string;
@@ -75,8 +76,8 @@ async function now(api: ConsulApi, service: Service | undefined): Promise<string
 }
 
 /** Returns the accessor ID of a service's maintenance token, which is the same in every run. */
-const accessorFor = ({ id }: Topology, node: string, service: Service): string =>
-  accessorOf(id, `maintenance/${node}/${service.id}`);
+const accessorFor = ({ id }: Topology, node: string, service: Service, local: boolean): string =>
+  accessorOf(id, `${local ? 'maintenance' : 'global-maintenance'}/${node}/${service.id}`);
 
 /** Manages tokens for a node's datacenter, on a server of the primary datacenter with the management token. */
 function manage<T>(
@@ -105,17 +106,17 @@ async function tokenFor(
   if (!topology.secure.acl) return null;
   const secrets = needManagement(topology, kept);
   if (service === undefined) return secrets.value(agentToken(node));
-  const accessor = accessorFor(topology, node, service);
   return await manage(topology, node, context, secrets, async (api, place) => {
-    const there = await api.aclToken(accessor, place);
-    if (there !== null) return there.secret;
-    const secret = randomUUID();
+    // Consul creates a local token where it is asked, whatever `?dc=` says. Other datacenters get a global one by replication.
+    const local = place === undefined;
+    const accessor = accessorFor(topology, node, service, local);
+    const there = await api.aclToken(accessor);
+    const secret = there?.secret ?? randomUUID();
     const description = `Raftyard: maintenance of ${service.service} on ${node}`;
-    await api.aclPutToken(
-      { accessor, secret, description, policies: [], services: [service.service], local: true },
-      false,
-      place,
-    );
+    const token = { accessor, secret, description, policies: [], services: [service.service], local };
+    if (there === null) await api.aclPutToken(token, false);
+    const polling = { everyMs: PAUSE_MS, withinMs: REPLICATED_WITHIN_MS, signal: context.signal };
+    if (!local) await pollUntil(polling, () => api.aclToken(accessor, place), Boolean);
     return secret;
   });
 }
@@ -130,9 +131,9 @@ async function forgetToken(
 ): Promise<void> {
   if (!topology.secure.acl || service === undefined) return;
   if (secrets == null || secrets.token(MANAGEMENT_TOKEN) === null) return;
-  const accessor = accessorFor(topology, node, service);
   await manage(topology, node, context, secrets, async (api, place) => {
-    if ((await api.aclToken(accessor, place)) !== null) await api.aclDeleteToken(accessor, place);
+    const accessor = accessorFor(topology, node, service, place === undefined);
+    if ((await api.aclToken(accessor)) !== null) await api.aclDeleteToken(accessor);
   });
 }
 
