@@ -32,13 +32,19 @@ export interface ConsulExec extends Streams {
 const USER = '65533:65533';
 
 /** Prints its process ID, then takes the token from the first line of its input: arguments and `Env` are visible to others on the host. */
-export const LAUNCHER = `echo $$
+const LAUNCHER = `echo $$
 IFS= read -r token || exit 1
 if [ -n "$token" ]; then unset CONSUL_HTTP_TOKEN_FILE; export CONSUL_HTTP_TOKEN="$token"; fi
 exec consul "$@"`;
 
-/** Docker never ends an exec. This second one ends the command if its own input closes without a line: on Ctrl-C or a lost connection. */
-export const WATCHDOG = 'read -r _ || kill "$1"';
+/**
+ * Docker never ends an exec. This second one ends the command if its own input closes without a line: on Ctrl-C or a lost connection.
+ * `consul lock` needs some seconds to release its lock, and `consul monitor` of 1.8 does not end on SIGTERM.
+ */
+const WATCHDOG = `read -r _ && exit
+kill "$1"
+for _ in 1 2 3 4 5 6 7 8; do sleep 1; kill -0 "$1" 2>/dev/null || exit; done
+kill -9 "$1"`;
 
 const EXIT_CODE_MS = 10_000;
 /** As shells report SIGPIPE. */
