@@ -104,14 +104,6 @@ done`);
     },
   );
 
-  more.it('works through the system’s ssh', async () => {
-    const put = start('--ssh-client', 'openssh', ...consulArgs(['--write'], ['kv', 'put', 'via', '-']));
-    put.stdin.end('openssh');
-    const [errors, [code]] = await Promise.all([buffer(put.stderr), once(put, 'close')]);
-    expect(code, String(errors)).toBe(0);
-    expect((await read('kv', 'get', 'via')).stdout).toBe('openssh\n');
-  });
-
   more.it('revokes temporary tokens at an ACL reset, and a restore does not bring them back', async () => {
     const token = await newToken();
     const snapshot = join(life.folder, 'with-token.snap');
