@@ -4,6 +4,9 @@ import { BUS_FUNCTIONS } from '../../src/shared/shell/firewalld-bus.js';
 /** systemd starts Docker three times a minute and no more; the tests do it more often than any person. */
 export const RESTART_DOCKER = 'systemctl reset-failed docker; systemctl restart docker';
 
+/** A practice host gets the registrar's image when a document needs it, and keeps it. For tests that list a host's images. */
+export const REMOVE_REGISTRAR_IMAGE = 'docker images -q node | xargs -r docker rmi -f >/dev/null';
+
 /** The zone of the practice hosts in firewalld, rules and ports, running and kept; each `firewall-cmd` would be slow. */
 export const ZONE_RULES = `${BUS_FUNCTIONS}
 kept=$(bus_text "$(bus /config .config getZoneByName s public)")
