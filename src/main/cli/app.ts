@@ -120,13 +120,9 @@ export class App {
       throw new RaftyardError('usage', msg`the cluster is called ${name}, not ${production}`);
     for (const effect of effects) this.err.line(effect);
     if (yes === true || !this.io.interactive)
-      throw new RaftyardError(
-        'usage',
-        msg`${name} is in production, and this stops an agent, opens a port or destroys something`,
-        {
-          hint: msg`Look at the plan, and confirm with the name of the cluster: --production NAME. --yes does not cover this.`,
-        },
-      );
+      throw new RaftyardError('usage', msg`${name} is in production, and this action needs confirmation`, {
+        hint: msg`Look at the plan, and confirm with the name of the cluster: --production NAME. --yes does not cover this.`,
+      });
     return (await this.askText(msg`${name} is in production. Type its name to go on:`))?.trim() === name;
   }
 

@@ -284,10 +284,7 @@ export const commandLine: Sentences = [
     'Without GNOME Keyring or KWallet, the app saves no passwords, and keeps keys in a vault with a passphrase, as the command line does.',
     '没有 GNOME Keyring 或 KWallet 时，应用不会保存密码，并像命令行一样把密钥存入有口令保护的密钥库。',
   ],
-  [
-    '{0} is in production, and this stops an agent, opens a port or destroys something',
-    '{0} 是生产集群，而此操作会停止 agent、开放端口或销毁内容',
-  ],
+  ['{0} is in production, and this action needs confirmation', '{0} 是生产集群，此操作需要确认'],
   [
     'Look at the plan, and confirm with the name of the cluster: --production NAME. --yes does not cover this.',
     '请先查看计划，再用集群名称确认：--production NAME。--yes 不包含此项确认。',
