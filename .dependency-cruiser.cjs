@@ -120,13 +120,15 @@ module.exports = {
     ]),
     only('workflows', '^src/main/features/[^/]+/(?!cli|ipc)', [
       '^src/main/features/[^/]+/(?!cli|ipc)',
-      '^src/main/(cluster|host|consul|store|lib)/',
+      '^src/main/(cluster|twin|host|consul|store|lib)/',
+      '^src/main/range/(index|types)',
       '^src/shared/',
       '^node_modules/',
     ]),
     only('registrar', '^src/registrar/', ['^src/registrar/', '^src/shared/(?!plan|export|ipc)']),
     only('twin', '^src/main/twin/', [
       '^src/main/(twin|store|lib)/',
+      '^src/main/features/snapshots/store/',
       '^src/main/(cluster|range)/(index|types)',
       '^src/shared/',
     ]),
@@ -138,7 +140,7 @@ module.exports = {
     only('preload', '^src/preload/', ['^src/preload/', '^src/shared/ipc/', ...npm('electron')]),
     only('ipc', '^src/main/(ipc/|features/[^/]+/ipc)', [
       '^src/main/features/[^/]+/(?!cli)',
-      '^src/main/(ipc|cluster|range|twin/index|store|host/(index|types))',
+      '^src/main/(ipc|cluster|range|twin|store|host/(index|types))',
       '^src/shared/',
       '^node_modules/',
     ]),
@@ -177,8 +179,8 @@ module.exports = {
     ]),
     only('cli', '^src/main/(cli/|features/[^/]+/cli)', [
       '^src/main/features/[^/]+/(?!ipc)',
-      '^src/main/(cli|store)/',
-      '^src/main/(cluster|range|twin|host)/(index|types)',
+      '^src/main/(cli|store|twin)/',
+      '^src/main/(cluster|range|host)/(index|types)',
       '^src/shared/',
       '^node_modules/',
     ]),

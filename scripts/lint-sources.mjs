@@ -10,7 +10,7 @@ import ts from 'typescript';
 import { hasWords, messagesIn, valuesOf } from './lib/messages.mjs';
 import { root } from './lib/run.mjs';
 
-const DOCUMENTED = /^src\/(shared|main\/(host|consul|cluster|store)|renderer\/stores)\//;
+const DOCUMENTED = /^src\/(shared|main\/(host|consul|cluster|store|features)|renderer\/stores)\//;
 const CATALOGUE = 'src/shared/text/zh/';
 const CONTRACT = 'src/shared/ipc/';
 

@@ -1,8 +1,8 @@
 /** `config`, Consul's own service definitions and `logLimit` on real agents. */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { importCluster } from '../../src/main/cluster/operations/import/index.js';
 import type { ClusterSecrets } from '../../src/main/cluster/secrets/index.js';
+import { importCluster } from '../../src/main/features/import/index.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { readServiceFile } from '../../src/shared/features/agent-config/document-paste.js';
 import type { ConsulConfig } from '../../src/shared/features/agent-config/document-values.js';

@@ -1,7 +1,7 @@
 /** `api: containers` on real hosts: containers reach the agent, and another machine does not. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { importCluster } from '../../src/main/cluster/operations/import/index.js';
 import type { ClusterSecrets } from '../../src/main/cluster/secrets/index.js';
+import { importCluster } from '../../src/main/features/import/index.js';
 import { guardPlaces } from '../../src/shared/features/container-api/guard.js';
 import { changeCount } from '../../src/shared/plan/index.js';
 import { readTopology } from '../../src/shared/topology/index.js';

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { fetchImage, imageFolder } from '../../src/main/cluster/operations/fetch-image.js';
+import { fetchImage, imageFolder } from '../../src/main/features/images/fetch.js';
 import { english, type Text } from '../../src/shared/text/index.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';

@@ -3,8 +3,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { aroundAll, expect, it } from 'vitest';
 import { services } from '../../src/main/cli/services.js';
+import { type Lab, withLab } from '../../src/main/features/lab/lab.js';
 import { rangeStatus } from '../../src/main/range/index.js';
-import { type Lab, TWINS, withLab } from '../../src/main/twin/index.js';
+import { TWINS } from '../../src/main/twin/leftovers.js';
 import {
   EXPERIMENTS,
   type Experiment,

@@ -1,12 +1,9 @@
 /** The live view against real servers that are killed, cut off and brought back. */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import {
-  agentLogs,
-  containerOperation,
-  readKv,
-  readKvValue,
-} from '../../src/main/cluster/operations/node/index.js';
-import { type ClusterWatch, type WatchOptions, watchCluster } from '../../src/main/cluster/watch/index.js';
+import { readKv, readKvValue } from '../../src/main/features/kv/read.js';
+import { agentLogs } from '../../src/main/features/nodes/logs.js';
+import { containerOperation } from '../../src/main/features/nodes/operation.js';
+import { type ClusterWatch, type WatchOptions, watchCluster } from '../../src/main/features/watch/index.js';
 import type { LogLine } from '../../src/shared/ipc/types.js';
 import type {
   LiveDatacenter,

@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { preflight } from '../../src/main/cluster/index.js';
-import { history } from '../../src/main/cluster/operations/history.js';
 import type { ProgressEvent } from '../../src/main/cluster/types.js';
+import { history } from '../../src/main/features/history/read.js';
 import { changeCount, driftOf, planApply } from '../../src/shared/plan/index.js';
 import { changesHost } from '../../src/shared/plan/step-kinds.js';
 import type { Plan, Step } from '../../src/shared/plan/types.js';

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../src/main/cluster/index.js';
-import { setMaintenance } from '../../src/main/cluster/operations/maintenance.js';
+import { setMaintenance } from '../../src/main/features/maintenance/mode.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../src/shared/desired/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';

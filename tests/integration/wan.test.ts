@@ -1,6 +1,6 @@
 /** Two datacenters whose network is cut between them: each goes on alone, the picture says so, and it heals by itself. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type ClusterWatch, watchCluster } from '../../src/main/cluster/watch/index.js';
+import { type ClusterWatch, watchCluster } from '../../src/main/features/watch/index.js';
 import type { LiveEvent, LiveWanLink } from '../../src/shared/live/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { withEast } from './secured.js';

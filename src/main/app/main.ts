@@ -4,11 +4,11 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { app, ipcMain, Menu, nativeTheme, protocol, session, shell } from 'electron';
 import { loadLanguage } from '../../shared/text/index.js';
+import type { Yard } from '../features/watch/ipc-cluster-list.js';
 import { documentHandlers, openDocument } from '../ipc/documents.js';
 import { openGateway, withRest } from '../ipc/gateway.js';
 import { OnDemand } from '../ipc/on-demand.js';
 import { Questions, questionHandlers } from '../ipc/questions.js';
-import type { Yard } from '../ipc/yard.js';
 import { DraftStore, LayoutStore } from '../store/drafts.js';
 import { raftyardHome } from '../store/paths.js';
 import { RecentStore } from '../store/recent.js';
@@ -137,7 +137,7 @@ function setupSystem(
 async function tidy(): Promise<void> {
   try {
     if (readdirSync(raftyardHome()).some((name) => name.endsWith('.twin')))
-      await (await import('../ipc/range.js')).tidy();
+      await (await import('../features/range/ipc.js')).tidy();
   } catch (error) {
     write('error', String(error));
   }

@@ -1,18 +1,22 @@
 /** Cluster operations: the command line and the app call only {@link ClusterOperations}. */
+
+export { imageFolder } from '../features/images/fetch.js';
+export { imageVersions } from '../features/images/versions/index.js';
+export { Keys } from '../features/kv/changes.js';
+export { readKv, readKvValue } from '../features/kv/read.js';
+export { lookUp } from '../features/lookup/resolve.js';
+export { setMaintenance } from '../features/maintenance/mode.js';
+export { agentLogs } from '../features/nodes/logs.js';
+export { underTraffic } from '../features/rehearsal/traffic.js';
+export { isOnHost } from '../features/snapshots/on-hosts.js';
+export { status } from '../features/status/read.js';
+export { refuseKept } from '../features/upgrade/run.js';
+export { type ClusterWatch, type WatchHandlers, watchCluster } from '../features/watch/index.js';
 export { applyPlan } from './apply/index.js';
 export { Journal } from './apply/journal.js';
-export { imageFolder } from './operations/fetch-image.js';
-export { isOnHost } from './operations/host-snapshots.js';
-export { imageVersions } from './operations/image-versions/index.js';
 export { ClusterOperations } from './operations/index.js';
-export { Keys } from './operations/keys.js';
-export { lookUp } from './operations/lookup.js';
-export { setMaintenance } from './operations/maintenance.js';
-export { agentLogs, readKv, readKvValue } from './operations/node/index.js';
 export { readDatacenter } from './operations/read-datacenter.js';
-export { underTraffic } from './operations/traffic.js';
 export type { Caller, PlannedChange } from './operations/types.js';
-export { refuseKept } from './operations/upgrade.js';
 export { type UseCases, useCases } from './operations/use-cases.js';
 export { preflight } from './preflight/index.js';
 export { requireTls } from './secrets/access.js';
@@ -20,6 +24,4 @@ export type { Change } from './secrets/change.js';
 export { ClusterSecrets, clusterPrefix } from './secrets/index.js';
 export { reading } from './secrets/tokens.js';
 export { datacenterOf } from './sessions/chosen-agent.js';
-export { status } from './sessions/status.js';
 export * from './types.js';
-export { type ClusterWatch, type WatchHandlers, watchCluster } from './watch/index.js';

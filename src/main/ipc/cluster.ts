@@ -13,12 +13,12 @@ import {
   type PlannedChange,
   refuseKept,
 } from '../cluster/index.js';
+import { twinServices } from '../features/range/ipc.js';
+import { rehearse } from '../features/rehearsal/rehearse.js';
 import { raftyardHome } from '../store/paths.js';
-import { rehearse } from '../twin/index.js';
 import type { Dialogs } from './dialogs.js';
 import type { SomeHandlers } from './gateway.js';
 import { hostOfInput } from './hosts.js';
-import { twinServices } from './range.js';
 import type { Tasks } from './tasks.js';
 import { topologyOf } from './topology-of.js';
 

@@ -18,6 +18,6 @@ export * from './presence.js';
 export { problem } from './problems.js';
 export { quorumAfterLosing } from './quorum.js';
 export * from './request-path.js';
-export { buildSnapshot, isNews, servicesOf } from './snapshot.js';
+export { buildSnapshot, isNews, servicesOf } from './state.js';
 export * from './status.js';
 export * from './types.js';

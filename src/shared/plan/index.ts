@@ -8,7 +8,6 @@ export type { PlanOptions } from './host/node.js';
 export { timerFiles } from './host/snapshots.js';
 export { statePath, uploadPath } from './host/steps.js';
 export { planImages } from './images.js';
-export { type Miniature, miniatureOf, stepsBeyond } from './miniature.js';
 export { needsName, outlineOf } from './outline.js';
 export {
   changeCount,
@@ -22,6 +21,7 @@ export {
   stoppers,
 } from './plan.js';
 export { missingServers, planRecover, type RecoverOptions } from './recover.js';
+export { type Miniature, miniatureOf, stepsBeyond } from './rehearsal-topology.js';
 export type { LegacyTokens } from './security/legacy-tokens.js';
 export { NEW_HOLDER, type NewHolder, type PlanSecrets } from './security/secrets.js';
 export {

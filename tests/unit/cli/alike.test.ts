@@ -1,8 +1,8 @@
 /** What many hosts have in common is told once, and nothing that differs is folded away. */
 import { expect, it } from 'vitest';
 import { checkLines, issueLines } from '../../../src/main/cli/print/plan.js';
-import { statusLines } from '../../../src/main/cli/print/status.js';
 import { styleIn } from '../../../src/main/cli/print/style.js';
+import { statusLines } from '../../../src/main/features/status/cli-print.js';
 import { msg } from '../../../src/shared/text/index.js';
 
 const plain = styleIn('en', false);

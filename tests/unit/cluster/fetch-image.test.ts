@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import Docker from 'dockerode';
 import { expect, it, onTestFinished } from 'vitest';
-import { fetchImage, imageFolder } from '../../../src/main/cluster/operations/fetch-image.js';
+import { fetchImage, imageFolder } from '../../../src/main/features/images/fetch.js';
 import { temporaryFolder } from '../../temporary.js';
 
 /** Returns a function that fetches the image for an architecture, and returns the archive's content. */

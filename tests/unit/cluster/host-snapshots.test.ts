@@ -13,15 +13,15 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { putBeside } from '../../../src/main/features/snapshots/host-folder.js';
 import {
   deleteHostSnapshot,
   downloadSnapshot,
   findSnapshots,
   isOnHost,
-} from '../../../src/main/cluster/operations/host-snapshots.js';
-import { putBeside } from '../../../src/main/cluster/sessions/snapshot-folder.js';
+} from '../../../src/main/features/snapshots/on-hosts.js';
+import { kitOf, recordOf } from '../../../src/main/features/snapshots/store/index.js';
 import type { HostConnection, HostConnector } from '../../../src/main/host/types.js';
-import { kitOf, recordOf } from '../../../src/main/store/snapshots/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { threeServers } from '../plan/fixture.js';

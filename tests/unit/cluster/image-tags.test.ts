@@ -1,8 +1,8 @@
 /** Which versions a registry has: asked of real HTTP servers, good ones and hostile ones. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { imageVersions } from '../../../src/main/cluster/operations/image-versions/index.js';
-import { listVersions } from '../../../src/main/cluster/operations/image-versions/list.js';
-import { fromHere } from '../../../src/main/cluster/operations/image-versions/ways.js';
+import { imageVersions } from '../../../src/main/features/images/versions/index.js';
+import { listVersions } from '../../../src/main/features/images/versions/list.js';
+import { fromHere } from '../../../src/main/features/images/versions/ways.js';
 import type { ExecOptions, HostConnection, HostConnector } from '../../../src/main/host/types.js';
 import { fullVersions, pullReference, repositoryOf } from '../../../src/shared/values/index.js';
 import { threeServers } from '../plan/fixture.js';

@@ -1,12 +1,12 @@
 /** Clusters as people start them (public reports): what the agents say becomes the document, and the rest is named. */
 import { describe, expect, it } from 'vitest';
 import { applyUnderLock } from '../../../src/main/cluster/apply/under-lock.js';
-import { importCluster } from '../../../src/main/cluster/operations/import/index.js';
 import { containerFacts } from '../../../src/main/cluster/preflight/docker.js';
 import { adoptionFacts } from '../../../src/main/cluster/preflight/run-options.js';
-import { status } from '../../../src/main/cluster/sessions/status.js';
 import { parseState } from '../../../src/main/cluster/state-file.js';
 import { consulApi } from '../../../src/main/consul/client.js';
+import { importCluster } from '../../../src/main/features/import/index.js';
+import { status } from '../../../src/main/features/status/read.js';
 import { withHost } from '../../../src/main/host/with-host.js';
 import type { HostState, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply, stoppers } from '../../../src/shared/plan/index.js';

@@ -1,6 +1,6 @@
 /** A person stops and restarts a node: the servers that stay are asked first. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import { containerOperation } from '../../../src/main/cluster/operations/node/index.js';
+import { containerOperation } from '../../../src/main/features/nodes/operation.js';
 import type { HostConnector, HttpRequest } from '../../../src/main/host/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { msg } from '../../../src/shared/text/index.js';

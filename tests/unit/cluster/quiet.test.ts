@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { watchAlerts } from '../../../src/main/cluster/watch/quiet.js';
+import { watchAlerts } from '../../../src/main/features/watch/background.js';
 import type { HostConnector } from '../../../src/main/host/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { msg } from '../../../src/shared/text/index.js';

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { planRestore, restoreSnapshot } from '../../../src/main/cluster/operations/restore.js';
 import { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
 import { accessorOf } from '../../../src/main/cluster/secrets/tokens.js';
 import type { UseCaseContext } from '../../../src/main/cluster/types.js';
+import { planRestore, restoreSnapshot } from '../../../src/main/features/snapshots/restore.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { agentToken, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';

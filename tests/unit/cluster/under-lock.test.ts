@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { HostLock } from '../../../src/main/cluster/apply/lock.js';
+import { HostLock } from '../../../src/main/cluster/apply/host-lock.js';
 import { applyUnderLock } from '../../../src/main/cluster/apply/under-lock.js';
 import type { UseCaseContext } from '../../../src/main/cluster/types.js';
 import type { ExecResult, HostConnection, HostConnector } from '../../../src/main/host/types.js';

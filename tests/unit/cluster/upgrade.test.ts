@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { tokensEnding, upgradeTasks } from '../../../src/main/cluster/operations/upgrade.js';
+import { tokensEnding, upgradeTasks } from '../../../src/main/features/upgrade/run.js';
 import { planApply, upgradeWay } from '../../../src/shared/plan/index.js';
 import { legacyBlocker } from '../../../src/shared/plan/security/legacy-tokens.js';
 import type { Topology } from '../../../src/shared/topology/types.js';

@@ -2,10 +2,10 @@
 import { createServer, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { follow } from '../../../src/main/cluster/watch/blocking.js';
-import { HostLink } from '../../../src/main/cluster/watch/link.js';
-import { readFrom } from '../../../src/main/cluster/watch/reader.js';
 import { consulApi } from '../../../src/main/consul/client.js';
+import { follow } from '../../../src/main/features/watch/blocking.js';
+import { HostLink } from '../../../src/main/features/watch/link.js';
+import { readFrom } from '../../../src/main/features/watch/reader.js';
 import { ChannelAgent, readBody, sendHttp, TooLarge } from '../../../src/main/host/ssh/agent.js';
 import { curlRequest } from '../../../src/main/host/ssh/curl.js';
 import type { ExecOptions, HostConnection, HttpRequest } from '../../../src/main/host/types.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterOperations } from '../../../src/main/cluster/index.js';
+import { snapshotHandlers } from '../../../src/main/features/snapshots/ipc.js';
 import { Questions, type SecretKeeper } from '../../../src/main/ipc/questions.js';
-import { snapshotHandlers } from '../../../src/main/ipc/snapshots.js';
 import { Tasks } from '../../../src/main/ipc/tasks.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import type { Question } from '../../../src/shared/ipc/index.js';

@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { Yard } from '../../../src/main/features/watch/ipc-cluster-list.js';
 import { Questions } from '../../../src/main/ipc/questions.js';
-import { Yard } from '../../../src/main/ipc/yard.js';
 import { temporaryFolder } from '../../temporary.js';
 
 it('starts only those watches anew after an answer that have had a question', async () => {

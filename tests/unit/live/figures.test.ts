@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { figuresPoller, sampledNodes } from '../../../src/main/cluster/watch/figures.js';
-import { HostLink } from '../../../src/main/cluster/watch/link.js';
 import { figuresOf } from '../../../src/main/consul/metrics.js';
+import { HostLink } from '../../../src/main/features/watch/link.js';
+import { figuresPoller, sampledNodes } from '../../../src/main/features/watch/metrics.js';
 import { columnsOf, type LiveEvent, type Sample, withSamples } from '../../../src/shared/live/index.js';
 import { threeServers } from '../plan/fixture.js';
 import { healthy, snapshotOf } from './fixture.js';

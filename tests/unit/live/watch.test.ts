@@ -1,12 +1,12 @@
 /** The parts of the watch that decide: what to ask next, whom to read, when to give up. */
 
 import { describe, expect, it } from 'vitest';
-import { follow, nextIndex } from '../../../src/main/cluster/watch/blocking.js';
-import { containerOf, containerPoller, containerState } from '../../../src/main/cluster/watch/containers.js';
-import { chooseReader, leaderPollMs } from '../../../src/main/cluster/watch/datacenter.js';
-import { HostLink } from '../../../src/main/cluster/watch/link.js';
-import { backoffMs, jitter, Poller } from '../../../src/main/cluster/watch/poller.js';
 import type { Indexed, Wait } from '../../../src/main/consul/client.js';
+import { follow, nextIndex } from '../../../src/main/features/watch/blocking.js';
+import { containerOf, containerPoller, containerState } from '../../../src/main/features/watch/containers.js';
+import { chooseReader, leaderPollMs } from '../../../src/main/features/watch/datacenter.js';
+import { HostLink } from '../../../src/main/features/watch/link.js';
+import { backoffMs, jitter, Poller } from '../../../src/main/features/watch/poller.js';
 import type { HostConnector } from '../../../src/main/host/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import type { ServerView } from '../../../src/shared/live/index.js';

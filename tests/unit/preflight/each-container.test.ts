@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
-import { agentContainers } from '../../../src/main/cluster/operations/import/containers.js';
 import { Engine } from '../../../src/main/cluster/preflight/docker.js';
 import { eachContainer } from '../../../src/main/cluster/preflight/each-container.js';
+import { agentContainers } from '../../../src/main/features/import/containers.js';
 
 /** An engine that lists as many containers as it likes, and counts the open questions about them. */
 function engine(count: number) {

@@ -1,12 +1,12 @@
 /** Commands that compare a cluster with its document, and change it. */
 import { type Command, Option } from 'commander';
 import { msg } from '../../../shared/text/index.js';
+import type { ImportCommandOptions } from '../../features/import/cli-commands.js';
+import type { RecoverCommandOptions } from '../../features/recovery/cli-commands.js';
+import type { StatusOptions } from '../../features/status/cli-commands.js';
 import type { ApplyCommandOptions } from '../commands/apply.js';
 import type { DestroyCommandOptions } from '../commands/destroy.js';
-import type { ImportCommandOptions } from '../commands/import.js';
 import type { PlanCommandOptions } from '../commands/plan.js';
-import type { RecoverCommandOptions } from '../commands/recover.js';
-import type { StatusOptions } from '../commands/status.js';
 import {
   type Act,
   ADOPT,
@@ -56,7 +56,9 @@ export function addClusterCommands(program: Command, act: Act): void {
     .option(...YES)
     .option(...JSON_LINES)
     .action((file: string, options: object) =>
-      act(options, async (app) => (await import('../commands/twin.js')).rehearsePlan(app, file, options)),
+      act(options, async (app) =>
+        (await import('../../features/rehearsal/cli-commands.js')).rehearsePlan(app, file, options),
+      ),
     );
   vaultOptions(program.command('apply'))
     .description(msg`change the hosts to match the document`.template)
@@ -83,7 +85,9 @@ export function addClusterCommands(program: Command, act: Act): void {
     )
     .option(...JSON_OPTION)
     .action((file: string, options: StatusOptions) =>
-      act(options, async (app) => (await import('../commands/status.js')).status(app, file, options)),
+      act(options, async (app) =>
+        (await import('../../features/status/cli-commands.js')).status(app, file, options),
+      ),
     );
   vaultOptions(program.command('destroy'))
     .description(msg`remove everything that Raftyard created on the hosts`.template)
@@ -114,7 +118,9 @@ export function addClusterCommands(program: Command, act: Act): void {
     .option(...VERBOSE)
     .option(...JSON_LINES)
     .action((file: string, options: RecoverCommandOptions) =>
-      act(options, async (app) => (await import('../commands/recover.js')).recover(app, file, options)),
+      act(options, async (app) =>
+        (await import('../../features/recovery/cli-commands.js')).recover(app, file, options),
+      ),
     );
   program
     .command('import')
@@ -134,6 +140,8 @@ export function addClusterCommands(program: Command, act: Act): void {
     .option(...FORCE)
     .option(...JSON_OPTION)
     .action((options: ImportCommandOptions) =>
-      act(options, async (app) => (await import('../commands/import.js')).importHosts(app, options)),
+      act(options, async (app) =>
+        (await import('../../features/import/cli-commands.js')).importHosts(app, options),
+      ),
     );
 }

@@ -2,9 +2,9 @@
 import { type Command, Option } from 'commander';
 import { EXPORT_FORMATS } from '../../../shared/export/types.js';
 import { msg } from '../../../shared/text/index.js';
-import type { ExportCommandOptions } from '../commands/export.js';
-import type { FetchImageCommandOptions } from '../commands/fetch-image.js';
-import type { PinOptions } from '../commands/pin.js';
+import type { ExportCommandOptions } from '../../features/export/cli-commands.js';
+import type { FetchImageCommandOptions } from '../../features/images/cli-fetch.js';
+import type { PinOptions } from '../../features/images/cli-pin.js';
 import { type Act, FORCE, JSON_LINES, JSON_OPTION } from './options.js';
 
 /** Adds the commands to the program. */
@@ -37,7 +37,9 @@ export function addDocumentCommands(program: Command, act: Act): void {
     .option(...FORCE)
     .option(...JSON_OPTION)
     .action((file: string, options: ExportCommandOptions) =>
-      act(options, async (app) => (await import('../commands/export.js')).exportFiles(app, file, options)),
+      act(options, async (app) =>
+        (await import('../../features/export/cli-commands.js')).exportFiles(app, file, options),
+      ),
     );
 }
 
@@ -59,7 +61,7 @@ export function addImageCommands(program: Command, act: Act): void {
     .option(...JSON_LINES)
     .action((file: string, options: FetchImageCommandOptions) =>
       act(options, async (app) =>
-        (await import('../commands/fetch-image.js')).fetchImageFile(app, file, options),
+        (await import('../../features/images/cli-fetch.js')).fetchImageFile(app, file, options),
       ),
     );
   program
@@ -72,6 +74,6 @@ export function addImageCommands(program: Command, act: Act): void {
     .option('--remove', msg`remove the digest from the document`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: PinOptions) =>
-      act(options, async (app) => (await import('../commands/pin.js')).pin(app, file, options)),
+      act(options, async (app) => (await import('../../features/images/cli-pin.js')).pin(app, file, options)),
     );
 }

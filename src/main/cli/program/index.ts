@@ -4,7 +4,10 @@ import { Argument, Command, Option } from 'commander';
 import { msg } from '../../../shared/text/index.js';
 import { addApplicationCommands } from '../../features/applications/cli.js';
 import { addDailyCommands } from '../../features/daily/cli.js';
+import { addRangeCommands } from '../../features/range/cli.js';
 import { addContainersCommand } from '../../features/registrar/cli.js';
+import { addSecretCommands } from '../../features/secrets/cli.js';
+import { addSnapshotCommands } from '../../features/snapshots/cli.js';
 import type { App, CommonOptions } from '../app.js';
 import { helpIn } from '../help.js';
 import type { Io } from '../io.js';
@@ -14,9 +17,6 @@ import { addClusterCommands } from './cluster.js';
 import { addDocumentCommands, addImageCommands } from './document.js';
 import { addLiveCommands } from './live.js';
 import { type Act, JSON_OPTION } from './options.js';
-import { addRangeCommands } from './range.js';
-import { addSecretCommands } from './secrets.js';
-import { addSnapshotCommands } from './snapshot.js';
 import { addUpkeepCommands } from './upkeep.js';
 
 /** Runs the selected command. */

@@ -1,9 +1,9 @@
 /** Commands for a running cluster that need no plan. */
 import type { Command } from 'commander';
 import { msg } from '../../../shared/text/index.js';
-import type { LookupCommandOptions } from '../commands/lookup.js';
-import type { MaintenanceOptions } from '../commands/maintenance.js';
-import type { WatchOptions } from '../commands/watch.js';
+import type { LookupCommandOptions } from '../../features/lookup/cli-commands.js';
+import type { MaintenanceOptions } from '../../features/maintenance/cli-commands.js';
+import type { WatchOptions } from '../../features/watch/cli-commands.js';
 import { type Act, JSON_LINES, JSON_OPTION, vaultOptions, YES } from './options.js';
 
 /** Adds the commands to the program. */
@@ -18,7 +18,9 @@ export function addLiveCommands(program: Command, act: Act): void {
     .option('--until-problem', msg`end with exit code 1 at the first problem`.template)
     .option(...JSON_LINES)
     .action((files: string[], options: WatchOptions) =>
-      act(options, async (app) => (await import('../commands/watch.js')).watch(app, files, options)),
+      act(options, async (app) =>
+        (await import('../../features/watch/cli-commands.js')).watch(app, files, options),
+      ),
     );
   vaultOptions(program.command('lookup'))
     .description(
@@ -33,7 +35,9 @@ export function addLiveCommands(program: Command, act: Act): void {
     .option('--datacenter <name>', msg`datacenter to query if the name does not contain one`.template)
     .option(...JSON_OPTION)
     .action((file: string, name: string, options: LookupCommandOptions) =>
-      act(options, async (app) => (await import('../commands/lookup.js')).lookup(app, file, name, options)),
+      act(options, async (app) =>
+        (await import('../../features/lookup/cli-commands.js')).lookup(app, file, name, options),
+      ),
     );
   vaultOptions(program.command('maintenance'))
     .description(
@@ -50,7 +54,7 @@ export function addLiveCommands(program: Command, act: Act): void {
     .option(...JSON_OPTION)
     .action((file: string, options: MaintenanceOptions) =>
       act(options, async (app) =>
-        (await import('../commands/maintenance.js')).maintenance(app, file, options),
+        (await import('../../features/maintenance/cli-commands.js')).maintenance(app, file, options),
       ),
     );
 }

@@ -1,7 +1,7 @@
 /** Commands for the years after the first apply. */
 import type { Command } from 'commander';
 import { msg } from '../../../shared/text/index.js';
-import type { UpgradeOptions } from '../commands/upgrade.js';
+import type { UpgradeOptions } from '../../features/upgrade/cli-commands.js';
 import type { VaultOptions } from '../vault.js';
 import {
   type Act,
@@ -25,7 +25,7 @@ export function addUpkeepCommands(program: Command, act: Act): void {
     .argument('<file>', msg`topology document`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: VaultOptions) =>
-      act(options, async (app) => (await import('../commands/drift.js')).drift(app, file)),
+      act(options, async (app) => (await import('../../features/drift/cli-commands.js')).drift(app, file)),
     );
   vaultOptions(program.command('upgrade'))
     .description(
@@ -41,7 +41,9 @@ export function addUpkeepCommands(program: Command, act: Act): void {
     .option(...VERBOSE)
     .option(...JSON_LINES)
     .action((file: string, options: UpgradeOptions) =>
-      act(options, async (app) => (await import('../commands/upgrade.js')).upgrade(app, file, options)),
+      act(options, async (app) =>
+        (await import('../../features/upgrade/cli-commands.js')).upgrade(app, file, options),
+      ),
     );
   program
     .command('history')
@@ -49,6 +51,8 @@ export function addUpkeepCommands(program: Command, act: Act): void {
     .argument('<file>', msg`topology document`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: object) =>
-      act(options, async (app) => (await import('../commands/history.js')).history(app, file)),
+      act(options, async (app) =>
+        (await import('../../features/history/cli-commands.js')).history(app, file),
+      ),
     );
 }

@@ -5,7 +5,9 @@ import { msg } from '../../../shared/text/index.js';
 import { validateConfig } from '../../features/agent-config/validate.js';
 import { deregisterServices, revokeAccess, writeEnvFile } from '../../features/applications/steps.js';
 import { checkApiAnswer, setApiGuard } from '../../features/container-api/steps.js';
+import { checkIndex, stopServer, writePeers } from '../../features/recovery/steps.js';
 import { removeRegistrar, runRegistrar } from '../../features/registrar/steps.js';
+import { saveRunSnapshot, setSnapshotTimer } from '../../features/snapshots/steps.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
 import type { Handler, StepContext } from './context.js';
@@ -26,13 +28,11 @@ import { makeLeave } from './steps/leave.js';
 import { waitForMembers } from './steps/members.js';
 import { checkNetwork } from './steps/network-check.js';
 import { waitForQuorum } from './steps/quorum.js';
-import { checkIndex, stopServer, writePeers } from './steps/recover.js';
 import { registerNodes } from './steps/register.js';
 import { letRejoin } from './steps/rejoin.js';
 import { replaceContainer } from './steps/replace.js';
 import { changeKeyring, promoteSecret, reloadAgent, writeSecretFile } from './steps/secrets.js';
 import { waitForServices } from './steps/services.js';
-import { saveRunSnapshot, setSnapshotTimer } from './steps/snapshots.js';
 import { copyData, renameServer } from './steps/sole-server.js';
 
 const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {

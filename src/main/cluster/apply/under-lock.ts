@@ -8,7 +8,7 @@ import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ApplyOptions, ApplySummary, UseCaseContext } from '../types.js';
 import { applyPlan, changingHosts } from './index.js';
-import { HostLocks } from './locks.js';
+import { HostLocks } from './run-locks.js';
 
 export interface LockedRun extends ApplyOptions {
   /** Runs preflight with the given context, and plans. */

@@ -15,6 +15,20 @@ import type { History } from '../../../shared/run/history.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { labelKind } from '../../../shared/values/index.js';
+import { ImageOperations } from '../../features/images/operations.js';
+import type { Imported } from '../../features/import/index.js';
+import type { LookupOptions } from '../../features/lookup/resolve.js';
+import type { MaintenanceDone, MaintenanceWish } from '../../features/maintenance/mode.js';
+import { placeOf } from '../../features/nodes/container.js';
+import {
+  type ContainerOperation,
+  containerOperation,
+  type OperationOptions,
+} from '../../features/nodes/operation.js';
+import { scrapeCredentials } from '../../features/secrets/prometheus.js';
+import { SnapshotOperations } from '../../features/snapshots/operations.js';
+import { UpgradeOperations } from '../../features/upgrade/operations.js';
+import type { QuietOptions } from '../../features/watch/background.js';
 import { Journal } from '../apply/journal.js';
 import { SecretAccess } from '../secrets/access.js';
 import { type Change, planChange } from '../secrets/change.js';
@@ -22,20 +36,10 @@ import { reading } from '../secrets/tokens.js';
 import { askAgent } from '../sessions/chosen-agent.js';
 import { Connections } from '../sessions/connections.js';
 import type { ApplySummary, ClusterStatus, Interrupted, UseCaseContext } from '../types.js';
-import type { QuietOptions } from '../watch/quiet.js';
-import { ImageOperations } from './images.js';
-import type { Imported } from './import/index.js';
-import type { LookupOptions } from './lookup.js';
-import type { MaintenanceDone, MaintenanceWish } from './maintenance.js';
 import { AGENT_TITLES, ASKED, effectsOf, plannedOperation } from './naming.js';
-import { placeOf } from './node/container.js';
-import { type ContainerOperation, containerOperation, type OperationOptions } from './node/operation.js';
 import { Planner } from './planner.js';
-import { scrapeCredentials } from './prometheus.js';
 import { maintenanceTitle, OperationRecord, recordedRestore } from './recorded.js';
-import { SnapshotOperations } from './snapshots.js';
 import type { AskOptions, Caller, ChangeOptions, Looked, PlannedChange, RunOptions } from './types.js';
-import { UpgradeOperations } from './upgrades.js';
 import { type UseCases, useCases } from './use-cases.js';
 
 /** Operations on clusters for one caller; they share its connections and secret store. */

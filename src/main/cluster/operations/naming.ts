@@ -3,9 +3,9 @@ import { outlineOf } from '../../../shared/plan/index.js';
 import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import { doneTitles } from '../../../shared/run/history.js';
 import { type Message, msg } from '../../../shared/text/index.js';
+import type { ContainerOperation } from '../../features/nodes/operation.js';
 import { operationOfPlan } from '../apply/run-record.js';
 import type { Change } from '../secrets/change.js';
-import type { ContainerOperation } from './node/operation.js';
 import type { PlannedChange } from './types.js';
 
 /** The operation that each kind of change asks for. */

@@ -10,16 +10,16 @@ import type { Plan } from '../../../shared/plan/types.js';
 import { isDeployed, lastDuration, mergedRuns } from '../../../shared/run/history.js';
 import { isMessage, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { snapshotRefusals } from '../../features/snapshots/access.js';
+import { tokensEnding } from '../../features/upgrade/run.js';
 import { NoPassphrase } from '../../store/secrets/no-passphrase.js';
 import { ArchiveSource } from '../apply/archive-source.js';
 import { Journal } from '../apply/journal.js';
 import type { SecretAccess } from '../secrets/access.js';
 import { type Change, type KeptSecrets, planChange, refuseChange } from '../secrets/change.js';
 import { reading } from '../secrets/tokens.js';
-import { snapshotRefusals } from '../sessions/snapshot-access.js';
 import type { UseCaseContext } from '../types.js';
 import type { Caller, PlannedChange } from './types.js';
-import { tokensEnding } from './upgrade.js';
 import type { UseCases } from './use-cases.js';
 
 /** Changes that create the secret store if there is none. */

@@ -6,15 +6,15 @@ import type { RecordedRun } from '../../../shared/run/history.js';
 import { recordedTitles } from '../../../shared/run/history.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import type { MaintenanceWish } from '../../features/maintenance/mode.js';
+import type { restoreSnapshot } from '../../features/snapshots/restore.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
+import { locked } from '../apply/host-lock.js';
 import { Journal } from '../apply/journal.js';
-import { locked } from '../apply/lock.js';
 import { placesOf } from '../sessions/servers.js';
 import { recordRun } from '../state-file.js';
 import type { UseCaseContext } from '../types.js';
-import type { MaintenanceWish } from './maintenance.js';
-import type { restoreSnapshot } from './restore.js';
 
 /** A host that does not answer within this time is left without the record. */
 const CONNECT_MS = 5_000;

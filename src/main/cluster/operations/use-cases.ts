@@ -1,21 +1,21 @@
+import { history } from '../../features/history/read.js';
+import { fetchImage } from '../../features/images/fetch.js';
+import { pinImage } from '../../features/images/pin.js';
+import { imageVersions } from '../../features/images/versions/index.js';
+import { importCluster } from '../../features/import/index.js';
+import { lookUp } from '../../features/lookup/resolve.js';
+import { setMaintenance } from '../../features/maintenance/mode.js';
+import { deleteHostSnapshot, downloadSnapshot, findSnapshots } from '../../features/snapshots/on-hosts.js';
+import { planRestore, restoreSnapshot } from '../../features/snapshots/restore.js';
+import { saveSnapshot } from '../../features/snapshots/save.js';
+import { status } from '../../features/status/read.js';
+import { legacyTokens } from '../../features/upgrade/run.js';
+import { watchAlerts } from '../../features/watch/background.js';
 import { createConnector } from '../../host/index.js';
 import { applyPlan } from '../apply/index.js';
 import { applyUnderLock } from '../apply/under-lock.js';
 import { preflight } from '../preflight/index.js';
-import { status } from '../sessions/status.js';
-import { watchAlerts } from '../watch/quiet.js';
-import { fetchImage } from './fetch-image.js';
-import { history } from './history.js';
-import { deleteHostSnapshot, downloadSnapshot, findSnapshots } from './host-snapshots.js';
-import { imageVersions } from './image-versions/index.js';
-import { importCluster } from './import/index.js';
-import { lookUp } from './lookup.js';
-import { setMaintenance } from './maintenance.js';
-import { pinImage } from './pin.js';
 import { readDatacenter } from './read-datacenter.js';
-import { planRestore, restoreSnapshot } from './restore.js';
-import { saveSnapshot } from './snapshot.js';
-import { legacyTokens } from './upgrade.js';
 
 /** Use cases behind the operations. Tests replace them. */
 export const useCases = {

@@ -8,8 +8,8 @@ import { parseConsulFile } from '../../../shared/features/agent-config/document-
 import { type CarriedConfig, carriedConfig } from '../../../shared/features/agent-config/document-import.js';
 import { isMapping } from '../../../shared/features/agent-config/document-values.js';
 import { show } from '../../../shared/topology/text.js';
-import type { AgentContainer } from '../../cluster/operations/import/containers.js';
 import { dockerStatus } from '../../host/docker/errors.js';
+import type { AgentContainer } from '../import/containers.js';
 
 /** Docker sends a folder with everything below it, which may be a data directory. */
 const MOST_BYTES = 16 * 1024 * 1024;

@@ -1,7 +1,7 @@
 /** Recognises an imported agent that serves its API as `api: containers` does. */
 import type Docker from 'dockerode';
 import { ipv4Network, isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
-import type { AgentAnswers } from '../../cluster/operations/import/agent.js';
+import type { AgentAnswers } from '../import/agent.js';
 
 /** Returns whether an agent in the host's network serves HTTP on Docker's default bridge, and otherwise on loopback only. */
 export async function servesBridgeOnly(docker: Docker, { listens, setup }: AgentAnswers): Promise<boolean> {

@@ -8,7 +8,6 @@ import type { TemporaryToken } from '../../../shared/features/daily/token.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
-import { ownContainer, placeOf } from '../../cluster/operations/node/container.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
 import { askAgent, type Whom } from '../../cluster/sessions/chosen-agent.js';
@@ -20,6 +19,7 @@ import { apiPlace } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { pollUntil } from '../../lib/wait.js';
+import { ownContainer, placeOf } from '../nodes/container.js';
 import { execConsul, type Streams } from './exec.js';
 import { createTemporaryToken, GLOBAL_MANAGEMENT, revokeTemporaryToken } from './token.js';
 

@@ -3,8 +3,8 @@ import type { LogLine } from '../../../shared/ipc/types.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
-import { placeOf } from '../../cluster/operations/node/container.js';
-import { agentLogs } from '../../cluster/operations/node/index.js';
+import { placeOf } from '../nodes/container.js';
+import { agentLogs } from '../nodes/logs.js';
 
 export interface NodeLogLine extends LogLine {
   readonly node: string;

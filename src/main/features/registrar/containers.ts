@@ -13,7 +13,6 @@ import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
-import { placeOf } from '../../cluster/operations/node/container.js';
 import type { AskOptions } from '../../cluster/operations/types.js';
 import { eachContainer } from '../../cluster/preflight/each-container.js';
 import { toCheck } from '../../cluster/sessions/answers.js';
@@ -23,6 +22,7 @@ import { orNull } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import { placeOf } from '../nodes/container.js';
 import { registrarHealth } from './health.js';
 import { type AgentView, listed, type Mapped, staleInstances } from './listing.js';
 

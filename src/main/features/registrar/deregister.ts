@@ -4,12 +4,12 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
-import { placeOf } from '../../cluster/operations/node/container.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
 import { askAgent } from '../../cluster/sessions/chosen-agent.js';
 import { needManagement } from '../../cluster/sessions/manager.js';
 import { provenAgent } from '../../cluster/sessions/proven-agent.js';
 import type { HostConnection } from '../../host/types.js';
+import { placeOf } from '../nodes/container.js';
 import { mappedContainers } from './containers.js';
 import { withdraw } from './withdraw.js';
 

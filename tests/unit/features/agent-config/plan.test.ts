@@ -10,7 +10,7 @@ import { logStateOf } from '../../../../src/shared/features/agent-config/log.js'
 import { reloadDuePath, settingsPath } from '../../../../src/shared/features/agent-config/settings.js';
 import type { ContainerFacts, Facts, FileFacts, ReachableFacts } from '../../../../src/shared/plan/facts.js';
 import { changeCount, planApply, planDestroy } from '../../../../src/shared/plan/index.js';
-import { miniatureOf } from '../../../../src/shared/plan/miniature.js';
+import { miniatureOf } from '../../../../src/shared/plan/rehearsal-topology.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
 import { english, said } from '../../../../src/shared/text/index.js';
 import type { Topology } from '../../../../src/shared/topology/types.js';

@@ -1,8 +1,8 @@
 /** The window's upgrade, with the real handlers and operations of the main process on a stand-in cluster. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { snapshotHandlers } from '../../../../src/main/features/snapshots/ipc.js';
 import { clusterHandlers } from '../../../../src/main/ipc/cluster.js';
 import type { Dialogs } from '../../../../src/main/ipc/dialogs.js';
-import { snapshotHandlers } from '../../../../src/main/ipc/snapshots.js';
 import { Tasks } from '../../../../src/main/ipc/tasks.js';
 import {
   continueUpgrade,

@@ -1,0 +1,110 @@
+/** The host locks of one run: taken before a host is inspected, released at the end. */
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import type { Host, Topology } from '../../../shared/topology/types.js';
+import type { HostLease } from '../../host/types.js';
+import type { UseCaseContext } from '../types.js';
+import { HostLock } from './host-lock.js';
+
+export interface LockOptions {
+  /** Take over locks of other holders. */
+  readonly breakLock?: boolean;
+  /** The command, for those who find the lock; default `apply`. */
+  readonly why?: string;
+}
+
+/** The locks of one run. Always call `release` at its end, also after an error. */
+export class HostLocks {
+  readonly #taken = new Map<string, Promise<void>>();
+  readonly #locks: HostLock[] = [];
+  readonly #leases: HostLease[] = [];
+  readonly #refused = new Map<string, RaftyardError>();
+
+  constructor(
+    readonly topology: Topology,
+    readonly context: UseCaseContext,
+    readonly options: LockOptions,
+  ) {}
+
+  /**
+   * Locks hosts in parallel. If another run holds the lock of one of them, none may be changed.
+   * @throws RaftyardError lock-held. {@link refusedOn} returns the hosts that could not be locked for another reason.
+   */
+  async take(hosts: readonly string[]): Promise<void> {
+    await Promise.all(
+      this.topology.hosts.filter((host) => hosts.includes(host.name)).map((host) => this.#lock(host)),
+    );
+    this.refuseHeld();
+  }
+
+  /**
+   * Returns a context whose connections are locked before they are handed out. Each host is dialled only once, and a host that cannot be
+   * reached or locked does not delay the others. Call {@link refuseHeld} after all hosts have been inspected.
+   */
+  first(hosts: readonly string[]): UseCaseContext {
+    const { connector } = this.context;
+    return {
+      ...this.context,
+      connector: {
+        connect: async (host, signal) => {
+          const lease = await connector.connect(host, signal);
+          if (!hosts.includes(host.name)) return lease;
+          await this.#lock(host);
+          const refused = this.#refused.get(host.name);
+          if (refused?.code !== 'lock-held') return lease;
+          // Do not inspect a host that another run has locked: this run fails anyway.
+          lease.release();
+          throw refused;
+        },
+        ...(connector.registries === undefined ? {} : { registries: connector.registries }),
+        close: () => connector.close(),
+      },
+    };
+  }
+
+  /** Throws if another run holds the lock of a host. @throws RaftyardError lock-held */
+  refuseHeld(): void {
+    const held = [...this.#refused.values()].find((error) => error.code === 'lock-held');
+    if (held !== undefined) throw held;
+  }
+
+  /** Returns why hosts could not be locked, by host name. */
+  refusedOn(hosts: readonly string[]): ReadonlyMap<string, RaftyardError> {
+    return new Map([...this.#refused].filter(([host]) => hosts.includes(host)));
+  }
+
+  /** Releases all locks, including those that are still being taken. */
+  async release(): Promise<void> {
+    await Promise.allSettled(this.#taken.values());
+    await Promise.allSettled(this.#locks.map((lock) => lock.release()));
+    for (const lease of this.#leases) lease.release();
+  }
+
+  #lock(host: Host): Promise<void> {
+    const known = this.#taken.get(host.name);
+    if (known !== undefined) return known;
+    const taken = this.#try(host).catch((error: unknown) => {
+      const { code, message } = toEnvelope(error, host.name);
+      this.#refused.set(
+        host.name,
+        error instanceof RaftyardError ? error : new RaftyardError(code, message, { host: host.name }),
+      );
+    });
+    this.#taken.set(host.name, taken);
+    return taken;
+  }
+
+  async #try(host: Host): Promise<void> {
+    // Kept open until the end, because the lock is released over this connection.
+    const lease = await this.context.connector.connect(host, this.context.signal);
+    this.#leases.push(lease);
+    const { id, name } = this.topology;
+    const lock = new HostLock(
+      lease.connection,
+      id,
+      this.context.holder,
+      `${this.options.why ?? 'apply'} ${name}`,
+    );
+    await lock.take(this.options.breakLock === true);
+    this.#locks.push(lock);
+  }
+}

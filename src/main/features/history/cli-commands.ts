@@ -1,0 +1,40 @@
+import { endOf, operationOf, unreadNote } from '../../../shared/run/history.js';
+import { verdictOf } from '../../../shared/run/rehearsal.js';
+import { changesIn, msg, type Text } from '../../../shared/text/index.js';
+import type { App } from '../../cli/app.js';
+import { loadTopology } from '../../cli/documents.js';
+import { EXIT } from '../../cli/exit.js';
+import { table } from '../../cli/print/style.js';
+
+const timeOf = (at: string): string => `${at.slice(0, 10)} ${at.slice(11, 16)} UTC`;
+
+/** `raftyard history FILE`: who changed the cluster, when, by which plan, and how that ended. Changes nothing. */
+export async function history(app: App, file: string): Promise<number> {
+  const topology = await loadTopology(file);
+  const { runs, unread, rehearsals } = await (await app.cluster()).history(topology, app.signal);
+  const { say } = app.style;
+  if (app.json) app.result<'history'>({ runs, unread, rehearsals });
+  else if (runs.length === 0) app.tell(msg`Nothing is recorded of ${topology.name}.`);
+  else {
+    const rows = runs.map((run) => {
+      const { at, who, plan, image, what, titles = what, end } = run;
+      const changed: Text = end === undefined || plan === '' ? '' : changesIn(end.changed);
+      return [
+        timeOf(at),
+        who,
+        operationOf(run),
+        plan.slice(0, 8),
+        say(endOf(run)),
+        say(changed),
+        image,
+        titles.map(say).join('; '),
+      ].map((cell) => say(cell));
+    });
+    for (const row of table(rows)) app.out.line(row);
+  }
+  if (!app.json)
+    for (const one of rehearsals ?? [])
+      app.out.line([timeOf(one.at), one.plan.slice(0, 8), verdictOf(one)].map(say).join('  '));
+  if (unread.length > 0) app.note(unreadNote({ runs, unread }));
+  return EXIT.good;
+}

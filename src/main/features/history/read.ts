@@ -1,0 +1,33 @@
+/** Collects the history of a cluster from its hosts and from this computer's journal. */
+import { statePath } from '../../../shared/plan/index.js';
+import { type History, mergedRuns } from '../../../shared/run/history.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { Journal } from '../../cluster/apply/journal.js';
+import { readRuns } from '../../cluster/state-file.js';
+import type { UseCaseContext } from '../../cluster/types.js';
+import { withHost } from '../../host/with-host.js';
+
+/** Returns the runs that changed a cluster, from any computer. @throws RaftyardError cancelled */
+export async function history(topology: Topology, context: UseCaseContext): Promise<History> {
+  const unread: string[] = [];
+  const onHosts = await Promise.all(
+    topology.hosts.map(async (host) => {
+      try {
+        return await withHost(host, context, (connection) =>
+          readRuns(connection, statePath(topology.workdir)),
+        );
+      } catch {
+        unread.push(host.name);
+        return [];
+      }
+    }),
+  );
+  context.signal?.throwIfAborted();
+  const journal = new Journal(context.journalDir, topology.id);
+  const rehearsals = journal.rehearsals();
+  return {
+    runs: mergedRuns([...onHosts, journal.runs()]),
+    unread,
+    ...(rehearsals.length === 0 ? {} : { rehearsals }),
+  };
+}

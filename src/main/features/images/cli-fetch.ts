@@ -1,0 +1,52 @@
+import { existsSync } from 'node:fs';
+import { RaftyardError } from '../../../shared/errors.js';
+import { registrarImage } from '../../../shared/features/registrar/image.js';
+import { msg } from '../../../shared/text/index.js';
+import type { App } from '../../cli/app.js';
+import { loadTopology } from '../../cli/documents.js';
+import { EXIT } from '../../cli/exit.js';
+import { noteOf } from '../../cli/print/progress.js';
+
+export interface FetchImageCommandOptions {
+  readonly out: string;
+  readonly architecture: string;
+  readonly force?: boolean;
+}
+
+/** `raftyard fetch-image FILE --out TAR`: does not connect to hosts. */
+export async function fetchImageFile(
+  app: App,
+  file: string,
+  { out, architecture, force }: FetchImageCommandOptions,
+): Promise<number> {
+  const topology = await loadTopology(file);
+  const { image } = topology;
+  const registrar = registrarImage(topology)?.image;
+  if (existsSync(out) && force !== true)
+    throw new RaftyardError('usage', msg`${out} already exists`, {
+      hint: msg`Use --force to overwrite it.`,
+    });
+  await (await app.cluster()).images.fetch(topology, {
+    architecture,
+    target: () => out,
+    replace: true,
+    signal: app.signal,
+    onNote: noteOf(app),
+  });
+  app.err.setLive([]);
+  if (app.json)
+    app.event({
+      type: 'archive',
+      image,
+      ...(registrar === undefined ? {} : { registrar }),
+      architecture,
+      path: out,
+    });
+  else
+    app.tell(
+      msg`${image} is saved in ${out}; load it on the hosts with: raftyard apply ${file} --image-archive ${out}`,
+    );
+  if (!app.json && registrar !== undefined)
+    app.tell(msg`It also contains ${registrar}, the image of the registrar.`);
+  return EXIT.good;
+}

@@ -1,0 +1,78 @@
+/** Lists the versions of the document's image in its registry. Read-only; not used by plans. */
+
+import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
+import { english, msg } from '../../../../shared/text/index.js';
+import type { Host, Topology } from '../../../../shared/topology/types.js';
+import { pullReference, repositoryOf } from '../../../../shared/values/index.js';
+import { registryFor } from '../../../cluster/secrets/registry-login.js';
+import { askAnyHost } from '../../../cluster/sessions/any-host.js';
+import { together } from '../../../cluster/sessions/servers.js';
+import type { UseCaseContext } from '../../../cluster/types.js';
+import type { Ask } from './answer.js';
+import { listVersions } from './list.js';
+import { fromHere, throughHost } from './ways.js';
+
+export interface RegistryVersions {
+  /** `docker.io`, `registry.example:5000`. */
+  readonly registry: string;
+  /** Tags that are full versions, newest first, at most {@link MOST_VERSIONS}. */
+  readonly versions: readonly string[];
+  /** Host that sent the request; null: this computer. */
+  readonly host: string | null;
+}
+
+export const MOST_VERSIONS = 100;
+
+export interface VersionOptions {
+  /**
+   * Set for an explicit request by the user: may prompt for a password and, if this computer gets no list, query through hosts, including
+   * their connection prompts.
+   */
+  readonly thorough?: boolean;
+}
+
+/**
+ * Returns the versions in the registry that hosts pull from (the mirror, if set), queried from this computer, then through each host.
+ *
+ * @throws RaftyardError image-unavailable; secrets-needed if a password prompt would be required; auth-failed, cancelled
+ */
+export async function imageVersions(
+  topology: Topology,
+  { thorough = false }: VersionOptions,
+  context: UseCaseContext,
+): Promise<RegistryVersions> {
+  const place = repositoryOf(pullReference(topology.image, topology.pull?.mirror));
+  const registry = registryFor(topology, context.connector);
+  const asked = async (ask: Ask, through: Host | null): Promise<readonly string[]> => {
+    try {
+      return await listVersions(place, ask, () => registry.login(through, { ask: thorough }));
+    } catch (error) {
+      registry.refused(english(toEnvelope(error).message));
+      throw error;
+    }
+  };
+  const told = (versions: readonly string[], host: string | null): RegistryVersions => {
+    if (versions.length === 0)
+      throw new RaftyardError(
+        'image-unavailable',
+        msg`none of the tags of ${place.repository} at ${place.registry} is a full version`,
+      );
+    return { registry: place.registry, versions: versions.slice(0, MOST_VERSIONS), host };
+  };
+  let here: RaftyardError;
+  try {
+    return told(await asked(fromHere(context.signal), null), null);
+  } catch (error) {
+    if (!thorough || !(error instanceof RaftyardError) || !error.retryable) throw error;
+    here = error;
+  }
+  const answer = await askAnyHost(topology, context, (connection) =>
+    asked(throughHost(connection, context.signal), connection.host),
+  );
+  if ('found' in answer) return told(answer.found, answer.host);
+  throw new RaftyardError(
+    'image-unavailable',
+    msg`neither this computer nor a host can list the tags: ${together([here.text, ...answer.said])}`,
+    { retryable: true },
+  );
+}

@@ -1,0 +1,124 @@
+/** What the document says of one agent: the agent's own word, else what its container was started with. */
+import { API_PORT, DEFAULT_DATACENTER, imageFamily } from '../../../shared/consul/index.js';
+import type { Host } from '../../../shared/topology/types.js';
+import {
+  addressOf,
+  endpoint,
+  isIpAddress,
+  isLoopback,
+  isUnspecified,
+  sameAddress,
+} from '../../../shared/values/index.js';
+import { dataPlace, usualDataDir } from '../../cluster/preflight/run-options.js';
+import type { ApiPlace } from '../../consul/client.js';
+import type { ImportedConfig } from '../agent-config/import.js';
+import type { AgentAnswers, Silent } from './agent.js';
+import type { AgentContainer } from './containers.js';
+
+/** A host with its only agent. */
+export interface Found {
+  readonly host: Host;
+  readonly container: AgentContainer;
+  readonly agent: AgentAnswers | Silent;
+  /** What its configuration files say. */
+  readonly settings: ImportedConfig;
+  /** `docker run` options that the document does not carry. */
+  readonly beyond: readonly string[];
+  /** Besides loopback, its HTTP API listens on Docker's default bridge only. */
+  readonly onBridge?: boolean;
+}
+
+/** Returns whether an agent answered. */
+export const answers = (agent: AgentAnswers | Silent): agent is AgentAnswers => 'self' in agent;
+
+export interface Described {
+  readonly found: Found;
+  readonly name: string;
+  readonly server: boolean;
+  readonly datacenter: string;
+  /** Number of servers that it waits for before the first election; 0 if it joins others. */
+  readonly expect: number;
+  /** Absent if it is unknown: the agent does not answer, and its host was given by name. */
+  readonly advertise?: string;
+  readonly advertiseWan?: string;
+  /** Where its HTTP API answers, if not where Raftyard expects it. */
+  readonly httpApi?: string;
+  /** Whether others than the host itself can reach its HTTP API. */
+  readonly exposed: boolean;
+  /** Whether it serves metrics for Prometheus; absent if it does not answer. */
+  readonly prometheus?: boolean;
+  /** Named volume or directory of the host that keeps its data; absent if the data is lost with the container. */
+  readonly dataIn?: string;
+}
+
+const keptIn = ({ container: { info } }: Found, dataDir: string): Pick<Described, 'dataIn'> => {
+  const dataIn = dataPlace(info, dataDir);
+  return dataIn === undefined ? {} : { dataIn };
+};
+
+const httpApiOf = ({ address, port }: Required<ApiPlace>): Pick<Described, 'httpApi'> =>
+  address === '127.0.0.1' && port === API_PORT ? {} : { httpApi: endpoint(address, port) };
+
+/** Returns what an agent that answers says of itself. */
+function told(found: Found, { self, setup, place, listens }: AgentAnswers): Described {
+  const { advertise, advertiseWan, http, dataDir, expect } = setup;
+  const published = Object.values(found.container.info.HostConfig.PortBindings ?? {}) as (
+    | { HostIp?: string }[]
+    | null
+  )[];
+  return {
+    found,
+    name: self.nodeName,
+    server: self.server,
+    datacenter: self.datacenter,
+    expect: self.server ? expect : 0,
+    advertise,
+    ...(sameAddress(advertise, advertiseWan) ? {} : { advertiseWan }),
+    ...httpApiOf(place),
+    prometheus: setup.prometheus,
+    exposed:
+      found.container.address === undefined
+        ? (listens.length > 0 ? listens : http.map(({ address }) => address)).some(
+            (address) => !isLoopback(address),
+          )
+        : published.flat().some((place) => place !== null && !isLoopback(place.HostIp ?? '')),
+    ...keptIn(found, dataDir),
+  };
+}
+
+/** Returns what the container was started with. */
+function declared(found: Found, { peers, serves }: Silent): Described {
+  const { container, host } = found;
+  const { options, localConfig, hostname } = container;
+  const value = (names: readonly string[], key: string): string | undefined => {
+    const option = options.findLast(({ name }) => names.includes(name))?.value;
+    const set = localConfig[key];
+    return option ?? (typeof set === 'string' || typeof set === 'number' ? String(set) : undefined);
+  };
+  const isSet = (name: string): boolean =>
+    localConfig[name.replaceAll('-', '_')] === true ||
+    options.some((option) => option.name === name && option.value !== 'false');
+  const written = value(['advertise'], 'advertise_addr');
+  const known = [written, host.address].find((text) => text !== undefined && isIpAddress(text));
+  const wan = value(['advertise-wan'], 'advertise_addr_wan');
+  const client = value(['client'], 'client_addr');
+  return {
+    found,
+    name: value(['node'], 'node_name') ?? hostname,
+    // The servers' addresses are told without a token.
+    server:
+      isSet('server') ||
+      serves ||
+      peers.some((peer) => known !== undefined && sameAddress(addressOf(peer), known)),
+    datacenter: (value(['datacenter', 'dc'], 'datacenter') ?? DEFAULT_DATACENTER).toLowerCase(),
+    expect: isSet('bootstrap') ? 1 : Number(value(['bootstrap-expect'], 'bootstrap_expect') ?? 0),
+    ...(known === undefined ? {} : { advertise: known }),
+    ...(wan !== undefined && isIpAddress(wan) ? { advertiseWan: wan } : {}),
+    exposed: client === undefined ? imageFamily(container.image).listensEverywhere : isUnspecified(client),
+    ...keptIn(found, usualDataDir(container.info)),
+  };
+}
+
+/** Returns what the document says of an agent. */
+export const describe = (found: Found): Described =>
+  answers(found.agent) ? told(found, found.agent) : declared(found, found.agent);

@@ -1,0 +1,108 @@
+/** Creates the document of a cluster from what its agents say. */
+import { carriedOptions } from '../../../shared/consul/index.js';
+import { configOf } from '../../../shared/features/agent-config/document.js';
+import { sharedConfigs } from '../../../shared/features/agent-config/document-import.js';
+import { groupBy } from '../../../shared/group-by.js';
+import { msg, type Text } from '../../../shared/text/index.js';
+import { newTopology, serialiseTopology } from '../../../shared/topology/index.js';
+import type { Datacenter, Node, Topology } from '../../../shared/topology/types.js';
+import type { Described } from './describe.js';
+
+/** Returns the values in order, each once. */
+export const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];
+
+/** Returns the server with the bootstrap flag: the one that expects others, else the first. */
+const flaggedIn = (agents: readonly Described[]): Described | undefined =>
+  agents.find(({ server, expect }) => server && expect > 0) ?? agents.find(({ server }) => server);
+
+function datacenterOf(
+  name: string,
+  agents: readonly Described[],
+  common: ReadonlySet<string>,
+  own: (agent: Described) => Pick<Node, 'config'>,
+): Datacenter {
+  const flagged = flaggedIn(agents);
+  return {
+    name,
+    nodes: agents.map((entry): Node => {
+      const { container, host } = entry.found;
+      return {
+        name: entry.name,
+        host: host.name,
+        role: entry.server ? 'server' : 'client',
+        bootstrap: entry === flagged,
+        container: container.name,
+        agentOptions: carriedOptions(container.options).filter((option) => !common.has(option)),
+        ...own(entry),
+      };
+    }),
+  };
+}
+
+/** Returns whether only one of a datacenter's servers expects the others, as in the tutorial. */
+function isClassic(agents: readonly Described[]): boolean {
+  const servers = agents.filter(({ server }) => server);
+  return servers.length > 1 && servers.filter(({ expect }) => expect > 0).length <= 1;
+}
+
+/** Returns the narrowest `api` that covers every agent. */
+function apiOf(agents: readonly Described[]): Topology['api'] {
+  const outward = agents.filter(({ exposed }) => exposed);
+  if (outward.length === 0) return 'loopback';
+  return outward.every(({ found }) => found.onBridge === true) ? 'containers' : 'exposed';
+}
+
+/** Returns whether the document gets the classic style, which has no `config`. */
+export const hasClassicStyle = (agents: readonly Described[]): boolean =>
+  [...groupBy(agents, ({ datacenter }) => datacenter).values()].some(isClassic);
+
+/** Returns the document. */
+export function documentOf(agents: readonly Described[]): string {
+  const names = distinct(agents.map(({ datacenter }) => datacenter));
+  const groups = names.map((name) => agents.filter(({ datacenter }) => datacenter === name));
+  const options = agents.map(({ found }) => carriedOptions(found.container.options));
+  const common = new Set(options[0]?.filter((option) => options.every((other) => other.includes(option))));
+  const classic = hasClassicStyle(agents);
+  const configured = ({ server, found }: Described) => ({
+    server,
+    config: classic ? {} : found.settings.config,
+  });
+  const { settings, ownOf } = sharedConfigs(agents.map(configured));
+  const base: Topology = newTopology({
+    name: 'imported',
+    image: agents[0]?.found.container.image ?? '',
+    bootstrap: classic ? 'classic' : 'robust',
+    api: apiOf(agents),
+    // The first plan must not change a running system: keep the owner's firewall.
+    firewall: 'leave',
+    disableUpdateCheck: false,
+    data: agents.every(({ dataIn }) => dataIn !== undefined) ? 'volume' : 'anonymous',
+    hosts: agents.map(({ found: { host }, advertise, advertiseWan, httpApi }) => ({
+      name: host.name,
+      address: host.address,
+      ssh: host.ssh,
+      ...(host.token === undefined ? {} : { token: host.token }),
+      ...(advertise === undefined ? {} : { advertise }),
+      ...(advertiseWan === undefined ? {} : { advertiseWan }),
+      ...(httpApi === undefined ? {} : { httpApi }),
+    })),
+  });
+  return serialiseTopology({
+    ...base,
+    // One is enough: no agent that Raftyard re-creates may lose its metrics.
+    ...(agents.some(({ prometheus }) => prometheus) ? { prometheus: true } : {}),
+    agentOptions: [...common],
+    ...settings,
+    datacenters: groups.map((group, index) =>
+      datacenterOf(names[index] ?? '', group, common, (agent) => configOf(ownOf(configured(agent)))),
+    ),
+  });
+}
+
+/** Returns a note if the hosts run different images: the document has one. */
+export function imageNote(agents: readonly Described[]): readonly Text[] {
+  const [image = '', ...others] = distinct(agents.map(({ found }) => found.container.image));
+  return others.length === 0
+    ? []
+    : [msg`the hosts run different images (${[image, ...others]}); the document uses ${image}`];
+}

@@ -1,0 +1,110 @@
+/** Changes the keys of a datacenter: compares first, and writes only what is still as it was shown. */
+import { WRITE_TOKEN } from '../../../shared/desired/index.js';
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import {
+  inTransactions,
+  type KeyChange,
+  type KeySession,
+  type KeyWish,
+  keyChanges,
+} from '../../../shared/live/index.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ClusterOperations } from '../../cluster/operations/index.js';
+import { askAgent } from '../../cluster/sessions/chosen-agent.js';
+import { provenAgent } from '../../cluster/sessions/proven-agent.js';
+import type { ConsulApi } from '../../consul/client.js';
+import { exportedKeys, importedKeys } from '../../consul/kv.js';
+
+/** All methods throw RaftyardError consul-api, secrets-needed, and connection errors. */
+export class Keys {
+  /** With the datacenter named, its leader answers. */
+  readonly #place: { readonly datacenter: string };
+
+  constructor(
+    readonly cluster: Pick<ClusterOperations, 'ask' | 'secrets' | 'connections'>,
+    readonly topology: Topology,
+    readonly datacenter: string,
+  ) {
+    this.#place = { datacenter };
+  }
+
+  /** Returns what these wishes change. */
+  plan(wishes: readonly KeyWish[]): Promise<readonly KeyChange[]> {
+    const keys = wishes.map(({ key }) => key);
+    return this.#read(async (api) => keyChanges(wishes, await api.kvReadMany(keys, this.#place)));
+  }
+
+  /** Returns what a file of `consul kv export` changes; it deletes nothing. @throws RaftyardError usage if it is none */
+  async planImport(json: string): Promise<readonly KeyChange[]> {
+    const keys = importedKeys(json);
+    if (keys === null)
+      throw new RaftyardError('usage', msg`this is not the JSON that consul kv export writes`);
+    return await this.plan([...keys].map(([key, after]) => ({ key, after })));
+  }
+
+  /**
+   * Writes planned changes with check-and-set.
+   * @param onWritten called after each transaction that Consul may have written, also if its answer was lost
+   * @throws RaftyardError conflict if a key has changed since
+   */
+  async write(changes: readonly KeyChange[], onWritten: (some: readonly KeyChange[]) => void): Promise<void> {
+    const { cluster, topology } = this;
+    const secrets = (await cluster.secrets.forAsking(topology)) ?? undefined;
+    let written = 0;
+    const failure = await cluster.connections.use(topology, undefined, (context) =>
+      askAgent(topology, this.#place, context, async (asked) => {
+        const api = provenAgent(asked.connection, asked, secrets, WRITE_TOKEN);
+        try {
+          for (const some of inTransactions(changes)) {
+            const done = await api.kvCommit(some, this.#place).catch((error: unknown) => {
+              onWritten(some);
+              throw error;
+            });
+            if (!done)
+              throw new RaftyardError('conflict', msg`a key has changed since the difference was shown`);
+            written += some.length;
+            onWritten(some);
+          }
+          return null;
+        } catch (error) {
+          // As a value: a write whose answer was lost must not be repeated at another server.
+          return toEnvelope(error);
+        }
+      }),
+    );
+    if (failure !== null)
+      throw new RaftyardError(failure.code, failure.message, {
+        host: failure.host,
+        hint: msg`Changes that Consul has confirmed: ${written} of ${changes.length}. Compare again to see what is left.`,
+      });
+  }
+
+  /** Returns the keys below a prefix as `consul kv export` does. */
+  export(prefix: string): Promise<string> {
+    return this.#read(async (api) => exportedKeys(await api.kvTree(prefix, this.#place)));
+  }
+
+  /** Returns all sessions, each with its locks below a prefix: Consul tells those only with the values. */
+  sessions(prefix: string): Promise<readonly KeySession[]> {
+    return this.#read(async (api) => {
+      const all = await api.sessions();
+      const locked =
+        all.length === 0
+          ? []
+          : [...(await api.kvTree(prefix))].filter(([, { session }]) => session !== undefined);
+      return all.map((one) => ({
+        ...one,
+        locks: locked.flatMap(([key, { session }]) => (session === one.id ? key : [])),
+      }));
+    });
+  }
+
+  #read<T>(question: (api: ConsulApi) => Promise<T>): Promise<T> {
+    return this.cluster.ask(
+      this.topology,
+      (context) => askAgent(this.topology, this.#place, context, ({ api }) => question(api)),
+      {},
+    );
+  }
+}

@@ -1,0 +1,71 @@
+/** Reads a datacenter's keys and values. */
+
+import type { KvListing, KvValue } from '../../../shared/ipc/types.js';
+import { textOfValue } from '../../../shared/live/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { askAgent, otherDatacenter, pathTo, type Whom } from '../../cluster/sessions/chosen-agent.js';
+import type { HostContext } from '../../host/with-host.js';
+
+/** Consul's size limit for values (https://developer.hashicorp.com/consul/api-docs/kv). */
+const MOST_BYTES = 512 * 1024;
+const MOST_KEYS = 5000;
+
+/** Selects a server of the datacenter, or the agent of a given node, whose servers forward the request. */
+const whom = (datacenter: string, through: string | undefined): Whom =>
+  through === undefined ? { datacenter } : { node: through };
+
+/**
+ * Returns the keys one level below a prefix, at most 5,000; deeper levels appear as folders that end with `/`. Any server answers, with or
+ * without a leader (https://developer.hashicorp.com/consul/api-docs/kv); for a datacenter other than the agent's, its leader does.
+ * @param through node whose agent is queried; default: a server of the datacenter
+ * @param search instead, the keys at any depth whose names contain this, in any case
+ * @throws RaftyardError usage, consul-api, and connection errors
+ */
+export async function readKv(
+  topology: Topology,
+  datacenter: string,
+  prefix: string,
+  context: HostContext,
+  through?: string,
+  search = '',
+): Promise<KvListing> {
+  return await askAgent(topology, whom(datacenter, through), context, async (asked) => {
+    const [all, path] = await Promise.all([
+      asked.api.kvKeys(prefix, otherDatacenter(asked, datacenter), search !== ''),
+      pathTo(topology, asked, datacenter),
+    ]);
+    const keys = all.filter((key) => key.toLowerCase().includes(search.toLowerCase()));
+    return { prefix, keys: keys.slice(0, MOST_KEYS), truncated: keys.length > MOST_KEYS, path };
+  });
+}
+
+/**
+ * Returns a key's value, cut at 512 KiB (then `truncated`); null if the key does not exist.
+ * @throws RaftyardError usage, consul-api, and connection errors
+ */
+export async function readKvValue(
+  topology: Topology,
+  datacenter: string,
+  key: string,
+  context: HostContext,
+  through?: string,
+): Promise<KvValue | null> {
+  const entry = await askAgent(topology, whom(datacenter, through), context, (asked) =>
+    asked.api.kvRead(key, otherDatacenter(asked, datacenter)),
+  );
+  if (entry === null) return null;
+  const whole = Buffer.from(entry.base64, 'base64');
+  const bytes = whole.subarray(0, MOST_BYTES);
+  const truncated = whole.length > MOST_BYTES;
+  return {
+    key,
+    // The cut may split a character, so the whole value is validated.
+    text: textOfValue(entry.base64) === null ? null : bytes.toString('utf8'),
+    base64: bytes.toString('base64'),
+    bytes: whole.length,
+    truncated,
+    modifyIndex: entry.modifyIndex,
+    flags: entry.flags,
+    ...(entry.session === undefined ? {} : { session: entry.session }),
+  };
+}

@@ -1,0 +1,188 @@
+/** The lab: three isolated practice hosts, on which experiments run their commands and check what they claim. */
+import { readFile } from 'node:fs/promises';
+import { RaftyardError } from '../../../shared/errors.js';
+import type { LogLine } from '../../../shared/ipc/types.js';
+import {
+  type Agents,
+  API,
+  type Experiment,
+  type LabPart,
+  type LabSetup,
+  type LabStep,
+  type StepResult,
+  whole,
+} from '../../../shared/lab/index.js';
+import { quote } from '../../../shared/shell/index.js';
+import { msg } from '../../../shared/text/index.js';
+import { allNodes, serialiseTopology } from '../../../shared/topology/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { agentLogs, type WatchHandlers, watchCluster } from '../../cluster/index.js';
+import { pause, pollUntil, stopIfAborted } from '../../lib/wait.js';
+import { assetPath, type RangeConsole, rangeConsole } from '../../range/index.js';
+import { forgetTwin, TWINS } from '../../twin/leftovers.js';
+import { type Twin, type TwinServices, type TwinWish, withTwin } from '../../twin/twin.js';
+
+/** The longest wait is for WAN gossip, which takes about a minute to give a server up. */
+const STEP_MS = 180_000;
+const MOST_OUTPUT = 4000;
+
+interface PartRun {
+  readonly signal: AbortSignal;
+  /** Milliseconds between steps, for a person to follow. */
+  readonly paceMs: number;
+  onStep(result: StepResult, step: LabStep): void;
+}
+
+/** An experiment on hosts that were set up for it. */
+export interface Bench {
+  readonly experiment: Experiment;
+  readonly topology: Topology;
+  readonly setup: LabSetup;
+}
+
+/** Runs experiments on the hosts of the lab. */
+export class Lab {
+  constructor(
+    private readonly twin: Twin,
+    readonly hosts: RangeConsole,
+  ) {}
+
+  /**
+   * Clears the hosts, and raises the cluster that an experiment begins with.
+   * @throws RaftyardError command-failed, cancelled, and errors of an apply
+   */
+  async setUp(experiment: Experiment, signal: AbortSignal): Promise<Bench> {
+    const plain: Topology = { ...this.twin.topology, firewall: 'leave' };
+    const topology = { ...plain, ...experiment.cluster?.(plain) };
+    const asset = (name: string): Promise<string> => readFile(assetPath('lab', name), 'utf8');
+    const command = `${await asset('reset.sh')}
+printf %s ${quote(await asset('slow-proxy'))} | install /dev/stdin /usr/local/bin/slow-proxy
+${topology.firewall === 'leave' ? '' : 'systemctl enable --now firewalld'}`;
+    await Promise.all(plain.hosts.map(({ name }) => this.#must({ host: name, command }, signal)));
+    await forgetTwin(topology.id);
+    const all = allNodes(plain).map(({ node, host }) => ({
+      node: node.name,
+      container: node.container,
+      host: host.name,
+      address: host.advertise,
+    }));
+    const [first] = all;
+    if (experiment.bare !== true) await this.twin.apply(topology, { signal });
+    let leader = '';
+    if (experiment.bare !== true && topology.datacenters.length === 1 && first !== undefined) {
+      for (const step of whole(first)) await this.#must(step, signal);
+      leader = await this.#must(
+        { host: first.host, command: `curl -s ${API}/status/leader`, until: /:8300/ },
+        signal,
+      );
+    }
+    const rank = (address: string): number => (leader.includes(`${address}:`) ? 0 : 1);
+    const agents = all.toSorted((a, b) => rank(a.address) - rank(b.address)) as unknown as Agents;
+    return {
+      experiment,
+      topology,
+      setup: { text: serialiseTopology(topology), image: topology.image, agents },
+    };
+  }
+
+  /**
+   * Runs the steps of one part, up to the first one whose claim is not seen.
+   * @returns whether all claims were seen
+   * @throws RaftyardError docker-failed, cancelled
+   */
+  async run(
+    { experiment, setup }: Bench,
+    part: LabPart,
+    { signal, paceMs, onStep }: PartRun,
+  ): Promise<boolean> {
+    for (const [index, step] of experiment.steps(setup.agents, setup.image)[part].entries()) {
+      if (index > 0) await pause(paceMs, { signal });
+      const began = performance.now();
+      const tell = (state: StepResult['state'], output: string): void =>
+        onStep(
+          {
+            part,
+            index,
+            state,
+            output: output.slice(-MOST_OUTPUT),
+            ms: Math.round(performance.now() - began),
+          },
+          step,
+        );
+      tell('running', '');
+      const { good, output } = await this.#attempt(step, signal, (meanwhile) => tell('running', meanwhile));
+      tell(good ? 'seen' : 'differs', output);
+      if (!good) return false;
+    }
+    return true;
+  }
+
+  /** Follows the cluster and the logs of its agents; resolves when the signal has aborted. */
+  async watch(
+    { topology }: Bench,
+    signal: AbortSignal,
+    handlers: WatchHandlers & { onLine(node: string, line: LogLine): void },
+  ): Promise<void> {
+    await this.twin.operations.connections.use(topology, signal, async (context) => {
+      const watch = watchCluster(topology, context, handlers);
+      await Promise.all(
+        allNodes(topology).map(({ node: { name } }) =>
+          agentLogs(topology, name, context, {
+            tail: 20,
+            follow: true,
+            byHand: true,
+            signal,
+            onLine: (line) => handlers.onLine(name, line),
+          }),
+        ),
+      );
+      await watch.close();
+    });
+  }
+
+  async #attempt(
+    { host, command, shows, until }: Omit<LabStep, 'says'>,
+    signal: AbortSignal,
+    onMiss?: (output: string) => void,
+  ) {
+    stopIfAborted({ signal });
+    const once = async () => {
+      // A command goes on when nobody waits for it. One that changes the host must not do so during the next experiment.
+      const { code, output } = await this.hosts.run(host, command, (shows ?? until) && signal);
+      const good = (shows ?? until)?.test(output) ?? code === 0;
+      if (!good) onMiss?.(output);
+      return { good, output };
+    };
+    return await (until === undefined
+      ? once()
+      : pollUntil({ everyMs: 700, withinMs: STEP_MS, signal }, once, ({ good }) => good));
+  }
+
+  async #must(step: Omit<LabStep, 'says'>, signal: AbortSignal): Promise<string> {
+    const { good, output } = await this.#attempt(step, signal);
+    if (good) return output;
+    throw new RaftyardError(
+      'command-failed',
+      msg`the host cannot be set up for the experiment: ${output.slice(-500)}`,
+      {
+        host: step.host,
+        hint: msg`Leave the lab and enter it again: it then has new hosts.`,
+      },
+    );
+  }
+}
+
+/**
+ * Starts the hosts of the lab, and removes them when `use` has ended. It takes no document, so it knows of no other host.
+ * @throws as {@link withTwin}
+ */
+export const withLab = <T>(
+  wish: Pick<TwinWish, 'consul' | 'consulImages' | 'signal' | 'onProgress'>,
+  services: TwinServices,
+  use: (lab: Lab) => Promise<T>,
+): Promise<T> =>
+  withTwin(
+    { ...wish, ...TWINS.lab, datacenter: 'dc1' },
+    services,
+    async (twin) => await use(new Lab(twin, await rangeConsole(TWINS.lab.name))),
+  );

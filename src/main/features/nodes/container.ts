@@ -1,0 +1,71 @@
+/** Finds a node's container and verifies that it belongs to the cluster. */
+
+import type Docker from 'dockerode';
+import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { statePath } from '../../../shared/plan/host/steps.js';
+import { msg } from '../../../shared/text/index.js';
+import { allNodes } from '../../../shared/topology/index.js';
+import type { Host, Node, Topology } from '../../../shared/topology/types.js';
+import { readState } from '../../cluster/state-file.js';
+import { dockerError, dockerStatus } from '../../host/docker/errors.js';
+import type { HostConnection } from '../../host/types.js';
+
+/** Returns a node of the document and its host. @throws RaftyardError usage if there is no such node */
+export function placeOf(topology: Topology, name: string): { readonly node: Node; readonly host: Host } {
+  const found = allNodes(topology).find((entry) => entry.node.name === name);
+  if (found === undefined) throw new RaftyardError('usage', msg`no node ${name} in the document`);
+  return found;
+}
+
+async function isAdopted(connection: HostConnection, topology: Topology, node: Node): Promise<boolean> {
+  const state = await readState(connection, statePath(topology.workdir));
+  return state?.adopted === true && state.clusterId === topology.id && state.node === node.name;
+}
+
+interface Found {
+  readonly container: Docker.Container;
+  readonly info: Docker.ContainerInspectInfo;
+}
+
+/** Returns the container with the node's container name, whoever made it. @throws RaftyardError conflict if it is missing; docker-* */
+export async function namedContainer(connection: HostConnection, node: Node): Promise<Found> {
+  const docker = await connection.docker();
+  const container = docker.getContainer(node.container);
+  const host = connection.host.name;
+  let info: Docker.ContainerInspectInfo;
+  try {
+    info = await container.inspect();
+  } catch (error) {
+    if (dockerStatus(error) !== 404) throw dockerError(host, msg`cannot inspect ${node.container}`, error);
+    throw new RaftyardError('conflict', msg`there is no container ${node.container}`, {
+      host,
+      hint: msg`Apply the topology to create it.`,
+    });
+  }
+  return { container: docker.getContainer(info.Id), info };
+}
+
+/**
+ * Returns the node's container if Raftyard created it (it has our labels) or adopted it (recorded on its host).
+ * @throws RaftyardError conflict if it is missing or not this cluster's; docker-*
+ */
+export async function ownContainer(
+  connection: HostConnection,
+  topology: Topology,
+  node: Node,
+): Promise<Found> {
+  const found = await namedContainer(connection, node);
+  const labels = found.info.Config.Labels ?? {};
+  const ours = labels[CLUSTER_LABEL] === topology.id && labels[NODE_LABEL] === node.name;
+  if (!ours && !(await isAdopted(connection, topology, node)))
+    throw new RaftyardError(
+      'conflict',
+      msg`the container ${node.container} does not belong to this cluster`,
+      {
+        host: connection.host.name,
+        hint: msg`Adopt it with a plan first, or give the node another container name.`,
+      },
+    );
+  return found;
+}

@@ -1,0 +1,167 @@
+/** Starts, stops and restarts a node's container at the user's request. */
+
+import type Docker from 'dockerode';
+import { RaftyardError } from '../../../shared/errors.js';
+import { type Message, msg, type Text } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { GateContext } from '../../cluster/apply/context.js';
+import { inTurn, proveBack, type Spared, spare } from '../../cluster/apply/gate.js';
+import { locked } from '../../cluster/apply/host-lock.js';
+import { serversOf } from '../../cluster/apply/server-states.js';
+import { started } from '../../cluster/apply/steps/containers.js';
+import type { ClusterSecrets } from '../../cluster/secrets/index.js';
+import { placesOf } from '../../cluster/sessions/servers.js';
+import { dockerError, dockerStatus } from '../../host/docker/errors.js';
+import type { HostConnection } from '../../host/types.js';
+import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
+import { stopIfAborted } from '../../lib/wait.js';
+import { ownContainer, placeOf } from './container.js';
+
+export type ContainerOperation = 'start' | 'stop' | 'restart';
+
+export interface OperationOptions {
+  /** Stop a server even if the cluster needs it. */
+  readonly anyway?: boolean;
+  /** Wait for quorum and recovery as long as an apply does, and report what is awaited. */
+  readonly onWait?: (reason: Text) => void;
+  /** With the cluster's tokens, a leader hands over before it stops. */
+  readonly secrets?: ClusterSecrets | undefined;
+  /** Called while the host is still locked, if the container was changed or that was attempted. */
+  readonly onEnd?: (result: 'done' | 'failed', connection: HostConnection) => Promise<void>;
+}
+
+const STOP_SECONDS = 20;
+/** Short, because a user is waiting, but longer than autopilot needs to detect that a server is back. */
+const SPARE_MS = 5_000;
+const BACK_MS = 60_000;
+
+const OPERATE: Readonly<Record<ContainerOperation, (container: Docker.Container) => Promise<unknown>>> = {
+  start: (container) => container.start(),
+  stop: (container) => container.stop({ t: STOP_SECONDS }),
+  restart: (container) => container.restart({ t: STOP_SECONDS }),
+};
+
+const FAILED: Readonly<Record<ContainerOperation, (name: string) => Message>> = {
+  start: (name) => msg`cannot start ${name}`,
+  stop: (name) => msg`cannot stop ${name}`,
+  restart: (name) => msg`cannot restart ${name}`,
+};
+
+/** Stops and restarts of servers begun here, by cluster and datacenter: each is checked when the one before has ended. */
+const turns = new Map<string, Map<string, Promise<unknown>>>();
+
+function turnsOf({ id }: Topology): Map<string, Promise<unknown>> {
+  const known = turns.get(id) ?? new Map<string, Promise<unknown>>();
+  turns.set(id, known);
+  return known;
+}
+
+/**
+ * Runs `work` while holding the locks of a node's host, and for a server those of all servers of its datacenter that can be reached: another
+ * computer could stop a second one between check and stop.
+ * @throws RaftyardError lock-held; what `work` throws
+ */
+async function lockedFor<T>(
+  gate: GateContext,
+  clusterId: string,
+  node: string,
+  why: string,
+  work: () => Promise<T>,
+): Promise<T> {
+  const isServer = gate.nodes.get(node)?.role === 'server';
+  const others = isServer ? serversOf(gate, node).filter(({ name }) => name !== node) : [];
+  const reached = await Promise.all(others.map(({ host }) => gate.connectionOf(host).catch(() => null)));
+  // In one order everywhere: of two computers that begin at once, one gets them all.
+  const connections = [gate.connection, ...reached.filter((connection) => connection !== null)].sort(
+    (a, b) => (a.host.name < b.host.name ? 1 : -1),
+  );
+  return await connections.reduce(
+    (inner, connection) => () => locked(connection, clusterId, why, inner),
+    work,
+  )();
+}
+
+function gateOf(
+  topology: Topology,
+  connection: HostConnection,
+  connectionOf: ConnectionOf,
+  { onWait, secrets }: OperationOptions,
+  signal = new AbortController().signal,
+): GateContext {
+  return {
+    connection,
+    connectionOf,
+    signal,
+    progress: (_, reason) => reason !== undefined && onWait?.(reason),
+    ...(secrets === undefined ? {} : { secrets }),
+    nodes: new Map(placesOf(topology).map((place) => [place.name, place])),
+    apply: { away: new Map(), turns: turnsOf(topology) },
+  };
+}
+
+/** Checks that the cluster does not need a server. @throws RaftyardError blocked, with the reason; the user may override it */
+async function spared(gate: GateContext, node: string, withinMs: number | undefined): Promise<Spared> {
+  try {
+    return await spare(gate, node, withinMs);
+  } catch (error) {
+    if (!(error instanceof RaftyardError) || error.code !== 'quorum-not-reached') throw error;
+    throw new RaftyardError('blocked', error.text, {
+      host: gate.connection.host.name,
+      hint: msg`Restore the other servers first. If you continue anyway, Consul may reject writes until this server has recovered.`,
+      cause: error,
+    });
+  }
+}
+
+/**
+ * Starts, stops or restarts a node's container. A server is stopped only if the cluster does not need it; a restart ends when the agent is
+ * back. When stopping, the agent has 20 seconds to exit.
+ * @returns whether anything changed: a running container is not started again
+ * @throws RaftyardError lock-held (a run changes this host), blocked (the cluster needs the server), usage, conflict (the container is not
+ * this cluster's), docker-failed, quorum-not-reached (the agent is not back), and connection errors
+ */
+export async function containerOperation(
+  topology: Topology,
+  node: string,
+  operation: ContainerOperation,
+  context: HostContext,
+  options: OperationOptions = {},
+): Promise<{ readonly changed: boolean }> {
+  const { anyway = false, onEnd, onWait } = options;
+  const [spareMs, backMs] = onWait === undefined ? [SPARE_MS, BACK_MS] : [];
+  const place = placeOf(topology, node);
+  const host = place.host.name;
+  const name = place.node.container;
+  const why = `${operation} ${node}`;
+  return await withHosts(topology.hosts, context, async (connectionOf) => {
+    const connection = await connectionOf(host);
+    const { container, info } = await ownContainer(connection, topology, place.node);
+    const gate = gateOf(topology, connection, connectionOf, options, context.signal);
+    const mustBeSpared = operation !== 'start' && info.State.Running && !anyway;
+    const change = async (before: Spared): Promise<boolean> => {
+      try {
+        await OPERATE[operation](container);
+      } catch (error) {
+        if (dockerStatus(error) === 304) return false;
+        throw dockerError(host, FAILED[operation](name), error);
+      }
+      if (operation === 'restart')
+        await proveBack(gate, node, before, () => started(gate, container, name), backMs);
+      return true;
+    };
+    const operate = async (): Promise<{ readonly changed: boolean }> => {
+      const before = mustBeSpared ? await spared(gate, node, spareMs) : { index: null };
+      stopIfAborted({ signal: context.signal, host });
+      const changed = await change(before).catch(async (error: unknown) => {
+        await onEnd?.('failed', connection);
+        throw error;
+      });
+      if (changed) await onEnd?.('done', connection);
+      return { changed };
+    };
+    // Without quorum, an agent that is restarted waits for the others: they must not wait for it.
+    return mustBeSpared
+      ? await inTurn(gate, node, () => lockedFor(gate, topology.id, node, why, operate))
+      : await locked(connection, topology.id, why, operate);
+  });
+}

@@ -1,0 +1,64 @@
+/** Request handlers for the practice range: local hosts for trying things out. */
+
+import { fileURLToPath } from 'node:url';
+import { type Caller, ClusterOperations } from '../../cluster/index.js';
+import type { Dialogs } from '../../ipc/dialogs.js';
+import type { SomeHandlers } from '../../ipc/gateway.js';
+import type { Tasks } from '../../ipc/tasks.js';
+import { preparePracticeHosts, rangeDown, rangeStatus, rangeTopology, rangeUp } from '../../range/index.js';
+import { removeLeftovers } from '../../twin/leftovers.js';
+
+/** An AppImage is unmounted when its process ends. Its variables are also inherited by other programs. */
+const { APPIMAGE, APPDIR } = process.env;
+const program = APPIMAGE && APPDIR && process.execPath.startsWith(APPDIR) ? APPIMAGE : process.execPath;
+
+/** What twins are made with. */
+export const twinServices = {
+  // It opens no page, and the display may have ended with the app. Only an app that is not packaged needs its folder.
+  tidyCommand: [
+    program,
+    fileURLToPath(new URL('../../..', import.meta.url)),
+    '--tidy',
+    '--no-sandbox',
+    '--ozone-platform=headless',
+  ],
+  cluster: async (caller: Caller) => new ClusterOperations({ ...caller, prepareHosts: preparePracticeHosts }),
+  range: async () => ({ rangeUp, rangeDown, rangeTopology }),
+};
+
+/** Removes the twins of processes that were killed. */
+export const tidy = (): Promise<unknown> => removeLeftovers(rangeDown);
+
+export function rangeHandlers(tasks: Tasks, dialogs: Pick<Dialogs, 'openConsul'>) {
+  return {
+    'range:status': async () => {
+      const range = await rangeStatus();
+      const up = range !== null && range.hosts.length > 0 && range.hosts.every((host) => host.running);
+      return {
+        up,
+        hosts: range?.hosts.length ?? 0,
+        text: up ? rangeTopology() : null,
+        consul: range?.images[0] ?? null,
+      };
+    },
+    'range:choose-consul': async () => {
+      const paths = await dialogs.openConsul();
+      return paths === null ? null : { paths };
+    },
+    'range:up': ({ task, hosts, consul, consulImages }) =>
+      tasks.run(task, async (signal) => {
+        await rangeUp({
+          signal,
+          onProgress: tasks.note(task),
+          ...(hosts === undefined ? {} : { hosts }),
+          ...(consul === undefined ? {} : { consul }),
+          ...(consulImages === undefined ? {} : { consulImages }),
+        });
+        return { text: rangeTopology() };
+      }),
+    'range:down': ({ task }) =>
+      tasks.run(task, async () => ({
+        removed: await rangeDown('default', { onProgress: tasks.note(task) }),
+      })),
+  } satisfies SomeHandlers;
+}

@@ -1,0 +1,136 @@
+/** Restores a snapshot into a twin of the cluster, and compares what Consul has then with what the archive contains. */
+
+import { join } from 'node:path';
+import { RaftyardError } from '../../../shared/errors.js';
+import type {
+  DrillReport,
+  Returned,
+  SnapshotContent,
+  StoredSnapshot,
+} from '../../../shared/snapshots/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { upgradeProblem } from '../../../shared/versions/index.js';
+import { datacenterOf } from '../../cluster/index.js';
+import { TWINS } from '../../twin/leftovers.js';
+import { type Twin, type TwinServices, type TwinWish, withTwin } from '../../twin/twin.js';
+import { readSnapshot, recordDrill, recordOf } from '../snapshots/store/index.js';
+
+export interface DrillWish extends Pick<TwinWish, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
+  readonly cluster: Topology;
+  readonly archive: string;
+  /** The snapshot that `archive` is a copy of, if it is one: the result is recorded there. */
+  readonly original?: string;
+}
+
+/** Kinds of records by Consul's names. Those that servers write for themselves, such as autopilot's, are not compared. */
+const KINDS: readonly (readonly [what: Message, ...types: string[]])[] = [
+  [msg`keys`, 'KVS'],
+  [msg`sessions`, 'Session'],
+  [msg`ACL policies and roles`, 'ACLPolicy', 'ACLRole'],
+  [msg`auth methods and binding rules`, 'ACLAuthMethod', 'ACLBindingRule'],
+  // Upgrades turn intentions into configuration entries.
+  [msg`configuration entries and intentions`, 'ConfigEntry', 'Intention'],
+  [msg`prepared queries`, 'PreparedQuery'],
+];
+/** Consul removes those that have expired since. */
+const TOKENS = ['ACLToken', 'ACL'];
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
+
+/** Compares what an archive contains with what Consul saves after the restore; null if one of them cannot be read as a whole. */
+export function compare(archived: SnapshotContent, restored: SnapshotContent): readonly Returned[] | null {
+  const [before, after] = [archived.records, restored.records];
+  if (before === null || after === null) return null;
+  const count = (records: Readonly<Record<string, number>>, types: readonly string[]): number =>
+    sum(types.map((type) => records[type] ?? 0));
+  const tokens = count(after, TOKENS);
+  const services = Object.entries(archived.services);
+  const instances = {
+    what: msg`service instances`,
+    archived: sum(services.map(([, number]) => number)),
+    // The twin's own servers are instances of consul, too.
+    restored: sum(services.map(([name, number]) => Math.min(number, restored.services[name] ?? 0))),
+  };
+  const rows = KINDS.map(([what, ...types]) => ({
+    what,
+    archived: count(before, types),
+    restored: count(after, types),
+  }));
+  return [
+    ...[instances, ...rows].map((row) => ({ ...row, good: row.restored >= row.archived })),
+    { what: msg`ACL tokens`, archived: count(before, TOKENS), restored: tokens, good: tokens > 0 },
+  ].filter((row) => row.archived > 0);
+}
+
+/** Returns what is in the archive and needs more than the servers to be tried. */
+export function leftOut({ services, records, caProvider = 'consul' }: SnapshotContent): readonly Message[] {
+  return [
+    ...(Object.keys(services).some((name) => name !== 'consul')
+      ? [msg`health checks: agents run them beside the services; here they keep the state that they had`]
+      : []),
+    ...((records?.['Peering'] ?? 0) > 0
+      ? [msg`peerings: the other clusters cannot be reached from here`]
+      : []),
+    ...(caProvider === 'consul'
+      ? []
+      : [msg`the CA of the service mesh: ${caProvider} cannot be reached from here`]),
+  ];
+}
+
+/** Restores the archive into the twin, and returns what Consul has right afterwards. */
+async function restoreInto(
+  { topology, operations, folder }: Twin,
+  { archive, signal, onProgress }: DrillWish,
+  attempt: number,
+): Promise<SnapshotContent & Pick<StoredSnapshot, 'consul'>> {
+  const planned = await operations.snapshots.planRestore(topology, archive, undefined, signal);
+  await operations.snapshots.restore(topology, planned, {
+    signal,
+    onPart: (title) => onProgress({ title }),
+    before: join(folder, `before-${attempt}.snap`),
+  });
+  return await operations.snapshots.save(topology, { out: join(folder, `after-${attempt}.snap`) }, signal);
+}
+
+/**
+ * Restores a snapshot on practice hosts, which are removed afterwards with everything on them, and records the result beside the archive.
+ * It needs nothing of the cluster itself: as in any restore onto new machines, the twin keeps its own tokens.
+ * @throws RaftyardError io for a damaged archive; secrets-needed; blocked if no Consul at hand can read it; lock-held, cancelled, and errors
+ *   of the practice range
+ */
+export async function drill(wish: DrillWish, services: TwinServices): Promise<DrillReport> {
+  const { cluster, archive, original = archive, signal, onProgress } = wish;
+  const content = await readSnapshot(archive, signal);
+  const record = recordOf(archive);
+  const datacenter = datacenterOf(cluster, record?.datacenter);
+  const report = await withTwin({ ...wish, ...TWINS.drill, datacenter }, services, async (twin) => {
+    const { version = '' } = twin;
+    const problem = record === null || record.consul === '' ? null : upgradeProblem(record.consul, version);
+    if (problem !== null)
+      throw new RaftyardError('blocked', problem, {
+        hint: msg`Give the drill the Consul of the cluster: --consul FILE, or --consul-image REFERENCE.`,
+      });
+    onProgress({ title: msg`Creating the cluster` });
+    await twin.apply();
+    const attempt = async (number: number) => {
+      const back = await restoreInto(twin, wish, number);
+      return { back, returned: compare(content, back) };
+    };
+    let { back, returned } = await attempt(1);
+    // Once a minute, the leader removes nodes that are not members, with their services and sessions. Then there is a minute's time.
+    if (returned?.every(({ good }) => good) === false) ({ back, returned } = await attempt(2));
+    return {
+      archive: original,
+      datacenter,
+      consul: back.consul,
+      servers: twin.topology.hosts.length,
+      returned: returned ?? [],
+      services: Object.keys(back.services).sort(),
+      notDrilled: leftOut(content),
+      good: returned?.every(({ good }) => good) === true,
+    };
+  });
+  await recordDrill(original, { at: new Date().toISOString(), consul: report.consul, good: report.good });
+  return report;
+}

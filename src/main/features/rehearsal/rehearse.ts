@@ -1,0 +1,239 @@
+/** Runs a plan on a twin first, with a writer and a reader at work, and cuts it off once. */
+
+import { setMaxListeners } from 'node:events';
+import { join } from 'node:path';
+import { imageFamily } from '../../../shared/consul/index.js';
+import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { onPracticeHosts } from '../../../shared/features/applications/twin.js';
+import { changeCount, type Miniature, miniatureOf, stepsBeyond } from '../../../shared/plan/index.js';
+import { changesHost, traitsOf } from '../../../shared/plan/step-kinds.js';
+import type { Plan, Step } from '../../../shared/plan/types.js';
+import type { Rehearsal } from '../../../shared/run/rehearsal.js';
+import { english, type Message, msg } from '../../../shared/text/index.js';
+import { readTopology, serialiseTopology } from '../../../shared/topology/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { withoutTag } from '../../../shared/values/index.js';
+import {
+  type Change,
+  type ClusterOperations,
+  clusterPrefix,
+  Journal,
+  type PlannedChange,
+  type ProgressEvent,
+  underTraffic,
+} from '../../cluster/index.js';
+import { stopIfAborted } from '../../lib/wait.js';
+import { TWINS } from '../../twin/leftovers.js';
+import { type Twin, type TwinServices, type TwinWish, withTwin } from '../../twin/twin.js';
+import { leftOut } from './drill.js';
+
+const ID = TWINS.rehearsal.id;
+const APPLY: Change = { kind: 'apply', options: {} };
+
+export interface RehearsalWish extends Pick<TwinWish, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
+  readonly planned: PlannedChange;
+  /** Of the real cluster: only its snapshots are read. */
+  readonly cluster: ClusterOperations;
+}
+
+const titlesOf = (steps: readonly Step[]): Message[] => [
+  ...new Map(steps.map(({ title }) => [english(title), title])).values(),
+];
+
+/** Moves a document to the twin's hosts, which take the names of the real ones. */
+function moved(topology: Topology, twin: Twin): Topology {
+  const hosts = twin.topology.hosts.map((host, index) => ({
+    ...host,
+    name: topology.hosts[index]?.name ?? host.name,
+  }));
+  // Validated like any document: hosts have told parts of it.
+  const read = readTopology(
+    serialiseTopology({
+      ...topology,
+      ...onPracticeHosts(topology),
+      id: ID,
+      image: twin.imageFor(topology.image),
+      firewall: 'open',
+      hosts,
+    }),
+  );
+  if (read.topology !== undefined) return read.topology;
+  throw new RaftyardError('blocked', msg`the twin has no valid document`, {
+    hint: read.findings.find(({ severity }) => severity === 'error')?.message,
+  });
+}
+
+/** Returns the images that the twin lacks. @throws RaftyardError blocked if the plan is about one of them */
+function standIns(images: readonly string[], twin: Twin): readonly Message[] {
+  const lacking = images.filter(
+    (image) => imageFamily(twin.imageFor(image)).version !== imageFamily(image).version,
+  );
+  if (lacking.length > 0 && new Set(images.map((image) => imageFamily(image).version)).size > 1)
+    throw new RaftyardError(
+      'blocked',
+      msg`an upgrade is rehearsed with both versions, and this computer cannot get ${lacking}`,
+      {
+        hint: msg`Choose their programs or image archives as files: --consul FILE FILE.`,
+      },
+    );
+  const [first = '', second] = images.map(twin.imageFor);
+  if (first === second) return [msg`the change of the image: the twin ran ${first} before and after`];
+  return lacking.map(
+    (image) => msg`${image}, which this computer cannot get: the twin ran ${twin.imageFor(image)}`,
+  );
+}
+
+/** Gives the twin the data of the latest snapshot. @returns what it lacks */
+async function restoreLatest(
+  twin: Twin,
+  before: Topology,
+  datacenter: string,
+  { cluster, planned, signal, onProgress }: RehearsalWish,
+): Promise<readonly Message[]> {
+  const latest = (await cluster.snapshots.find(planned.topology, signal)).snapshots.find(
+    (one) => one.datacenter === datacenter,
+  );
+  if (latest === undefined) return [msg`the cluster’s data: there is no snapshot`];
+  return await cluster.snapshots.open(
+    latest.host === undefined ? latest.path : latest.name,
+    planned.topology,
+    signal,
+    async (archive) => {
+      const { snapshots } = twin.operations;
+      const restore = await snapshots
+        .planRestore(before, archive, datacenter, signal)
+        .catch((error: unknown) => {
+          if (toEnvelope(error).code === 'blocked') return toEnvelope(error);
+          throw error;
+        });
+      if ('code' in restore) return [msg`the cluster’s data: ${restore.message}`];
+      await snapshots.restore(before, restore, {
+        signal,
+        onPart: (title) => onProgress({ title }),
+        before: join(twin.folder, 'before.snap'),
+      });
+      return [
+        msg`data that is newer than the snapshot of ${latest.takenAt}`,
+        ...leftOut({ ...restore.content, services: {} }),
+      ];
+    },
+  );
+}
+
+/**
+ * Applies a plan. As its middle step begins, all its connections are cut, as by a kill: nothing is undone, and its locks stay. Then another run
+ * goes on.
+ */
+async function cutAndContinued(
+  twin: Twin,
+  after: Topology,
+  change: Change,
+  plan: Plan,
+  { signal, onProgress }: RehearsalWish,
+): Promise<Pick<Rehearsal, 'cutIn' | 'failure' | 'ms'>> {
+  const changing = plan.steps.filter(changesHost);
+  const agents = changing.filter((step) => traitsOf(step).changes === 'container');
+  const steps = agents.length > 0 ? agents : changing;
+  const cut = new AbortController();
+  const first = { operations: await twin.connect(), signal: AbortSignal.any([signal, cut.signal]), change };
+  setMaxListeners(0, first.signal);
+  const begun = new Set<Step>();
+  let cutIn: Message | null = null;
+  const onEvent = (event: ProgressEvent): void => {
+    if (event.type !== 'step' || event.state !== 'running') return;
+    onProgress({ title: event.title });
+    const step = steps.find(({ id }) => id === event.step);
+    if (step === undefined || cutIn !== null || begun.add(step).size <= steps.length / 2) return;
+    cutIn = step.title;
+    void first.operations.connections.close();
+    cut.abort();
+  };
+  const began = performance.now();
+  const failure = await twin
+    .apply(after, { ...first, onEvent })
+    .finally(() => first.operations.connections.close())
+    .catch((error: unknown) =>
+      cut.signal.aborted ? twin.apply(after, { change, onEvent }) : Promise.reject(error),
+    )
+    .then(
+      () => null,
+      (error: unknown) => msg`${toEnvelope(error).message}`,
+    );
+  stopIfAborted({ signal });
+  return { cutIn, failure, ms: Math.round(performance.now() - began) };
+}
+
+async function onTwin(
+  twin: Twin,
+  miniature: Miniature,
+  images: readonly string[],
+  wish: RehearsalWish,
+): Promise<Rehearsal> {
+  const { planned, signal, onProgress } = wish;
+  const { operations } = twin;
+  const limits = [...miniature.limits, ...standIns(images, twin)];
+  const after = moved(miniature.after, twin);
+  const before = miniature.before && moved(miniature.before, twin);
+  if (before !== null) {
+    onProgress({ title: msg`Creating the cluster` });
+    await twin.apply(before);
+    // A snapshot has all keys and tokens, and a rehearsal is where a doubtful document is tried.
+    if (new Set(images.map(withoutTag)).size > 1)
+      limits.push(msg`the cluster’s data, which an image of another repository does not get`);
+    else limits.push(...(await restoreLatest(twin, before, miniature.datacenter, wish)));
+  }
+  const change: Change =
+    planned.change.kind === 'apply'
+      ? {
+          kind: 'apply',
+          options: { keepData: planned.change.options.keepData, minQuorum: planned.change.options.minQuorum },
+        }
+      : planned.change;
+  const { plan, applicable } = await operations.plan(after, change, { signal });
+  if (applicable && changeCount(plan) === 0)
+    throw new RaftyardError('blocked', msg`this plan changes nothing that a twin has`);
+  const hosts = after.hosts.map(({ name }) => name);
+  const [missing, extra] = [
+    titlesOf(stepsBeyond(planned.plan, plan, hosts)),
+    titlesOf(stepsBeyond(plan, planned.plan, hosts)),
+  ];
+  if (missing.length > 0) limits.push(msg`these steps of the plan: ${missing}`);
+  if (extra.length > 0) limits.push(msg`the plan without these steps, which only the twin needed: ${extra}`);
+  const run = () => cutAndContinued(twin, after, change, plan, wish);
+  const name = `${clusterPrefix(ID)}${MANAGEMENT_TOKEN}`;
+  const token = async (): Promise<string | null> => (await twin.secrets.read(name))[name] ?? null;
+  const [ran, traffic] =
+    before === null
+      ? [await run(), null]
+      : await operations.connections.use(after, signal, (context) =>
+          underTraffic(after, context, token, run),
+        );
+  const left = titlesOf((await operations.plan(after, APPLY, { signal })).plan.steps.filter(changesHost));
+  const good = ran.failure === null && left.length === 0 && (traffic === null || traffic.lost === 0);
+  return { at: new Date().toISOString(), plan: planned.plan.id, good, ...ran, traffic, left, limits };
+}
+
+/**
+ * Rehearses a plan on practice hosts, which are removed afterwards with everything on them, and keeps the report in the cluster's journal.
+ * Changes nothing on the real hosts.
+ * @throws RaftyardError blocked if there is nothing to rehearse, or no twin for it; lock-held, cancelled, and errors of the practice range
+ */
+export async function rehearse(wish: RehearsalWish, services: TwinServices): Promise<Rehearsal> {
+  const { topology, facts, plan, applicable, changes, change } = wish.planned;
+  if (!applicable || changes === 0 || change.kind !== 'apply')
+    throw new RaftyardError(
+      'blocked',
+      msg`only a plan of apply that has changes and nothing in its way can be rehearsed`,
+    );
+  const miniature = miniatureOf(topology, facts, plan);
+  const { before, after, datacenter } = miniature;
+  const images = [...new Set([(before ?? after).image, after.image])];
+  const report = await withTwin(
+    { ...wish, ...TWINS.rehearsal, cluster: after, datacenter, hosts: after.hosts.length, images },
+    services,
+    (twin) => onTwin(twin, miniature, images, wish),
+  );
+  new Journal(wish.cluster.connections.journalDir, topology.id).rehearsed(report);
+  return report;
+}

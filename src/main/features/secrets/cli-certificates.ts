@@ -1,0 +1,66 @@
+/** Certificate commands: use of the user's own CA, and folders to copy to hosts that Raftyard cannot reach. */
+import { desiredNodes } from '../../../shared/desired/index.js';
+import { filesIn, msg } from '../../../shared/text/index.js';
+import type { App } from '../../cli/app.js';
+import { loadTopology } from '../../cli/documents.js';
+import { EXIT } from '../../cli/exit.js';
+import { clean } from '../../cli/print/clean.js';
+import type { VaultOptions } from '../../cli/vault.js';
+import { writeFolder } from '../../store/folder.js';
+import { readSmall } from '../../store/small-file.js';
+
+export interface CertificatesOptions extends VaultOptions {
+  readonly out: string;
+  readonly force?: boolean;
+}
+
+export interface CaOptions extends VaultOptions {
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** `raftyard secrets ca FILE --cert CA --key KEY`: issues the cluster's certificates from the user's own CA. */
+export async function importOwnCa(app: App, file: string, options: CaOptions): Promise<number> {
+  const topology = await loadTopology(file);
+  const { secrets } = await app.cluster();
+  const ends = await secrets.importCa(topology, [
+    await readSmall(options.cert),
+    await readSmall(options.key),
+  ]);
+  if (app.json) app.result<'secrets ca'>({ ca: options.cert, ends });
+  else
+    app.out.line(
+      msg`${topology.name} uses this CA, which is valid until ${ends.slice(0, 10)}. Its key is in the vault.`,
+    );
+  return EXIT.good;
+}
+
+/** `raftyard secrets certificates FILE --out DIR`: writes a folder for each host, as consul-start.sh and the playbook expect it. */
+export async function writeCertificates(
+  app: App,
+  file: string,
+  options: CertificatesOptions,
+): Promise<number> {
+  const topology = await loadTopology(file);
+  const secrets = await (await app.cluster()).secrets.withCertificates(topology);
+  const files = desiredNodes(topology).flatMap(({ host, secret }) =>
+    (secret?.files ?? []).map(({ path, template }) => ({
+      path: `${host}/${path.slice(path.lastIndexOf('/') + 1)}`,
+      mode: 0o600,
+      content: secrets.render(template),
+    })),
+  );
+  const written = await writeFolder(options.out, files, { force: options.force === true, zip: false });
+  if (app.json) {
+    app.result<'secrets certificates'>({
+      ...written,
+      files: files.map(({ path, mode }) => ({ path, mode })),
+    });
+    return EXIT.good;
+  }
+  for (const { path } of files) app.out.line(clean(`${options.out}/${path}`));
+  app.tell(
+    msg`${filesIn(files.length)}, including private keys: delete the folder once each host has its own files.`,
+  );
+  return EXIT.good;
+}

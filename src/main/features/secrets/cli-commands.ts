@@ -1,0 +1,63 @@
+/** Commands that hand secrets out or take them in: recovery kits, which have their own passphrase, and what Prometheus needs. */
+
+import { msg, secretsIn } from '../../../shared/text/index.js';
+import type { App } from '../../cli/app.js';
+import { loadTopology } from '../../cli/documents.js';
+import { EXIT } from '../../cli/exit.js';
+import { type VaultOptions, vaultPath } from '../../cli/vault.js';
+import { probeFolder, writeFolder } from '../../store/folder.js';
+
+export interface KitOptions extends VaultOptions {
+  readonly out: string;
+}
+
+export interface RestoreOptions extends VaultOptions {
+  readonly force?: boolean;
+}
+
+export interface ScrapeOptions extends KitOptions, RestoreOptions {
+  readonly renew?: boolean;
+}
+
+/** `raftyard secrets kit FILE --out KIT` */
+export async function exportKit(app: App, file: string, { out }: KitOptions): Promise<number> {
+  const topology = await loadTopology(file);
+  const { secrets: access } = await app.cluster();
+  const secrets = await access.forKit(topology);
+  const count = Object.keys(secrets).length;
+  await access.createKit(topology, out, secrets);
+  if (app.json) app.result<'secrets kit'>({ kit: out, secrets: count });
+  else
+    app.out.line(
+      msg`Saved ${secretsIn(count)} of ${topology.name} in ${out}. Keep the file on another computer, and its passphrase in a different place.`,
+    );
+  return EXIT.good;
+}
+
+/** `raftyard secrets restore KIT` */
+export async function restoreKit(app: App, kit: string, options: RestoreOptions): Promise<number> {
+  const { secrets } = await app.cluster();
+  const count = await secrets.restore(kit, { force: options.force === true });
+  if (app.json) app.result<'secrets restore'>({ vault: vaultPath(options), secrets: count });
+  else app.out.line(msg`${secretsIn(count)} restored into ${vaultPath(options)}.`);
+  return EXIT.good;
+}
+
+/** `raftyard secrets prometheus FILE --out DIR` */
+export async function writeScrapeCredentials(
+  app: App,
+  file: string,
+  { out, force = false, renew = false }: ScrapeOptions,
+): Promise<number> {
+  const topology = await loadTopology(file);
+  // The file of a revoked token is not worth keeping.
+  const overwrite = force || renew;
+  await probeFolder(out, overwrite);
+  const files = await (await app.cluster()).scrapeCredentials(topology, renew, app.signal);
+  const written = await writeFolder(out, files, { force: overwrite, zip: false });
+  if (app.json)
+    app.result<'secrets prometheus'>({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
+  else for (const { path } of files) app.out.foreign(`${out}/${path}`);
+  app.tell(msg`Move these files beside each prometheus.yml that names them.`);
+  return EXIT.good;
+}

@@ -1,0 +1,60 @@
+/** What Prometheus needs to scrape a secured cluster, and no export contains. */
+
+import { randomUUID } from 'node:crypto';
+import { CA_CERTIFICATE, PROMETHEUS_POLICY, primaryDatacenter } from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { scrapeFiles } from '../../../shared/export/prometheus/scrape.js';
+import type { ExportedFile } from '../../../shared/export/types.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { putToken, scrapeToken } from '../../cluster/acl/write.js';
+import type { KeptSecrets } from '../../cluster/secrets/change.js';
+import { accessorOf } from '../../cluster/secrets/tokens.js';
+import { askManager } from '../../cluster/sessions/manager.js';
+import type { ConsulApi } from '../../consul/client.js';
+import type { HostContext } from '../../host/with-host.js';
+
+/** Consul keeps the token, under an accessor that follows from the cluster's ID: every computer gets the same one. */
+async function scrapeSecret(api: ConsulApi, clusterId: string, renew: boolean): Promise<string> {
+  const { name } = PROMETHEUS_POLICY;
+  await api.aclPutPolicy(PROMETHEUS_POLICY, (await api.aclPolicies())[name]);
+  const found = renew ? null : await api.aclToken(accessorOf(clusterId, name));
+  const secret = found?.secret ?? randomUUID();
+  await putToken(api, clusterId, scrapeToken(secret));
+  return secret;
+}
+
+/**
+ * Returns the CA's certificate and a token with `agent:read`, as far as the cluster has TLS and ACLs. Creates the token if there is none.
+ * @param renew revokes the present token first
+ * @throws RaftyardError usage if the cluster needs neither; secrets-needed, consul-api, and connection errors
+ */
+export async function scrapeCredentials(
+  topology: Topology,
+  context: HostContext,
+  secrets: KeptSecrets,
+  renew: boolean,
+): Promise<readonly ExportedFile[]> {
+  const { tls, acl } = topology.secure;
+  if (!tls && !acl)
+    throw new RaftyardError(
+      'usage',
+      msg`the document has neither secure.tls nor secure.acl: there is nothing to write`,
+    );
+  if (secrets == null || (tls && !secrets.has(CA_CERTIFICATE)))
+    throw new RaftyardError('secrets-needed', msg`this cluster has no keys yet`, {
+      hint: msg`Apply the document first, or restore its recovery kit.`,
+    });
+  const files = tls
+    ? [{ path: scrapeFiles(topology).ca, mode: 0o644, content: secrets.value(CA_CERTIFICATE) }]
+    : [];
+  if (!acl) return files;
+  const token = await askManager(
+    topology,
+    { datacenter: primaryDatacenter(topology) },
+    context,
+    secrets,
+    ({ api }) => scrapeSecret(api, topology.id, renew),
+  );
+  return [...files, { path: scrapeFiles(topology).token, mode: 0o600, content: `${token}\n` }];
+}

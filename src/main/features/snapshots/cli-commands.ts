@@ -1,0 +1,267 @@
+/** `raftyard snapshot save|list|upload|download|inspect|verify|delete` */
+
+import { dirname, resolve } from 'node:path';
+import { savesDaily } from '../../../shared/desired/index.js';
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { ago, type BucketAccess, type DrillRecord, isTooOld } from '../../../shared/snapshots/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { sizeText } from '../../../shared/values/index.js';
+import type { App } from '../../cli/app.js';
+import { declined } from '../../cli/commands/execute.js';
+import { loadTopology } from '../../cli/documents.js';
+import { EXIT } from '../../cli/exit.js';
+import { table } from '../../cli/print/style.js';
+import type { VaultOptions } from '../../cli/vault.js';
+import { kitOf, pruneSnapshots, readSnapshot, recordOf } from './store/index.js';
+
+export interface SaveOptions extends VaultOptions {
+  readonly out?: string;
+  readonly datacenter?: string;
+  readonly stale?: boolean;
+  readonly keep?: number;
+  /** For the cluster's recovery kit. */
+  readonly encrypt?: boolean;
+  /** Address of S3-compatible storage. */
+  readonly bucket?: string;
+}
+
+export type DownloadOptions = Pick<SaveOptions, 'out' | 'encrypt' | 'bucket'>;
+
+/** The document of a cluster whose hosts have the snapshot. */
+export interface WhereOptions {
+  readonly of?: string;
+}
+
+export interface DeleteOptions extends WhereOptions {
+  readonly yes?: boolean;
+}
+
+const KEEP_SAFE = msg`It contains all keys and tokens of the cluster: keep it where only you can read it.`;
+
+const documentOf = async (file: string | undefined): Promise<Topology | undefined> =>
+  file === undefined ? undefined : await loadTopology(file);
+
+/** Returns a bucket with the access key in the variables that S3's own tools read. @throws RaftyardError usage */
+function accessTo({ io: { env } }: App, url: string): BucketAccess {
+  const {
+    AWS_ACCESS_KEY_ID: accessKeyId,
+    AWS_SECRET_ACCESS_KEY: secretAccessKey,
+    AWS_SESSION_TOKEN: sessionToken,
+    AWS_REGION: region,
+  } = env;
+  if (!accessKeyId || !secretAccessKey)
+    throw new RaftyardError(
+      'usage',
+      msg`a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment`,
+    );
+  return {
+    url,
+    accessKeyId,
+    secretAccessKey,
+    ...(sessionToken ? { sessionToken } : {}),
+    ...(region ? { region } : {}),
+  };
+}
+
+/** `raftyard snapshot upload FILE ARCHIVE --bucket URL` */
+export async function uploadSnapshot(
+  app: App,
+  file: string,
+  wanted: string,
+  bucket: string,
+): Promise<number> {
+  const access = accessTo(app, bucket);
+  const topology = await loadTopology(file);
+  const uploaded = await (await app.cluster()).snapshots.upload(topology, wanted, access, app.signal);
+  if (app.json) app.result<'snapshot upload'>({ uploaded });
+  else app.out.line(uploaded);
+  return EXIT.good;
+}
+
+/** `raftyard snapshot save FILE`: takes a consistent snapshot, verifies it and keeps it with what a restore needs. */
+export async function saveSnapshot(app: App, file: string, options: SaveOptions): Promise<number> {
+  const topology = await loadTopology(file);
+  const { datacenter, stale, encrypt, out, keep, bucket } = options;
+  const access = bucket === undefined ? undefined : accessTo(app, bucket);
+  if (keep !== undefined && out !== undefined)
+    throw new RaftyardError(
+      'usage',
+      msg`--keep is for the snapshots in Raftyard’s own folder, not for --out`,
+    );
+  const wish = { datacenter, stale, encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
+  const { secrets, snapshots } = await app.cluster();
+  // Nothing else opens the vault of a cluster without ACLs, whose recovery kit is kept beside the snapshot.
+  if (options.vaultPassphraseFile !== undefined || options.vaultPassphraseFd !== undefined)
+    await secrets.of(topology, { create: false });
+  const saved = await snapshots.save(topology, wish, app.signal);
+  const uploaded = access && (await snapshots.upload(topology, saved.path, access, app.signal));
+  const deleted = keep === undefined ? [] : await pruneSnapshots(topology.id, saved.datacenter, keep);
+  if (app.json) app.result<'snapshot save'>({ ...saved, uploaded, deleted });
+  else {
+    const size = sizeText(saved.size);
+    app.out.line(msg`Saved ${saved.datacenter} of ${topology.name}, ${size}, index ${saved.index}:`);
+    app.out.line(saved.path);
+    if (uploaded !== undefined) app.out.line(uploaded);
+    for (const path of deleted) app.tell(msg`Deleted ${path}`);
+    if (encrypt !== true) app.tell(KEEP_SAFE);
+  }
+  return EXIT.good;
+}
+
+const drilled = ({ good }: DrillRecord, when: string): Message =>
+  good ? msg`restored in a drill ${when}` : msg`incomplete in a drill ${when}`;
+
+/** `raftyard snapshot list FILE`: those on this computer, and those that the servers' hosts have saved; or those in a bucket. */
+export async function listOfSnapshots(app: App, file: string, { bucket }: DownloadOptions): Promise<number> {
+  const topology = await loadTopology(file);
+  if (bucket !== undefined) {
+    const names = await (await app.cluster()).snapshots.inBucket(topology, accessTo(app, bucket), app.signal);
+    if (app.json) app.result<'snapshot list'>(names.map((name) => ({ name })));
+    else for (const name of names) app.out.line(name);
+    if (names.length === 0) app.tell(msg`There is no snapshot of ${topology.name}.`);
+    return EXIT.good;
+  }
+  const { snapshots: all, unread } = await (await app.cluster()).snapshots.find(topology, app.signal);
+  if (unread.length > 0) app.note(msg`These hosts could not be asked for snapshots: ${unread}.`);
+  if (app.json) {
+    app.result<'snapshot list'>(all);
+    return EXIT.good;
+  }
+  const now = Date.now();
+  for (const row of table(
+    all.map(({ name, consul, index, size, takenAt, drill }) => [
+      name,
+      consul === '' ? '' : `Consul ${consul}`,
+      app.style.say(msg`index ${index}`),
+      sizeText(size),
+      ago(takenAt, now, app.language),
+      drill === undefined ? '' : app.style.say(drilled(drill, ago(drill.at, now, app.language))),
+    ]),
+  ))
+    app.out.line(row);
+  const [latest] = all;
+  const here = all.find(({ host }) => host === undefined);
+  if (latest === undefined) app.tell(msg`There is no snapshot of ${topology.name}.`);
+  if (here !== undefined) app.tell(msg`Those of this computer are in ${dirname(here.path)}.`);
+  if (latest !== undefined && savesDaily(topology) && isTooOld(latest.takenAt, now))
+    app.note(msg`The latest snapshot was taken ${ago(latest.takenAt, now, app.language)}: save a new one.`);
+  return EXIT.good;
+}
+
+/** `raftyard snapshot download FILE ARCHIVE`: copies a snapshot from a host or a bucket to this computer, and verifies it. */
+export async function downloadSnapshot(
+  app: App,
+  file: string,
+  wanted: string,
+  { out, bucket, encrypt = bucket !== undefined }: DownloadOptions,
+): Promise<number> {
+  const topology = await loadTopology(file);
+  const { snapshots } = await app.cluster();
+  const wish = { encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
+  const saved = await (bucket === undefined
+    ? snapshots.download(topology, wanted, wish, app.signal)
+    : snapshots.fromBucket(topology, wanted, { ...wish, access: accessTo(app, bucket) }, app.signal));
+  if (app.json) app.result<'snapshot download'>(saved);
+  else {
+    app.out.line(saved.path);
+    if (encrypt !== true) app.tell(KEEP_SAFE);
+  }
+  return EXIT.good;
+}
+
+/** `raftyard snapshot inspect ARCHIVE` */
+export async function inspectSnapshot(app: App, wanted: string, { of }: WhereOptions): Promise<number> {
+  const { snapshots } = await app.cluster();
+  const path = await snapshots.placeOf(wanted);
+  const { content, record, kit } = await snapshots.open(
+    wanted,
+    await documentOf(of),
+    app.signal,
+    async (archive) => ({
+      content: await readSnapshot(archive, app.signal),
+      record: recordOf(archive),
+      kit: kitOf(archive) !== null,
+    }),
+  );
+  if (app.json) {
+    app.result<'snapshot inspect'>({ path, ...record, kit, ...content });
+    return EXIT.good;
+  }
+  const { say } = app.style;
+  const rows = [
+    [say(msg`archive`), path],
+    ...(record === null
+      ? []
+      : [
+          [say(msg`cluster`), `${record.cluster.name}, ${record.datacenter}`],
+          [say(msg`taken`), `${record.takenAt} (${ago(record.takenAt, Date.now(), app.language)})`],
+          ['Consul', record.consul || '?'],
+          ...(record.keys === undefined || record.keys.length === 0
+            ? []
+            : [
+                [
+                  say(msg`keys of the cluster`),
+                  say(kit ? msg`in the recovery kit beside it` : msg`in no recovery kit beside it`),
+                ],
+              ]),
+        ]),
+    [say(msg`index`), String(content.index)],
+    [say(msg`state`), sizeText(content.stateSize)],
+    ...Object.entries(content.records ?? {})
+      .sort(([, a], [, b]) => b - a)
+      .map(([type, count]) => [`  ${type}`, String(count)]),
+  ];
+  for (const row of table(rows)) app.out.line(row);
+  if (record === null)
+    app.note(msg`Raftyard did not save this archive: its Consul version and its datacenter are not known.`);
+  return EXIT.good;
+}
+
+/** `raftyard snapshot verify ARCHIVE…`: checks all of them, and fails if one is damaged. */
+export async function verifySnapshots(
+  app: App,
+  wanted: readonly string[],
+  { of }: WhereOptions,
+): Promise<number> {
+  const { snapshots } = await app.cluster();
+  const topology = await documentOf(of);
+  const results = [];
+  for (const one of wanted) {
+    app.signal.throwIfAborted();
+    const result = await snapshots
+      .open(one, topology, app.signal, (path) => readSnapshot(path, app.signal))
+      .then(
+        ({ index }) => ({ archive: one, good: true, index }) as const,
+        (error: unknown) => ({ archive: one, good: false, error: toEnvelope(error) }) as const,
+      );
+    results.push(result);
+    if (app.json) continue;
+    if (result.good) app.out.line(msg`${one} is good: index ${result.index}`);
+    else app.err.line(`${app.errStyle('red', msg`error:`)} ${app.errStyle.say(result.error.message)}`);
+  }
+  if (app.json) app.result<'snapshot verify'>(results);
+  return results.every(({ good }) => good) ? EXIT.good : EXIT.failed;
+}
+
+/** `raftyard snapshot delete ARCHIVE…` */
+export async function deleteSnapshots(
+  app: App,
+  wanted: readonly string[],
+  { yes, of }: DeleteOptions,
+): Promise<number> {
+  const { snapshots } = await app.cluster();
+  const topology = await documentOf(of);
+  const paths: string[] = [];
+  for (const one of wanted) paths.push(await snapshots.placeOf(one));
+  app.needAnswer(yes, 'snapshot delete');
+  if (yes !== true) {
+    for (const path of paths) app.err.line(path);
+    if (!(await app.confirm(paths.length === 1 ? msg`Delete this snapshot?` : msg`Delete these snapshots?`)))
+      throw declined();
+  }
+  for (const path of paths) await snapshots.delete(path, topology, app.signal);
+  if (app.json) app.result<'snapshot delete'>({ deleted: paths });
+  else for (const path of paths) app.out.line(msg`Deleted ${path}`);
+  return EXIT.good;
+}

@@ -1,0 +1,100 @@
+/** Reconnects the agents of a datacenter to the state that a restore has put in place. */
+
+import PQueue from 'p-queue';
+import { WRITE_TOKEN } from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { persistently } from '../../cluster/apply/steps/acl.js';
+import { STOP_SECONDS } from '../../cluster/apply/steps/containers.js';
+import { syncNow } from '../../cluster/apply/steps/register.js';
+import type { ClusterSecrets } from '../../cluster/secrets/index.js';
+import { provenAgent } from '../../cluster/sessions/proven-agent.js';
+import { agentApi, inWords, type NodePlace } from '../../cluster/sessions/servers.js';
+import type { ConsulApi, Member, OtherDatacenter } from '../../consul/client.js';
+import type { HostConnection } from '../../host/types.js';
+import type { ConnectionOf } from '../../host/with-host.js';
+import { withdrawRestored } from '../registrar/withdraw.js';
+
+const AT_ONCE = 8;
+
+/**
+ * Removes the nodes that a snapshot brought back although their agents are no longer members: their services would pass as healthy.
+ * External nodes have no `serfHealth` check, and stay. Consul does the same, but only in its periodic reconciliation.
+ */
+export async function removeFormerNodes(
+  api: ConsulApi,
+  members: readonly Member[],
+  place?: OtherDatacenter,
+): Promise<void> {
+  const present = new Set(members.flatMap(({ name, status }) => (status === 'left' ? [] : [name])));
+  // Without rights, Consul lists no members at all.
+  if (present.size === 0) return;
+  for (const { node, check } of (await api.checks(undefined, place)).value)
+    if (check === 'serfHealth' && !present.has(node)) await api.deregisterNode(node, place);
+}
+
+/** Restarts a running client, and waits until a server accepts its new certificate. */
+async function restart(connection: HostConnection, node: NodePlace, signal: AbortSignal): Promise<void> {
+  const container = (await connection.docker()).getContainer(node.container);
+  if (!(await container.inspect()).State.Running) return;
+  await container.restart({ t: STOP_SECONDS });
+  await persistently({ connection, signal }, async () => {
+    if ((await agentApi(connection, node.container).leader()) === '')
+      throw new RaftyardError('consul-api', msg`the servers have no leader`, { retryable: true });
+  });
+}
+
+/**
+ * Makes the agents register their services again. One that fails does not stop the others.
+ * @param otherCa the servers no longer trust the Connect CA that signed the clients' auto-encrypt certificates. A client gets a certificate
+ * without presenting one only when it starts, so clients are restarted.
+ * @returns what the user should know
+ */
+export async function reconnectAgents(
+  nodes: readonly NodePlace[],
+  connectionOf: ConnectionOf,
+  secrets: ClusterSecrets | undefined | null,
+  otherCa: boolean,
+): Promise<readonly Message[]> {
+  const { signal } = new AbortController();
+  const restarted: string[] = [];
+  const failures = await new PQueue({ concurrency: AT_ONCE }).addAll(
+    nodes.map((node) => async (): Promise<readonly Message[]> => {
+      const restarts = otherCa && node.role === 'client';
+      try {
+        const connection = await connectionOf(node.host);
+        if (restarts) {
+          await restart(connection, node, signal);
+          restarted.push(node.name);
+        } else if (await answers(connection, node)) await syncNow(connection, node, secrets, signal);
+        if (secrets != null && secrets.token(WRITE_TOKEN) !== null)
+          // What is left, as on an agent that is stopped, is listed as stale by `raftyard containers`.
+          await withdrawRestored(provenAgent(connection, node, secrets, WRITE_TOKEN), node.name).catch(
+            () => undefined,
+          );
+        return [];
+      } catch (error) {
+        return [
+          restarts
+            ? msg`${node.name} needs a new certificate and could not be restarted: ${inWords(error)}. Run on ${node.host}: docker restart ${node.container}`
+            : msg`${node.name} could not be asked to register its services again: ${inWords(error)}. Check with: raftyard status.`,
+        ];
+      }
+    }),
+  );
+  return [
+    ...(restarted.length === 0
+      ? []
+      : [msg`The snapshot has another Connect CA. Restarted for a new certificate: ${restarted.toSorted()}`]),
+    ...failures.flat(),
+  ];
+}
+
+/** Returns whether an agent runs; one that is stopped syncs when it starts. */
+const answers = (connection: HostConnection, { container }: NodePlace): Promise<boolean> =>
+  agentApi(connection, container)
+    .leader()
+    .then(
+      () => true,
+      () => false,
+    );

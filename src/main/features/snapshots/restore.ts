@@ -1,0 +1,280 @@
+/** Restores a snapshot into a running cluster. */
+import { createReadStream } from 'node:fs';
+import type { AutopilotValues } from '../../../shared/consul/index.js';
+import { primaryDatacenter, READ_TOKEN, WRITE_TOKEN } from '../../../shared/desired/index.js';
+import { type ErrorCode, RaftyardError } from '../../../shared/errors.js';
+import type { PlannedRestore, Receiver, Restored, SavedSnapshot } from '../../../shared/snapshots/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { allNodes } from '../../../shared/topology/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { upgradeProblem } from '../../../shared/versions/index.js';
+import { acceptedManagement } from '../../cluster/acl/outdated.js';
+import { type Carried, restoreTokens, tokensToCarry } from '../../cluster/acl/restore.js';
+import { HostLocks } from '../../cluster/apply/run-locks.js';
+import { persistently } from '../../cluster/apply/steps/acl.js';
+import { writeAutopilot } from '../../cluster/apply/steps/autopilot.js';
+import { freeNames } from '../../cluster/apply/steps/register.js';
+import type { ClusterSecrets } from '../../cluster/secrets/index.js';
+import { reading } from '../../cluster/secrets/tokens.js';
+import { askAgent, datacenterOf } from '../../cluster/sessions/chosen-agent.js';
+import { askManager, needManagement } from '../../cluster/sessions/manager.js';
+import { provenAgent } from '../../cluster/sessions/proven-agent.js';
+import { inWords, placesOf } from '../../cluster/sessions/servers.js';
+import type { UseCaseContext } from '../../cluster/types.js';
+import { type ConsulApi, consulApi } from '../../consul/client.js';
+import type { HostConnection } from '../../host/types.js';
+import { type HostContext, withHosts } from '../../host/with-host.js';
+import { pollUntil, stopIfAborted } from '../../lib/wait.js';
+import { reconnectAgents, removeFormerNodes } from './restore-agents.js';
+import { saveSnapshot } from './save.js';
+import { readSnapshot, recordOf, type SnapshotKeys } from './store/index.js';
+
+const EVERY_MS = 500;
+/** After a restore, the leader needs up to a minute. */
+const LEADER_WITHIN_MS = 120_000;
+
+/** Errors of hosts that are down: no other run changes those either. */
+const DOWN: ReadonlySet<ErrorCode> = new Set(['host-unreachable', 'timeout', 'connection-lost']);
+
+export interface RestoreOptions {
+  /** Called when a part of the restore begins. */
+  readonly onPart: (what: Message) => void;
+  /** Called when Consul is about to receive the archive: from then on, the restore is not cancelled. */
+  readonly onSend?: (before: SavedSnapshot) => void;
+  /** Break a lock left by another holder. */
+  readonly breakLock?: boolean;
+  /** File for the snapshot of the present state; absent: a new one in the store. */
+  readonly before?: string;
+  /** Kept beside the snapshot of the present state. */
+  readonly keys?: SnapshotKeys | undefined;
+}
+
+/**
+ * Verifies an archive, and whether it can be restored into the cluster. Changes nothing.
+ * @param wanted datacenter; default: that of the archive
+ * @throws RaftyardError io for a damaged archive, usage for another datacenter, blocked for another version or without a leader
+ */
+export async function planRestore(
+  topology: Topology,
+  archive: string,
+  wanted: string | undefined,
+  context: UseCaseContext,
+  secrets: ClusterSecrets | undefined | null,
+): Promise<PlannedRestore> {
+  if (topology.secure.acl) needManagement(topology, secrets);
+  const content = await readSnapshot(archive, context.signal);
+  const record = recordOf(archive);
+  const datacenter = datacenterOf(topology, wanted ?? record?.datacenter);
+  if (record !== null && record.datacenter !== datacenter)
+    throw new RaftyardError('usage', msg`this is a snapshot of ${record.datacenter}, not of ${datacenter}`);
+  if (topology.secure.acl)
+    await askManager(topology, { datacenter }, context, secrets, async ({ api, asked }) => {
+      await refuseStranger(asked.connection, null, secrets);
+      if ((await api.leader()) !== '') await acceptedManagement(api);
+    });
+  const { consul, leader, to } = await askAgent(
+    topology,
+    { datacenter },
+    reading(context, secrets),
+    async ({ api, name: node, host, connection }) => ({
+      consul: (await api.self()).version,
+      leader: await api.leader(),
+      to: { node, host, address: connection.host.address, hostKey: connection.hostKey },
+    }),
+  );
+  if (leader === '')
+    throw new RaftyardError('blocked', msg`the servers of ${datacenter} have no leader`, {
+      hint: msg`A restore needs one: apply the document first, which starts the servers.`,
+    });
+  // A server of a later version reads the state as it does after an upgrade.
+  const problem = record === null || record.consul === '' ? null : upgradeProblem(record.consul, consul);
+  if (record !== null && problem !== null)
+    throw new RaftyardError('blocked', problem, {
+      hint: msg`Restore the snapshot into a cluster that runs Consul ${record.consul}.`,
+    });
+  return { archive, datacenter, consul, content, record, to: topology.secure.acl ? null : to };
+}
+
+/**
+ * Refuses to send the archive, which has all keys and tokens, to a host that only the document names.
+ * @throws RaftyardError blocked, host-key-changed
+ */
+async function refuseStranger(
+  connection: HostConnection,
+  to: Receiver | null,
+  secrets: ClusterSecrets | undefined | null,
+): Promise<void> {
+  const host = connection.host.name;
+  if (to === null) {
+    if ((await secrets?.heldBy(connection)) === true) return;
+    throw new RaftyardError('blocked', msg`this host never had the keys of this cluster`, {
+      host,
+      hint: msg`A snapshot contains all of them. If the host is yours, apply the document first, and confirm it.`,
+    });
+  }
+  if (connection.hostKey !== to.hostKey)
+    throw new RaftyardError('host-key-changed', msg`its host key is not the one that was confirmed`, {
+      host,
+    });
+}
+
+/** What the cluster has before a restore, and needs again afterwards. */
+interface Present {
+  /** null without ACLs. */
+  readonly carried: Carried | null;
+  /** IDs of the Connect CA roots; empty if no client depends on them. */
+  readonly roots: readonly string[];
+  /** They depend on the present servers, not on those of the snapshot; undefined if unknown. */
+  readonly autopilot: AutopilotValues | undefined;
+}
+
+/** Reads what a restore must not lose. @throws RaftyardError secrets-needed if the store is outdated */
+async function readPresent(
+  topology: Topology,
+  datacenter: string,
+  context: HostContext,
+  secrets: ClusterSecrets | undefined | null,
+): Promise<Present> {
+  const clients = placesOf(topology).some((node) => node.role === 'client' && node.datacenter === datacenter);
+  return await askManager(topology, { datacenter }, context, secrets, async ({ api, place, asked }) => {
+    if (topology.secure.acl) await refuseStranger(asked.connection, null, secrets);
+    return {
+      carried: topology.secure.acl
+        ? await tokensToCarry(api, topology, needManagement(topology, secrets))
+        : null,
+      autopilot:
+        place === undefined ? (await api.autopilotConfiguration().catch(() => null))?.values : undefined,
+      roots: topology.secure.tls && clients ? await api.connectRoots(place).catch(() => []) : [],
+    };
+  });
+}
+
+/** Waits for a leader, puts the tokens back, lets the agents register again, and returns what Consul has. */
+async function settle(
+  topology: Topology,
+  { datacenter, record }: PlannedRestore,
+  { carried, roots, autopilot, nodes }: Present & Pick<SavedSnapshot, 'nodes'>,
+  context: HostContext,
+  secrets: ClusterSecrets | undefined | null,
+  onPart: RestoreOptions['onPart'],
+): Promise<Omit<Restored, 'before'>> {
+  const led = await pollUntil(
+    { everyMs: EVERY_MS, withinMs: LEADER_WITHIN_MS },
+    () => askAgent(topology, { datacenter }, context, ({ api }) => api.leader()).catch(() => ''),
+    (leader) => leader !== '',
+  );
+  if (led === '') throw new RaftyardError('quorum-not-reached', msg`the servers have no leader`);
+  const places = placesOf(topology);
+  const ids = new Map(nodes.map(({ name, id }) => [name, id]));
+  return await withHosts(topology.hosts, context, (connectionOf) =>
+    askManager(topology, { datacenter }, context, secrets, async ({ place, asked }) => {
+      const { connection } = asked;
+      const { signal } = new AbortController();
+      const reach = {
+        connection,
+        connectionOf,
+        signal,
+        nodes: new Map(places.map((one) => [one.name, one])),
+      };
+      const apiWith = (token: string | (() => string)): ConsulApi =>
+        provenAgent(connection, asked, carried === null ? undefined : (secrets ?? undefined), token);
+      let tokens: boolean | null = null;
+      if (carried !== null) {
+        await refuseStranger(connection, null, secrets);
+        onPart(msg`Restoring the tokens of this computer`);
+        const other = datacenter === primaryDatacenter(topology) && record?.cluster.id !== topology.id;
+        tokens = await restoreTokens(reach, apiWith, needManagement(topology, secrets), carried, other);
+      }
+      onPart(msg`Registering the agents again`);
+      await persistently(reach, () => freeNames(apiWith(WRITE_TOKEN), ids, place));
+      await persistently(reach, async () => {
+        const members = await askAgent(topology, { datacenter }, reading(context, secrets), ({ api }) =>
+          api.members(),
+        );
+        await removeFormerNodes(apiWith(WRITE_TOKEN), members, place);
+      });
+      if (autopilot !== undefined) await writeAutopilot(apiWith(WRITE_TOKEN), autopilot, reach);
+      const reader = apiWith(READ_TOKEN);
+      const now = roots.length === 0 ? [] : await reader.connectRoots(place).catch(() => []);
+      const notes = await reconnectAgents(
+        places.filter((node) => node.datacenter === datacenter && ids.has(node.name)),
+        connectionOf,
+        secrets,
+        roots.some((id) => !now.includes(id)),
+      );
+      onPart(msg`Asking Consul what came back`);
+      // Only for the report: a store with very many keys cannot be listed.
+      try {
+        const services = Object.keys((await reader.catalogServices(undefined, place)).value).sort();
+        return { tokens, notes, found: { services, keys: await reader.countKeys(place) } };
+      } catch (error) {
+        return { tokens, notes: [...notes, msg`The keys were not counted: ${inWords(error)}`], found: null };
+      }
+    }),
+  );
+}
+
+/**
+ * Replaces the state of a datacenter with that of an archive, after a snapshot of the present one; Raftyard's own tokens and autopilot's
+ * settings are kept. Locks all hosts that are up, so that no apply runs meanwhile.
+ * Once the archive is being sent, the restore is not cancelled any more.
+ * @throws RaftyardError lock-held, sudo-denied, secrets-needed, consul-api, cancelled …; quorum-not-reached if no leader follows
+ */
+export async function restoreSnapshot(
+  topology: Topology,
+  planned: PlannedRestore,
+  context: UseCaseContext,
+  secrets: ClusterSecrets | undefined | null,
+  { onPart, onSend, keys, breakLock = false, before: out }: RestoreOptions,
+): Promise<Restored> {
+  const { archive, datacenter, to } = planned;
+  const locks = new HostLocks(topology, context, { breakLock, why: 'snapshot restore' });
+  try {
+    const hosts = allNodes(topology).map(({ host }) => host.name);
+    await locks.take(hosts);
+    // Without its lock, as for a user who cannot become root, another run could be changing the host.
+    for (const error of locks.refusedOn(hosts).values()) if (!DOWN.has(error.code)) throw error;
+    onPart(msg`Saving the present state`);
+    const present = await readPresent(topology, datacenter, context, secrets);
+    const before = await saveSnapshot(topology, { datacenter, out, keys }, context, secrets);
+    onPart(msg`Restoring`);
+    const whole = { connector: context.connector };
+    const failure = await askManager(
+      topology,
+      { datacenter, node: to?.node },
+      whole,
+      secrets,
+      async ({ api, place, asked }) => {
+        // Without ACLs, too, the archive is only for Consul: it has all keys.
+        const { connection, container } = asked;
+        await refuseStranger(connection, to, secrets);
+        stopIfAborted(context);
+        onSend?.(before);
+        const proven = topology.secure.acl
+          ? api
+          : consulApi(connection, { container, listener: { container } });
+        // As a value: a failed restore must not be repeated at another server.
+        return await proven.restoreSnapshot(createReadStream(archive), place).then(
+          () => null,
+          (error: unknown) => ({ error }),
+        );
+      },
+    );
+    if (failure !== null) throw failure.error;
+    try {
+      const { nodes } = before;
+      return { before, ...(await settle(topology, planned, { ...present, nodes }, whole, secrets, onPart)) };
+    } catch (cause) {
+      throw new RaftyardError(
+        cause instanceof RaftyardError ? cause.code : 'internal',
+        msg`the snapshot is restored, but the cluster is not ready yet: ${inWords(cause)}`,
+        {
+          cause,
+          hint: msg`Run raftyard apply: it repairs tokens and node IDs, or names the command that does.`,
+        },
+      );
+    }
+  } finally {
+    await locks.release();
+  }
+}

@@ -1,0 +1,105 @@
+/** Saves snapshots of Consul's state on this computer. */
+import { RaftyardError } from '../../../shared/errors.js';
+import type { SavedSnapshot } from '../../../shared/snapshots/index.js';
+import { msg } from '../../../shared/text/index.js';
+import { serialiseTopology } from '../../../shared/topology/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { acceptedManagement } from '../../cluster/acl/outdated.js';
+import type { ClusterSecrets } from '../../cluster/secrets/index.js';
+import { reading } from '../../cluster/secrets/tokens.js';
+import { agentsOf } from '../../cluster/sessions/answers.js';
+import { askAgent, datacenterOf } from '../../cluster/sessions/chosen-agent.js';
+import { askManager, needManagement } from '../../cluster/sessions/manager.js';
+import { placesOf } from '../../cluster/sessions/servers.js';
+import type { HostContext } from '../../host/with-host.js';
+import { keepSnapshot, newSnapshotPath, type SnapshotKeys } from './store/index.js';
+
+export interface SnapshotWish {
+  /** Default: the document's first. */
+  readonly datacenter?: string | undefined;
+  /** From the state of the server that is furthest, without a leader. */
+  readonly stale?: boolean | undefined;
+  /** Document kept beside the archive; default: the one whose servers are asked. */
+  readonly document?: Topology | undefined;
+  /** File to write; absent: a new one in the store. */
+  readonly out?: string | undefined;
+  /** Encrypt the archive for the cluster's recovery kit. */
+  readonly encrypt?: boolean | undefined;
+  /** Kept beside the archive; absent if this computer's store is locked. */
+  readonly keys?: SnapshotKeys | undefined;
+}
+
+/** Returns what encrypts for the cluster's recovery kit. @throws RaftyardError secrets-needed if there is none */
+export function needKit({ name }: Topology, keys: SnapshotKeys | undefined): SnapshotKeys {
+  if (keys?.seal !== undefined) return keys;
+  throw new RaftyardError('secrets-needed', msg`this computer knows no recovery kit of ${name}`, {
+    hint: msg`Make one, or restore it here: raftyard secrets kit, raftyard secrets restore.`,
+  });
+}
+
+/** Returns the server that has applied most of the Raft log; undefined if none answers. */
+async function furthestServer(
+  topology: Topology,
+  datacenter: string,
+  context: HostContext,
+): Promise<string | undefined> {
+  const servers = placesOf(topology).filter(
+    (place) => place.role === 'server' && place.datacenter === datacenter,
+  );
+  const found = await Promise.all(
+    servers.map(({ name }) =>
+      askAgent(topology, { node: name }, context, async ({ api }) => ({
+        name,
+        index: (await api.self()).raft?.appliedIndex ?? 0,
+      })).catch(() => null),
+    ),
+  );
+  return found.filter((one) => one !== null).sort((a, b) => b.index - a.index)[0]?.name;
+}
+
+/**
+ * Saves a consistent snapshot of a datacenter, with what a restore needs beside it.
+ * @throws RaftyardError usage, secrets-needed, conflict, consul-api, io, cancelled, and connection errors
+ */
+export async function saveSnapshot(
+  topology: Topology,
+  { datacenter: wanted, stale = false, out, encrypt = false, keys, document = topology }: SnapshotWish,
+  context: HostContext,
+  secrets: ClusterSecrets | undefined | null,
+): Promise<SavedSnapshot> {
+  const datacenter = datacenterOf(topology, wanted);
+  const seal = encrypt ? needKit(topology, keys).seal : undefined;
+  if (topology.secure.acl) needManagement(topology, secrets);
+  // First, because with an outdated store every other request fails without saying why. Without a leader, Consul cannot tell.
+  const management = topology.secure.acl
+    ? await askManager(topology, { datacenter }, context, secrets, async ({ api }) =>
+        (await api.leader()) === '' ? null : await acceptedManagement(api),
+      )
+    : null;
+  const asking = reading(context, secrets);
+  const { consul, nodes } = await askAgent(topology, { datacenter }, asking, ({ api }) => agentsOf(api));
+  const node = stale ? await furthestServer(topology, datacenter, asking) : undefined;
+  return await askManager(topology, { datacenter, node }, context, secrets, async ({ api, place }) => {
+    if (!stale && (await api.leader(place)) === '')
+      throw new RaftyardError('consul-api', msg`the servers of ${datacenter} have no leader`, {
+        hint: msg`Without a leader, the state that one server has can be saved: raftyard snapshot save --stale.`,
+      });
+    const record = {
+      cluster: { id: topology.id, name: topology.name },
+      datacenter,
+      takenAt: new Date().toISOString(),
+      consul,
+      stale,
+      nodes,
+      ...(management === null ? {} : { managementToken: management }),
+      ...(keys === undefined ? {} : { keys: keys.names }),
+      document: serialiseTopology(document),
+    };
+    const content = await api.snapshot({ stale, ...(place === undefined ? {} : { from: place }) });
+    return await keepSnapshot(out ?? newSnapshotPath(record, encrypt), content, record, {
+      kit: keys?.kit,
+      seal,
+      signal: context.signal,
+    });
+  });
+}

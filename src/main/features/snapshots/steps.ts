@@ -1,0 +1,100 @@
+/** Steps for snapshots of Consul's state: those before an upgrade or a deletion, and the hosts' own timers. */
+import { basename, dirname, join } from 'node:path';
+import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS } from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import type { RunningServer, SnapshotSource } from '../../../shared/plan/snapshot-source.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { type Action, type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';
+import type { StepResult } from '../../cluster/apply/scheduler.js';
+import { must } from '../../cluster/apply/steps/files.js';
+import { inWords } from '../../cluster/sessions/servers.js';
+import { saveSnapshot } from './save.js';
+import { newSnapshotPath } from './store/index.js';
+
+/** Returns a document in which the servers of a source are the only nodes, so that no other agent is asked. */
+function onlySource(topology: Topology, { server, through }: SnapshotSource): Topology {
+  const datacenters = [...(through === undefined ? [] : [through]), server].map(
+    ({ datacenter, node, host, container }) => ({
+      name: datacenter,
+      nodes: [{ name: node, host, container, role: 'server' as const, bootstrap: false, agentOptions: [] }],
+    }),
+  );
+  return { ...topology, datacenters };
+}
+
+/** Returns the file for diverged data: in a folder of its own, so that it never counts as the cluster's latest snapshot. */
+function divergedPath({ id, name }: Topology, { node, datacenter }: RunningServer): string {
+  const path = newSnapshotPath({ cluster: { id, name }, datacenter, takenAt: new Date().toISOString() });
+  // The name comes from a label on the host.
+  return join(dirname(path), 'diverged', `${node.replace(/[^\w-]/g, '_')}-${basename(path)}`);
+}
+
+/**
+ * Saves and verifies a snapshot of a datacenter on this computer. The document kept with it has the image and the ACLs of that moment.
+ * @throws RaftyardError with the reason, and how to continue without a snapshot; cancelled
+ */
+export async function saveRunSnapshot(
+  { datacenter, image, acl, source }: Action<'snapshot'>,
+  context: StepContext,
+): Promise<StepResult> {
+  const { topology, connector, signal, connection, secrets } = context;
+  const document = { ...topology, image, secure: { ...topology.secure, acl } };
+  try {
+    const keys = await secrets?.forSnapshot().catch(() => undefined);
+    const out = source?.diverged === true ? divergedPath(topology, source.server) : undefined;
+    const saved = await saveSnapshot(
+      source === undefined ? document : onlySource(document, source),
+      { datacenter, keys, document, out, stale: source?.stale },
+      { connector, signal },
+      acl ? secrets : undefined,
+    );
+    context.apply.snapshots?.set(context.step.id, saved.path);
+    context.output(`${saved.path}\n`);
+    return 'done';
+  } catch (error) {
+    stopIfCancelled(context);
+    throw new RaftyardError(
+      error instanceof RaftyardError ? error.code : 'internal',
+      msg`no snapshot of ${datacenter} could be saved, so no agent was stopped: ${inWords(error)}`,
+      {
+        host: connection.host.name,
+        hint:
+          source === undefined
+            ? msg`Solve this, and apply again. To upgrade without a way back, use --no-snapshot.`
+            : msg`Nothing was deleted. Fix this and run the command again, or use --no-snapshot to go on without a snapshot.`,
+        cause: error,
+      },
+    );
+  }
+}
+
+/** Removes what the timer's script has saved, and what Raftyard put beside it; the folder stays if it has other files. */
+const REMOVE_ARCHIVES = `cd -- "$1" 2>/dev/null || exit 0
+rm -f -- ${DAILY_SNAPSHOTS} .new .*.new ${Object.values(BESIDE_SNAPSHOTS).join(' ')}
+cd / && rmdir -- "$1" 2>/dev/null || true`;
+
+/** Starts the timer for daily snapshots as its unit file says, or stops it for good. */
+export async function setSnapshotTimer(
+  { unit, on, folder, revoke }: Action<'snapshot-timer'>,
+  context: StepContext,
+): Promise<StepResult> {
+  const { connection } = context;
+  const timer = `${unit}.timer`;
+  if (on) {
+    await must(connection, ['systemctl', 'daemon-reload']);
+    await must(connection, ['systemctl', 'enable', timer]);
+    // A timer that runs already keeps its former time otherwise.
+    await must(connection, ['systemctl', 'restart', timer]);
+    return 'done';
+  }
+  // Without its unit file, an interrupted removal has already stopped it.
+  const { code } = await connection.exec(['systemctl', 'cat', timer], { root: true });
+  if (code === 0) await must(connection, ['systemctl', 'disable', '--now', timer]);
+  if (folder !== undefined) await must(connection, ['sh', '-c', REMOVE_ARCHIVES, 'sh', folder]);
+  if (revoke === undefined) return 'done';
+  // A token that is revoked already is refused, which must not keep a cluster from being destroyed.
+  const revoked = await connection.exec(['sh', '-c', revoke], { root: true });
+  context.output(revoked.stderr);
+  return revoked.code === 0 ? 'done' : 'skipped';
+}

@@ -1,0 +1,218 @@
+/** The snapshots on this computer: each archive with a file that says what a restore needs. */
+import { existsSync } from 'node:fs';
+import { copyFile, readdir, rm, stat } from 'node:fs/promises';
+import { basename, join, resolve } from 'node:path';
+import { z } from 'zod';
+import { RaftyardError } from '../../../../shared/errors.js';
+import type { SnapshotContent, SnapshotRecord, StoredSnapshot } from '../../../../shared/snapshots/index.js';
+import { msg } from '../../../../shared/text/index.js';
+import { writeFileAtomic, writeStreamAtomic } from '../../../store/atomic.js';
+import { fileError } from '../../../store/file-error.js';
+import { readKept } from '../../../store/json-file.js';
+import { raftyardHome } from '../../../store/paths.js';
+import { readSnapshot } from './archive.js';
+import { decrypted, encrypted } from './encrypted.js';
+
+export { readSnapshot } from './archive.js';
+export { encryptionOf } from './encrypted.js';
+
+const EXTENSION = '.snap';
+/** Of archives that are encrypted for the cluster's recovery kit. */
+const ENCRYPTED = '.snap.enc';
+/** An archive has all tokens and keys of the cluster. */
+export const PRIVATE = 0o600;
+
+/** What is recorded of a cluster, whenever its snapshots were taken. */
+const clusterSchema = z.object({
+  cluster: z.object({ id: z.string(), name: z.string() }),
+  datacenter: z.string(),
+  nodes: z.array(z.object({ name: z.string(), id: z.string(), address: z.string(), server: z.boolean() })),
+  keys: z.array(z.string()).exactOptional(),
+  document: z.string(),
+});
+export type ClusterRecord = Pick<SnapshotRecord, 'cluster' | 'datacenter' | 'nodes' | 'keys' | 'document'>;
+
+const recordSchema: z.ZodType<SnapshotRecord> = clusterSchema.extend({
+  takenAt: z.string(),
+  consul: z.string(),
+  stale: z.boolean(),
+  index: z.number(),
+  managementToken: z.string().exactOptional(),
+  drill: z.object({ at: z.string(), consul: z.string(), good: z.boolean() }).exactOptional(),
+});
+
+/** Returns what a host has recorded of its cluster; null if that is nothing, or cannot be read. */
+export function parseClusterRecord(text: string | null): ClusterRecord | null {
+  try {
+    return clusterSchema.safeParse(JSON.parse(text ?? '')).data ?? null;
+  } catch {
+    return null;
+  }
+}
+
+/** Returns the path of an archive's record. */
+export const recordPath = (archive: string): string => `${archive}.json`;
+/** Returns the path of the recovery kit beside an archive. */
+export const kitPath = (archive: string): string => `${archive}.kit.json`;
+const storeFolder = (): string => join(raftyardHome(), 'snapshots');
+
+/** Returns where this computer keeps the snapshots of a cluster. @param cluster its ID */
+export const snapshotFolder = (cluster: string): string => join(storeFolder(), cluster);
+
+/** Returns what was recorded with an archive; null for one that Raftyard did not save. @throws RaftyardError io if it is damaged */
+export const recordOf = (archive: string): SnapshotRecord | null =>
+  readKept(recordPath(archive), recordSchema);
+
+/** Returns the path of the recovery kit that was saved with an archive; null if there is none. */
+export const kitOf = (archive: string): string | null =>
+  existsSync(kitPath(archive)) ? kitPath(archive) : null;
+
+/**
+ * Writes the content of an encrypted archive to a file, with what is beside it.
+ * @throws RaftyardError io if it was changed, the seal is of another kit, or the disk is full
+ */
+export async function decryptSnapshot(path: string, seal: string, to: string): Promise<void> {
+  try {
+    await writeStreamAtomic(to, decrypted(path, seal), PRIVATE, async () => undefined);
+    for (const beside of [recordPath, kitPath])
+      if (existsSync(beside(path))) await copyFile(beside(path), beside(to));
+  } catch (error) {
+    throw fileError(msg`${to} cannot be written`, error);
+  }
+}
+
+/** What a restore on other machines needs of a cluster's secrets. */
+export interface SnapshotKeys {
+  /** Names of the secrets. */
+  readonly names: readonly string[];
+  /** Content of the recovery kit, encrypted with its passphrase; absent if none was ever made. */
+  readonly kit?: string;
+  /** Encrypts for that kit; secret. */
+  readonly seal?: string;
+}
+
+/** Returns the path for a new snapshot in the store. */
+export const newSnapshotPath = (
+  { cluster, datacenter, takenAt }: Pick<SnapshotRecord, 'cluster' | 'datacenter' | 'takenAt'>,
+  encrypts = false,
+): string =>
+  join(
+    storeFolder(),
+    cluster.id,
+    `${datacenter}-${takenAt.replace(/\.\d+/, '').replaceAll(':', '-')}${encrypts ? ENCRYPTED : EXTENSION}`,
+  );
+
+async function stored(path: string): Promise<StoredSnapshot | null> {
+  const record = recordOf(path);
+  const size = (await stat(path).catch(() => null))?.size;
+  if (record === null || size === undefined) return null;
+  const { document: _, ...rest } = record;
+  return { ...rest, name: basename(path), path, size };
+}
+
+interface KeepOptions {
+  /** Content of the recovery kit, kept beside the archive. */
+  readonly kit?: string | undefined;
+  /** Encrypts the archive for the kit with this seal. */
+  readonly seal?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Writes and verifies a new archive, readable for this user only, with its record and recovery kit. An archive that is not good is not kept.
+ * @param content bytes from Consul, whose stream can end too early without an error
+ * @throws RaftyardError conflict if the file exists, io, cancelled
+ */
+export async function keepSnapshot(
+  path: string,
+  content: AsyncIterable<Uint8Array>,
+  record: Omit<SnapshotRecord, 'index'>,
+  { kit, seal, signal }: KeepOptions = {},
+): Promise<StoredSnapshot & SnapshotContent> {
+  if (existsSync(path))
+    throw new RaftyardError('conflict', msg`${path} already exists`, { hint: msg`Choose another --out.` });
+  try {
+    const written = seal === undefined ? content : encrypted(content, seal);
+    const found = await writeStreamAtomic(path, written, PRIVATE, async (temporary) => {
+      const read = await readSnapshot(temporary, signal, { name: path, seal });
+      // Before the archive has its name: none is ever without its record.
+      const whole: SnapshotRecord = { ...record, index: read.index };
+      if (kit !== undefined) await writeFileAtomic(kitPath(path), kit, PRIVATE);
+      await writeFileAtomic(recordPath(path), `${JSON.stringify(whole, null, 2)}\n`, PRIVATE);
+      return read;
+    });
+    const { size } = await stat(path);
+    const { document: _, ...rest } = record;
+    return { ...rest, ...found, name: basename(path), path, size };
+  } catch (error) {
+    throw fileError(msg`${path} cannot be written`, error);
+  }
+}
+
+/** Returns a cluster's snapshots in the store, newest first. */
+export async function listSnapshots(cluster: string): Promise<readonly StoredSnapshot[]> {
+  const folder = snapshotFolder(cluster);
+  const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return [];
+    throw fileError(msg`${folder} cannot be read`, error);
+  });
+  const found = await Promise.all(
+    names
+      .filter((name) => name.endsWith(EXTENSION) || name.endsWith(ENCRYPTED))
+      .map((name) => stored(join(folder, name))),
+  );
+  return found.filter((one) => one !== null).sort((a, b) => b.takenAt.localeCompare(a.takenAt));
+}
+
+/**
+ * Deletes all but the latest snapshots of a datacenter from the store. Those of the future, from a host with a wrong clock, neither count nor
+ * go: they would take the place of every new one.
+ * @returns the paths of the deleted ones
+ */
+export async function pruneSnapshots(
+  cluster: string,
+  datacenter: string,
+  keep: number,
+): Promise<readonly string[]> {
+  const now = Date.now();
+  const old = (await listSnapshots(cluster))
+    .filter((one) => one.datacenter === datacenter && Date.parse(one.takenAt) <= now)
+    .slice(keep);
+  for (const { path } of old) await deleteSnapshot(path);
+  return old.map(({ path }) => path);
+}
+
+/** Returns the path of a snapshot, given by its path or by its name in the store. @throws RaftyardError io if there is none */
+export async function findSnapshot(wanted: string): Promise<string> {
+  if (existsSync(wanted)) return resolve(wanted);
+  if (basename(wanted) === wanted)
+    for (const cluster of await readdir(storeFolder()).catch(() => [])) {
+      const path = join(storeFolder(), cluster, wanted);
+      if (existsSync(path)) return path;
+    }
+  throw new RaftyardError('io', msg`there is no snapshot ${wanted}`, {
+    hint: msg`Show the snapshots of a cluster with: raftyard snapshot list FILE.`,
+  });
+}
+
+/** Records a drill beside an archive; does nothing for one that Raftyard did not save. @throws RaftyardError io */
+export async function recordDrill(archive: string, drill: SnapshotRecord['drill']): Promise<void> {
+  const record = recordOf(archive);
+  if (record === null) return;
+  await writeFileAtomic(recordPath(archive), `${JSON.stringify({ ...record, drill }, null, 2)}\n`, PRIVATE);
+}
+
+/** Deletes an archive that Raftyard saved, and its record. @throws RaftyardError usage for any other file, io */
+export async function deleteSnapshot(path: string): Promise<void> {
+  if (!existsSync(recordPath(path)))
+    throw new RaftyardError('usage', msg`${path} was not saved by Raftyard`, {
+      hint: msg`Delete the file yourself.`,
+    });
+  try {
+    await rm(path, { force: true });
+    await rm(kitPath(path), { force: true });
+    await rm(recordPath(path), { force: true });
+  } catch (error) {
+    throw fileError(msg`${path} cannot be deleted`, error);
+  }
+}

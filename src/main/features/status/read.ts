@@ -1,0 +1,312 @@
+/** Queries every agent once and builds the same snapshot as the live view. */
+
+import type { LogCause } from '../../../shared/consul/index.js';
+import { toEnvelope } from '../../../shared/errors.js';
+import {
+  buildSnapshot,
+  type ClusterSeen,
+  type ClusterStatus,
+  type DatacenterSeen,
+  type InstanceSeen,
+  type LiveProblem,
+  type LiveSnapshot,
+  type MemberSeen,
+  nothingSeen,
+  problem,
+  type ServerView,
+  sawLeader,
+  sawMembers,
+  sawSilence,
+  statusOf,
+  type WanView,
+} from '../../../shared/live/index.js';
+import { msg, type Text } from '../../../shared/text/index.js';
+import type { Node, Topology } from '../../../shared/topology/types.js';
+import { addressOf } from '../../../shared/values/index.js';
+import { toCheck, toMember, toRaft, toWan } from '../../cluster/sessions/answers.js';
+import { containersOn } from '../../cluster/sessions/host-faults.js';
+import type { WithSecrets } from '../../cluster/sessions/identities.js';
+import { causesOf } from '../../cluster/sessions/last-log-lines.js';
+import { agentApi, type NodePlace, placesOf, plannedOf, viewOf } from '../../cluster/sessions/servers.js';
+import { usabilityProblems } from '../../cluster/sessions/usability.js';
+import { foundBy, lastSaved, signsOf } from '../../cluster/sessions/warnings.js';
+import { type AutopilotHealth, type ConsulApi, Unreadable } from '../../consul/client.js';
+import { presentedCertificate, securityOf } from '../../consul/security.js';
+import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
+import { listSnapshots } from '../snapshots/store/index.js';
+import { containerOf } from '../watch/containers.js';
+
+/** Returns the cluster's status from every agent, queried over SSH. Unreachable hosts are reported in the status and never throw. */
+export async function status(topology: Topology, context: HostContext & WithSecrets): Promise<ClusterStatus> {
+  const { snapshot, datacenters } = await lookOnce(topology, context);
+  return statusOf(snapshot, datacenters);
+}
+
+/**
+ * Asks every agent once, as {@link status} does.
+ * @returns `savedAt`: of the latest snapshot on a host that answers, or on this computer; `unchecked`: datacenters whose checks were not read
+ */
+export async function lookOnce(
+  topology: Topology,
+  context: HostContext & WithSecrets,
+): Promise<{
+  readonly snapshot: LiveSnapshot;
+  readonly datacenters: readonly DatacenterSeen[];
+  readonly savedAt: string | undefined;
+  readonly unchecked: readonly string[];
+}> {
+  const planned = plannedOf(topology);
+  const nothing = nothingSeen(planned, Date.now());
+  return await withHosts(topology.hosts, context, async (connect) => {
+    const signs = topology.hosts.map(({ name }) =>
+      connect(name)
+        .then((connection) => signsOf(name, connection, topology))
+        .then((one) => [one])
+        // A host that cannot be asked has no warnings; its servers are reported as silent.
+        .catch(() => []),
+    );
+    const saved = listSnapshots(topology.id).catch(() => []);
+    const looks = await Promise.all(
+      nothing.datacenters.map((seen) => {
+        const places = placesOf(topology).filter(({ datacenter }) => datacenter === seen.name);
+        return lookAt(seen, places, topology, connect);
+      }),
+    );
+    const [ofHosts, here] = [(await Promise.all(signs)).flat(), await saved];
+    const datacenters = looks.map((look) => look.seen);
+    const unusable = await usabilityProblems(topology, {
+      ...context,
+      datacenters,
+      signs: ofHosts,
+      on: async (host, work) => await work(await connect(host), context.signal),
+    });
+    const seen: ClusterSeen = {
+      ...nothing,
+      datacenters,
+      wanViews: looks.flatMap(({ wan }) => wan),
+      causes: Object.fromEntries(looks.flatMap(({ causes }) => causes)),
+      found: [
+        ...looks.flatMap(({ unreadable }) => unreadable),
+        ...unusable,
+        ...foundBy(topology, ofHosts, looks, here),
+      ],
+    };
+    return {
+      snapshot: buildSnapshot(planned, seen, null, Date.now()),
+      datacenters,
+      savedAt: lastSaved(ofHosts, here),
+      unchecked: looks.flatMap((look) => (look.hasChecks ? [] : look.seen.name)),
+    };
+  });
+}
+
+/** A server that answered. */
+interface Teller {
+  readonly node: NodePlace;
+  readonly api: ConsulApi;
+}
+
+/** Records an unreadable response; returns false for any other error. */
+type Tell = (node: string, error: unknown) => boolean;
+
+/** Returns the first successful result of the servers; null if all fail. */
+async function first<T>(
+  tellers: readonly Teller[],
+  ask: (teller: Teller) => Promise<T>,
+  tell?: (node: string, error: unknown) => void,
+): Promise<T | null> {
+  for (const teller of tellers)
+    try {
+      return await ask(teller);
+    } catch (error) {
+      // Try the next server.
+      tell?.(teller.node.name, error);
+    }
+  return null;
+}
+
+/** What the agents of a datacenter say. */
+interface Look {
+  readonly seen: DatacenterSeen;
+  readonly hasChecks: boolean;
+  readonly wan: readonly WanView[];
+  readonly health: AutopilotHealth | null;
+  /** Why servers do not answer or know no leader, by node, if their logs say so. */
+  readonly causes: readonly (readonly [string, LogCause | undefined])[];
+  /** Answers that could not be parsed. */
+  readonly unreadable: readonly LiveProblem[];
+}
+
+async function lookAt(
+  nothing: DatacenterSeen,
+  places: readonly NodePlace[],
+  topology: Topology,
+  connect: ConnectionOf,
+): Promise<Look> {
+  const unreadable: LiveProblem[] = [];
+  const tell: Tell = (node, error) => {
+    if (!(error instanceof Unreadable)) return false;
+    unreadable.push(problem('unreadable', { datacenter: nothing.name, node }, msg`${node}: ${error.text}`));
+    return true;
+  };
+  const asked = await Promise.all(
+    places.filter(({ role }) => role === 'server').map((place) => viewOf(place, connect)),
+  );
+  const lost = asked.filter(({ leader }) => leader === '');
+  // Servers that know a leader come first, because they know more.
+  const tellers = asked
+    .flatMap(({ api, node, leader }) => (api === undefined ? [] : [{ api, node, leader }]))
+    .sort((a, b) => Number(b.leader !== '') - Number(a.leader !== ''));
+  // Each server answers from its own copy of the catalog, and a follower's can be behind.
+  const leads = ({ node, leader }: (typeof tellers)[number]): boolean => addressOf(leader) === node.address;
+  const newestFirst = tellers.toSorted((a, b) => Number(leads(b)) - Number(leads(a)));
+  const errors: { checks?: Text; services?: Text } = {};
+  const noteError = (of: keyof typeof errors) => (_node: string, error: unknown) => {
+    errors[of] = toEnvelope(error).message;
+  };
+  const [causes, knowing, wan, checks, selves, silentClients, health] = await Promise.all([
+    causesOf(
+      lost.map(({ node, problem: why }) => ({ node, answers: why === undefined })),
+      connect,
+    ),
+    first(tellers, (teller) => membersAndRaft(teller, tell), tell),
+    first(tellers, async ({ api }) => toWan(nothing.name, await api.members({ wan: true }))),
+    first(newestFirst, async ({ api }) => (await api.checks()).value.map(toCheck), noteError('checks')),
+    Promise.all(tellers.map((teller) => selfOf(teller, connect, tell))),
+    clientsInSilence(places, connect, tell),
+    first(tellers, ({ api }) => api.autopilotHealth()),
+  ]);
+  const servers = nothing.servers.map((view): ServerView => {
+    const { api, leader = '', problem: why = '' } = asked.find(({ node }) => node.name === view.node) ?? {};
+    if (api === undefined) return sawSilence(view, why);
+    const told = { ...sawLeader(view, leader, Date.now()), ...selves.find(({ node }) => node === view.node) };
+    if (knowing === null || knowing.node !== view.node) return told;
+    const { members, raft } = knowing;
+    // An agent is always a member itself: an empty list means that ACLs deny access without a token.
+    return members.length === 0
+      ? { ...told, locked: true }
+      : { ...sawMembers(told, members, Date.now()), raft };
+  });
+  const alive = new Set(knowing?.members.filter(({ status: is }) => is === 'alive').map(({ name }) => name));
+  const nodes = topology.datacenters.find(({ name }) => name === nothing.name)?.nodes ?? [];
+  const declared = nodes.filter(({ name, services = [] }) => alive.has(name) && services.length > 0);
+  const silent = places.filter(
+    ({ name }) =>
+      silentClients.includes(name) ||
+      servers.some(({ node, answering }) => node === name && answering === false),
+  );
+  const missing = await Promise.all(silent.map((place) => missingContainer(topology, place, connect)));
+  const instances = await first(newestFirst, ({ api }) => instancesOn(declared, api), noteError('services'));
+  return {
+    seen: {
+      ...nothing,
+      servers,
+      readingFrom: tellers[0]?.node.name ?? null,
+      checks: checks ?? [],
+      checksError: checks === null ? errors.checks : undefined,
+      instances,
+      servicesError: instances === null ? errors.services : undefined,
+      silentClients,
+    },
+    hasChecks: checks !== null,
+    wan: wan === null ? [] : [wan],
+    health,
+    causes: [...lost.map(({ node }, index) => [node.name, causes[index]] as const), ...missing.flat()],
+    unreadable,
+  };
+}
+
+/** Returns the cause for a silent agent whose container does not exist; nothing if it does, or if Docker cannot be asked. */
+async function missingContainer(
+  { id }: Topology,
+  node: NodePlace,
+  connect: ConnectionOf,
+): Promise<Look['causes']> {
+  const isMissing = await connect(node.host)
+    .then(containersOn)
+    .then((listed) => containerOf(listed, id, node) === undefined)
+    // Also for a response that is no list of containers.
+    .catch(() => false);
+  if (!isMissing) return [];
+  return [
+    [
+      node.name,
+      {
+        message: msg`${node.name} has no container`,
+        hint: msg`Run raftyard apply: it creates the container.`,
+      },
+    ],
+  ];
+}
+
+interface Knowing {
+  readonly node: string;
+  readonly members: readonly MemberSeen[];
+  readonly raft: ServerView['raft'];
+}
+
+async function membersAndRaft({ node, api }: Teller, tell: Tell): Promise<Knowing> {
+  const members = (await api.members()).map(toMember);
+  const raft = await api.raftConfiguration().then(toRaft, (error: unknown) => {
+    tell(node.name, error);
+    return undefined;
+  });
+  return { node: node.name, members, raft };
+}
+
+/** Returns what a server says of itself. */
+async function selfOf(
+  { node, api }: Teller,
+  connect: ConnectionOf,
+  tell: Tell,
+): Promise<Pick<ServerView, 'node' | 'security' | 'id' | 'datacenter'>> {
+  try {
+    const self = await api.self();
+    const certificate =
+      self.tls?.configured === true ? await presentedCertificate(await connect(node.host)) : null;
+    return {
+      node: node.name,
+      security: securityOf(self, certificate, Date.now()),
+      id: self.tags['id'],
+      datacenter: self.datacenter,
+    };
+  } catch (error) {
+    tell(node.name, error);
+    return { node: node.name, security: null };
+  }
+}
+
+/** Returns the names of clients whose agents do not answer. */
+async function clientsInSilence(
+  places: readonly NodePlace[],
+  connect: ConnectionOf,
+  tell: Tell,
+): Promise<readonly string[]> {
+  const silent = await Promise.all(
+    places
+      .filter(({ role }) => role === 'client')
+      .map(async ({ name, host, container }) => {
+        try {
+          await agentApi(await connect(host), container).self();
+          return [];
+        } catch (error) {
+          return tell(name, error) ? [] : [name];
+        }
+      }),
+  );
+  return silent.flat();
+}
+
+/** Returns the services that the catalog has of these nodes. */
+async function instancesOn(nodes: readonly Node[], api: ConsulApi): Promise<readonly InstanceSeen[]> {
+  const found = await Promise.all(
+    nodes.map(async ({ name: node }) =>
+      (await api.registeredServices(node)).map(({ name, ...service }) => ({
+        ...service,
+        node,
+        service: name,
+      })),
+    ),
+  );
+  return found.flat();
+}

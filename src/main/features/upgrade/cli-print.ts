@@ -1,0 +1,31 @@
+/** Formats the way of an upgrade as text. */
+import {
+  type ClusterWay,
+  lastUpgradeText,
+  leftOutText,
+  NO_WAY_BACK,
+  UPGRADE_ORDER,
+} from '../../../shared/plan/index.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Style } from '../../cli/print/style.js';
+
+/** Returns the stops, with what changes at each, who is left out, and that there is no way back. */
+export function wayLines(way: ClusterWay, cluster: string, style: Style): string[] {
+  const { from, to, stops, last } = way;
+  const { say } = style;
+  const leftOut = leftOutText(way);
+  if (stops.length === 0) return [say(msg`${cluster} runs Consul ${to} already.`)];
+  return [
+    say(msg`${cluster}: from Consul ${from} to ${to}`),
+    ...stops.flatMap(({ version, image, changes, warnings }, index) => [
+      `  ${index + 1}. ${style('bold', version)}  ${style('dim', image)}`,
+      ...changes.map((change) => `     ${say(change)}`),
+      ...warnings.map((warning) => `     ${style('yellow', warning)}`),
+    ]),
+    '',
+    say(UPGRADE_ORDER),
+    ...(last === undefined ? [] : [say(lastUpgradeText(last))]),
+    ...(leftOut === null ? [] : [style('yellow', leftOut)]),
+    style('yellow', NO_WAY_BACK),
+  ];
+}

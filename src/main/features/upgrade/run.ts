@@ -1,0 +1,111 @@
+/** Decides what an upgrade does and in which order; its callers ask, display and keep the document. */
+import { primaryDatacenter } from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import type { Facts, HostFacts } from '../../../shared/plan/facts.js';
+import type {
+  Behind,
+  ClusterWay,
+  LegacyTokens,
+  UpgradeTask,
+  UpgradeWay,
+} from '../../../shared/plan/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { parseImage, versionNamed } from '../../../shared/values/index.js';
+import { endsLegacyTokens } from '../../../shared/versions/index.js';
+import type { KeptSecrets } from '../../cluster/secrets/change.js';
+import { askManager } from '../../cluster/sessions/manager.js';
+import { inWords } from '../../cluster/sessions/servers.js';
+import type { HostContext } from '../../host/with-host.js';
+
+/** Returns the ACL tokens from before Consul 1.4, by description or ID. @throws RaftyardError secrets-needed, consul-api, and connection errors */
+export async function legacyTokens(
+  topology: Topology,
+  context: HostContext,
+  secrets: KeptSecrets,
+): Promise<readonly string[]> {
+  const datacenter = primaryDatacenter(topology);
+  const all = await askManager(topology, { datacenter }, context, secrets, ({ api }) => api.aclTokens());
+  return all
+    .filter(({ legacy }) => legacy)
+    .map(({ accessor, description }) => (description === '' ? accessor : `${description} (${accessor})`));
+}
+
+/**
+ * Returns the ACL tokens that another Consul would not know, or why they are unknown; undefined if that cannot happen.
+ * @param to version; absent: that of the document's image
+ */
+export async function tokensEnding(
+  topology: Topology,
+  facts: Facts,
+  ask: () => Promise<readonly string[]>,
+  to?: string,
+): Promise<LegacyTokens | undefined> {
+  const ends = (found: HostFacts): boolean =>
+    found.reachable &&
+    found.agent?.acl?.enabled === true &&
+    endsLegacyTokens(found.agent.version, to ?? found.image?.consulVersion ?? versionNamed(topology.image));
+  if (!topology.secure.acl || !Object.values(facts).some(ends)) return undefined;
+  try {
+    return { tokens: await ask() };
+  } catch (error) {
+    if (error instanceof RaftyardError && error.code === 'cancelled') throw error;
+    return { problem: inWords(error) };
+  }
+}
+
+function runs({ node, version, away }: Behind): Message {
+  if (away !== undefined) return msg`${node} was left out, because ${away} cannot be reached`;
+  return version === undefined ? msg`${node} does not answer` : msg`${node} runs Consul ${version}`;
+}
+
+/**
+ * Refuses an upgrade that would leave out agents, because their containers are not re-created.
+ * @throws RaftyardError blocked
+ */
+export function refuseKept({ behind }: ClusterWay): void {
+  const kept = behind.filter((agent) => agent.kept);
+  if (kept.length === 0) return;
+  throw new RaftyardError(
+    'blocked',
+    msg`Raftyard did not create the containers of these agents, so it does not upgrade them: ${kept.map(runs)}`,
+    {
+      hint: msg`Re-create them yourself with the new image, one at a time; or remove one container at a time and apply, so that Raftyard creates its own. Then upgrade again.`,
+    },
+  );
+}
+
+/** Requires that every agent says that it runs the version. @throws RaftyardError conflict */
+export function proveUpgraded(to: string, behind: readonly Behind[]): void {
+  if (behind.length === 0) return;
+  throw new RaftyardError('conflict', msg`Consul ${to} does not run everywhere: ${behind.map(runs)}`, {
+    hint: msg`Restore these agents; then upgrade again.`,
+  });
+}
+
+/**
+ * Returns the tasks of an upgrade. All hosts have the images of all stops before the first agent is changed: a registry that fails later
+ * cannot end the upgrade between two versions.
+ * @param imageArchive `docker save` archive on this computer, from which hosts get the image
+ * @param pin returns the image of a topology with its current digest
+ * @throws RaftyardError usage if the archive is not enough; errors of `pin`
+ */
+export async function upgradeTasks(
+  topology: Topology,
+  way: UpgradeWay,
+  imageArchive: string | undefined,
+  pin: (topology: Topology) => Promise<string>,
+): Promise<readonly UpgradeTask[]> {
+  if (imageArchive !== undefined && way.stops.length > 1)
+    throw new RaftyardError(
+      'usage',
+      msg`--image-archive has one image, and this upgrade needs ${way.stops.length}`,
+      { hint: msg`Upgrade to one stop at a time, or load the images on the hosts first.` },
+    );
+  // A pinned document stays pinned: to what the registry has for this version now.
+  const pinned = parseImage(topology.image).digest !== undefined;
+  const stops: { readonly version: string; readonly image: string }[] = [];
+  for (const { version, image } of way.stops)
+    stops.push({ version, image: pinned ? await pin({ ...topology, image }) : image });
+  return (['images', 'apply'] as const).flatMap((kind) => stops.map((stop) => ({ ...stop, kind })));
+}

@@ -1,0 +1,142 @@
+/** Watches a cluster that nobody looks at: one connection for each datacenter, and a look at all hosts only when there is cause. */
+import { toEnvelope } from '../../../shared/errors.js';
+import { type Alert, Alerts, type Glance, glanceOf, hasError } from '../../../shared/live/index.js';
+import { allNodes } from '../../../shared/topology/index.js';
+import type { Host, Topology } from '../../../shared/topology/types.js';
+import type { WithSecrets } from '../../cluster/sessions/identities.js';
+import type { HostConnector } from '../../host/types.js';
+import type { HostContext } from '../../host/with-host.js';
+import { pause, stopIfAborted } from '../../lib/wait.js';
+import { lookOnce } from '../status/read.js';
+import { HostLink, REFUSALS } from './link.js';
+
+const PULSE_MS = 5000;
+const REFUSED_MS = 60 * 60_000;
+/** Between two looks while the pulse stays the same: disks, clocks and certificates change slowly. */
+const LOOK_MS = { healthy: 10 * 60_000, unhealthy: 60_000 };
+/** A look logs in to every host: a check that flaps in a large cluster must not cause one after the other. */
+const REST_PER_HOST_MS = 500;
+
+export interface QuietOptions {
+  /** What was told before this watch; default: nothing. */
+  readonly alerts?: Alerts;
+  /** Called after each look at all hosts. */
+  readonly onGlance?: (glance: Glance) => void;
+}
+
+/** Leaves a host alone for an hour that has refused the login: it would ban this computer. */
+function withoutRetries(connector: HostConnector): HostConnector {
+  const refused = new Map<string, { readonly error: unknown; readonly at: number }>();
+  return {
+    close: () => connector.close(),
+    connect: async (host, signal) => {
+      const before = refused.get(host.name);
+      if (before !== undefined && Date.now() - before.at < REFUSED_MS) throw before.error;
+      try {
+        return await connector.connect(host, signal);
+      } catch (error) {
+        if (REFUSALS.has(toEnvelope(error).code)) refused.set(host.name, { error, at: Date.now() });
+        throw error;
+      }
+    },
+  };
+}
+
+/** Asks one server of a datacenter for what changes first; after a failure, the next one. */
+class Pulse {
+  #link: HostLink | undefined;
+  #turn = 0;
+
+  constructor(
+    readonly servers: readonly { readonly host: Host; readonly node: { readonly container: string } }[],
+    readonly connector: HostConnector,
+    readonly federated: boolean,
+  ) {}
+
+  /** Returns a text that changes with the leader, the members and the critical checks; empty without an answer. */
+  async take(signal: AbortSignal): Promise<string> {
+    const server = this.servers[this.#turn % this.servers.length];
+    if (server === undefined) return '';
+    const ignore = (): void => undefined;
+    this.#link ??= new HostLink(server.host, {
+      connector: this.connector,
+      onRequest: ignore,
+      onProblem: ignore,
+    });
+    try {
+      return await this.#link.ask(server.node.container, PULSE_MS, signal, async (api) =>
+        [
+          await api.leader(),
+          ...(await api.members()).map(({ name, status }) => `${name} ${status}`),
+          ...(await api.checks(undefined, undefined, 'critical')).value.map(
+            ({ node, check }) => `${node} ${check}`,
+          ),
+          ...(this.federated ? await api.members({ wan: true }) : []).map(
+            ({ name, status }) => `${name} ${status}`,
+          ),
+        ]
+          .sort()
+          .join(),
+      );
+    } catch {
+      this.close();
+      this.#turn += 1;
+      return '';
+    }
+  }
+
+  close(): void {
+    this.#link?.close();
+    this.#link = undefined;
+  }
+}
+
+/** Watches a cluster until the signal aborts, and reports problems that begin and end. @throws RaftyardError cancelled, its only end */
+export async function watchAlerts(
+  topology: Topology,
+  context: HostContext & WithSecrets,
+  onAlert: (alert: Alert) => void,
+  { alerts = new Alerts(), onGlance }: QuietOptions = {},
+): Promise<never> {
+  const { signal = new AbortController().signal } = context;
+  const connector = withoutRetries(context.connector);
+  const servers = allNodes(topology).filter(({ node }) => node.role === 'server');
+  const pulses = topology.datacenters.map(
+    ({ name }, _, all) =>
+      new Pulse(
+        servers.filter(({ datacenter }) => datacenter.name === name),
+        connector,
+        all.length > 1,
+      ),
+  );
+  let last = { pulse: '', at: Number.NEGATIVE_INFINITY, holdsMs: 0 };
+  try {
+    for (; ; await pause(PULSE_MS, context)) {
+      const pulse = (await Promise.all(pulses.map((one) => one.take(signal)))).join('\n');
+      const hasCause = pulse !== last.pulse || alerts.unsettled;
+      if (performance.now() - last.at < (hasCause ? topology.hosts.length * REST_PER_HOST_MS : last.holdsMs))
+        continue;
+      const {
+        snapshot: found,
+        savedAt,
+        unchecked,
+      } = await lookOnce(topology, { ...context, connector, signal });
+      // After an interruption hosts appear unreachable.
+      stopIfAborted(context);
+      const unrefuted = alerts.told.filter(
+        ({ code, datacenter }) => code === 'check-critical' && unchecked.includes(datacenter),
+      );
+      const snapshot = { ...found, problems: [...found.problems, ...unrefuted] };
+      last = {
+        pulse,
+        at: performance.now(),
+        holdsMs: LOOK_MS[hasError(snapshot.problems) ? 'unhealthy' : 'healthy'],
+      };
+      const alert = alerts.next(snapshot, last.at);
+      onGlance?.(glanceOf(snapshot, savedAt));
+      if (alert !== null) onAlert(alert);
+    }
+  } finally {
+    for (const pulse of pulses) pulse.close();
+  }
+}

@@ -1,0 +1,109 @@
+/** `raftyard watch FILE…` */
+import { spawn } from 'node:child_process';
+import { once, setMaxListeners } from 'node:events';
+import { toEnvelope } from '../../../shared/errors.js';
+import { type Alert, hasError } from '../../../shared/live/index.js';
+import { msg } from '../../../shared/text/index.js';
+import type { App } from '../../cli/app.js';
+import { loadTopology } from '../../cli/documents.js';
+import { EXIT } from '../../cli/exit.js';
+import { toJson } from '../../cli/print/clean.js';
+import { type Style, styleIn } from '../../cli/print/style.js';
+import type { VaultOptions } from '../../cli/vault.js';
+
+export interface WatchOptions extends VaultOptions {
+  readonly onChange?: string;
+  readonly untilProblem?: boolean;
+}
+
+interface Change extends Alert {
+  readonly type: 'change';
+  /** ISO 8601. */
+  readonly at: string;
+  readonly file: string;
+  readonly cluster: string;
+}
+
+const COMMAND_MS = 60_000;
+/** Systems limit the size of the environment; standard input has everything. */
+const MOST_SUMMARY = 4000;
+
+const linesOf = ({ cluster, healthy, began, ended }: Change, style: Style): string[] => [
+  `${style.say(cluster)}: ${healthy ? style('green', msg`healthy`) : style('red', msg`not healthy`)}`,
+  ...began.flatMap(({ severity, message, hint }) => [
+    `  ${severity === 'error' ? style('red', msg`problem:`) : style('yellow', msg`warning:`)} ${style.say(message)}`,
+    ...(hint === undefined ? [] : [`    ${style.say(hint)}`]),
+  ]),
+  ...ended.map(({ message }) => `  ${style('green', msg`resolved:`)} ${style.say(message)}`),
+];
+
+/** Runs the user's command. What changed comes from hosts and documents, so it never becomes part of the command's text. */
+async function runCommand(app: App, command: string, change: Change): Promise<void> {
+  try {
+    const child = spawn(command, {
+      shell: true,
+      // Standard output stays ours, for `--json`.
+      stdio: ['pipe', 2, 2],
+      timeout: COMMAND_MS,
+      killSignal: 'SIGKILL',
+      signal: app.signal,
+      env: {
+        ...app.io.env,
+        RAFTYARD_FILE: change.file,
+        RAFTYARD_CLUSTER: change.cluster,
+        RAFTYARD_HEALTHY: String(change.healthy),
+        RAFTYARD_SUMMARY: linesOf(change, styleIn(app.language, false)).join('\n').slice(0, MOST_SUMMARY),
+      },
+    });
+    // The command need not read it.
+    child.stdin?.on('error', () => undefined).end(`${toJson(change)}\n`);
+    const [code, signal] = await once(child, 'exit');
+    if (code !== 0) app.note(msg`the command of --on-change failed: ${signal ?? msg`exit code ${code}`}`);
+  } catch (error) {
+    if (!app.signal.aborted) app.note(msg`the command of --on-change failed: ${toEnvelope(error).message}`);
+  }
+}
+
+/** Tells each problem of the clusters when it begins and when it ends, until Ctrl-C; with `untilProblem`, exit code 1 at the first error. */
+export async function watch(
+  app: App,
+  files: readonly string[],
+  { onChange, untilProblem }: WatchOptions,
+): Promise<number> {
+  const documents = await Promise.all(
+    files.map(async (file) => ({ file, topology: await loadTopology(file) })),
+  );
+  const cluster = await app.cluster();
+  // One after the other, so that the vault's passphrase is asked for once.
+  for (const { topology } of documents) await cluster.secrets.forAsking(topology);
+  const over = new AbortController();
+  const signal = AbortSignal.any([app.signal, over.signal]);
+  setMaxListeners(0, signal);
+  let commands = Promise.resolve();
+  const tell = (change: Change): void => {
+    const [first, ...more] = linesOf(change, app.style);
+    if (app.json) app.event(change);
+    else
+      for (const line of [`${app.style('dim', `${change.at.slice(0, 19)}Z`)} ${first}`, ...more])
+        app.out.line(line);
+    if (onChange !== undefined) commands = commands.then(() => runCommand(app, onChange, change));
+    if (untilProblem === true && hasError(change.began)) over.abort();
+  };
+  const watches = documents.map(({ file, topology }) =>
+    cluster.watch(
+      topology,
+      (alert) =>
+        tell({ type: 'change', at: new Date().toISOString(), file, cluster: topology.name, ...alert }),
+      signal,
+    ),
+  );
+  try {
+    return await Promise.race(watches);
+  } catch (error) {
+    if (over.signal.aborted) return EXIT.failed;
+    throw error;
+  } finally {
+    over.abort();
+    await Promise.allSettled([...watches, commands]);
+  }
+}

@@ -1,0 +1,99 @@
+import type Docker from 'dockerode';
+import type { LogCause } from '../../../shared/consul/index.js';
+import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
+import { toEnvelope } from '../../../shared/errors.js';
+import type { ContainerState } from '../../../shared/live/index.js';
+import type { Text } from '../../../shared/text/index.js';
+import type { Node } from '../../../shared/topology/types.js';
+import { whyExited } from '../../cluster/sessions/last-log-lines.js';
+import type { HostLink } from './link.js';
+import { Poller } from './poller.js';
+
+const POLL_MS = 2000;
+const TIMEOUT_MS = 5000;
+const LONGEST_BACKOFF_MS = 5000;
+
+/** Converts Docker's state; `created`, `removing` and `dead` become `exited`. */
+export function containerState(docker: string): ContainerState {
+  return docker === 'running' || docker === 'restarting' || docker === 'paused' ? docker : 'exited';
+}
+
+/** Returns the node's container: by its name in the document, else by our labels. */
+export function containerOf(
+  listed: readonly Docker.ContainerInfo[],
+  cluster: string,
+  node: Pick<Node, 'name' | 'container'>,
+): Docker.ContainerInfo | undefined {
+  const named = listed.find((entry) => entry.Names.includes(`/${node.container}`));
+  return (
+    named ??
+    listed.find(
+      (entry) => entry.Labels?.[CLUSTER_LABEL] === cluster && entry.Labels[NODE_LABEL] === node.name,
+    )
+  );
+}
+
+export interface ContainerHooks {
+  /** @param causes why agents exited, if their logs say so */
+  states(
+    host: string,
+    states: Readonly<Record<string, ContainerState | null>>,
+    causes?: Readonly<Record<string, LogCause | undefined>>,
+  ): void;
+  problem(host: string, problem: Text | null): void;
+}
+
+/** Polls the state of the containers of a host's nodes. */
+export function containerPoller(
+  link: HostLink,
+  cluster: string,
+  nodes: readonly Node[],
+  hooks: ContainerHooks,
+): Poller {
+  const host = link.host.name;
+  /** Causes by container and state: each log is read once after an exit. */
+  let explained = new Map<string, LogCause | undefined>();
+  const explain = async (
+    docker: Docker,
+    listed: readonly Docker.ContainerInfo[],
+  ): Promise<Readonly<Record<string, LogCause | undefined>>> => {
+    const known = explained;
+    explained = new Map();
+    const causes = nodes.map(async (node): Promise<[string, LogCause | undefined]> => {
+      const found = containerOf(listed, cluster, node);
+      if (found === undefined || !['exited', 'restarting'].includes(containerState(found.State)))
+        return [node.name, undefined];
+      const key = `${found.Id} ${found.State}`;
+      const cause = known.has(key)
+        ? known.get(key)
+        : (await whyExited(docker.getContainer(found.Id), node.name)).cause;
+      explained.set(key, cause);
+      return [node.name, cause];
+    });
+    return Object.fromEntries(await Promise.all(causes));
+  };
+  return new Poller(
+    async (signal) => {
+      const { listed, causes } = await link.docker(TIMEOUT_MS, signal, async (docker, abortSignal) => {
+        const listed = await docker.listContainers({ all: true, abortSignal });
+        return { listed, causes: await explain(docker, listed) };
+      });
+      const states = nodes.map((node): [string, ContainerState] => {
+        const found = containerOf(listed, cluster, node);
+        return [node.name, found === undefined ? 'missing' : containerState(found.State)];
+      });
+      hooks.problem(host, null);
+      hooks.states(host, Object.fromEntries(states), causes);
+      return POLL_MS;
+    },
+    {
+      longestBackoffMs: LONGEST_BACKOFF_MS,
+      onFailure: (error) => {
+        hooks.problem(host, toEnvelope(error).message);
+        const unknown = <T>(value: T) => Object.fromEntries(nodes.map((node) => [node.name, value]));
+        // A container may run again meanwhile: why it had exited is no longer said.
+        hooks.states(host, unknown(null), unknown(undefined));
+      },
+    },
+  );
+}

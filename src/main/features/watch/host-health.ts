@@ -1,0 +1,79 @@
+/** Reads what hosts and autopilot say before a fault. */
+import { RaftyardError } from '../../../shared/errors.js';
+import { keyOf } from '../../../shared/live/alerts.js';
+import type { ClusterSeen, LiveProblem } from '../../../shared/live/index.js';
+import { msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { WithSecrets } from '../../cluster/sessions/identities.js';
+import { usabilityProblems } from '../../cluster/sessions/usability.js';
+import { foundBy, signsOf } from '../../cluster/sessions/warnings.js';
+import { listSnapshots } from '../snapshots/store/index.js';
+import type { HostLink } from './link.js';
+import { Poller } from './poller.js';
+import type { WatchedServer } from './server.js';
+
+/** The first seconds belong to the view itself. */
+const FIRST_MS = 5_000;
+const POLL_MS = 60_000;
+/** While there is an error: to confirm it, and to notice its repair soon. */
+const RECHECK_MS = 15_000;
+const TIMEOUT_MS = 5_000;
+
+export interface SignsHooks extends WithSecrets {
+  readonly links: readonly HostLink[];
+  seen(): ClusterSeen;
+  /** Returns the server that each datacenter is read from. */
+  readers(): readonly { readonly name: string; readonly server: WatchedServer }[];
+  update(found: readonly LiveProblem[]): void;
+}
+
+/** Asks every host once a minute, by one script, and one server of each datacenter. */
+export function signsPoller(topology: Topology, hooks: SignsHooks): Poller {
+  const { links, seen, readers, update } = hooks;
+  let begun = false;
+  let suspected: ReadonlySet<string> = new Set();
+  return new Poller(
+    async (signal) => {
+      if (!begun) {
+        begun = true;
+        return FIRST_MS;
+      }
+      // Unreachable hosts are reported by their links.
+      const signs = links.map((link) =>
+        link
+          .use(signal, (connection, own) => signsOf(link.host.name, connection, topology, own))
+          .then((one) => [one])
+          .catch(() => []),
+      );
+      const health = readers().map(async ({ name, server: { link, container } }) => ({
+        name,
+        health: await link
+          .ask(container, TIMEOUT_MS, signal, (api) => api.autopilotHealth())
+          .catch(() => null),
+      }));
+      const saved = await listSnapshots(topology.id).catch(() => []);
+      const [found, told] = [(await Promise.all(signs)).flat(), await Promise.all(health)];
+      const unusable = await usabilityProblems(topology, {
+        ...hooks,
+        datacenters: seen().datacenters,
+        signs: found,
+        on: async (host, work) => {
+          const link = links.find((one) => one.host.name === host);
+          if (link === undefined) throw new RaftyardError('internal', msg`no host ${host} in the document`);
+          return await link.use(signal, work);
+        },
+      });
+      if (signal.aborted) return POLL_MS;
+      // An apply passes through such states, as when an agent starts before its token is created: an error counts when it is seen twice.
+      const confirmed = unusable.filter((one) => one.severity !== 'error' || suspected.has(keyOf(one)));
+      suspected = new Set(unusable.filter(({ severity }) => severity === 'error').map(keyOf));
+      const datacenters = seen().datacenters.map((datacenter) => ({
+        seen: datacenter,
+        health: told.find(({ name }) => name === datacenter.name)?.health ?? null,
+      }));
+      update([...confirmed, ...foundBy(topology, found, datacenters, saved)]);
+      return suspected.size > 0 ? RECHECK_MS : POLL_MS;
+    },
+    { longestBackoffMs: POLL_MS },
+  );
+}

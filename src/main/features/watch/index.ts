@@ -1,0 +1,242 @@
+/** Live view: snapshots and events of the cluster as reported by any healthy server. */
+
+import { setMaxListeners } from 'node:events';
+import { RaftyardError } from '../../../shared/errors.js';
+import {
+  type ClusterSeen,
+  inDatacenter,
+  type LiveSnapshot,
+  nothingSeen,
+  reuse,
+} from '../../../shared/live/index.js';
+import { msg, type Text } from '../../../shared/text/index.js';
+import { allNodes } from '../../../shared/topology/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { WithSecrets } from '../../cluster/sessions/identities.js';
+import { plannedOf } from '../../cluster/sessions/servers.js';
+import type { HostConnector } from '../../host/types.js';
+import { containerPoller } from './containers.js';
+import { DatacenterWatch } from './datacenter.js';
+import { signsPoller } from './host-health.js';
+import { HostLink } from './link.js';
+import { figuresPoller, sampledNodes } from './metrics.js';
+import type { Poller } from './poller.js';
+import { Snapshots, type WatchHandlers } from './publisher.js';
+import { wanPoller } from './wan.js';
+
+export type { WatchHandlers } from './publisher.js';
+
+export interface WatchContext extends WithSecrets {
+  readonly connector: HostConnector;
+  /** Aborting it closes the watch. */
+  readonly signal?: AbortSignal;
+}
+
+export interface WatchOptions {
+  /** Further clients whose metrics are read; it may grow during the watch. */
+  readonly sampled?: ReadonlySet<string>;
+  /** Called before each request, with the host's name. */
+  readonly onRequest?: (host: string) => void;
+}
+
+export interface ClusterWatch {
+  /** Stops all requests until `resume`; the SSH connections stay open. */
+  pause(): void;
+  /** Reads everything again immediately; a snapshot follows even if nothing changed. */
+  resume(): void;
+  /** Stops all requests and releases the connections. */
+  close(): Promise<void>;
+  /** Returns the latest snapshot; null before the first. */
+  current(): LiveSnapshot | null;
+}
+
+class Watch implements ClusterWatch {
+  readonly #links = new Map<string, HostLink>();
+  readonly #datacenters: readonly DatacenterWatch[];
+  readonly #containers: ReadonlyMap<string, Poller>;
+  readonly #wan: Poller;
+  readonly #signs: Poller;
+  readonly #figures: Poller | undefined;
+  readonly #snapshots: Snapshots;
+  #seen: ClusterSeen;
+  #epoch: AbortController | null = null;
+  #running: Promise<unknown> = Promise.resolve();
+  #closed = false;
+
+  constructor(
+    readonly topology: Topology,
+    readonly context: WatchContext,
+    handlers: WatchHandlers,
+    options: WatchOptions,
+  ) {
+    const places = allNodes(topology);
+    const planned = plannedOf(topology);
+    this.#seen = nothingSeen(planned, Date.now());
+    this.#snapshots = new Snapshots(planned, () => this.#seen, handlers);
+    // Also hosts without a node: a former server may run there.
+    for (const host of topology.hosts)
+      this.#links.set(
+        host.name,
+        new HostLink(host, {
+          connector: context.connector,
+          onRequest: (name) => options.onRequest?.(name),
+          onProblem: (name, problem) => this.#host(name, { problem }),
+        }),
+      );
+    this.#datacenters = topology.datacenters.map(({ name }) => {
+      const servers = places.flatMap(({ node, host, datacenter }) => {
+        const link = this.#links.get(host.name);
+        return datacenter.name === name && node.role === 'server' && link !== undefined
+          ? [{ node: node.name, container: node.container, link }]
+          : [];
+      });
+      return new DatacenterWatch(servers, {
+        seen: () => this.#datacenter(name),
+        update: (change, material) => this.#update((seen) => inDatacenter(seen, name, change), material),
+        reachabilityChanged: (node) =>
+          this.#containers.get(places.find((place) => place.node.name === node)?.host.name ?? '')?.kick(),
+      });
+    });
+    this.#containers = new Map(
+      [...this.#links]
+        .filter(([name]) => places.some(({ host }) => host.name === name))
+        .map(([name, link]) => [
+          name,
+          containerPoller(
+            link,
+            topology.id,
+            places.filter((place) => place.host.name === name).map((place) => place.node),
+            {
+              problem: (host, dockerProblem) => this.#host(host, { dockerProblem }),
+              states: (_host, states, causes) => this.#containerStates(states, causes),
+            },
+          ),
+        ]),
+    );
+    const readers = () => this.#datacenters.flatMap((datacenter) => datacenter.reader() ?? []);
+    this.#signs = signsPoller(topology, {
+      ...context,
+      links: [...this.#links.values()],
+      seen: () => this.#seen,
+      readers,
+      update: (found) => this.#replace({ ...this.#seen, found }),
+    });
+    this.#figures =
+      handlers.onFigures &&
+      figuresPoller(() => sampledNodes(topology, options.sampled), this.#links, handlers.onFigures);
+    this.#wan = wanPoller({
+      readers,
+      update: (change) => this.#replace({ ...this.#seen, ...change }),
+    });
+    context.signal?.addEventListener('abort', this.#onAbort, { once: true });
+  }
+
+  readonly #onAbort = (): void => {
+    void this.close();
+  };
+
+  current(): LiveSnapshot | null {
+    return this.#snapshots.latest;
+  }
+
+  pause(): void {
+    if (this.#epoch === null) return;
+    this.#epoch.abort();
+    this.#epoch = null;
+    this.#snapshots.stop();
+  }
+
+  resume(): void {
+    if (this.#closed || this.#epoch !== null) return;
+    const epoch = new AbortController();
+    // Every pending request and pause adds a listener, and removes it afterwards.
+    setMaxListeners(0, epoch.signal);
+    this.#epoch = epoch;
+    for (const link of this.#links.values()) link.forgive();
+    // Determine again which servers answer; keep the known state until then.
+    this.#seen = {
+      ...this.#seen,
+      datacenters: this.#seen.datacenters.map((datacenter) => ({
+        ...datacenter,
+        readingFrom: null,
+        servers: datacenter.servers.map((view) => ({ ...view, answering: null })),
+      })),
+    };
+    this.#snapshots.start();
+    const before = this.#running;
+    this.#running = (async () => {
+      // The previous requests were aborted and end promptly.
+      await before;
+      await Promise.all([
+        ...this.#datacenters.map((datacenter) => datacenter.run(epoch.signal)),
+        ...[...this.#containers.values()].map((poller) => poller.run(epoch.signal)),
+        this.#signs.run(epoch.signal),
+        this.#figures?.run(epoch.signal),
+        ...(this.topology.datacenters.length > 1 ? [this.#wan.run(epoch.signal)] : []),
+      ]);
+    })();
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    this.context.signal?.removeEventListener('abort', this.#onAbort);
+    this.pause();
+    await this.#running;
+    for (const link of this.#links.values()) link.close();
+  }
+
+  #datacenter(name: string): ClusterSeen['datacenters'][number] {
+    const found = this.#seen.datacenters.find((entry) => entry.name === name);
+    if (found === undefined) throw new RaftyardError('internal', msg`no datacenter ${name} in the document`);
+    return found;
+  }
+
+  #host(name: string, change: { readonly problem?: Text | null; readonly dockerProblem?: Text | null }) {
+    this.#replace({
+      ...this.#seen,
+      hosts: this.#seen.hosts.map((host) => (host.name === name ? { ...host, ...change } : host)),
+    });
+  }
+
+  /** When a container's state changes, polls its agent without waiting for the backoff. */
+  #containerStates(states: ClusterSeen['containers'], causes: ClusterSeen['causes'] = {}): void {
+    const before = this.#seen.containers;
+    this.#replace({
+      ...this.#seen,
+      containers: { ...before, ...states },
+      causes: { ...this.#seen.causes, ...causes },
+    });
+    for (const [node, state] of Object.entries(states))
+      if (before[node] !== state) for (const datacenter of this.#datacenters) datacenter.kick(node);
+  }
+
+  /** Applies a new state if it differs. */
+  #replace(next: ClusterSeen): void {
+    const merged = reuse(this.#seen, next);
+    if (merged !== this.#seen) this.#update(() => merged, true);
+  }
+
+  #update(change: (seen: ClusterSeen) => ClusterSeen, material: boolean): void {
+    this.#seen = change(this.#seen);
+    if (material) this.#snapshots.schedule();
+  }
+}
+
+/**
+ * Watches a cluster until it is closed. Catalog, checks and coordinates are read by blocking queries with `stale`, which work without a
+ * leader; leader, members and Raft configuration cannot block and are polled on several servers
+ * (https://developer.hashicorp.com/consul/api-docs/features/blocking). All requests use the pooled SSH connections. If a server fails,
+ * another one is used; if no server of a datacenter answers, its `staleSince` is set and the search continues. Never throws: unreachable
+ * hosts are reported in the snapshot.
+ */
+export function watchCluster(
+  topology: Topology,
+  context: WatchContext,
+  handlers: WatchHandlers,
+  options: WatchOptions = {},
+): ClusterWatch {
+  const watch = new Watch(topology, context, handlers, options);
+  if (context.signal?.aborted === true) void watch.close();
+  else watch.resume();
+  return watch;
+}

@@ -1,0 +1,214 @@
+/** All clusters that this computer knows; watches in the background those that the user has chosen. */
+
+import { setMaxListeners } from 'node:events';
+import { basename } from 'node:path';
+import PQueue from 'p-queue';
+import { z } from 'zod';
+import { toEnvelope } from '../../../shared/errors.js';
+import {
+  type Alert,
+  Alerts,
+  type Glance,
+  type KnownCluster,
+  type LiveProblem,
+  problem,
+} from '../../../shared/live/index.js';
+import { msg, type Text } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { ClusterOperations } from '../../cluster/index.js';
+import type { ConnectorPrompts } from '../../host/types.js';
+import type { SomeHandlers } from '../../ipc/gateway.js';
+import { writeFileAtomic } from '../../store/atomic.js';
+import { readJson } from '../../store/json-file.js';
+import { messageSchema } from '../../store/message-schema.js';
+import { readTopologyFile } from '../../store/topology-file.js';
+
+/** Problems that were told, by the path of each watched document. One that cannot be read is told again. */
+const keptSchema = z.record(
+  z.string(),
+  z
+    .array(z.custom<LiveProblem>((one) => z.object({ message: messageSchema }).safeParse(one).success))
+    .catch([]),
+);
+
+export interface YardDeps {
+  /** Where the choice of watched clusters is kept. */
+  readonly file: string;
+  readonly cluster: Pick<ClusterOperations, 'watchUnattended'>;
+  /** Returns the prompts for one watch. @param onAsked called with each of its questions */
+  readonly prompts: (onAsked: () => void) => ConnectorPrompts;
+  /** Returns the paths of the documents opened last. */
+  readonly recent: () => readonly string[];
+  readonly onChange: (clusters: readonly KnownCluster[]) => void;
+  readonly onAlert: (cluster: KnownCluster, alert: Alert) => void;
+}
+
+interface Entry {
+  readonly path: string;
+  text?: string | undefined;
+  topology?: Topology | undefined;
+  error: Text | null;
+  errorTold?: boolean;
+  /** Whether its watch has had a question. */
+  asked?: boolean;
+  glance: Glance | null;
+  running: AbortController | null;
+}
+
+export class Yard {
+  readonly #deps: YardDeps;
+  readonly #watched: Map<string, Alerts>;
+  readonly #turns = new PQueue({ concurrency: 1 });
+  #entries: readonly Entry[] = [];
+  #paused: 'battery' | 'asleep' | null = null;
+
+  constructor(deps: YardDeps) {
+    this.#deps = deps;
+    this.#watched = new Map(
+      Object.entries(readJson(deps.file, keptSchema, {})).map(([path, told]) => [path, new Alerts(told)]),
+    );
+  }
+
+  /** Whether the user has any cluster watched. */
+  get watches(): boolean {
+    return this.#watched.size > 0;
+  }
+
+  /** Reads the documents again, and starts and stops watches accordingly. Never throws. */
+  refresh(): Promise<readonly KnownCluster[]> {
+    return this.#turns.add(async () => {
+      const before = this.#entries;
+      this.#entries = [...new Set([...this.#deps.recent(), ...this.#watched.keys()])].map(
+        (path) =>
+          before.find((entry) => entry.path === path) ?? { path, error: null, glance: null, running: null },
+      );
+      for (const entry of before) if (!this.#watched.has(entry.path)) this.#stop(entry);
+      for (const entry of this.#entries) {
+        await this.#read(entry);
+        this.#start(entry);
+      }
+      return this.#tell();
+    });
+  }
+
+  /** Closes all connections, and connects anew unless there is a reason to pause. */
+  restart(paused = this.#paused): void {
+    this.#paused = paused;
+    for (const entry of this.#entries) this.#stop(entry);
+    if (this.watches) void this.refresh();
+  }
+
+  /** Starts those watches anew that have had a question: the user has answered one, which may be the same. */
+  askAgain(): void {
+    for (const entry of this.#entries) if (entry.asked === true) this.#stop(entry);
+    if (this.watches) void this.refresh();
+  }
+
+  handlers() {
+    return {
+      'yard:list': () => this.refresh(),
+      'yard:watch': async ({ path, on }) => {
+        if (!on) this.#watched.delete(path);
+        else if (this.#deps.recent().includes(path) && !this.#watched.has(path))
+          this.#watched.set(path, new Alerts());
+        await this.refresh();
+        await this.#keep();
+        return undefined;
+      },
+    } satisfies SomeHandlers;
+  }
+
+  async #read(entry: Entry): Promise<void> {
+    try {
+      const text = await readTopologyFile(entry.path);
+      if (text === entry.text) return;
+      // Loaded while the page starts, not before the window opens.
+      const topology = (await import('../../ipc/topology-of.js')).topologyOf(text);
+      this.#stop(entry);
+      Object.assign(entry, { text, topology, error: null });
+    } catch (error) {
+      // A document that is being edited must not end the watch of its cluster.
+      if (entry.topology === undefined || !this.#watched.has(entry.path))
+        Object.assign(entry, { text: undefined, topology: undefined, error: toEnvelope(error).message });
+    }
+  }
+
+  #start(entry: Entry): void {
+    const { cluster, prompts, onAlert } = this.#deps;
+    const alerts = this.#watched.get(entry.path);
+    if (
+      alerts === undefined ||
+      entry.topology === undefined ||
+      entry.running !== null ||
+      this.#paused !== null
+    )
+      return;
+    entry.running = new AbortController();
+    entry.error = null;
+    const { signal } = entry.running;
+    setMaxListeners(0, signal);
+    const tell = (alert: Alert): void => {
+      onAlert(this.#view(entry), alert);
+      // At worst, it is told again after the next start.
+      this.#keep().catch(() => undefined);
+    };
+    const onGlance = (glance: Glance): void => {
+      entry.glance = glance;
+      entry.errorTold = false;
+      this.#tell();
+    };
+    const onAsked = (): void => {
+      entry.asked = true;
+    };
+    cluster
+      .watchUnattended(entry.topology, prompts(onAsked), tell, { alerts, onGlance, signal })
+      .catch((error: unknown) => {
+        if (signal.aborted) return;
+        this.#stop(entry);
+        entry.error = toEnvelope(error).message;
+        this.#tell();
+      });
+  }
+
+  #stop(entry: Entry): void {
+    entry.running?.abort();
+    entry.running = null;
+    entry.asked = false;
+    entry.glance = null;
+    if (entry.topology !== undefined) entry.error = null;
+  }
+
+  #keep(): Promise<void> {
+    const kept = Object.fromEntries([...this.#watched].map(([path, { told }]) => [path, told]));
+    return this.#turns.add(() => writeFileAtomic(this.#deps.file, `${JSON.stringify(kept)}\n`, 0o600));
+  }
+
+  #view({ path, topology, glance, error }: Entry): KnownCluster {
+    return {
+      path,
+      name: topology?.name ?? basename(path),
+      label: topology?.label,
+      datacenters: (topology?.datacenters ?? []).map(({ nodes }) => {
+        const servers = nodes.flatMap(({ role, name }) => (role === 'server' ? name : []));
+        return { servers, clients: nodes.length - servers.length };
+      }),
+      watch: this.#watched.has(path) ? (this.#paused ?? 'on') : 'off',
+      glance,
+      error,
+    };
+  }
+
+  #tell(): readonly KnownCluster[] {
+    for (const entry of this.#entries) {
+      if (entry.error === null || entry.errorTold === true || !this.#watched.has(entry.path)) continue;
+      entry.errorTold = true;
+      const began = [
+        problem('unreadable', { datacenter: '' }, msg`${msg`cannot be watched`}: ${entry.error}`),
+      ];
+      this.#deps.onAlert(this.#view(entry), { healthy: false, began, ended: [] });
+    }
+    const all = this.#entries.map((entry) => this.#view(entry));
+    this.#deps.onChange(all);
+    return all;
+  }
+}
