@@ -2,7 +2,7 @@
 import i18next from 'i18next';
 import { useCallback } from 'react';
 import { initReactI18next, useTranslation } from 'react-i18next';
-import { format, type Language, loadLanguage, type Text } from '../../shared/text/index.js';
+import { format, type Language, loadLanguage, type Text, timeText } from '../../shared/text/index.js';
 import { en } from './en/index.js';
 
 declare module 'i18next' {
@@ -49,9 +49,6 @@ export function useSay(): (text: Text) => string {
 
 /** Puts moments into the time of day, in the language of the window. */
 export function useTime(): (at: string) => string {
-  const { i18n } = useTranslation();
-  return useCallback(
-    (at) => new Date(at).toLocaleTimeString(i18n.language, { hour12: false }),
-    [i18n.language],
-  );
+  const language = useLanguage();
+  return useCallback((at) => timeText(at, language), [language]);
 }

@@ -6,12 +6,12 @@ import type { ReactNode } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { ErrorEnvelope } from '../../shared/errors.js';
 import { clusterPresence, hasMembers } from '../../shared/live/index.js';
-import { msg, named } from '../../shared/text/index.js';
+import { msg, named, shortTimeText } from '../../shared/text/index.js';
 import { labelKind } from '../../shared/values/index.js';
 import { runCommand } from '../commands/commands.js';
 import { tellError } from '../commands/notify.js';
 import { watch } from '../commands/watch.js';
-import { useSay, useTime } from '../i18n/index.js';
+import { useLanguage, useSay, useTime } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
 import type { Task } from '../lib/tasks.js';
 import { useDocument } from '../stores/document.js';
@@ -226,7 +226,8 @@ interface AllowChangesProps {
 
 /** Switches a view between read-only and a limited time for changes. */
 export function AllowChanges({ until, testId, onAllow }: AllowChangesProps) {
-  const { t, i18n } = useTranslation('consulUi');
+  const { t } = useTranslation('consulUi');
+  const language = useLanguage();
   const locked = until === null;
   return (
     <Button
@@ -241,7 +242,7 @@ export function AllowChanges({ until, testId, onAllow }: AllowChangesProps) {
       {locked
         ? t('changes.readOnly')
         : t('changes.allowed', {
-            time: new Date(until).toLocaleTimeString(i18n.language, { hour: '2-digit', minute: '2-digit' }),
+            time: shortTimeText(until, language),
           })}
     </Button>
   );

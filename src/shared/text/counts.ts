@@ -1,21 +1,21 @@
 /** Numbers with what they count. */
-import { type Message, msg } from './message.js';
+import { type Message, msg, plural } from './message.js';
 
 /** Returns `1 change` or `2 changes`. */
-export const changesIn = (n: number): Message => (n === 1 ? msg`1 change` : msg`${n} changes`);
+export const changesIn = (n: number): Message => plural(n, msg`1 change`, msg`${n} changes`);
 /** Returns `1 failure` or `2 failures`. */
-export const failuresIn = (n: number): Message => (n === 1 ? msg`1 failure` : msg`${n} failures`);
+export const failuresIn = (n: number): Message => plural(n, msg`1 failure`, msg`${n} failures`);
 /** Returns `1 file` or `2 files`. */
-export const filesIn = (n: number): Message => (n === 1 ? msg`1 file` : msg`${n} files`);
+export const filesIn = (n: number): Message => plural(n, msg`1 file`, msg`${n} files`);
 /** Returns `1 host` or `2 hosts`. */
-export const hostsIn = (n: number): Message => (n === 1 ? msg`1 host` : msg`${n} hosts`);
+export const hostsIn = (n: number): Message => plural(n, msg`1 host`, msg`${n} hosts`);
 /** Returns `1 rule` or `2 rules`. */
-export const rulesIn = (n: number): Message => (n === 1 ? msg`1 rule` : msg`${n} rules`);
+export const rulesIn = (n: number): Message => plural(n, msg`1 rule`, msg`${n} rules`);
 /** Returns `1 secret` or `2 secrets`. */
-export const secretsIn = (n: number): Message => (n === 1 ? msg`1 secret` : msg`${n} secrets`);
+export const secretsIn = (n: number): Message => plural(n, msg`1 secret`, msg`${n} secrets`);
 /** Returns `1 server` or `2 servers`. */
-export const serversIn = (n: number): Message => (n === 1 ? msg`1 server` : msg`${n} servers`);
+export const serversIn = (n: number): Message => plural(n, msg`1 server`, msg`${n} servers`);
 /** Returns `1 step` or `2 steps`. */
-export const stepsIn = (n: number): Message => (n === 1 ? msg`1 step` : msg`${n} steps`);
+export const stepsIn = (n: number): Message => plural(n, msg`1 step`, msg`${n} steps`);
 /** Says how many findings are folded behind one. */
 export const moreAlike = (n: number): Message => msg`${n} more like this`;

@@ -1,14 +1,17 @@
 export { causeOf, folded, type Noted, subjectOf } from './alike.js';
 export * from './counts.js';
 export { format, formatAll, type Language, loadLanguage } from './format.js';
+export * from './locale.js';
 export {
   english,
   isMessage,
   type Message,
   type MessageValue,
   msg,
+  plural,
   type Said,
   said,
+  strong,
   type Text,
 } from './message.js';
 export { named, patternOf, type Told, together } from './together.js';

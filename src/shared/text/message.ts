@@ -7,6 +7,8 @@ export interface Message {
   /** English, with `{0}`, `{1}` … for the values; the key in every catalogue. */
   readonly template: string;
   readonly values: readonly MessageValue[];
+  /** Set by {@link strong}. */
+  readonly strong?: true;
 }
 
 /** A message, or foreign text (program output, a name) that is shown unchanged. */
@@ -20,12 +22,19 @@ const SEPARATOR = { en: ', ', zh: '、' } as const;
 
 /**
  * Creates a message from a template literal: ``msg`${user} could not log in` `` → `{ template: '{0} could not log in', values: [user] }`.
- * Values that need translation must be messages themselves.
+ * Values that need translation must be messages themselves. Where the same English needs different translations, end the template
+ * with a context, which is never displayed: ``msg`Plan{#verb}` ``.
  */
 export function msg(parts: TemplateStringsArray, ...values: readonly MessageValue[]): Message {
   const template = parts.reduce((all, part, index) => `${all}{${index - 1}}${part}`);
   return new Sentence(template, values);
 }
+
+/** Selects the singular or the plural form: ``plural(n, msg`1 host`, msg`${n} hosts`)``. */
+export const plural = (count: number, one: Message, other: Message): Message => (count === 1 ? one : other);
+
+/** Marks a value of a message for emphasis. Plain text output ignores the mark. */
+export const strong = (value: MessageValue): Message => ({ template: '{0}', values: [value], strong: true });
 
 /** Result of {@link msg}: converts to English in string contexts such as logs. Other processes receive only its data. */
 class Sentence implements Message {
@@ -52,7 +61,7 @@ export const isMessage = (value: unknown): value is Message =>
  */
 export function render(text: Text, catalogue?: Catalogue): string {
   if (typeof text === 'string') return text;
-  const template = catalogue?.get(text.template) ?? text.template;
+  const template = catalogue?.get(text.template) ?? text.template.replace(/\{#\w+\}$/, '');
   const separator = catalogue === undefined ? SEPARATOR.en : SEPARATOR.zh;
   const wordsOf = (value: MessageValue | undefined): string => {
     if (value === undefined) return '';

@@ -1,4 +1,4 @@
-/** Durations: read as Go writes them (`1m30s`, `15.3ms`; https://pkg.go.dev/time#ParseDuration), and written for people. */
+/** Parses durations as Go writes them (`1m30s`, `15.3ms`; https://pkg.go.dev/time#ParseDuration). */
 
 const UNIT_MS: Readonly<Record<string, number>> = {
   ns: 1e-6,
@@ -29,12 +29,4 @@ export function durationMs(text: string): number | undefined {
 export function measuredMs(text: string): number | null {
   const ms = durationMs(text);
   return ms === undefined ? null : Math.round(ms * 10) / 10;
-}
-
-/** Returns a duration for people: `340 ms`, `2.1 s`, `1 min 12 s`. */
-export function durationText(ms: number): string {
-  if (ms < 950) return `${Math.round(ms)} ms`;
-  if (ms < 59_500) return `${(ms / 1000).toFixed(1)} s`;
-  const seconds = Math.round(ms / 1000);
-  return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }

@@ -1,4 +1,6 @@
 /** One parser and one rule for each kind of value shared by documents, forms, hosts and Consul. */
+
+export { durationText, sizeText } from '../text/index.js';
 export * from './address.js';
 export * from './consul-image.js';
 export * from './duration.js';
@@ -8,5 +10,4 @@ export { MAX_DATACENTERS, MAX_HOSTS, MAX_TEXT } from './limits.js';
 export * from './names.js';
 export * from './quorum.js';
 export * from './secret-reference.js';
-export * from './size.js';
 export * from './version.js';

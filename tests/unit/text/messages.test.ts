@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { hasWords, messagesIn, valuesOf } from '../../../scripts/lib/messages.mjs';
-import { english, format, msg, said, together } from '../../../src/shared/text/index.js';
+import { english, format, msg, plural, said, strong, together } from '../../../src/shared/text/index.js';
 import { zh } from '../../../src/shared/text/zh/index.js';
 
 const source = join(import.meta.dirname, '../../../src');
@@ -56,6 +56,25 @@ describe('messages', () => {
       at: 1,
       none: null,
     });
+  });
+
+  it('use the singular only for one', () => {
+    const hosts = (n: number) => english(plural(n, msg`1 host`, msg`${n} hosts`));
+    expect([0, 1, 2].map(hosts)).toEqual(['0 hosts', '1 host', '2 hosts']);
+  });
+
+  it('select a translation by context, and never display the context', () => {
+    const catalogue = new Map([
+      ['Plan', '计划'],
+      ['Plan{#verb}', '生成计划'],
+    ]);
+    expect(said([msg`Plan`, msg`Plan{#verb}`], catalogue)).toEqual(['计划', '生成计划']);
+    expect(english(msg`Plan{#verb}`)).toBe('Plan');
+    expect(english(msg`Plan ${'{#verb}'}`)).toBe('Plan {#verb}');
+  });
+
+  it('ignore emphasis in plain text', () => {
+    expect(english(msg`${strong('node1')} joined`)).toBe('node1 joined');
   });
 
   it('stay English where a language does not have them', () => {

@@ -2,7 +2,7 @@ import { Button, Modal, SegmentedControl } from '@mantine/core';
 import { Copy } from 'lucide-react';
 import { useState } from 'react';
 import { type TemporaryToken, TOKEN_TTL, tokenWarning } from '../../../shared/features/daily/token.js';
-import { msg } from '../../../shared/text/index.js';
+import { dateTimeText, msg } from '../../../shared/text/index.js';
 import { copyText } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useFocusBack } from '../../lib/focus.js';
@@ -79,11 +79,7 @@ function Created({
   const say = useSay();
   const language = useLanguage();
   const [revealed, setRevealed] = useState(false);
-  const expires = new Date(expiresAt).toLocaleString(language, {
-    dateStyle: 'medium',
-    timeStyle: 'short',
-    hour12: false,
-  });
+  const expires = dateTimeText(expiresAt, language);
   return (
     <>
       <div className={styles.form}>

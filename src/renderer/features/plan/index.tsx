@@ -5,7 +5,7 @@ import { useTranslation } from 'react-i18next';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import { changesOn, isAsWanted, nothingPlanned, outlineOf, stoppers } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { durationText } from '../../../shared/values/index.js';
+import { durationText } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { actionLabel } from '../../commands/plan-action.js';
 import { useUpgrade } from '../../commands/upgrade.js';

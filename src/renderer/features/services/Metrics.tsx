@@ -20,6 +20,7 @@ import {
   OF_NODES,
   type Sample,
 } from '../../../shared/live/index.js';
+import { numberText, shortTimeText } from '../../../shared/text/index.js';
 import { useLanguage } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
 import styles from './services.module.css';
@@ -157,10 +158,8 @@ function Figure({
     // A canvas knows no variables of CSS.
     place.dataset['mantineColorScheme'] = scheme;
     const token = (name: string): string => getComputedStyle(place).getPropertyValue(`--ry-${name}`);
-    const number = (value: number | null | undefined): string =>
-      value?.toLocaleString(language, { maximumFractionDigits: 1 }) ?? '–';
-    const time = (seconds: number): string =>
-      new Date(seconds * 1000).toLocaleTimeString(language, { timeStyle: 'short', hourCycle: 'h23' });
+    const number = (value: number | null | undefined): string => numberText(value, language);
+    const time = (seconds: number): string => shortTimeText(seconds * 1000, language);
     const axis = {
       stroke: token('muted'),
       font: `11px ${token('sans')}`,

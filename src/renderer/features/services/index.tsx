@@ -7,8 +7,8 @@ import {
   type LiveDatacenter,
   type LiveSnapshot,
 } from '../../../shared/live/index.js';
-import { msg } from '../../../shared/text/index.js';
-import { useSay } from '../../i18n/index.js';
+import { msg, numberText } from '../../../shared/text/index.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
 import { ErrorNote, NotWatching, Stale } from '../../ui/parts.js';
 import { Containers } from './Containers.js';
@@ -130,8 +130,8 @@ function RaftTable({ snapshot }: { readonly snapshot: LiveSnapshot }) {
 function Datacenter({ datacenter }: { readonly datacenter: LiveDatacenter }) {
   const { t } = useTranslation('services');
   const { quorum, raft, nodes } = datacenter;
-  const number = (value: number | undefined): string =>
-    value === undefined ? '–' : value.toLocaleString('fr');
+  const language = useLanguage();
+  const number = (value: number | undefined): string => numberText(value, language);
   return (
     <section className={styles.raft} aria-label={datacenter.name}>
       <h2>

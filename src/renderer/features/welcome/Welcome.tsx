@@ -3,9 +3,11 @@ import { FlaskConical, FolderOpen, Import, Laptop, LifeBuoy, Settings } from 'lu
 import { type ReactNode, useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { Recoverable } from '../../../shared/ipc/index.js';
+import { dateTimeText } from '../../../shared/text/index.js';
 import { TEMPLATES } from '../../../shared/topology/index.js';
 import { openFile, show } from '../../commands/files.js';
 import { tellError } from '../../commands/notify.js';
+import { useLanguage } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useUi } from '../../stores/ui.js';
 import { Logo } from '../../ui/parts.js';
@@ -129,7 +131,8 @@ function Start({ icon, title, text, testid, onClick }: StartProps) {
 
 /** Lists unsaved drafts of a session that ended unexpectedly. */
 export function Recovery() {
-  const { t, i18n } = useTranslation('welcome');
+  const { t } = useTranslation('welcome');
+  const language = useLanguage();
   const [drafts, setDrafts] = useState<readonly Recoverable[]>([]);
   useEffect(() => {
     call('document:recoverable').then(setDrafts, tellError);
@@ -149,10 +152,7 @@ export function Recovery() {
       <p>
         {t('recovered', {
           name: draft.name,
-          time: new Date(draft.savedAt).toLocaleString(i18n.language, {
-            dateStyle: 'medium',
-            timeStyle: 'short',
-          }),
+          time: dateTimeText(draft.savedAt, language),
         })}
       </p>
       <Button size="compact-sm" onClick={() => void take(draft.key, false)}>

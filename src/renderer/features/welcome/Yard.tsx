@@ -3,7 +3,7 @@ import { Button, CloseButton, Switch } from '@mantine/core';
 import { Fragment, useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import { type KnownCluster, stateOf } from '../../../shared/live/index.js';
-import { ago } from '../../../shared/snapshots/index.js';
+import { ago, dateText } from '../../../shared/text/index.js';
 import { labelKind } from '../../../shared/values/index.js';
 import { openFile } from '../../commands/files.js';
 import { tell, tellError } from '../../commands/notify.js';
@@ -126,7 +126,7 @@ function Facts({ cluster: { glance, datacenters } }: { readonly cluster: KnownCl
             'certificates',
             glance.certificateEnds &&
               t('until', {
-                date: new Date(glance.certificateEnds).toLocaleDateString(language, { dateStyle: 'medium' }),
+                date: dateText(glance.certificateEnds, language),
               }),
           ],
           ['snapshot', glance.savedAt && ago(glance.savedAt, Date.now(), language)],

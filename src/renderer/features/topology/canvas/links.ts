@@ -1,4 +1,6 @@
 /** Links between nodes: LAN gossip, WAN gossip, and RPC from clients to servers. Pure. */
+
+import { rttText } from '../../../../shared/text/index.js';
 import type { PlacedArea, PlacedNode } from './arrange.js';
 import { liveOf, type View } from './graph.js';
 import { MOST_LINKED } from './layout.js';
@@ -139,9 +141,6 @@ export function linksOf(areas: readonly PlacedArea[], view: View): Link[] {
   );
   return [...areas.flatMap((area) => [...lanLinks(area, view), ...rpcLinks(area, view)]), ...wan];
 }
-
-/** Formats a round-trip time: `0.4 ms`, `18 ms`. */
-export const rttText = (ms: number): string => `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`;
 
 /** Returns the label of a link; empty: no label. */
 export function labelOf({ kind, rtt, broken }: Link): string {

@@ -3,9 +3,8 @@ import { useCallback, useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { RecordedRun } from '../../../../shared/run/history.js';
 import { endOf, operationOf, type History as Runs, unreadNote } from '../../../../shared/run/history.js';
-import { changesIn } from '../../../../shared/text/index.js';
-import { durationText } from '../../../../shared/values/index.js';
-import { useSay } from '../../../i18n/index.js';
+import { changesIn, dateTimeText, durationText } from '../../../../shared/text/index.js';
+import { useLanguage, useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
 import { useTask } from '../../../lib/tasks.js';
 import { useDocument } from '../../../stores/document.js';
@@ -104,14 +103,10 @@ function Row({ past }: { readonly past: RecordedRun }) {
 }
 
 function When({ at }: { readonly at: string }) {
-  const { i18n } = useTranslation();
+  const language = useLanguage();
   return (
     <time dateTime={at} className={styles.time}>
-      {new Date(at).toLocaleString(i18n.language, {
-        dateStyle: 'short',
-        timeStyle: 'short',
-        hourCycle: 'h23',
-      })}
+      {dateTimeText(at, language)}
     </time>
   );
 }

@@ -1,5 +1,7 @@
 import { useTranslation } from 'react-i18next';
 import { type LiveNode, type LiveSecurity, nodePresence } from '../../../../shared/live/index.js';
+import { dateText, numberText } from '../../../../shared/text/index.js';
+import { useLanguage } from '../../../i18n/index.js';
 import { useLive } from '../../../stores/live.js';
 import { NodeActions } from '../../../ui/NodeActions.js';
 import { Connect, Dot, type Tone } from '../../../ui/parts.js';
@@ -19,7 +21,8 @@ const TONE: Readonly<Record<LiveNode['status'], Tone>> = {
 
 /** Shows the current state of a node from Consul and Docker, and the actions for its container. */
 export function LiveFacts({ datacenter, node }: { readonly datacenter: string; readonly node: string }) {
-  const { t, i18n } = useTranslation('inspector');
+  const { t } = useTranslation('inspector');
+  const language = useLanguage();
   const live = useLive();
   const found = live.snapshot?.datacenters
     .find((entry) => entry.name === datacenter)
@@ -27,7 +30,7 @@ export function LiveFacts({ datacenter, node }: { readonly datacenter: string; r
   if (found === undefined || found.status === 'none' || nodePresence(live, found) === 'absent')
     return <NotThere node={found} />;
   const { raft, security } = found;
-  const number = (value: number): string => value.toLocaleString(i18n.language);
+  const number = (value: number): string => numberText(value, language);
   const contact =
     raft?.lastContactMs === undefined
       ? null
@@ -63,10 +66,7 @@ export function LiveFacts({ datacenter, node }: { readonly datacenter: string; r
           <Fact label={t('live.traffic')} value={t(`live.encrypted.${trafficWord(security)}`)} />
         )}
         {security?.certificateEnds !== undefined && (
-          <Fact
-            label={t('live.certificate')}
-            value={new Date(security.certificateEnds).toLocaleDateString(i18n.language)}
-          />
+          <Fact label={t('live.certificate')} value={dateText(security.certificateEnds, language)} />
         )}
         {contact !== null && <Fact label={t('live.contact')} value={contact} />}
         {raft?.lastIndex !== undefined && <Fact label={t('live.log')} value={number(raft.lastIndex)} />}

@@ -3,12 +3,14 @@ import { ChevronDown, ChevronRight, FileKey, KeyRound, LifeBuoy, RefreshCw } fro
 import { useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import type { PlanOptionsInput } from '../../../../shared/ipc/index.js';
+import { dateText } from '../../../../shared/text/index.js';
 import {
   DEFAULT_CERTIFICATE_LIFETIME,
   SECURE_PARTS,
   type SecurePart,
 } from '../../../../shared/topology/index.js';
 import { tell, tellError } from '../../../commands/notify.js';
+import { useLanguage } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
 import { useDocument } from '../../../stores/document.js';
 import { useRun } from '../../../stores/run.js';
@@ -94,7 +96,8 @@ export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }
 }
 
 function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
-  const { t, i18n } = useTranslation('inspector');
+  const { t } = useTranslation('inspector');
+  const language = useLanguage();
   const { phase, plan } = useRun();
   const busy = phase !== 'idle';
   const valid = useDocument((state) => state.model.topology !== undefined);
@@ -107,7 +110,7 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
       if (done !== null)
         tell(
           t('cluster.caTaken', {
-            date: new Date(done.ends).toLocaleDateString(i18n.language, { dateStyle: 'medium' }),
+            date: dateText(done.ends, language),
           }),
         );
     }, tellError);

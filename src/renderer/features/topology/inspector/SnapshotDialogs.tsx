@@ -4,8 +4,7 @@ import { Button, Modal, PasswordInput, SimpleGrid, Table, TextInput } from '@man
 import { type ChangeEvent, useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import { drillVerdict, type SnapshotContent } from '../../../../shared/snapshots/index.js';
-import { msg } from '../../../../shared/text/index.js';
-import { sizeText } from '../../../../shared/values/index.js';
+import { msg, sizeText } from '../../../../shared/text/index.js';
 import { tell } from '../../../commands/notify.js';
 import { call } from '../../../lib/ipc.js';
 import { type Task, useTask } from '../../../lib/tasks.js';

@@ -4,8 +4,8 @@ import { useCallback, useEffect, useState } from 'react';
 import { useTranslation } from 'react-i18next';
 import { savesDaily } from '../../../../shared/desired/index.js';
 import type { Response } from '../../../../shared/ipc/index.js';
-import { ago, isTooOld, type StoredSnapshot } from '../../../../shared/snapshots/index.js';
-import { sizeText } from '../../../../shared/values/index.js';
+import { isTooOld, type StoredSnapshot } from '../../../../shared/snapshots/index.js';
+import { ago, dateTimeText, sizeText } from '../../../../shared/text/index.js';
 import { tell, tellError } from '../../../commands/notify.js';
 import { useLanguage } from '../../../i18n/index.js';
 import { call, newTask } from '../../../lib/ipc.js';
@@ -47,7 +47,7 @@ function useSnapshots(cluster: string | undefined, runs: boolean): [Found, () =>
 
 /** Shows the age of the last snapshot, lists all, and saves a new one. Only for a cluster that runs, or that has snapshots. */
 export function Snapshots() {
-  const { t, i18n } = useTranslation('inspector');
+  const { t } = useTranslation('inspector');
   const language = useLanguage();
   const cluster = useDocument((state) => state.model.topology?.id);
   const daily = useDocument(({ model }) => model.topology !== undefined && savesDaily(model.topology));
@@ -126,7 +126,7 @@ export function Snapshots() {
         <ul className={styles.snapshotList}>
           {all.map(({ name, path, host, takenAt, datacenter, index, size, consul }) => (
             <li key={name} title={path}>
-              {new Date(takenAt).toLocaleString(i18n.language, { dateStyle: 'medium', timeStyle: 'short' })}
+              {dateTimeText(takenAt, language)}
               {' · '}
               {host ?? t('snapshots.here')}
               <span className={styles.snapshotFacts}>

@@ -1,0 +1,53 @@
+/** Formats numbers, sizes, dates, times and durations for display. Times use the local time zone and a 24-hour clock. */
+import type { Language } from './format.js';
+
+/** An ISO 8601 timestamp, or milliseconds since the epoch. */
+type Timestamp = string | number;
+
+const dateFormat =
+  (options: Intl.DateTimeFormatOptions) =>
+  (at: Timestamp, language: Language): string =>
+    new Date(at).toLocaleString(language, { ...options, hourCycle: 'h23' });
+
+/** Formats a timestamp as `Mar 4, 2026`. */
+export const dateText = dateFormat({ dateStyle: 'medium' });
+/** Formats a timestamp as `Mar 4, 2026, 17:05`. */
+export const dateTimeText = dateFormat({ dateStyle: 'medium', timeStyle: 'short' });
+/** Formats a timestamp as `17:05:09`. */
+export const timeText = dateFormat({ timeStyle: 'medium' });
+/** Formats a timestamp as `17:05`. */
+export const shortTimeText = dateFormat({ timeStyle: 'short' });
+
+/** Formats a number as `12,345.6`, and a missing one as a dash. */
+export const numberText = (value: number | null | undefined, language: Language): string =>
+  value?.toLocaleString(language, { maximumFractionDigits: 1 }) ?? '–';
+
+const UNITS = [
+  ['day', 86_400_000],
+  ['hour', 3_600_000],
+  ['minute', 60_000],
+] as const;
+
+/** Formats the age of an ISO 8601 timestamp: `3 hours ago`, `yesterday`. */
+export function ago(at: string, now: number, language: Language): string {
+  const passed = Math.max(0, now - Date.parse(at));
+  const [unit, ms] = UNITS.find(([, length]) => passed >= length) ?? ['minute', 60_000];
+  return new Intl.RelativeTimeFormat(language, { numeric: 'auto' }).format(-Math.floor(passed / ms), unit);
+}
+
+/** Formats a duration: `340 ms`, `2.1 s`, `1 min 12 s`. */
+export function durationText(ms: number): string {
+  if (ms < 950) return `${Math.round(ms)} ms`;
+  if (ms < 59_500) return `${(ms / 1000).toFixed(1)} s`;
+  const seconds = Math.round(ms / 1000);
+  return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
+}
+
+/** Formats a round-trip time: `0.4 ms`, `38 ms`. */
+export const rttText = (ms: number): string => `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`;
+
+/** Formats a size as `12.4 MB`, as `3 kB` below one megabyte, or as `71 GB` from ten gigabytes on. */
+export function sizeText(bytes: number): string {
+  if (bytes >= 1e10) return `${Math.round(bytes / 1e9)} GB`;
+  return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
+}
