@@ -35,6 +35,8 @@ export interface DestroyOptions {
 }
 
 export interface RunState {
+  /** Runs after a plan is confirmed and before it is applied. If it throws, nothing is applied. */
+  readonly beforeApply?: () => Promise<void>;
   readonly phase: RunPhase;
   readonly task: string | null;
   readonly cancelling: boolean;
@@ -190,6 +192,7 @@ export const useRun = create<RunState & RunActions>((set, get) => {
           stepsOf: task,
           steps: Object.fromEntries(view.plan.steps.map(waiting)),
         });
+        await get().beforeApply?.();
         const summary = await call('cluster:apply', {
           task,
           plan: view.plan.id,
