@@ -1,7 +1,7 @@
 import { Document } from 'yaml';
 import { RaftyardError } from '../../shared/errors.js';
 import { DEFAULT_LOG_LIMIT } from '../../shared/features/agent-config/document.js';
-import { msg } from '../../shared/text/index.js';
+import { msg, suggest } from '../../shared/text/index.js';
 import type { ApiExposure, BootstrapStyle, DataMode, FirewallMode } from '../../shared/topology/types.js';
 import { identityPath, passwordPath, readState } from './state.js';
 
@@ -30,7 +30,7 @@ export function rangeTopology(name = 'default', options: RangeTopologyOptions = 
   const state = readState(name);
   if (state === null || state.hosts.length === 0) {
     throw new RaftyardError('usage', msg`there is no practice range named ${name}`, {
-      hint: msg`Run: raftyard range up`,
+      hint: msg`Start the practice hosts${suggest('range-up')}.`,
     });
   }
   const servers = options.servers ?? Math.min(3, state.hosts.length);
@@ -46,14 +46,14 @@ export function rangeTopology(name = 'default', options: RangeTopologyOptions = 
   const unready = state.hosts.find((host, index) => index < count && host.hostKey === '');
   if (unready !== undefined) {
     throw new RaftyardError('usage', msg`${unready.name} of the practice range was never up`, {
-      hint: msg`Run: raftyard range up`,
+      hint: msg`Start the practice hosts${suggest('range-up')}.`,
       retryable: true,
     });
   }
   const image = options.image ?? state.images[0];
   if (image === undefined) {
     throw new RaftyardError('usage', msg`the hosts of the range ${name} have no Consul yet`, {
-      hint: msg`Run: raftyard range up`,
+      hint: msg`Start the practice hosts${suggest('range-up')}.`,
     });
   }
   const hosts = state.hosts.slice(0, count);

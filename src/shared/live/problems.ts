@@ -1,5 +1,5 @@
 /** Derives the problems of a cluster from what is seen of it. The window and `raftyard status` show the same ones. Pure. */
-import { type Message, msg, type Text } from '../text/index.js';
+import { type Message, msg, suggest, type Text } from '../text/index.js';
 import { canonicalAddress, isIpAddress } from '../values/index.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
 import { isAgreed, mergedMembers } from './merge.js';
@@ -107,14 +107,16 @@ function difference(
   name: string,
   { seen, planned, members }: Sight,
 ): LiveProblem | undefined {
-  const found = (message: Message, hint = msg`Run raftyard apply, or correct the document.`): LiveProblem =>
-    problem('node-differs', { datacenter, node: name }, message, hint);
+  const found = (
+    message: Message,
+    hint = msg`Apply the document${suggest('apply')}, or correct it.`,
+  ): LiveProblem => problem('node-differs', { datacenter, node: name }, message, hint);
   const runsIn =
     seen.servers.find(({ node, answering }) => node === name && answering === true)?.datacenter ?? '';
   if (runsIn !== '' && runsIn !== datacenter.toLowerCase())
     return found(
       msg`${name} runs in datacenter ${runsIn}, but the document has it in ${datacenter}`,
-      msg`A datacenter cannot be renamed. Give it its original name in the document, and run raftyard apply.`,
+      msg`A datacenter cannot be renamed. Restore its original name in the document, and apply it${suggest('apply')}.`,
     );
   const [node, member] = [planned.get(name), members.get(name)];
   if (node === undefined || member?.status !== 'alive') return undefined;
@@ -291,7 +293,7 @@ function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProbl
             'token-needed',
             { datacenter: name },
             msg`ACLs of ${name} are enabled, and this computer does not have its tokens`,
-            msg`Unlock the vault with the cluster’s keys (--vault), or restore its recovery kit.`,
+            msg`Unlock the vault with the cluster’s keys${suggest('vault')}, or restore its recovery kit${suggest('restore-kit')}.`,
           ),
         ]
       : []),

@@ -3,7 +3,7 @@
  * Pure; the command line and the window show the same groups.
  */
 import { parseAgentCommand } from '../consul/index.js';
-import { type Message, msg } from '../text/index.js';
+import { type Message, msg, suggest } from '../text/index.js';
 import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { addressOf, sameAddress } from '../values/index.js';
@@ -32,7 +32,10 @@ const CAUSES = {
   member: {
     title: msg`Servers that the document does not have`,
     ways: [
-      { by: 'document', what: msg`raftyard import writes their hosts and nodes for the document` },
+      {
+        by: 'document',
+        what: msg`import the cluster to add their hosts and nodes to the document${suggest('import')}`,
+      },
       { by: 'hand', what: msg`make them leave where they run: consul leave` },
     ],
   },

@@ -4,7 +4,7 @@
  */
 import { desiredNodes } from '../desired/index.js';
 import { commandLine } from '../shell/quote.js';
-import { msg } from '../text/index.js';
+import { msg, suggest } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { firstWith, has } from '../versions/index.js';
 import { PlanBuilder } from './builder.js';
@@ -69,12 +69,12 @@ function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
   if (there >= needed)
     return blocker('has-quorum', {
       message: msg`${datacenter} does not need this: ${there} of its ${voters} servers have their data, and a leader needs ${needed}`,
-      hint: msg`raftyard apply starts what is stopped. If a server cannot start any more, switch its container off, and name it with --gone.`,
+      hint: msg`Apply the document to start stopped agents${suggest('apply')}. If a server can no longer start, stop its container and confirm that it is gone${suggest('gone')}.`,
     });
   if (!known)
     return blocker('voters-unknown', {
       message: msg`no server of ${datacenter} answers, so its voters are unknown`,
-      hint: msg`raftyard apply starts the agents that are stopped; then run this again.`,
+      hint: msg`Apply the document to start the stopped agents${suggest('apply')}, then try again.`,
     });
   return survivors.flatMap(({ node, id, found }) => {
     if (!has(node.version, 'feature', 'raftyard recover'))
@@ -86,7 +86,7 @@ function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
       return blocker('not-ours', {
         host: node.host,
         message: msg`Raftyard neither created nor adopted the container of ${node.node}`,
-        hint: msg`Adopt it first: raftyard apply --adopt`,
+        hint: msg`Adopt it first${suggest('adopt')}.`,
       });
     return id === undefined
       ? blocker('no-node-id', { host: node.host, message: msg`the node ID of ${node.node} cannot be read` })

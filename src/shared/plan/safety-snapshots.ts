@@ -1,7 +1,7 @@
 /** Puts a snapshot before all other steps of a plan that deletes a server's data, or says why none can be saved. */
 import { primaryDatacenter } from '../desired/index.js';
 import { commandLine } from '../shell/quote.js';
-import { type Message, msg } from '../text/index.js';
+import { type Message, msg, suggest } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import { PlanBuilder, type Written } from './builder.js';
@@ -70,7 +70,7 @@ const OBSTACLES: Readonly<Record<Obstacle, { readonly why: Message; readonly hin
   silent: { why: msg`no server with that data answers` },
   'no-token': {
     why: msg`this computer has no management token, or its vault is locked`,
-    hint: msg`To save one, unlock the vault with the cluster’s keys: --vault, --vault-passphrase-file.`,
+    hint: msg`To save one, unlock the vault with the cluster’s keys${suggest('vault')}.`,
   },
   'token-rejected': { why: msg`Consul does not accept the management token` },
   'too-old': { why: msg`this version of Consul has no snapshots` },

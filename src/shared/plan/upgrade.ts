@@ -5,7 +5,7 @@
 import { imageFamily, isEnterprise, listensOn, parseAgentCommand } from '../consul/index.js';
 import { desiredNodes } from '../desired/index.js';
 import { RaftyardError } from '../errors.js';
-import { type Message, msg } from '../text/index.js';
+import { type Message, msg, suggest } from '../text/index.js';
 import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import {
@@ -268,7 +268,7 @@ export function upgradeWay(
   if (from === undefined || newest === undefined)
     throw refuse(
       msg`it is unknown which Consul this cluster runs: no agent answers, and ${image} does not say it`,
-      msg`Start its agents first: raftyard status says what is wrong.`,
+      msg`Start its agents first. The cluster’s status shows what is wrong${suggest('status')}.`,
     );
   const enterprise = isEnterprise(image, from);
   const stops = stopsBetween(from, to, enterprise);

@@ -1,6 +1,6 @@
 /** What the summary of a run says about the snapshots that it saved. */
 import type { Plan, StepAction } from '../plan/types.js';
-import { type Message, msg } from '../text/index.js';
+import { type Message, msg, suggest } from '../text/index.js';
 import type { ApplySummary } from './types.js';
 
 type Saving = Extract<StepAction, { kind: 'snapshot' }>;
@@ -8,10 +8,10 @@ type Saving = Extract<StepAction, { kind: 'snapshot' }>;
 /** @param restorable whether the datacenter is still there after the run */
 function noteOf({ datacenter, source }: Saving, path: string, restorable: boolean): Message {
   if (source?.diverged === true)
-    return msg`The diverged data of ${source.server.node} is saved in ${path}. Restoring it would replace the current data of ${datacenter}: to read it, apply a separate cluster with a datacenter of that name, and run: raftyard snapshot restore OTHER-FILE ${path}`;
+    return msg`The diverged data of ${source.server.node} is saved in ${path}. Restoring it would replace the current data of ${datacenter}. To read it, apply a separate cluster with a datacenter of that name, and restore it there${suggest('snapshot-restore-other', path)}.`;
   return restorable
-    ? msg`A snapshot of ${datacenter} is saved in ${path}. To restore it, run: raftyard snapshot restore FILE ${path}`
-    : msg`A snapshot of ${datacenter} is saved in ${path}. To restore it, create ${datacenter} again with raftyard apply FILE, then run: raftyard snapshot restore FILE ${path}`;
+    ? msg`A snapshot of ${datacenter} is saved in ${path}. You can restore it at any time${suggest('snapshot-restore', path)}.`
+    : msg`A snapshot of ${datacenter} is saved in ${path}. To get the data back, create ${datacenter} again${suggest('apply')}, then restore the snapshot${suggest('snapshot-restore', path)}.`;
 }
 
 /**

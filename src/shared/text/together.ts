@@ -35,7 +35,7 @@ export function together(told: readonly Told[]): Text {
     return typeof first === 'string' && own.has(first) ? named(values.map(String)) : first;
   };
   const mergedMessage = (first: Message, all: readonly Message[]): Message => ({
-    template: first.template,
+    ...first,
     values: first.values.map((_, index) => merged(all.map(({ values }) => values[index] ?? ''))),
   });
   const texts = told.map(({ text }) => text);

@@ -138,7 +138,7 @@ describe('the snapshot before a deletion', () => {
     expect(said(withSavedSnapshots(done, plan, paths, five.datacenters))).toMatchObject({
       snapshots: [{ datacenter: 'dc1', path: '/x.snap' }],
       notes: [
-        expect.stringMatching(/raftyard apply FILE, then run: raftyard snapshot restore FILE \/x\.snap$/),
+        expect.stringMatching(/\(raftyard apply\), then .*\(raftyard snapshot restore FILE \/x\.snap\)\.$/),
       ],
     });
     expect(withSavedSnapshots(done, plan, new Map(), five.datacenters)).toBe(done);

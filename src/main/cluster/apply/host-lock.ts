@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import { z } from 'zod';
 import { RaftyardError } from '../../../shared/errors.js';
 import { HOST_LOCK, lockPath } from '../../../shared/plan/index.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import type { HostConnection } from '../../host/types.js';
 import { holder, isProvenDead, processIdentity, thisProcess } from '../../store/process-identity.js';
 
@@ -89,7 +89,7 @@ function lockHeld(host: string, holder: Holder | null): RaftyardError {
         : msg`${holder.who} has been changing this host since ${holder.since} (${holder.why})`,
     {
       host,
-      hint: msg`Wait until that run has finished; if it no longer exists, remove its lock with --break-lock.`,
+      hint: msg`Wait until that run has finished. If it no longer exists, remove its lock${suggest('break-lock')}.`,
       retryable: true,
     },
   );

@@ -8,7 +8,7 @@ import { changeCount, NEW_HOLDER, stoppers } from '../../../shared/plan/index.js
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { isDeployed, lastDuration, mergedRuns } from '../../../shared/run/history.js';
-import { isMessage, msg } from '../../../shared/text/index.js';
+import { isMessage, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { snapshotRefusals } from '../../features/snapshots/access.js';
 import { tokensEnding } from '../../features/upgrade/run.js';
@@ -146,7 +146,7 @@ export class Planner {
       if (error instanceof NoPassphrase) return null;
       if (!(error instanceof RaftyardError) || error.code === 'cancelled') throw error;
       throw new RaftyardError(error.code, error.text, {
-        hint: msg`The vault is needed only for the snapshot. To go on without one, use --no-snapshot.`,
+        hint: msg`The vault is needed only for the snapshot. You can continue without a snapshot${suggest('no-snapshot')}.`,
         cause: error,
       });
     }

@@ -4,7 +4,7 @@
  */
 import { hasSecrets } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { SecretStore } from '../../store/secrets/types.js';
 import { sealParts, Vault, vaultExists } from '../../store/secrets/vault.js';
@@ -148,7 +148,7 @@ export class SecretAccess {
       'secrets-needed',
       msg`this snapshot is encrypted, and its recovery kit is not beside it`,
       {
-        hint: msg`Restore the recovery kit of the cluster first: raftyard secrets restore KIT.`,
+        hint: msg`Restore the recovery kit of the cluster first${suggest('restore-kit')}.`,
       },
     );
   }

@@ -5,7 +5,7 @@ import { CLUSTER_LABEL, NODE_LABEL, secretDirectory, tlsPaths } from '../../../s
 import { type LiveProblem, problem } from '../../../shared/live/index.js';
 import { hasReturned, WIPE_HINT } from '../../../shared/plan/cluster/returned.js';
 import type { GoneServer } from '../../../shared/plan/facts.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { endOf } from '../../consul/certificates.js';
 import { presentedCertificate } from '../../consul/security.js';
@@ -53,7 +53,7 @@ export async function certificateProblems(
         'certificate-expired',
         place,
         msg`the CA certificate on ${name} expired at ${ca}: the agents reject each other's TLS connections`,
-        msg`Run raftyard plan: it explains how to replace the CA.`,
+        msg`Plan the document to see how to replace the CA${suggest('plan')}.`,
       ),
     ];
   const message = isPast(served)
@@ -68,7 +68,7 @@ export async function certificateProblems(
           'certificate-expired',
           place,
           message,
-          msg`Run raftyard apply: it installs a valid certificate.`,
+          msg`Apply the document to install a valid certificate${suggest('apply')}.`,
         ),
       ];
 }
@@ -106,7 +106,7 @@ export async function formerServerProblems(
         'returned',
         place,
         msg`the former server ${node} still runs on ${host}, outside the cluster: applications that reach it get outdated data`,
-        msg`Run raftyard apply: it removes the former server from this host.`,
+        msg`Apply the document to remove the former server from this host${suggest('apply')}.`,
       ),
     ];
   });

@@ -9,7 +9,7 @@ import {
   WRITE_TOKEN,
 } from '../../../shared/desired/index.js';
 import { type LiveProblem, problem } from '../../../shared/live/index.js';
-import { msg, type Text } from '../../../shared/text/index.js';
+import { msg, suggest, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
@@ -34,7 +34,7 @@ export async function nodeIdProblems(datacenter: string, api: ConsulApi): Promis
         'node-id-differs',
         { datacenter, node: name },
         msg`${name} cannot update its services and checks: its node ID is ${id}, but the catalog has ${known}`,
-        msg`Run raftyard apply: it removes the outdated entry from the catalog.`,
+        msg`Apply the document to remove the outdated entry from the catalog${suggest('apply')}.`,
       ),
     ];
   });
@@ -54,7 +54,7 @@ export const withoutVault = (topology: Topology): LiveProblem =>
     'unchecked',
     { datacenter: primaryDatacenter(topology) },
     msg`ACL tokens, Raft voters, autopilot and encryption settings: this computer does not have the cluster's tokens`,
-    msg`Unlock the vault with the cluster’s keys (--vault), or restore its recovery kit.`,
+    msg`Unlock the vault with the cluster’s keys${suggest('vault')}, or restore its recovery kit${suggest('restore-kit')}.`,
   );
 
 /**
@@ -84,10 +84,10 @@ export async function tokenProblems(
         'token-rejected',
         place,
         msg`Consul rejects this computer's management token`,
-        msg`Run raftyard acl-reset. If someone else has reset the tokens, restore their recovery kit instead.`,
+        msg`Reset the ACL tokens${suggest('acl-reset')}. If someone else has reset them, restore their recovery kit instead${suggest('restore-kit')}.`,
       ),
     ];
-  const hint = msg`Run raftyard apply: it creates the missing tokens.`;
+  const hint = msg`Apply the document to create the missing tokens${suggest('apply')}.`;
   const found: LiveProblem[] = [];
   // One at a time, so that all requests share one verified connection.
   for (const name of [

@@ -1,7 +1,7 @@
 /** Requests that need the management token, which only proven servers of the primary datacenter receive. */
 import { MANAGEMENT_TOKEN, primaryDatacenter } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi, OtherDatacenter } from '../../consul/client.js';
 import type { HostContext } from '../../host/with-host.js';
@@ -23,7 +23,7 @@ const tokenNeeded = (cluster: string): RaftyardError =>
     'secrets-needed',
     msg`ACLs of ${cluster} are enabled, and this computer does not have its tokens`,
     {
-      hint: msg`Unlock the vault with the cluster’s keys (--vault), or restore its recovery kit.`,
+      hint: msg`Unlock the vault with the cluster’s keys${suggest('vault')}, or restore its recovery kit${suggest('restore-kit')}.`,
     },
   );
 

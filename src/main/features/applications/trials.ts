@@ -9,7 +9,7 @@ import {
 } from '../../../shared/features/applications/acl.js';
 import type { Application } from '../../../shared/features/applications/document.js';
 import type { AccessResult } from '../../../shared/features/applications/results.js';
-import { type Message, msg, type Text } from '../../../shared/text/index.js';
+import { type Message, msg, suggest, type Text } from '../../../shared/text/index.js';
 import type { HttpResponse } from '../../host/types.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import type { Probe } from './probe.js';
@@ -101,7 +101,7 @@ function trialsOf(probe: Probe, application: Application, { acl, bridged }: Tria
       ? msg`reach the agent from a container on a bridge network`
       : msg`reach the agent from a container in the host’s network; bridge networks need api: containers`,
     attempt: async () => expectStatus(await probe('GET', '/v1/status/leader'), 200),
-    essential: msg`Check the agent with raftyard status, and apply the document.`,
+    essential: msg`Check the status of the agent${suggest('status')}, and apply the document${suggest('apply')}.`,
   };
   const token: Trial = {
     kind: 'token',

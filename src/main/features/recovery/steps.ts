@@ -1,6 +1,6 @@
 /** Steps that give the remaining servers of a datacenter a new list of voters. */
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import { type Action, pollInStep, type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
 import { stopped } from '../../cluster/apply/steps/containers.js';
@@ -125,7 +125,7 @@ export async function writePeers(action: Action<'raft-peers'>, context: StepCont
         msg`cannot prepare the data of ${name}: ${stderr.trim().slice(0, 200)}`,
         {
           host: connection.host.name,
-          hint: msg`Its Raft data is unchanged. raftyard apply starts the servers again as they were.`,
+          hint: msg`Its Raft data is unchanged. Apply the document to start the servers again as they were${suggest('apply')}.`,
         },
       );
   };

@@ -1,7 +1,7 @@
 /** Removes a stale service instance at the agent that owns it. Removed from the catalog alone, it would come back. */
 import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
@@ -30,7 +30,7 @@ async function refuseProvided(
   const owner = containers.find(({ services }) => services.some(({ ID }) => ID === id));
   if (owner === undefined) return;
   throw new RaftyardError('usage', msg`the running container ${owner.name} provides ${id}`, {
-    hint: msg`Stop the container, or take the instance out of DNS with raftyard maintenance.`,
+    hint: msg`Stop the container, or remove the instance from DNS with maintenance mode${suggest('maintenance')}.`,
   });
 }
 

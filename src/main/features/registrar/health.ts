@@ -5,7 +5,7 @@ import { problemMessage } from '../../../shared/features/container-labels/messag
 import { PASS_INTERVAL_MS, type RegistrarStatus } from '../../../shared/features/container-labels/status.js';
 import { REGISTRAR_LABEL, registrarName, registrarPaths } from '../../../shared/features/registrar/places.js';
 import { type LiveProblem, problem } from '../../../shared/live/index.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { fileIn } from '../../cluster/preflight/file-in.js';
 import type { NodePlace } from '../../cluster/sessions/servers.js';
@@ -80,6 +80,11 @@ export async function registrarProblems(
           health.problem,
           msg`See \`docker logs ${registrarName(topology.id)}\` on the host.`,
         )
-      : problem('registrar-down', place, health.problem, msg`Run raftyard apply: it starts the registrar.`),
+      : problem(
+          'registrar-down',
+          place,
+          health.problem,
+          msg`Apply the document to start the registrar${suggest('apply')}.`,
+        ),
   ];
 }

@@ -8,7 +8,7 @@ import type {
   SnapshotContent,
   StoredSnapshot,
 } from '../../../shared/snapshots/index.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { upgradeProblem } from '../../../shared/versions/index.js';
 import { datacenterOf } from '../../cluster/index.js';
@@ -109,7 +109,7 @@ export async function drill(wish: DrillWish, services: TwinServices): Promise<Dr
     const problem = record === null || record.consul === '' ? null : upgradeProblem(record.consul, version);
     if (problem !== null)
       throw new RaftyardError('blocked', problem, {
-        hint: msg`Give the drill the Consul of the cluster: --consul FILE, or --consul-image REFERENCE.`,
+        hint: msg`Select the cluster’s version of Consul for the drill${suggest('drill-consul')}.`,
       });
     onProgress({ title: msg`Creating the cluster` });
     await twin.apply();

@@ -10,7 +10,7 @@ import { changeCount, type Miniature, miniatureOf, stepsBeyond } from '../../../
 import { changesHost, traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan, Step } from '../../../shared/plan/types.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
-import { english, type Message, msg } from '../../../shared/text/index.js';
+import { english, type Message, msg, suggest } from '../../../shared/text/index.js';
 import { readTopology, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { withoutTag } from '../../../shared/values/index.js';
@@ -74,7 +74,7 @@ function standIns(images: readonly string[], twin: Twin): readonly Message[] {
       'blocked',
       msg`an upgrade is rehearsed with both versions, and this computer cannot get ${lacking}`,
       {
-        hint: msg`Choose their programs or image archives as files: --consul FILE FILE.`,
+        hint: msg`Select their programs or image archives as files${suggest('rehearsal-consul')}.`,
       },
     );
   const [first = '', second] = images.map(twin.imageFor);

@@ -1,7 +1,7 @@
 /** The daily snapshots on the servers' hosts: found, downloaded and deleted. */
 import { RaftyardError } from '../../../shared/errors.js';
 import type { SavedSnapshot, StoredSnapshot } from '../../../shared/snapshots/index.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import { allNodes, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import type { HostConnection } from '../../host/types.js';
@@ -85,7 +85,7 @@ async function withFound<T>(
 ): Promise<T> {
   const none = (): RaftyardError =>
     new RaftyardError('io', msg`there is no snapshot ${name}`, {
-      hint: msg`Show the snapshots of a cluster with: raftyard snapshot list FILE.`,
+      hint: msg`Select one from the list of the cluster’s snapshots${suggest('snapshot-list')}.`,
     });
   const place = serverHosts(topology).find(({ host }) => name.startsWith(`${host.name}:`));
   if (place === undefined) throw none();

@@ -3,7 +3,7 @@
 import PQueue from 'p-queue';
 import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import { persistently } from '../../cluster/apply/steps/acl.js';
 import { STOP_SECONDS } from '../../cluster/apply/steps/containers.js';
 import { syncNow } from '../../cluster/apply/steps/register.js';
@@ -77,7 +77,7 @@ export async function reconnectAgents(
         return [
           restarts
             ? msg`${node.name} needs a new certificate and could not be restarted: ${inWords(error)}. Run on ${node.host}: docker restart ${node.container}`
-            : msg`${node.name} could not be asked to register its services again: ${inWords(error)}. Check with: raftyard status.`,
+            : msg`could not ask ${node.name} to register its services again: ${inWords(error)}. Check its status${suggest('status')}.`,
         ];
       }
     }),

@@ -4,7 +4,7 @@ import type { AutopilotValues } from '../../../shared/consul/index.js';
 import { primaryDatacenter, READ_TOKEN, WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { type ErrorCode, RaftyardError } from '../../../shared/errors.js';
 import type { PlannedRestore, Receiver, Restored, SavedSnapshot } from '../../../shared/snapshots/index.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { upgradeProblem } from '../../../shared/versions/index.js';
@@ -270,7 +270,7 @@ export async function restoreSnapshot(
         msg`the snapshot is restored, but the cluster is not ready yet: ${inWords(cause)}`,
         {
           cause,
-          hint: msg`Run raftyard apply: it repairs tokens and node IDs, or names the command that does.`,
+          hint: msg`Apply the document to repair tokens and node IDs, or to see what repairs them${suggest('apply')}.`,
         },
       );
     }

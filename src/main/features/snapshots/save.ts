@@ -1,7 +1,7 @@
 /** Saves snapshots of Consul's state on this computer. */
 import { RaftyardError } from '../../../shared/errors.js';
 import type { SavedSnapshot } from '../../../shared/snapshots/index.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import { serialiseTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { acceptedManagement } from '../../cluster/acl/outdated.js';
@@ -33,7 +33,7 @@ export interface SnapshotWish {
 export function needKit({ name }: Topology, keys: SnapshotKeys | undefined): SnapshotKeys {
   if (keys?.seal !== undefined) return keys;
   throw new RaftyardError('secrets-needed', msg`this computer knows no recovery kit of ${name}`, {
-    hint: msg`Make one, or restore it here: raftyard secrets kit, raftyard secrets restore.`,
+    hint: msg`Create a recovery kit${suggest('make-kit')}, or restore one on this computer${suggest('restore-kit')}.`,
   });
 }
 

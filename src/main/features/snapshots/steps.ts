@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { RunningServer, SnapshotSource } from '../../../shared/plan/snapshot-source.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type Action, type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
@@ -61,8 +61,8 @@ export async function saveRunSnapshot(
         host: connection.host.name,
         hint:
           source === undefined
-            ? msg`Solve this, and apply again. To upgrade without a way back, use --no-snapshot.`
-            : msg`Nothing was deleted. Fix this and run the command again, or use --no-snapshot to go on without a snapshot.`,
+            ? msg`Fix this and apply again. To upgrade with no means of rolling back, skip the snapshot${suggest('no-snapshot')}.`
+            : msg`Nothing was deleted. Fix this and try again, or continue without a snapshot${suggest('no-snapshot')}.`,
         cause: error,
       },
     );

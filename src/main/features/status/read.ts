@@ -20,7 +20,7 @@ import {
   statusOf,
   type WanView,
 } from '../../../shared/live/index.js';
-import { msg, type Text } from '../../../shared/text/index.js';
+import { msg, suggest, type Text } from '../../../shared/text/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
 import { addressOf } from '../../../shared/values/index.js';
 import { toCheck, toMember, toRaft, toWan } from '../../cluster/sessions/answers.js';
@@ -233,7 +233,7 @@ async function missingContainer(
       node.name,
       {
         message: msg`${node.name} has no container`,
-        hint: msg`Run raftyard apply: it creates the container.`,
+        hint: msg`Apply the document to create the container${suggest('apply')}.`,
       },
     ],
   ];

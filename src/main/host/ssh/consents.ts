@@ -1,7 +1,7 @@
 /** What a document may use of this computer, and for which hosts: asked once for all of its hosts, and stored. */
 import { createHash } from 'node:crypto';
 import { RaftyardError } from '../../../shared/errors.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Host, SshClientName } from '../../../shared/topology/types.js';
 import { hostPattern, trustKey } from '../../store/known-hosts.js';
 import { addLines, textOf } from '../../store/lines.js';
@@ -128,7 +128,7 @@ export class Consents implements KeyConsents {
         : msg`${host.ssh.user}@${host.address} port ${host.ssh.port}`;
     throw new RaftyardError('auth-failed', msg`${sourceOf(release.reference)} was not sent to ${where}`, {
       ...(host === null ? {} : { host: host.name }),
-      hint: msg`This needs confirmation: run the command in a terminal and confirm once, or use --allow-secret-references.`,
+      hint: msg`This needs your confirmation, once, in a terminal or in the app${suggest('allow-secret-references')}.`,
     });
   }
 
@@ -145,7 +145,7 @@ export class Consents implements KeyConsents {
       msg`the document uses this computer’s ssh to connect, which needs confirmation`,
       {
         host: host.name,
-        hint: msg`Run the command in a terminal and agree once, or choose it yourself with --ssh-client openssh.`,
+        hint: msg`Agree once, in a terminal or in the app, or select OpenSSH yourself${suggest('openssh')}.`,
       },
     );
   }

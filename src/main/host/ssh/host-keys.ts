@@ -1,6 +1,6 @@
 /** Verifies host keys before anything is sent to a host. */
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { fingerprint, type KnownKey, readKnownHosts } from '../../store/known-hosts.js';
 import type { HostKeyQuestion } from '../types.js';
@@ -162,7 +162,7 @@ export async function verifyHostKey(
     msg`the ${type} host key ${shown} of ${address} port ${port} is not known`,
     {
       host: host.name,
-      hint: msg`Compare it with \`ssh-keygen -lf\` on the host, then accept it (--accept-new-host-keys accepts all new ones).`,
+      hint: msg`Compare it with \`ssh-keygen -lf\` on the host, then accept it, or all new keys at once${suggest('accept-host-keys')}.`,
     },
   );
 }

@@ -3,7 +3,7 @@ import { type AclToken, formerToken, placeOf, REPLACED } from '../../desired/ind
 import type { TokenFacts } from '../../plan/acl-facts.js';
 import type { PlanBuilder } from '../../plan/builder.js';
 import type { PlanSecrets } from '../../plan/security/secrets.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { applicationAcls, applicationToken } from './acl.js';
 import type { Rotation } from './plan-types.js';
@@ -58,12 +58,12 @@ export function rotationObstacle(
   if (step === 'begin' && open)
     return {
       message: msg`the previous token of ${application} is still valid`,
-      hint: msg`Finish that rotation first: raftyard app rotate FILE ${application} --finish.`,
+      hint: msg`Finish that rotation first${suggest('app-finish', application)}.`,
     };
   if (step === 'finish' && !open)
     return {
       message: msg`${application} has no previous token to revoke`,
-      hint: msg`Begin a rotation with: raftyard app rotate FILE ${application}.`,
+      hint: msg`Start a rotation first${suggest('app-rotate', application)}.`,
     };
   return null;
 }

@@ -5,7 +5,7 @@ import type { TokenFacts } from '../../plan/acl-facts.js';
 import type { PlanBuilder } from '../../plan/builder.js';
 import type { Draft } from '../../plan/draft.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import {
   applicationOfPolicy,
@@ -79,7 +79,7 @@ function sayOverlap(
         users.length === 0
           ? msg`The previous token of ${application} stays valid`
           : msg`The previous token of ${application} stays valid; these instances are registered with it: ${users}`,
-      hint: msg`Re-create its containers with the new env file, then run: raftyard app rotate FILE ${application} --finish.`,
+      hint: msg`Recreate its containers with the new env file, then finish the rotation${suggest('app-finish', application)}.`,
     });
 }
 

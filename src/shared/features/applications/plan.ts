@@ -5,7 +5,7 @@ import { type Draft, worksOf } from '../../plan/draft.js';
 import type { ReachableFacts } from '../../plan/facts.js';
 import { tokensSeen } from '../../plan/security/token-state.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import { servesContainers } from '../container-api/endpoint.js';
 import { applicationPolicy, applicationRules, applicationToken, describeGrant, grantsOf } from './acl.js';
 import type { Application } from './document.js';
@@ -144,7 +144,7 @@ function sayNewTokens(builder: PlanBuilder, { topology, facts, options, rollOut 
       severity: 'warning',
       code: 'application-restart',
       message: msg`These applications lose their access until they have their new token: ${affected.map(({ name, hosts }) => (hosts.length === 0 ? name : msg`${name} (${hosts})`))}`,
-      hint: msg`Their env files are rewritten: re-create their containers. For other places, print the new token with: raftyard app env FILE NAME.`,
+      hint: msg`Their env files are rewritten: recreate their containers. Wherever else the token is used, copy the new one${suggest('app-env')}.`,
     });
   if (!reset && tokensSeen(facts) !== undefined)
     builder.issue({

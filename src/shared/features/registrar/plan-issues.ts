@@ -3,7 +3,7 @@ import { desiredImage } from '../../desired/image.js';
 import type { DesiredNode } from '../../desired/types.js';
 import type { ReachableFacts } from '../../plan/facts.js';
 import type { PlanIssue } from '../../plan/types.js';
-import { type Message, msg, named } from '../../text/index.js';
+import { type Message, msg, named, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { withoutDigest } from '../../values/index.js';
 import { firstWith, has } from '../../versions/index.js';
@@ -78,7 +78,7 @@ export function pullIssues(
       severity: 'warning',
       code: 'image-unavailable',
       message: msg`${failing.map(({ host }) => host)}: Docker could not query the registry for ${desiredImage(wanted).from}, and the pull may fail: ${problem}`,
-      hint: msg`Pull it once on this computer and send it over SSH, or load a saved image with --image-archive.`,
+      hint: msg`Pull it once on this computer and send it over SSH, or load a saved image${suggest('image-archive')}.`,
     },
   ];
 }

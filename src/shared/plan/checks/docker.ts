@@ -1,7 +1,7 @@
 /** Preflight checks of a host's Docker Engine and of the image on it. Pure. */
 import { imageFamily } from '../../consul/index.js';
 import { desiredImage } from '../../desired/index.js';
-import { msg } from '../../text/index.js';
+import { msg, suggest } from '../../text/index.js';
 import { registryOf } from '../../values/index.js';
 import { hasImage } from '../host/image.js';
 import { addProblem, type Subject } from './types.js';
@@ -110,14 +110,14 @@ export function image({ facts, topology, archive, add }: Subject): void {
       'image',
       'blocker',
       msg`Docker ${facts.docker.version} can no longer pull ${found.reference} (image manifest schema 1)`,
-      msg`Use a current image such as hashicorp/consul, or load a saved image with --image-archive.`,
+      msg`Use a current image such as hashicorp/consul, or load a saved image${suggest('image-archive')}.`,
     );
   } else if (found.pullable === false) {
     add(
       'image',
       'warning',
       msg`${wanted.from} is not present, and this host cannot pull it: ${found.pullProblem ?? msg`the registry refused the request`}`,
-      msg`Check the name and whether the host can reach the registry, or load a saved image with --image-archive.`,
+      msg`Check the name and whether the host can reach the registry, or load a saved image${suggest('image-archive')}.`,
     );
   } else {
     add(

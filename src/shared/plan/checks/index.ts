@@ -2,7 +2,7 @@
 
 import { desiredNodes } from '../../desired/index.js';
 import { groupBy } from '../../group-by.js';
-import { msg, named } from '../../text/index.js';
+import { msg, named, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { sameAddress } from '../../values/index.js';
 import type { Facts } from '../facts.js';
@@ -155,7 +155,7 @@ function containers({ facts, topology, node, adopted, add }: Subject): void {
         'container',
         'blocker',
         msg`A container named ${container.name} (${container.image}, ${state}) already exists and does not belong to this cluster`,
-        msg`Adopt it (--adopt), give the node another container name, or remove it yourself.`,
+        msg`Adopt it${suggest('adopt')}, give the node another container name, or remove it yourself.`,
       );
     } else {
       add(

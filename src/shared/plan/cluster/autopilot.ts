@@ -7,7 +7,7 @@
 import { type AutopilotValues, autopilotChanges } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import { firstWith, has } from '../../versions/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Facts, ReachableFacts } from '../facts.js';
@@ -161,7 +161,7 @@ export function addMinQuorum(
         severity: 'note',
         code: 'min-quorum',
         message: msg`${datacenter} has ${minQuorum} servers, but autopilot may remove failed ones until ${now} are left (MinQuorum)`,
-        hint: msg`raftyard min-quorum sets MinQuorum to the number of servers, now and in every later apply.`,
+        hint: msg`Set MinQuorum to the number of servers, now and in every later apply${suggest('min-quorum')}.`,
       });
     return;
   }
@@ -170,7 +170,7 @@ export function addMinQuorum(
   if (now === undefined && (lifeOf(nodes, facts) !== 'new' || !raised)) {
     cannot(
       msg`no server of ${datacenter} says which MinQuorum is set`,
-      msg`Check that the cluster has a leader, and that this computer has its tokens (--vault); then plan again.`,
+      msg`Check that the cluster has a leader, and that this computer has its tokens${suggest('vault')}; then plan again.`,
     );
     return;
   }

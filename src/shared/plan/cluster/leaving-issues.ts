@@ -1,6 +1,6 @@
 /** What a plan says before nodes leave: what is removed, what the cluster can still lose, and what stays out of reach. */
 import type { DesiredNode } from '../../desired/types.js';
-import { failuresIn, type Message, msg, serversIn } from '../../text/index.js';
+import { failuresIn, type Message, msg, serversIn, suggest } from '../../text/index.js';
 import { addressOf, quorumOf, sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
@@ -55,7 +55,7 @@ function removalIssues(builder: PlanBuilder, { topology, membership, options }: 
       message: removalMessage(places, namesOf(members), options.keepData === true),
       ...(options.keepData === true
         ? {}
-        : { hint: msg`Data volumes are kept with: raftyard apply --keep-data.` }),
+        : { hint: msg`You can keep the data volumes${suggest('keep-data')}.` }),
     });
   }
   const away = leaving.filter(({ at }) => at === undefined);
@@ -74,8 +74,8 @@ function removalIssues(builder: PlanBuilder, { topology, membership, options }: 
       code: 'node-gone',
       message: msg`${namesOf(left)} left the cluster, and may still have its gossip key and a certificate`,
       hint: tls
-        ? msg`Change the gossip key with: raftyard rotate. Certificates cannot be revoked: ${left.map(({ name }) => certificateValidity(topology, name, options.secrets))}.`
-        : msg`Change the gossip key with: raftyard rotate.`,
+        ? msg`Rotate the gossip key${suggest('rotate')}. Certificates cannot be revoked: ${left.map(({ name }) => certificateValidity(topology, name, options.secrets))}.`
+        : msg`Rotate the gossip key${suggest('rotate')}.`,
     });
 }
 

@@ -1,6 +1,6 @@
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import { SECURE_PARTS } from '../../topology/index.js';
 import { sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
@@ -12,7 +12,7 @@ import { formerServers, lifeOf } from './life.js';
 import { allServersNew, joinTargets, votersOf } from './migration.js';
 import { soleServerOf } from './sole-server.js';
 
-const RESTORE = msg`Bring them back and apply again. If they are lost, put them back into the document and run raftyard recover for those that are left; if none is left, remove their hosts from the document, apply, and run raftyard snapshot restore.`;
+const RESTORE = msg`Bring them back and apply again. If they are lost, put them back into the document and recover those that are left${suggest('recover')}; if none is left, remove their hosts from the document, apply, and restore a snapshot${suggest('snapshot-restore')}.`;
 
 /** Reports hosts without a node that cannot be reached, and may have the servers of a datacenter that looks new. */
 function unseenServers(builder: PlanBuilder, draft: Draft, own: readonly DesiredNode[], name: string): void {

@@ -2,7 +2,7 @@
 import { desiredNodes } from '../../desired/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { addressOf, sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
@@ -20,7 +20,7 @@ export const hasReturned = ({ node, since }: Pick<GoneServer, 'node' | 'since'>)
   msg`${node} was given up for good by the recovery of ${since}, and is back with its old data: together with others like it, it can elect a second leader`;
 
 /** What to do about it. */
-export const WIPE_HINT = msg`raftyard recover deletes its old data. Then apply again.`;
+export const WIPE_HINT = msg`Run a recovery to delete its old data${suggest('recover')}. Then apply again.`;
 
 /**
  * Reports the returned servers in an apply. One on a host without a node is removed like any former node; one on the host of a node blocks
@@ -40,7 +40,7 @@ export function reportReturned(builder: PlanBuilder, topology: Topology, facts: 
         ...told,
         severity: 'confirm',
         code: 'returned-removed',
-        hint: msg`raftyard apply stops it and removes it from ${host}.`,
+        hint: msg`Apply the document to stop it and remove it from ${host}${suggest('apply')}.`,
       });
     else
       builder.issue({

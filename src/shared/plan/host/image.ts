@@ -3,7 +3,7 @@ import { imageFamily } from '../../consul/index.js';
 import { provenPath } from '../../desired/index.js';
 import type { DesiredImage, DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg, type Text } from '../../text/index.js';
+import { type Message, msg, suggest, type Text } from '../../text/index.js';
 import { isGone, registryOf, versionNamed } from '../../values/index.js';
 import { RECOMMENDED } from '../../versions/index.js';
 import type { Lane } from '../builder.js';
@@ -87,7 +87,7 @@ export function imageBlocker(node: DesiredNode, facts: ReachableFacts, archive: 
       code: 'image-gone',
       host: node.host,
       message: msg`${node.image.from} does not exist: Docker Hub’s official image consul ended with Consul 1.15`,
-      hint: msg`Use its successor, as in ${successor}, or load a saved image with --image-archive.`,
+      hint: msg`Use its successor, as in ${successor}, or load a saved image${suggest('image-archive')}.`,
     };
   }
   const old = facts.image?.schema1 === true || imageFamily(node.container.image).family === 'progrium';
@@ -97,7 +97,7 @@ export function imageBlocker(node: DesiredNode, facts: ReachableFacts, archive: 
     code: 'schema-1-image',
     host: node.host,
     message: msg`Docker ${facts.docker.version} can no longer pull ${node.container.image} (image manifest schema 1)`,
-    hint: msg`Use a current image such as hashicorp/consul, or load a saved image with --image-archive.`,
+    hint: msg`Use a current image such as hashicorp/consul, or load a saved image${suggest('image-archive')}.`,
   };
 }
 
@@ -117,7 +117,7 @@ export function archiveBlocker(
     severity: 'blocker',
     code: 'archive-unproven',
     message: msg`the image is pinned, and ${archive.unproven}`,
-    hint: msg`Create the archive with \`raftyard fetch-image\` on this computer, let the hosts pull the image, or remove the digest from the document.`,
+    hint: msg`Create the archive on this computer${suggest('fetch-image')}, let the hosts pull the image, or remove the digest from the document.`,
   };
 }
 
@@ -142,7 +142,7 @@ export function pullWarning(nodes: readonly DesiredNode[], facts: Facts, archive
     severity: 'warning',
     code: 'image-unavailable',
     message: msg`${hosts}: Docker could not query the registry for ${first.reference}, and the pull may fail: ${first.problem}`,
-    hint: msg`Pull it once on this computer and send it over SSH, or load a saved image with --image-archive.`,
+    hint: msg`Pull it once on this computer and send it over SSH, or load a saved image${suggest('image-archive')}.`,
   };
 }
 

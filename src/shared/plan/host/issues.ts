@@ -5,7 +5,7 @@ import { asideName, CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import { wantsPrometheus } from '../../desired/telemetry.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import { reaches } from '../../values/index.js';
 import { firstWith, has, upgradeProblem } from '../../versions/index.js';
 import { previousContainer } from '../cluster/former-nodes.js';
@@ -216,7 +216,7 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
     conflict(
       'foreign-container',
       msg`A container named ${holder.name} (${holder.image}) already exists and was not created by Raftyard`,
-      msg`Adopt it (--adopt), give the node another container name, or remove it yourself.`,
+      msg`Adopt it${suggest('adopt')}, give the node another container name, or remove it yourself.`,
     );
   }
   if (!adopted && node.volume !== undefined && facts.volume !== undefined) {
@@ -317,7 +317,7 @@ export function upgradeBlocker(
         ? TAG_MAY_MISLEAD
         : reaches(next, version ?? '') === false
           ? msg`Keep the current image. To return to an older Consul, create a new cluster with it and restore a snapshot from before the upgrade.`
-          : msg`Upgrade through the versions in between with raftyard upgrade, or create a new cluster and move the data (export and import).`,
+          : msg`Upgrade through the intermediate versions${suggest('upgrade')}, or create a new cluster and move the data (export and import).`,
   };
 }
 

@@ -2,7 +2,7 @@
 import { imageFamily, isEnterprise, versionOfImage } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { msg } from '../../text/index.js';
+import { msg, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { isFloating, reaches } from '../../values/index.js';
 import {
@@ -110,7 +110,7 @@ function floatingIssue(image: string): PlanIssue[] {
       severity: 'note',
       code: 'floating-tag',
       message: msg`${image} does not contain a full version and changes with Consul’s releases: hosts that pull it on different days run different versions, and a later pull is an upgrade that no plan shows`,
-      hint: msg`Use a full version in the tag, as in ${DEFAULT_IMAGE}, or pin the current image: raftyard pin, or the button below the image.`,
+      hint: msg`Use a full version in the tag, as in ${DEFAULT_IMAGE}, or pin the current image${suggest('pin')}.`,
     },
   ];
 }
@@ -167,7 +167,7 @@ export function addSnapshots(
         node: node.node,
         title: msg`Save a snapshot of ${name} on this computer`,
         before: msg`${image} runs, and a newer Consul may change the data`,
-        after: msg`saved and verified; raftyard snapshot list shows it`,
+        after: msg`saved, verified and listed with the cluster’s snapshots${suggest('snapshot-list')}`,
         risk: 'none',
         commands: [commandLine(['raftyard', 'snapshot', 'save', 'FILE', '--datacenter', name])],
         // As late as possible: pulling images can take long.
@@ -198,7 +198,7 @@ export function upgradeNote(builder: PlanBuilder, works: readonly NodeWork[]): v
     code: 'upgrade',
     message: msg`Consul ${known.from ?? ''} becomes ${known.to ?? ''}, and there is no way back: an earlier Consul may not read the data`,
     hint: saves
-      ? msg`A snapshot is saved before the first agent is stopped. raftyard upgrade also shows what changes at each version.`
-      : msg`No snapshot is saved before. raftyard upgrade shows what changes at each version.`,
+      ? msg`A snapshot is saved before the first agent is stopped. A guided upgrade also shows what changes in each version${suggest('upgrade')}.`
+      : msg`No snapshot is saved first. A guided upgrade shows what changes in each version${suggest('upgrade')}.`,
   });
 }

@@ -1,5 +1,5 @@
 /** What a plan says about the expiry of the CA, and of certificates that stay on hosts. */
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import { DEFAULT_CERTIFICATE_LIFETIME } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
@@ -37,6 +37,6 @@ export function caIssue(builder: PlanBuilder, dates: CertificateDates | undefine
     message: expired
       ? msg`the CA of this cluster expired at ${ends}: it cannot issue valid certificates`
       : msg`the CA of this cluster expires at ${ends}, and all certificates with it`,
-    hint: msg`Create a new CA, import it with raftyard secrets ca FILE --cert ca.pem --key ca-key.pem, and apply. See “Replace the CA” in the guide.`,
+    hint: msg`Create a new CA, import it${suggest('import-ca')}, and apply. See “Replace the CA” in the guide.`,
   });
 }

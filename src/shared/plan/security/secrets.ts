@@ -15,7 +15,7 @@ import { FORMER_CA } from '../../desired/tls.js';
 import { sha256Hex } from '../../digest.js';
 import type { Rotation } from '../../features/applications/plan-types.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import { isSecured, SECURE_PARTS, type SecurePart } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { Lane, PlanBuilder } from '../builder.js';
@@ -111,7 +111,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
     block(
       'secrets-missing',
       msg`this host has a token of the cluster, and this computer has none`,
-      msg`Restore the recovery kit of this cluster, or create new tokens with: raftyard acl-reset.`,
+      msg`Restore the recovery kit of this cluster${suggest('restore-kit')}, or create new tokens${suggest('acl-reset')}.`,
       node.host,
     );
   if (lost('gossip', GOSSIP_KEY))

@@ -4,7 +4,7 @@ import { type AclPolicy, type AclToken, aclObjects, agentToken, snapshotToken } 
 import type { DesiredNode } from '../../desired/types.js';
 import { overlapTokens } from '../../features/applications/plan-rotation.js';
 import { registrarToken } from '../../features/registrar/acl.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { AclFacts, Facts, TokenFacts } from '../facts.js';
 import type { PlanSecrets } from './secrets.js';
@@ -14,7 +14,7 @@ export const OUTDATED_STORE = {
   management: msg`Consul rejects the management token of this computer: the vault, or the recovery kit from which it was restored, is outdated`,
   tokens: (names: readonly string[]): Message =>
     msg`the cluster has tokens that this computer does not have (${names}): the vault, or the recovery kit from which it was restored, is outdated`,
-  hint: msg`Restore a newer recovery kit with: raftyard secrets restore --force KIT. If there is none, replace all tokens with: raftyard acl-reset.`,
+  hint: msg`Restore a newer recovery kit${suggest('replace-kit')}. If there is none, replace all tokens${suggest('acl-reset')}.`,
 } as const;
 
 export type Seen = AclFacts & { readonly host: string };

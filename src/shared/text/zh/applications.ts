@@ -79,8 +79,8 @@ export const applications: Sentences = [
     '从使用主机网络的容器访问 agent；桥接网络需要设置 api: containers',
   ],
   [
-    'Check the agent with raftyard status, and apply the document.',
-    '请用 raftyard status 检查 agent，并执行文档。',
+    'Check the status of the agent{0}, and apply the document{1}.',
+    '请检查 agent 的状态{0}，然后执行变更{1}。',
   ],
   ['Consul accepts the token', 'Consul 接受此令牌'],
   ['cannot write other keys', '不能写入其他键'],
@@ -89,12 +89,9 @@ export const applications: Sentences = [
   ['It has these: {0}.', '现有的应用：{0}。'],
   ['Consul does not have the current token of {0} yet', 'Consul 中还没有 {0} 的当前令牌'],
   ['the previous token of {0} is still valid', '{0} 的旧令牌仍然有效'],
-  [
-    'Finish that rotation first: raftyard app rotate FILE {0} --finish.',
-    '请先结束上一次轮换：raftyard app rotate FILE {0} --finish。',
-  ],
+  ['Finish that rotation first{0}.', '请先完成该次轮换{0}。'],
   ['{0} has no previous token to revoke', '{0} 没有可吊销的旧令牌'],
-  ['Begin a rotation with: raftyard app rotate FILE {0}.', '开始轮换请运行：raftyard app rotate FILE {0}。'],
+  ['Start a rotation first{0}.', '请先开始轮换{0}。'],
   ['Create a new token for {0}', '为 {0} 创建新令牌'],
   ['{0} has one token', '{0} 只有一个令牌'],
   ['the new token and the previous one are both valid', '新旧令牌同时有效'],
@@ -116,8 +113,8 @@ export const applications: Sentences = [
     '{0} 的旧令牌仍然有效；以下实例是用它注册的：{1}',
   ],
   [
-    'Re-create its containers with the new env file, then run: raftyard app rotate FILE {0} --finish.',
-    '请用新的环境变量文件重新创建容器，然后运行：raftyard app rotate FILE {0} --finish。',
+    'Recreate its containers with the new env file, then finish the rotation{0}.',
+    '请用新的环境变量文件重建其容器，然后完成轮换{0}。',
   ],
   ['Deregister the services of {0}', '注销 {0} 的服务'],
   [
@@ -160,8 +157,8 @@ export const applications: Sentences = [
     '以下应用在换用新令牌之前将无法访问集群：{0}',
   ],
   [
-    'Their env files are rewritten: re-create their containers. For other places, print the new token with: raftyard app env FILE NAME.',
-    '它们的环境变量文件会被重写：请重新创建容器。其他地方需要的新令牌可用 raftyard app env FILE NAME 输出。',
+    'Their env files are rewritten: recreate their containers. Wherever else the token is used, copy the new one{0}.',
+    '其环境变量文件会被重写，请重建相应容器。其他用到该令牌的地方需要复制新令牌{0}。',
   ],
   [
     'Other computers and existing recovery kits do not have the new tokens of {0}',

@@ -33,14 +33,14 @@ export const certificates: Sentences = [
     '此集群的 CA 将于 {0} 过期，所有证书也将随之过期',
   ],
   [
-    'Create a new CA, import it with raftyard secrets ca FILE --cert ca.pem --key ca-key.pem, and apply. See “Replace the CA” in the guide.',
-    '请创建新的 CA，用 raftyard secrets ca FILE --cert ca.pem --key ca-key.pem 导入，然后应用。参见指南中的“更换 CA”。',
+    'Create a new CA, import it{0}, and apply. See “Replace the CA” in the guide.',
+    '请创建新的 CA 并导入{0}，然后执行变更。参见指南中的“更换 CA”。',
   ],
   [
-    'Change the gossip key with: raftyard rotate. Certificates cannot be revoked: {0}.',
-    '请用 raftyard rotate 更换 gossip 密钥。证书无法吊销：{0}。',
+    'Rotate the gossip key{0}. Certificates cannot be revoked: {1}.',
+    '请轮换 gossip 密钥{0}。证书无法吊销：{1}。',
   ],
-  ['Change the gossip key with: raftyard rotate.', '请用 raftyard rotate 更换 gossip 密钥。'],
+  ['Rotate the gossip key{0}.', '请轮换 gossip 密钥{0}。'],
   [
     'Run destroy again when the host is reachable. Until then, {0}.',
     '请在主机可以连接后再次销毁。在此之前，{0}。',

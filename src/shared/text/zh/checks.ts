@@ -120,8 +120,8 @@ export const checks: Sentences = [
     'Docker {0} 已无法拉取 {1}（镜像清单为 schema 1）',
   ],
   [
-    'Use a current image such as hashicorp/consul, or load a saved image with --image-archive.',
-    '请使用较新的镜像，例如 hashicorp/consul，或载入已保存的镜像文件（--image-archive）。',
+    'Use a current image such as hashicorp/consul, or load a saved image{0}.',
+    '请使用 hashicorp/consul 等较新的镜像，或加载已保存的镜像{0}。',
   ],
   ['{0} is not present, and this host cannot pull it: {1}', '{0} 不在主机上，且主机无法拉取：{1}'],
   ['the registry refused the request', '镜像仓库拒绝了请求'],
@@ -173,8 +173,8 @@ export const checks: Sentences = [
     '已有名为 {0} 的容器（{1}，{2}），它不属于本集群',
   ],
   [
-    'Adopt it (--adopt), give the node another container name, or remove it yourself.',
-    '请接管它（--adopt）、给节点换一个容器名，或自行删除它。',
+    'Adopt it{0}, give the node another container name, or remove it yourself.',
+    '请接管它{0}、为节点指定其他容器名称，或自行删除它。',
   ],
   ['Another Consul container: {0} ({1}, {2})', '另一个 Consul 容器：{0}（{1}，{2}）'],
   ['A volume named {0} does not belong to this cluster', '名为 {0} 的数据卷不属于本集群'],

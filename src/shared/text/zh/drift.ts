@@ -10,8 +10,8 @@ export const drift: Sentences = [
   ['apply does not touch these: each says what helps', 'apply 不会改动这些：各项已说明处理办法'],
   ['Servers that the document does not have', '文档中没有的 server'],
   [
-    'raftyard import writes their hosts and nodes for the document',
-    'raftyard import 可以写出它们的主机和节点，可加入文档',
+    'import the cluster to add their hosts and nodes to the document{0}',
+    '导入集群即可把它们的主机和节点加入文档{0}',
   ],
   ['make them leave where they run: consul leave', '在它们运行的地方让其离开：consul leave'],
   ['Agents that do not run', '没有运行的 agent'],

@@ -20,10 +20,7 @@ export const drill: Sentences = [
     'Restoring {0} on practice hosts, which are removed afterwards with everything on them.',
     '将在练习主机上恢复 {0}；之后会移除这些主机及其上的全部内容。',
   ],
-  [
-    'Give the drill the Consul of the cluster: --consul FILE, or --consul-image REFERENCE.',
-    '请为演练提供该集群所用的 Consul：--consul FILE 或 --consul-image REFERENCE。',
-  ],
+  ['Select the cluster’s version of Consul for the drill{0}.', '请为演练选择与集群相同版本的 Consul{0}。'],
   // Report
   [
     'Restored with Consul {0} on practice hosts (servers: {1}).',
@@ -84,10 +81,7 @@ export const drill: Sentences = [
     'an upgrade is rehearsed with both versions, and this computer cannot get {0}',
     '预演升级需要新旧两个版本，而本机无法获取 {0}',
   ],
-  [
-    'Choose their programs or image archives as files: --consul FILE FILE.',
-    '请以文件形式提供它们的程序或镜像归档：--consul FILE FILE。',
-  ],
+  ['Select their programs or image archives as files{0}.', '请以文件形式选择它们的程序或镜像归档{0}。'],
   ['{0}, which this computer cannot get: the twin ran {1}', '{0}（本机无法获取）：孪生集群运行的是 {1}'],
   ['the cluster’s data: there is no snapshot', '集群的数据：没有快照'],
   ['the cluster’s data: {0}', '集群的数据：{0}'],

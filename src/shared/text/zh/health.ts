@@ -13,8 +13,8 @@ export const health: Sentences = [
     '{0} 无法更新自己的服务和检查：它的节点 ID 是 {1}，而目录中记录的是 {2}',
   ],
   [
-    'Run raftyard apply: it removes the outdated entry from the catalog.',
-    '请运行 raftyard apply，它会从目录中删除过时的条目。',
+    'Apply the document to remove the outdated entry from the catalog{0}.',
+    '请执行变更，从服务目录中移除过期的条目{0}。',
   ],
   ['whether Consul accepts the ACL tokens: {0}', 'Consul 是否接受各 ACL 令牌：{0}'],
   [
@@ -24,10 +24,10 @@ export const health: Sentences = [
   ["{0} is not known to have the cluster's secrets", '无法确认 {0} 持有该集群的密钥'],
   ["Consul rejects this computer's management token", 'Consul 拒绝本机的管理令牌'],
   [
-    'Run raftyard acl-reset. If someone else has reset the tokens, restore their recovery kit instead.',
-    '请运行 raftyard acl-reset。如果令牌是别人重置的，请改为导入对方的恢复包。',
+    'Reset the ACL tokens{0}. If someone else has reset them, restore their recovery kit instead{1}.',
+    '请重置 ACL 令牌{0}。如果已有他人重置过，请改为导入对方的恢复包{1}。',
   ],
-  ['Run raftyard apply: it creates the missing tokens.', '请运行 raftyard apply，它会创建缺少的令牌。'],
+  ['Apply the document to create the missing tokens{0}.', '请执行变更以创建缺少的令牌{0}。'],
   ["Consul rejects Raftyard's token {0}", 'Consul 拒绝 Raftyard 的令牌 {0}'],
   [
     '{0} cannot update its services and checks: Consul rejects its agent token',
@@ -38,7 +38,7 @@ export const health: Sentences = [
     "the CA certificate on {0} expired at {1}: the agents reject each other's TLS connections",
     '{0} 上的 CA 证书已于 {1} 过期：各 agent 会拒绝彼此的 TLS 连接',
   ],
-  ['Run raftyard plan: it explains how to replace the CA.', '请运行 raftyard plan，它会说明如何更换 CA。'],
+  ['Plan the document to see how to replace the CA{0}.', '请生成计划，查看如何更换 CA{0}。'],
   [
     '{0} serves a certificate that expired at {1}: other agents reject its TLS connections',
     '{0} 正在使用的证书已于 {1} 过期：其他 agent 会拒绝它的 TLS 连接',
@@ -47,28 +47,28 @@ export const health: Sentences = [
     'the certificate file of {0} expired at {1}: other agents reject it once the agent has loaded it',
     '{0} 的证书文件已于 {1} 过期：agent 加载它之后，会被其他 agent 拒绝',
   ],
-  ['Run raftyard apply: it installs a valid certificate.', '请运行 raftyard apply，它会安装有效的证书。'],
+  ['Apply the document to install a valid certificate{0}.', '请执行变更以安装有效证书{0}。'],
   [
     'the former server {0} still runs on {1}, outside the cluster: applications that reach it get outdated data',
     '原 server {0} 仍在 {1} 上运行，但不在集群中：访问它的应用会读到过时的数据',
   ],
   [
-    'Run raftyard apply: it removes the former server from this host.',
-    '请运行 raftyard apply，它会从该主机移除原 server。',
+    'Apply the document to remove the former server from this host{0}.',
+    '请执行变更，从该主机移除原来的 server{0}。',
   ],
-  ['Run raftyard apply, or correct the document.', '请运行 raftyard apply，或更正文档。'],
+  ['Apply the document{0}, or correct it.', '请执行变更{0}，或更正文档。'],
   [
     '{0} runs in datacenter {1}, but the document has it in {2}',
     '{0} 运行在数据中心 {1}，而文档中它属于 {2}',
   ],
   [
-    'A datacenter cannot be renamed. Give it its original name in the document, and run raftyard apply.',
-    '数据中心不能改名。请在文档中恢复原来的名称，再运行 raftyard apply。',
+    'A datacenter cannot be renamed. Restore its original name in the document, and apply it{0}.',
+    '数据中心不能重命名。请在文档中恢复原名后执行变更{0}。',
   ],
   ['{0} runs as a server, but is a client in the document', '{0} 正以 server 运行，而文档中它是 client'],
   ['{0} runs as a client, but is a server in the document', '{0} 正以 client 运行，而文档中它是 server'],
   ['the cluster knows {0} at {1}, but the document has {2}', '集群中 {0} 的地址是 {1}，而文档中是 {2}'],
   ['{0} knows no leader, although {1} leads', '{1} 是 leader，但 {0} 不知道有 leader'],
-  ['Run raftyard apply: it creates the container.', '请运行 raftyard apply，它会创建容器。'],
+  ['Apply the document to create the container{0}.', '请执行变更以创建容器{0}。'],
   ['not checked:', '未检查:'],
 ];

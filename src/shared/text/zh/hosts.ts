@@ -72,8 +72,8 @@ export const hosts: Sentences = [
   ],
   ['the {0} host key {1} of {2} port {3} is not known', '{2} 端口 {3} 的 {0} 主机密钥 {1} 未知'],
   [
-    'Compare it with `ssh-keygen -lf` on the host, then accept it (--accept-new-host-keys accepts all new ones).',
-    '请与主机上 `ssh-keygen -lf` 的结果核对后再接受（--accept-new-host-keys 接受所有新密钥）。',
+    'Compare it with `ssh-keygen -lf` on the host, then accept it, or all new keys at once{0}.',
+    '请与主机上 `ssh-keygen -lf` 的输出核对后再接受，也可以一次接受所有新密钥{0}。',
   ],
   // What a document may have
   ['Send them there, now and later?', '现在和以后都发送到那里吗？'],
@@ -100,8 +100,8 @@ export const hosts: Sentences = [
   ['{0}@{1} port {2}', '{0}@{1} 端口 {2}'],
   ['{0} was not sent to {1}', '{0}没有发送到 {1}'],
   [
-    'This needs confirmation: run the command in a terminal and confirm once, or use --allow-secret-references.',
-    '这需要确认：请在终端中运行该命令并确认一次，或使用 --allow-secret-references。',
+    'This needs your confirmation, once, in a terminal or in the app{0}.',
+    '此操作需要在终端或桌面应用中确认一次{0}。',
   ],
   ['the environment variable {0}', '环境变量 {0} '],
   ['the content of {0}', '{0} 的内容'],
@@ -447,8 +447,8 @@ export const hosts: Sentences = [
     '文档要用本机的 ssh 连接，这需要确认',
   ],
   [
-    'Run the command in a terminal and agree once, or choose it yourself with --ssh-client openssh.',
-    '请在终端中运行该命令并同意一次，或用 --ssh-client openssh 自行选择。',
+    'Agree once, in a terminal or in the app, or select OpenSSH yourself{0}.',
+    '请在终端或桌面应用中同意一次，或自行选择 OpenSSH{0}。',
   ],
   // What the window asks for
   ['the topology is not valid', '拓扑无效'],

@@ -3,8 +3,8 @@ import type { Sentences } from './types.js';
 
 export const migration: Sentences = [
   [
-    'Bring them back and apply again. If they are lost, put them back into the document and run raftyard recover for those that are left; if none is left, remove their hosts from the document, apply, and run raftyard snapshot restore.',
-    '请恢复旧 server 后重新执行。如果部分已永久丢失，请把它们加回文档，并用 raftyard recover 恢复剩余的 server；如果全部丢失，请从文档中删除其主机，执行后再运行 raftyard snapshot restore。',
+    'Bring them back and apply again. If they are lost, put them back into the document and recover those that are left{0}; if none is left, remove their hosts from the document, apply, and restore a snapshot{1}.',
+    '请恢复它们后重新执行。如果它们已丢失，请将其放回文档，并用剩余的 server 恢复集群{0}；如果一台都不剩，请从文档中删除其主机，执行变更，再恢复快照{1}。',
   ],
   [
     'The new servers of {0} would start without its data: the old servers may be on {1}, which cannot be reached',

@@ -6,8 +6,8 @@ export const operations: Sentences = [
   ['{0} and {1} cannot reach each other over WAN gossip', '{0} 与 {1} 无法通过 WAN gossip 互相访问'],
   ['no server of {0} answers, so its leader is unknown', '{0} 没有 server 响应，因此不知道其 leader'],
   [
-    '{0} has lost its quorum: {1} of {2} voters are alive, and Consul needs {3} for a leader. Missing: {4}. Start their hosts and agents (raftyard apply starts agents that are stopped). Only if they are gone for good: raftyard recover lets the remaining servers continue with their data; or restore a snapshot into a new cluster',
-    '{0} 失去 quorum：{2} 个投票者中有 {1} 个存活，而选出 leader 至少需要 {3} 个。缺少：{4}。请启动它们的主机和 agent（raftyard apply 会启动已停止的 agent）。只有在它们永久丢失时，才用 raftyard recover 让其余 server 带着数据继续运行，或把快照恢复到新集群',
+    '{0} has lost its quorum: {1} of {2} voters are alive, and Consul needs {3} for a leader. Missing: {4}. Start their hosts, and apply the document to start stopped agents{5}. Only if they are permanently lost: recover the remaining servers with their data{6}, or restore a snapshot into a new cluster',
+    '{0} 已失去法定人数：{2} 个投票成员中 {1} 个存活，Consul 需要 {3} 个才能选出 leader。缺少：{4}。请启动这些主机，并执行变更以启动已停止的 agent{5}。仅当它们永久丢失时：用剩余 server 的数据恢复集群{6}，或将快照恢复到新集群',
   ],
   ['the servers of {0} that answer do not agree on a leader', '{0} 中有响应的 server 认可的 leader 不一致'],
   ['{0} has no leader: Consul rejects writes', '{0} 没有 leader：Consul 会拒绝写入'],
@@ -83,8 +83,8 @@ export const operations: Sentences = [
     '{0} 已启用 ACL，而本机没有它的令牌',
   ],
   [
-    'Unlock the vault with the cluster’s keys (--vault), or restore its recovery kit.',
-    '请解锁存有集群密钥的密钥库（--vault），或用恢复包恢复。',
+    'Unlock the vault with the cluster’s keys{0}, or restore its recovery kit{1}.',
+    '请解锁存有集群密钥的密钥库{0}，或导入其恢复包{1}。',
   ],
   // Images
   ['cannot fetch {0} on this computer: {1}', '无法在本机获取 {0}：{1}'],
@@ -194,4 +194,5 @@ export const operations: Sentences = [
     'the document has neither secure.tls nor secure.acl: there is nothing to write',
     '文档既未启用 secure.tls，也未启用 secure.acl：没有需要写入的内容',
   ],
+  [' ({0})', '（{0}）'],
 ];

@@ -20,23 +20,23 @@ export const planHosts: Sentences = [
     '{0} 不存在：Docker Hub 的官方镜像 consul 止于 Consul 1.15',
   ],
   [
-    'Use its successor, as in {0}, or load a saved image with --image-archive.',
-    '请使用其后继镜像，例如 {0}，或用 --image-archive 加载已保存的镜像。',
+    'Use its successor, as in {0}, or load a saved image{1}.',
+    '请改用其后继镜像（如 {0}），或加载已保存的镜像{1}。',
   ],
   ['Pull {0}', '拉取 {0}'],
   ['the image {0} could not be verified as {1}', '无法验证镜像 {0} 就是 {1}'],
   ['the image is pinned, and {0}', '镜像已固定摘要，而{0}'],
   [
-    'Create the archive with `raftyard fetch-image` on this computer, let the hosts pull the image, or remove the digest from the document.',
-    '请在本机用 `raftyard fetch-image` 生成归档，或让主机自行拉取镜像，或从文档中去掉摘要。',
+    'Create the archive on this computer{0}, let the hosts pull the image, or remove the digest from the document.',
+    '请在本机创建归档{0}、让主机自行拉取镜像，或从文档中删除摘要。',
   ],
   [
     '{0}: Docker could not query the registry for {1}, and the pull may fail: {2}',
     '{0}：Docker 无法向镜像仓库查询 {1}，拉取可能失败：{2}',
   ],
   [
-    'Pull it once on this computer and send it over SSH, or load a saved image with --image-archive.',
-    '请在本机拉取一次并经 SSH 传送，或用 --image-archive 加载保存的镜像。',
+    'Pull it once on this computer and send it over SSH, or load a saved image{0}.',
+    '请在本机拉取一次并通过 SSH 发送，或加载已保存的镜像{0}。',
   ],
   [
     '{0} is a different image, or could not be verified as the pinned one',
@@ -118,8 +118,8 @@ export const planHosts: Sentences = [
     '{0} 的数据位置和格式都与 {1} 所需的不同',
   ],
   [
-    'Upgrade through the versions in between with raftyard upgrade, or create a new cluster and move the data (export and import).',
-    '请逐个经过中间版本升级，或创建新集群并迁移数据（导出再导入）。',
+    'Upgrade through the intermediate versions{0}, or create a new cluster and move the data (export and import).',
+    '请经由中间版本逐步升级{0}，或新建集群并迁移数据（导出后导入）。',
   ],
   [
     '{0} would lose its data: Consul {1} or later created it, and Consul {2} would start with an empty Raft log, without an error',
@@ -277,30 +277,33 @@ export const planHosts: Sentences = [
     'Consul 将从 {0} 升级到 {1}，升级后无法退回：更早的 Consul 可能无法读取数据',
   ],
   [
-    'A snapshot is saved before the first agent is stopped. raftyard upgrade also shows what changes at each version.',
-    '停止第一个 agent 之前会保存快照。raftyard upgrade 还会显示每个版本的变化。',
+    'A snapshot is saved before the first agent is stopped. A guided upgrade also shows what changes in each version{0}.',
+    '停止第一个 agent 之前会先保存快照。升级向导还会列出每个版本的变化{0}。',
   ],
   [
-    'No snapshot is saved before. raftyard upgrade shows what changes at each version.',
-    '升级前不会保存快照。raftyard upgrade 会显示每个版本的变化。',
+    'No snapshot is saved first. A guided upgrade shows what changes in each version{0}.',
+    '不会预先保存快照。升级向导会列出每个版本的变化{0}。',
   ],
   ['Save a snapshot of {0} on this computer', '在本机保存 {0} 的快照'],
   ['{0} runs, and a newer Consul may change the data', '正在运行 {0}，更新的 Consul 可能会改变数据'],
-  ['saved and verified; raftyard snapshot list shows it', '已保存并校验；可用 raftyard snapshot list 查看'],
+  [
+    'saved, verified and listed with the cluster’s snapshots{0}',
+    '已保存并通过校验，可在集群的快照列表中查看{0}',
+  ],
   [
     'no snapshot of {0} could be saved, so no agent was stopped: {1}',
     '无法保存 {0} 的快照，因此没有停止任何 agent：{1}',
   ],
   [
-    'Solve this, and apply again. To upgrade without a way back, use --no-snapshot.',
-    '请解决此问题后再次应用。如果愿意在没有退路的情况下升级，请使用 --no-snapshot。',
+    'Fix this and apply again. To upgrade with no means of rolling back, skip the snapshot{0}.',
+    '请解决此问题后重新执行。也可以跳过快照{0}，但升级后将无法回退。',
   ],
   [
     '{0} does not contain a full version and changes with Consul’s releases: hosts that pull it on different days run different versions, and a later pull is an upgrade that no plan shows',
     '{0} 没有写明完整版本，会随 Consul 的发布而变化：在不同日期拉取的主机会运行不同的版本，之后的一次拉取就是计划中没有显示的升级',
   ],
   [
-    'Use a full version in the tag, as in {0}, or pin the current image: raftyard pin, or the button below the image.',
-    '请在标签中写明完整版本，例如 {0}，或固定当前的镜像：raftyard pin，或镜像下方的按钮。',
+    'Use a full version in the tag, as in {0}, or pin the current image{1}.',
+    '请在标签中写明完整版本（如 {0}），或固定当前镜像{1}。',
   ],
 ];

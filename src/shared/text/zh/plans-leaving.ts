@@ -23,7 +23,7 @@ export const planLeaving: Sentences = [
     'The document has no node on {0} any more: {1} will leave the cluster, and containers, files and data there are removed',
     '文档中 {0} 上已没有节点：{1} 将离开集群，那里的容器、文件和数据会被删除',
   ],
-  ['Data volumes are kept with: raftyard apply --keep-data.', '如需保留数据卷：raftyard apply --keep-data。'],
+  ['You can keep the data volumes{0}.', '可以选择保留数据卷{0}。'],
   [
     '{0} ({1}) is dead, and its host cannot be reached or is not in the document: the other servers remove it, and what is on that host stays there',
     '{0}（{1}）已失效，而它的主机无法访问，或不在文档中：其他 server 会将它移出集群，那台主机上的内容保持不变',

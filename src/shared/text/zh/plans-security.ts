@@ -107,8 +107,8 @@ export const planSecurity: Sentences = [
   ],
   ['this host has a token of the cluster, and this computer has none', '这台主机上有集群的令牌，而本机没有'],
   [
-    'Restore the recovery kit of this cluster, or create new tokens with: raftyard acl-reset.',
-    '请用恢复包恢复此集群的密钥，或用 raftyard acl-reset 生成新令牌。',
+    'Restore the recovery kit of this cluster{0}, or create new tokens{1}.',
+    '请导入该集群的恢复包{0}，或创建新令牌{1}。',
   ],
   [
     'this host has the cluster’s gossip key, and this computer does not',

@@ -9,8 +9,8 @@ export const plans: Sentences = [
   ['Upgrade Consul first.', '请先升级 Consul。'],
   ['no server of {0} says which MinQuorum is set', '{0} 没有 server 报告当前的 MinQuorum'],
   [
-    'Check that the cluster has a leader, and that this computer has its tokens (--vault); then plan again.',
-    '请检查集群是否有 leader，以及本机是否有它的令牌（--vault），然后重新生成计划。',
+    'Check that the cluster has a leader, and that this computer has its tokens{0}; then plan again.',
+    '请确认集群有 leader，且本机存有其令牌{0}，然后重新生成计划。',
   ],
   // autopilot
   [
@@ -18,8 +18,8 @@ export const plans: Sentences = [
     '{0} 有 {1} 个 server，但 autopilot 可能不断移除失效的 server，直到只剩 {2} 个（MinQuorum）',
   ],
   [
-    'raftyard min-quorum sets MinQuorum to the number of servers, now and in every later apply.',
-    'raftyard min-quorum 会把 MinQuorum 设为 server 的数量，以后每次应用时也保持一致。',
+    'Set MinQuorum to the number of servers, now and in every later apply{0}.',
+    '请将 MinQuorum 设为 server 的数量，此后每次执行都会保持一致{0}。',
   ],
   ['Set autopilot’s MinQuorum to {0} in {1}', '把 {1} 的 autopilot 的 MinQuorum 设为 {0}'],
   ['MinQuorum 0, the default', 'MinQuorum 0，Consul 的默认值'],

@@ -122,7 +122,7 @@ export const range: Sentences = [
     '请删除 {0} 并执行 `raftyard range down`，它会按标签找到属于该练习环境的内容。',
   ],
   ['there is no practice range named {0}', '没有名为 {0} 的练习环境'],
-  ['Run: raftyard range up', '请执行：raftyard range up'],
+  ['Start the practice hosts{0}.', '请启动练习主机{0}。'],
   ['the range has 1 host, not {0}', '练习环境有 1 台主机，而不是 {0} 台'],
   ['the range has {0} hosts, not {1}', '练习环境有 {0} 台主机，而不是 {1} 台'],
   ['Run: raftyard range up --hosts {0}', '请执行：raftyard range up --hosts {0}'],

@@ -42,13 +42,13 @@ export const recover: Sentences = [
     '{0} 不需要这样恢复：{2} 个 server 中有 {1} 个数据完好，而选出 leader 需要 {3} 个',
   ],
   [
-    'raftyard apply starts what is stopped. If a server cannot start any more, switch its container off, and name it with --gone.',
-    'raftyard apply 会启动已停止的 agent。如果某个 server 已无法启动，请关闭其容器，并用 --gone 指定它。',
+    'Apply the document to start stopped agents{0}. If a server can no longer start, stop its container and confirm that it is gone{1}.',
+    '执行变更可启动已停止的 agent{0}。如果某台 server 已无法启动，请停止其容器并确认它已丢失{1}。',
   ],
   ['no server of {0} answers, so its voters are unknown', '{0} 没有 server 响应，因此不知道其投票者'],
   [
-    'raftyard apply starts the agents that are stopped; then run this again.',
-    'raftyard apply 会启动已停止的 agent；然后再运行此命令。',
+    'Apply the document to start the stopped agents{0}, then try again.',
+    '请执行变更以启动已停止的 agent{0}，然后重试。',
   ],
   [
     'Consul {0} of {1} is too old: this needs Consul {2} or later',
@@ -58,7 +58,7 @@ export const recover: Sentences = [
     'Raftyard neither created nor adopted the container of {0}',
     '{0} 的容器既不是由 Raftyard 创建，也未被接管',
   ],
-  ['Adopt it first: raftyard apply --adopt', '请先接管它：raftyard apply --adopt'],
+  ['Adopt it first{0}.', '请先接管它{0}。'],
   ['the node ID of {0} cannot be read', '无法读取 {0} 的节点 ID'],
   [
     '{0} cannot be asked, and nobody has said that it is gone for good',
@@ -114,8 +114,8 @@ export const recover: Sentences = [
   ['Nothing was changed in its data. Plan again.', '其数据没有改动。请重新计划。'],
   ['cannot prepare the data of {0}: {1}', '无法准备 {0} 的数据：{1}'],
   [
-    'Its Raft data is unchanged. raftyard apply starts the servers again as they were.',
-    '其 Raft 数据没有改动。raftyard apply 会按原样重新启动各 server。',
+    'Its Raft data is unchanged. Apply the document to start the servers again as they were{0}.',
+    '其 Raft 数据未被修改。执行变更即可按原样重新启动 server{0}。',
   ],
   [
     'the leader of {0} has a Raft log up to index {1}, and one server had {2} before',

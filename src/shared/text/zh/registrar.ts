@@ -83,7 +83,7 @@ export const registrar: Sentences = [
     'the registrar of {0} does not run: the catalog no longer follows its containers',
     '{0} 的注册器未运行：服务目录不再随其容器更新',
   ],
-  ['Run raftyard apply: it starts the registrar.', '请运行 raftyard apply 以启动注册器。'],
+  ['Apply the document to start the registrar{0}.', '请执行变更以启动注册器{0}。'],
   // Containers
   [
     'list the containers of every host with their services, or the reason for none',
@@ -110,8 +110,8 @@ export const registrar: Sentences = [
   ['{0} has no instance {1}.', '{0} 上没有实例 {1}。'],
   ['the running container {0} provides {1}', '{1} 由正在运行的容器 {0} 提供'],
   [
-    'Stop the container, or take the instance out of DNS with raftyard maintenance.',
-    '请停止该容器，或用 raftyard maintenance 将该实例从 DNS 中摘除。',
+    'Stop the container, or remove the instance from DNS with maintenance mode{0}.',
+    '请停止该容器，或用维护模式将该实例从 DNS 中摘除{0}。',
   ],
   [
     "consul is the service of Consul's servers, and cannot be removed",

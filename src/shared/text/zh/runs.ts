@@ -22,8 +22,8 @@ export const runs: Sentences = [
   ['this host is locked by another run', '另一次运行锁定了这台主机'],
   ['{0} has been changing this host since {1}', '{0} 自 {1} 起正在修改这台主机'],
   [
-    'Wait until that run has finished; if it no longer exists, remove its lock with --break-lock.',
-    '请等待该运行结束；如果它已不存在，请用 --break-lock 解除锁。',
+    'Wait until that run has finished. If it no longer exists, remove its lock{0}.',
+    '请等待该任务结束。如果它已不存在，请解除锁定{0}。',
   ],
   // Whether a server can be stopped, and whether it has recovered
   ['waiting: {0}', '等待：{0}'],
@@ -157,17 +157,14 @@ export const runs: Sentences = [
     '请检查名称，以及 {0} 在 {1} 的密码：Raftyard 会再次询问。',
   ],
   [
-    'Check the name and whether the host can reach the registry, or load a saved image with --image-archive.',
-    '请检查镜像名称以及主机能否访问镜像仓库，或载入已保存的镜像文件（--image-archive）。',
+    'Check the name and whether the host can reach the registry, or load a saved image{0}.',
+    '请检查镜像名称以及主机能否访问镜像仓库，或加载已保存的镜像{0}。',
   ],
   ['{0} of {1}', '{0} / {1}'],
   ['Docker does not confirm that the pulled image is {0}', 'Docker 没有确认所拉取的镜像是 {0}'],
   ['Docker does not have the image after loading the archive', '加载归档之后 Docker 中没有该镜像'],
   ['no image archive was given', '没有提供镜像文件'],
-  [
-    'Give a file that `docker save` wrote with --image-archive.',
-    '请用 --image-archive 提供 `docker save` 写出的文件。',
-  ],
+  ['Select a file that `docker save` wrote{0}.', '请选择由 `docker save` 生成的文件{0}。'],
   ['Check the free disk space of {0} on the host.', '请检查主机上 {0} 的剩余空间。'],
   // DNS and the engine
   [
@@ -206,8 +203,8 @@ export const runs: Sentences = [
   ],
   // Keys, tokens, services
   [
-    'Restore the recovery kit of this cluster, or create a new management token with: raftyard acl-reset.',
-    '请用恢复包恢复此集群的密钥，或用 raftyard acl-reset 生成新的管理令牌。',
+    'Restore the recovery kit of this cluster{0}, or create a new management token{1}.',
+    '请导入该集群的恢复包{0}，或创建新的管理令牌{1}。',
   ],
   ['the leader does not run on a host of the document', 'leader 不在文档中的主机上运行'],
   ['cannot write the reset file in {0}', '无法在 {0} 中写入重置文件'],

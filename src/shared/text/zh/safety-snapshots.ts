@@ -17,8 +17,8 @@ export const safetySnapshots: Sentences = [
   ['no server with that data answers', '持有这些数据的 server 均无响应'],
   ['this computer has no management token, or its vault is locked', '本机没有管理令牌，或密钥库尚未解锁'],
   [
-    'To save one, unlock the vault with the cluster’s keys: --vault, --vault-passphrase-file.',
-    '要保存快照，请解锁存有集群密钥的密钥库：--vault、--vault-passphrase-file。',
+    'To save one, unlock the vault with the cluster’s keys{0}.',
+    '如需保存快照，请解锁存有集群密钥的密钥库{0}。',
   ],
   ['Consul does not accept the management token', 'Consul 不接受管理令牌'],
   ['this version of Consul has no snapshots', '此版本的 Consul 不支持快照'],
@@ -33,8 +33,8 @@ export const safetySnapshots: Sentences = [
     '该 server 启动后一直没有 leader，尚未加载数据',
   ],
   [
-    'The vault is needed only for the snapshot. To go on without one, use --no-snapshot.',
-    '只有保存快照才需要密钥库。如不保存快照，请使用 --no-snapshot。',
+    'The vault is needed only for the snapshot. You can continue without a snapshot{0}.',
+    '只有保存快照才需要密钥库。也可以不保存快照直接继续{0}。',
   ],
   [
     'contains the client’s node ID and the services registered through its API',
@@ -43,20 +43,20 @@ export const safetySnapshots: Sentences = [
   ['contains the data of a former agent', '含有原先某个 agent 的数据'],
   // Runs
   [
-    'Nothing was deleted. Fix this and run the command again, or use --no-snapshot to go on without a snapshot.',
-    '没有删除任何内容。请解决此问题后重新运行命令，或使用 --no-snapshot 跳过快照。',
+    'Nothing was deleted. Fix this and try again, or continue without a snapshot{0}.',
+    '未删除任何数据。请解决此问题后重试，或不保存快照直接继续{0}。',
   ],
   [
-    'A snapshot of {0} is saved in {1}. To restore it, run: raftyard snapshot restore FILE {2}',
-    '{0} 的快照已保存在 {1}。要恢复它，请运行：raftyard snapshot restore FILE {2}',
+    'A snapshot of {0} is saved in {1}. You can restore it at any time{2}.',
+    '{0} 的快照已保存到 {1}，可随时恢复{2}。',
   ],
   [
-    'A snapshot of {0} is saved in {1}. To restore it, create {2} again with raftyard apply FILE, then run: raftyard snapshot restore FILE {3}',
-    '{0} 的快照已保存在 {1}。要恢复它，请先用 raftyard apply FILE 重新创建 {2}，然后运行：raftyard snapshot restore FILE {3}',
+    'A snapshot of {0} is saved in {1}. To get the data back, create {2} again{3}, then restore the snapshot{4}.',
+    '{0} 的快照已保存到 {1}。如需找回数据，请重新创建 {2}{3}，再恢复该快照{4}。',
   ],
   [
-    'The diverged data of {0} is saved in {1}. Restoring it would replace the current data of {2}: to read it, apply a separate cluster with a datacenter of that name, and run: raftyard snapshot restore OTHER-FILE {3}',
-    '{0} 已分叉的数据保存在 {1}。恢复它会覆盖 {2} 的现有数据：如需查看，请另建一个含同名数据中心的集群，然后运行：raftyard snapshot restore OTHER-FILE {3}',
+    'The diverged data of {0} is saved in {1}. Restoring it would replace the current data of {2}. To read it, apply a separate cluster with a datacenter of that name, and restore it there{3}.',
+    '{0} 的分叉数据已保存到 {1}。恢复它会覆盖 {2} 的当前数据。如需查看，请另建一个含同名数据中心的集群，并在其中恢复{3}。',
   ],
   // Hosts that return
   ['Clears {0}, the old host of {1}.', '清理 {0}（{1} 原先的主机）。'],
@@ -69,10 +69,10 @@ export const safetySnapshots: Sentences = [
     '{0} 现在位于 {1}：只移除它留在 {2} 上的内容',
   ],
   [
-    'raftyard recover deletes its old data. Then apply again.',
-    'raftyard recover 会删除它的旧数据，之后请再次应用。',
+    'Run a recovery to delete its old data{0}. Then apply again.',
+    '请执行故障恢复以删除其旧数据{0}，然后重新执行变更。',
   ],
-  ['raftyard apply stops it and removes it from {0}.', 'raftyard apply 会停止它，并将它从 {0} 上移除。'],
+  ['Apply the document to stop it and remove it from {0}{1}.', '请执行变更以停止它，并将其从 {0} 移除{1}。'],
   [
     'the leader was lost directly after a change of servers, and Raft takes no snapshot in that state',
     'server 变更后立即失去了 leader，Raft 在这种状态下无法生成快照',

@@ -34,17 +34,14 @@ export const snapshots: Sentences = [
   ['encrypt it for the cluster’s recovery kit', '用该集群的恢复包加密'],
   ['this computer knows no recovery kit of {0}', '本机没有 {0} 的恢复包'],
   [
-    'Make one, or restore it here: raftyard secrets kit, raftyard secrets restore.',
-    '请创建一个，或在本机恢复：raftyard secrets kit、raftyard secrets restore。',
+    'Create a recovery kit{0}, or restore one on this computer{1}.',
+    '请创建恢复包{0}，或在本机导入恢复包{1}。',
   ],
   [
     'this snapshot is encrypted, and its recovery kit is not beside it',
     '这个快照已加密，而它的恢复包不在旁边',
   ],
-  [
-    'Restore the recovery kit of the cluster first: raftyard secrets restore KIT.',
-    '请先恢复该集群的恢复包：raftyard secrets restore KIT。',
-  ],
+  ['Restore the recovery kit of the cluster first{0}.', '请先导入该集群的恢复包{0}。'],
   ['{0} was changed, or is encrypted for another recovery kit', '{0} 已被更改，或是用另一个恢复包加密的'],
   ['topology document, for snapshots on its hosts', '拓扑文档，用于其主机上的快照'],
   ['verify a snapshot and show what it contains', '校验一个快照并显示其中的内容'],
@@ -88,10 +85,7 @@ export const snapshots: Sentences = [
   ['Delete these snapshots?', '删除这些快照吗？'],
   ['Deleted {0}', '已删除 {0}'],
   ['there is no snapshot {0}', '没有快照 {0}'],
-  [
-    'Show the snapshots of a cluster with: raftyard snapshot list FILE.',
-    '查看某个集群的快照：raftyard snapshot list FILE。',
-  ],
+  ['Select one from the list of the cluster’s snapshots{0}.', '请从集群的快照列表中选择{0}。'],
   ['{0} was not saved by Raftyard', '{0} 不是由 Raftyard 保存的'],
   ['Delete the file yourself.', '请自行删除该文件。'],
   ['{0} cannot be deleted', '无法删除 {0}'],

@@ -25,8 +25,8 @@ export const tokens: Sentences = [
     '{0} 需要新证书，但无法重启：{1}。请在 {2} 上运行：docker restart {3}',
   ],
   [
-    '{0} could not be asked to register its services again: {1}. Check with: raftyard status.',
-    '无法让 {0} 重新注册其服务：{1}。请用 raftyard status 检查。',
+    'could not ask {0} to register its services again: {1}. Check its status{2}.',
+    '无法让 {0} 重新注册服务：{1}。请检查其状态{2}。',
   ],
   [
     'The snapshot has another Connect CA. Restarted for a new certificate: {0}',
@@ -37,8 +37,8 @@ export const tokens: Sentences = [
   ['The keys were not counted: {0}', '未能统计键的数量：{0}'],
   ['the snapshot is restored, but the cluster is not ready yet: {0}', '快照已恢复，但集群尚未就绪：{0}'],
   [
-    'Run raftyard apply: it repairs tokens and node IDs, or names the command that does.',
-    '请运行 raftyard apply：它会修复令牌和节点 ID，或指出应运行哪条命令。',
+    'Apply the document to repair tokens and node IDs, or to see what repairs them{0}.',
+    '请执行变更以修复令牌和节点 ID，或查看修复方法{0}。',
   ],
   ['Register {0} in the catalog again', '在服务目录中重新注册 {0}'],
   [
@@ -76,8 +76,8 @@ export const tokens: Sentences = [
     '集群中有本机没有的令牌（{0}）：保险库（或用来恢复它的恢复包）已过时',
   ],
   [
-    'Restore a newer recovery kit with: raftyard secrets restore --force KIT. If there is none, replace all tokens with: raftyard acl-reset.',
-    '请导入更新的恢复包：raftyard secrets restore --force KIT。如果没有，请更换所有令牌：raftyard acl-reset。',
+    'Restore a newer recovery kit{0}. If there is none, replace all tokens{1}.',
+    '请导入较新的恢复包{0}。如果没有，请更换所有令牌{1}。',
   ],
   [
     'Every token that Raftyard created is replaced. Agents and snapshot timers get their new ones; other computers and existing recovery kits do not',

@@ -55,8 +55,8 @@ export const upgrade: Sentences = [
     '无法得知此集群运行哪个版本的 Consul：没有 agent 响应，{0} 中也没有版本号',
   ],
   [
-    'Start its agents first: raftyard status says what is wrong.',
-    '请先启动其 agent：raftyard status 会说明问题所在。',
+    'Start its agents first. The cluster’s status shows what is wrong{0}.',
+    '请先启动其 agent。集群状态中会显示问题所在{0}。',
   ],
   [
     'the tag of {0} is not the version of its Consul, so the image of another version is unknown',

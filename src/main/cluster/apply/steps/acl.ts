@@ -14,7 +14,7 @@ import {
 } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { isTemporary } from '../../../../shared/features/daily/token.js';
-import { msg } from '../../../../shared/text/index.js';
+import { msg, suggest } from '../../../../shared/text/index.js';
 import { addressOf } from '../../../../shared/values/index.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import { runInContainer } from '../../../consul/exec-http.js';
@@ -67,7 +67,7 @@ async function isGood(api: ConsulApi): Promise<boolean> {
 }
 
 const LOST = {
-  hint: msg`Restore the recovery kit of this cluster, or create a new management token with: raftyard acl-reset.`,
+  hint: msg`Restore the recovery kit of this cluster${suggest('restore-kit')}, or create a new management token${suggest('acl-reset')}.`,
 } as const;
 
 /**

@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { registrarImage } from '../../../../shared/features/registrar/image.js';
-import { english, isMessage, msg, type Text } from '../../../../shared/text/index.js';
+import { english, isMessage, msg, suggest, type Text } from '../../../../shared/text/index.js';
 import { parseImage, runReference, sizeText, withoutTag } from '../../../../shared/values/index.js';
 import { dockerProgram } from '../../../host/docker/client.js';
 import { dockerStatus } from '../../../host/docker/errors.js';
@@ -23,7 +23,7 @@ function unavailable(context: StepContext, reference: string, reason: Text, caus
       ? user === undefined
         ? msg`Check the name; if ${name} requires a login, set pull.user and pull.password in the document.`
         : msg`Check the name, and the password of ${user} at ${name}: Raftyard asks for it again.`
-      : msg`Check the name and whether the host can reach the registry, or load a saved image with --image-archive.`,
+      : msg`Check the name and whether the host can reach the registry, or load a saved image${suggest('image-archive')}.`,
     retryable: true,
     cause,
   });
@@ -219,7 +219,7 @@ export async function loadImage(action: Action<'image-load'>, given: StepContext
   if (archive === undefined)
     throw new RaftyardError('image-unavailable', msg`no image archive was given`, {
       host,
-      hint: msg`Give a file that \`docker save\` wrote with --image-archive.`,
+      hint: msg`Select a file that \`docker save\` wrote${suggest('image-archive')}.`,
     });
   const { reference, upload: to } = action;
   const tidy = (): Promise<unknown> =>

@@ -5,7 +5,7 @@ import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { SnapshotContent, SnapshotRecord, StoredSnapshot } from '../../../../shared/snapshots/index.js';
-import { msg } from '../../../../shared/text/index.js';
+import { msg, suggest } from '../../../../shared/text/index.js';
 import { writeFileAtomic, writeStreamAtomic } from '../../../store/atomic.js';
 import { fileError } from '../../../store/file-error.js';
 import { readKept } from '../../../store/json-file.js';
@@ -191,7 +191,7 @@ export async function findSnapshot(wanted: string): Promise<string> {
       if (existsSync(path)) return path;
     }
   throw new RaftyardError('io', msg`there is no snapshot ${wanted}`, {
-    hint: msg`Show the snapshots of a cluster with: raftyard snapshot list FILE.`,
+    hint: msg`Select one from the list of the cluster’s snapshots${suggest('snapshot-list')}.`,
   });
 }
 

@@ -1,0 +1,75 @@
+/** Actions that a hint suggests. The command line prints each as a command; the window shows a button instead. */
+import { isList, isMessage, type Message, type MessageValue, msg, type Text } from './message.js';
+
+/** The command or option of each action. `*` stands for its argument. */
+const COMMANDS = {
+  'accept-host-keys': '--accept-new-host-keys',
+  'acl-reset': 'raftyard acl-reset',
+  adopt: 'raftyard apply --adopt',
+  'allow-secret-references': '--allow-secret-references',
+  'app-env': 'raftyard app env FILE NAME',
+  'app-finish': 'raftyard app rotate FILE * --finish',
+  'app-rotate': 'raftyard app rotate FILE *',
+  apply: 'raftyard apply',
+  'break-lock': '--break-lock',
+  'drill-consul': '--consul FILE, --consul-image REFERENCE',
+  'fetch-image': 'raftyard fetch-image',
+  gone: '--gone',
+  'image-archive': '--image-archive',
+  import: 'raftyard import',
+  'import-ca': 'raftyard secrets ca FILE --cert ca.pem --key ca-key.pem',
+  'keep-data': 'raftyard apply --keep-data',
+  maintenance: 'raftyard maintenance',
+  'make-kit': 'raftyard secrets kit',
+  'min-quorum': 'raftyard min-quorum',
+  'no-snapshot': '--no-snapshot',
+  openssh: '--ssh-client openssh',
+  pin: 'raftyard pin',
+  plan: 'raftyard plan',
+  'range-up': 'raftyard range up',
+  recover: 'raftyard recover',
+  'rehearsal-consul': '--consul FILE FILE',
+  'replace-kit': 'raftyard secrets restore --force KIT',
+  'restore-kit': 'raftyard secrets restore KIT',
+  rotate: 'raftyard rotate',
+  'snapshot-list': 'raftyard snapshot list FILE',
+  'snapshot-restore': 'raftyard snapshot restore FILE *',
+  'snapshot-restore-other': 'raftyard snapshot restore OTHER-FILE *',
+  status: 'raftyard status',
+  upgrade: 'raftyard upgrade',
+  vault: '--vault, --vault-passphrase-file',
+} as const;
+
+export type HintAction = keyof typeof COMMANDS;
+
+interface Action extends Message {
+  readonly action: HintAction;
+}
+
+const isAction = (value: MessageValue): value is Action => isMessage(value) && 'action' in value;
+
+/**
+ * Returns an action as a value of a message. It follows the words that describe it, and the sentence must be complete without it:
+ * ``msg`Rotate the gossip key${suggest('rotate')}.` `` renders as `Rotate the gossip key (raftyard rotate).`
+ */
+export function suggest(name: HintAction, argument = 'ARCHIVE'): Action {
+  const { template, values } = msg` (${COMMANDS[name].replace('*', () => argument)})`;
+  return { template, values, action: name };
+}
+
+/** Returns the actions in a text, each once, in order. */
+export function actionsOf(text: MessageValue): HintAction[] {
+  if (isAction(text)) return [text.action];
+  const values = isMessage(text) ? text.values : isList(text) ? text : [];
+  return [...new Set(values.flatMap(actionsOf))];
+}
+
+/** Returns a text without the commands of its actions, except those for which `keep` returns true. */
+export function withoutCommands(text: Text, keep: (name: HintAction) => boolean): Text {
+  const strip = (value: MessageValue): MessageValue => {
+    if (isAction(value)) return keep(value.action) ? value : '';
+    if (isList(value)) return value.map(strip);
+    return isMessage(value) ? withoutCommands(value, keep) : value;
+  };
+  return isMessage(text) ? { ...text, values: text.values.map(strip) } : text;
+}

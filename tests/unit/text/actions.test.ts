@@ -1,0 +1,41 @@
+import { describe, expect, it } from 'vitest';
+import {
+  actionsOf,
+  english,
+  format,
+  loadLanguage,
+  msg,
+  suggest,
+  together,
+  withoutCommands,
+} from '../../../src/shared/text/index.js';
+
+const hint = msg`Restore the recovery kit of this cluster${suggest('restore-kit')}, or create new tokens${suggest('acl-reset')}.`;
+
+describe('a hint with actions', () => {
+  it('shows each as a command, in both languages', async () => {
+    await loadLanguage('zh');
+    expect(english(hint)).toBe(
+      'Restore the recovery kit of this cluster (raftyard secrets restore KIT), or create new tokens (raftyard acl-reset).',
+    );
+    expect(format(hint, 'zh')).toMatch(/（raftyard secrets restore KIT），.*（raftyard acl-reset）。$/);
+  });
+
+  it('puts the argument into the command unchanged', () => {
+    expect(english(suggest('snapshot-restore', '/a/$&.snap'))).toBe(
+      ' (raftyard snapshot restore FILE /a/$&.snap)',
+    );
+  });
+
+  it('keeps its actions inside another message, through IPC, and when findings are merged', () => {
+    const outer = structuredClone(msg`${'docker01'}: ${[hint, hint]}`);
+    expect(actionsOf(outer)).toEqual(['restore-kit', 'acl-reset']);
+    expect(actionsOf(together([{ text: outer, own: ['docker01'] }]))).toEqual(['restore-kit', 'acl-reset']);
+  });
+
+  it('is a complete sentence without the commands that the window replaces', () => {
+    expect(english(withoutCommands(hint, (name) => name === 'acl-reset'))).toBe(
+      'Restore the recovery kit of this cluster, or create new tokens (raftyard acl-reset).',
+    );
+  });
+});
