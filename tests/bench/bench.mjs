@@ -2,7 +2,7 @@
 /**
  * npm run bench [-- --rounds N] [--only PART] [--consul FILE] [--registrator FILE] [--keep]: runs the PARTS below, each figure beside
  * its comparison, on a practice range of its own.
- * Five rounds or more write docs/benchmarks.md and docs/rolling-changes.md. Exit code 1 when a target is missed.
+ * Five rounds or more write docs/benchmarks.md. Exit code 1 when a target is missed.
  */
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -94,18 +94,18 @@ async function compare(hosts, folder, rounds, rangeTopology) {
   const start = await floor(hosts, document);
   const ways = {
     scripts: {
-      title: 'the tutorial’s scripts over ssh, host after host',
+      title: 'classic start scripts over SSH, one host at a time',
       run: scripts(hosts, image('progrium/consul')),
     },
     ansible: {
-      title: 'Ansible playbook with the tutorial’s steps',
+      title: 'the same scripts by Ansible, all hosts at once',
       run: ansible(
         hosts,
         hosts.list.map((_, index) => seedScript(hosts.list, index, image('progrium/consul'))),
         folder,
       ),
     },
-    floor: { title: 'parallel floor: `docker run` on all hosts at once', ...start },
+    floor: { title: 'Raftyard’s `docker run` lines in parallel, over open connections', ...start },
     apply: { title: '**`raftyard apply`**', run: apply(document) },
   };
   const names = Object.keys(ways);
@@ -130,7 +130,7 @@ async function compare(hosts, folder, rounds, rangeTopology) {
   return { rounds, results, versions };
 }
 
-/** Each part returns its targets, its page of docs, its sections of that page, and perhaps pictures by their path in docs. */
+/** Each part returns its targets, its sections of docs/benchmarks.md, and perhaps pictures by their path in docs. */
 const PARTS = {
   start: (_hostsOf, folder, rounds) => startPart(folder, rounds),
   async raising(hostsOf, folder, rounds, rangeTopology) {
@@ -146,7 +146,7 @@ const PARTS = {
     heading('Medians');
     for (const { title, quorum } of Object.values(run.results))
       console.log(`${(median(quorum) / 1000).toFixed(2).padStart(6)} s  (${spread(quorum)})  ${title}`);
-    return { verdicts: judge(run.results, speed), file: 'benchmarks.md', text: page(run, speed) };
+    return { verdicts: judge(run.results, speed), text: page(run, speed) };
   },
   leader: async (hostsOf, _folder, rounds, rangeTopology) =>
     leaderPart(await hostsOf(3), rangeTopology(RANGE, { firewall: 'leave' }), rounds),
@@ -166,7 +166,7 @@ const PARTS = {
     const measured = await measureRolling(hosts, folder, rounds, (clients) =>
       rangeTopology(RANGE, { firewall: 'leave', clients }),
     );
-    return { verdicts: judgeRolling(measured), file: 'rolling-changes.md', text: rollingSection(measured) };
+    return { verdicts: judgeRolling(measured), text: rollingSection(measured) };
   },
   registrar: async (hostsOf, _folder, rounds, rangeTopology, registrator) =>
     registrarPart(await hostsOf(2), rounds, rangeTopology, registrator),
@@ -197,7 +197,6 @@ await main(async () => {
     for (const part of only === undefined ? Object.values(PARTS) : [PARTS[only]]) {
       const {
         verdicts,
-        file,
         text,
         pictures = {},
       } = await part(hostsOf, folder, rounds, rangeTopology, registrator);
@@ -205,11 +204,11 @@ await main(async () => {
         console.log(`${String(ratio).padStart(6)}    ${what}: ${target}, ${met ? 'met' : 'MISSED'}`);
       missed ||= verdicts.some(({ met }) => !met);
       if (rounds >= MINIMUM) {
-        const path = join(root, 'docs', file);
+        const path = join(root, 'docs', 'benchmarks.md');
         writeFileSync(path, withSections(readFileSync(path, 'utf8'), text));
         for (const [name, svg] of Object.entries(pictures)) writeFileSync(join(root, 'docs', name), svg);
-        console.log(`\nWrote docs/${file}.`);
-      } else console.log(`\n${text}\nFewer than ${MINIMUM} rounds: docs/${file} is left as it is.`);
+        console.log('\nWrote docs/benchmarks.md.');
+      } else console.log(`\n${text}\nFewer than ${MINIMUM} rounds: docs/benchmarks.md is left as it is.`);
     }
     return missed ? 1 : 0;
   } finally {

@@ -60,12 +60,14 @@ export async function backgroundPart(hosts, text, rounds) {
     within(`share of a core for each of ${many.count} clusters`, each('percent'), 1, '%', 2),
     within(`memory for each of ${many.count} clusters`, each('mb'), 15, 'MB', 1),
   ];
-  const body = `Three apps (Electron ${version}) show their first screen side by side for ${ms / 60_000} minutes, from a minute after their start. The clusters are
-copies of one document of three healthy servers, each watched over a connection of its own. All processes of an app count; memory is their
-proportional set size at the end. The first watch also loads the part of the app that works with hosts, and the tray.
+  const lines = rows.map(
+    ({ count, percent, mb }) => `| ${count} | ${percent.toFixed(2)} | ${mb.toFixed(0)} |`,
+  );
+  const body = `Three apps (Electron ${version}) watch copies of a healthy three-server cluster for ${ms / 60_000} minutes, starting a minute after launch. Memory
+is the PSS of all processes at the end. The first watch also loads the host code and the tray.
 
-| clusters watched | share of a core, % | memory, MB |
+| Clusters | Share of a core, % | Memory, MB |
 |---|---|---|
-${rows.map(({ count, percent, mb }) => `| ${count} | ${percent.toFixed(2)} | ${mb.toFixed(0)} |`).join('\n')}`;
-  return section('background', 'Clusters in the background', verdicts, body);
+${lines.join('\n')}`;
+  return section('background', 'Background watch', verdicts, body);
 }

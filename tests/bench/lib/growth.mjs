@@ -1,7 +1,7 @@
 /** How the cost of a look grows with the hosts, beside Ansible. */
 import { plot } from '../plot.mjs';
 import { atMost, looksTable, median, section } from './report.mjs';
-import { measureLook } from './speed.mjs';
+import { measureLook, SIZES as REPORTED } from './speed.mjs';
 
 const SIZES = [1, 4, 16, 64, 256];
 /** A round of more hosts takes long, and evens out by itself. */
@@ -16,26 +16,18 @@ export async function hostsPart(hosts, image, rounds) {
   );
   const most = rows.at(-1);
   const verdicts = [
-    atMost(
-      `look and plan of ${most.size} addresses ÷ Ansible’s setup`,
-      median(most.look),
-      median(most.ansible),
-      1,
-    ),
+    atMost(`plan of ${most.size} addresses ÷ Ansible’s setup`, median(most.look), median(most.ansible), 1),
   ];
   const line = (name, what) => ({ name, points: rows.map((row) => [row.size, median(row[what]) / 1000]) });
-  const title = 'Time to look at all hosts';
+  const title = 'Time to check and plan all hosts';
   const series = [line('raftyard plan', 'look'), line('ansible -m setup', 'ansible')];
-  const body = `\`raftyard plan\` beside \`ansible -m setup -f 50\`, as above: ${rounds} rounds up to ${REPEATED} hosts, one of each larger number. **The hosts are addresses and
-SSH ports that three practice hosts share.** Each has a login and a look of its own, but this machine does the work of all of them, which
-real hosts do side by side, and there is no network between them.
-Raftyard looks at 64 hosts at a time. Nothing is applied.
+  const body = `The same comparison for other sizes: ${rounds} rounds up to ${REPEATED} addresses, then one. Raftyard checks 64 hosts at a time.
 
-${looksTable(rows)}
+${looksTable(rows.filter(({ size }) => !REPORTED.includes(size)))}
 
 ![${title}](${PICTURE})`;
   const pictures = {
     [PICTURE]: plot({ title, x: 'hosts (addresses on three practice hosts)', y: 'seconds', series }),
   };
-  return { ...section('hosts', 'From 1 to 256 hosts', verdicts, body), pictures };
+  return { ...section('hosts', 'Planning up to 256 hosts', verdicts, body), pictures };
 }

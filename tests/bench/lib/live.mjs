@@ -198,13 +198,12 @@ export async function leaderPart(hosts, text, rounds) {
   const verdicts = [
     within('killed leader on the screen, 95th percentile', at('shown', 0.95), TARGET_MS, 'ms'),
   ];
-  const body = `The leader's container is killed ${kills} times (Consul ${consul}) while the app shows the cluster (Electron ${version}). An observer asks each
-server for /v1/status/leader every ${POLL_MS} ms on SSH connections of its own. The clock starts at the last answer in which the first
-survivor to notice still named the leader. A leader whose machine vanishes without refusing connections is not measured.
+  const body = `The leader's container is killed ${kills} times (Consul ${consul}, Electron ${version}). An observer polls each server every ${POLL_MS} ms. The clock starts at
+the last response in which the first survivor to notice still reported the leader. A host that vanishes silently is not measured.
 
-| until | median, ms | 95th percentile, ms | worst, ms |
+| Until | Median, ms | 95th percentile | Maximum |
 |---|---|---|---|
-| the page has the snapshot | ${cells('told')} |
-| **it has painted the node without its crown** | ${cells('shown')} |`;
-  return section('leader', 'A killed leader on the screen', verdicts, body);
+| the app has the new state | ${cells('told')} |
+| **the canvas shows it** | ${cells('shown')} |`;
+  return section('leader', 'Showing a lost leader', verdicts, body);
 }

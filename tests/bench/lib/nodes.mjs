@@ -62,26 +62,18 @@ export async function canvasPart(folder, rounds) {
     ...Object.entries(VIEWS).map(([view, title]) =>
       atMost(`frame ÷ vis-network’s, ${title}`, median(of(own, view)), median(of(vis, view)), 1),
     ),
-    within('from the start of the app to the cards', median(opens), 2000, 'ms'),
+    within('from app start to visible cards', median(opens), 2000, 'ms'),
   ];
   const rows = Object.entries(VIEWS).flatMap(([view, title]) =>
     Object.entries({ '**Raftyard**': own, 'vis-network': vis }).map(([name, runs]) =>
-      row([
-        title,
-        name,
-        ms(median(of(runs, view))),
-        of(runs, view).map(ms).join(', '),
-        ms(median(of(runs, view, 'cpu'))),
-      ]),
+      row([title, name, ms(median(of(runs, view))), ms(median(of(runs, view, 'cpu')))]),
     ),
   );
-  const body = `One datacenter, dragged in a figure of eight of 700 by 400 pixels: ${FRAMES} frames in Electron ${version}, without the limit of 60 a second.
-vis-network ${VIS} has labelled boxes at the same places, in a pane of the same size at the same zoom, without physics, edges or an app
-around it. Raftyard paints 512 pixels around a view that rests, so this drag needs no new tiles. Processor time is that of all processes.
-Starts, in ms: ${opens.map(ms).join('; ')}.
+  const body = `One datacenter is dragged in a figure eight of 700 by 400 pixels, which needs no new tiles: ${FRAMES} frames in Electron ${version}, without a
+frame rate limit. vis-network ${VIS} shows labeled boxes at the same positions and zoom, without physics or edges.
 
-| view | | frame, 95th percentile, ms | rounds, ms | processor time of a frame, ms |
-|---|---|---|---|---|
+| View | Canvas | Frame, 95th percentile, ms | CPU time per frame, ms |
+|---|---|---|---|
 ${rows.join('\n')}`;
   return section('canvas', 'A canvas of 1,000 nodes', verdicts, body);
 }
@@ -132,21 +124,17 @@ export async function nodesPart(folder, rounds) {
     points: rows.filter((one) => one[cost] !== undefined).map((one) => [one.size, one[cost]]),
   }));
   const columns = ['size', 'kib', ...Object.keys(COSTS)];
-  const body = `Milliseconds. *Validate*, *layout* and *plan* are the computation alone, the plan for made-up facts of bare hosts: medians of up to ${rounds}
-rounds. *Open* is one start of the app, until the cards are shown. *Frame* is the 95th percentile of one drag as above, in the slower view;
-up to 100 nodes all cards are elements, and above they are painted.
+  const body = `Times in milliseconds. Validate, layout and plan are computation only, with generated host facts, in up to ${rounds} rounds. Open is one app
+start. Frame is the 95th percentile of one drag. Plans grow with the square of the number of hosts, so the largest are not measured.
 
 ${row(['nodes', 'document, KiB', ...Object.values(COSTS)])}
 |${'---|'.repeat(columns.length)}
 ${rows.map((one) => row(columns.map((column) => ms(one[column])))).join('\n')}
 
-![${title}](${PICTURE})
-
-**A plan grows with the square of the hosts**, in time and in memory: each host has a route to every other one and, with a firewall, rules
-for it. The larger plans are therefore not measured. Raftyard draws and edits 5,000 nodes; it is not fit to raise them.`;
+![${title}](${PICTURE})`;
   const verdicts = [within('frame of 5,000 nodes, 95th percentile', rows.at(-1).pan, 50, 'ms', 1)];
   return {
-    ...section('nodes', 'From 1 to 5,000 nodes', verdicts, body),
+    ...section('nodes', 'Documents of up to 5,000 nodes', verdicts, body),
     pictures: { [PICTURE]: plot({ title, x: 'nodes', y: 'milliseconds', series }) },
   };
 }

@@ -2,7 +2,7 @@
 
 /** What is told of, in the order of an apply, with the kinds of its steps. */
 export const PHASES = {
-  look: { title: 'start of the program, lock, look, plan', kinds: [] },
+  look: { title: 'startup, locks, host checks, plan', kinds: [] },
   firewalld: { title: 'firewalld', kinds: ['firewall-open', 'firewall-disable', 'docker-chains'] },
   files: { title: 'directories, files, records', kinds: ['directory', 'file', 'secret-file', 'record'] },
   start: {

@@ -31,7 +31,7 @@ export const within = (what, value, most, unit, digits = 0) => ({
   met: value <= most,
 });
 
-/** The most memory of a look at any number of addresses, in MiB. */
+/** The peak memory of these plans at any number of addresses, in MiB. */
 const MOST_MIB = 200;
 
 /** The targets of Raftyard's own time. */
@@ -40,12 +40,12 @@ function judgeSpeed({ looks, lives }) {
   const peak = Math.max(...looks.flatMap((row) => row.peak));
   return [
     ...looks.map(({ size, look, ansible }) =>
-      atMost(`look and plan of ${size} addresses ÷ Ansible’s setup`, median(look), median(ansible), 1),
+      atMost(`plan of ${size} addresses ÷ Ansible’s setup`, median(look), median(ansible), 1),
     ),
-    within('most memory of a look', peak, MOST_MIB, 'MiB'),
-    atMost('`apply` until exit ÷ `docker run` over fresh ssh', of('apply'), of('floor'), 2.5),
+    within('peak memory of these plans', peak, MOST_MIB, 'MiB'),
+    atMost('`apply` until exit ÷ `docker run` over new SSH connections', of('apply'), of('floor'), 2.5),
     atMost('`apply` again ÷ `plan`', of('again'), of('plan'), 1.2),
-    atMost('`destroy` ÷ (`docker stop` + look)', of('destroy'), of('stop') + of('plan'), 1.5),
+    atMost('`destroy` ÷ (`docker stop` + `plan`)', of('destroy'), of('stop') + of('plan'), 1.5),
   ];
 }
 
@@ -55,13 +55,13 @@ export function judge({ scripts, ansible, floor, apply }, speed) {
   return [
     ...judgeSpeed(speed),
     {
-      what: 'Raftyard ÷ parallel floor',
+      what: 'Raftyard ÷ parallel `docker run`',
       ratio: (d / c).toFixed(2),
       target: 'at most 1.25',
       met: d / c <= 1.25,
     },
     {
-      what: 'tutorial’s scripts ÷ Raftyard',
+      what: 'classic scripts ÷ Raftyard',
       ratio: (a / d).toFixed(2),
       target: 'at least 3',
       met: a / d >= 3,
@@ -83,28 +83,28 @@ export function machine() {
 
 /** What is measured in the life of a cluster of three servers, in its order. */
 const LIFE = {
-  floor: '`docker run` on all hosts at once over fresh ssh, until all agree on a leader',
+  floor: 'parallel `docker run` over new SSH connections, until a leader',
   apply: '**`raftyard apply --yes`** until exit',
-  plan: '`raftyard plan`: the look alone',
-  again: '**`raftyard apply --yes`** again: nothing to change',
-  stop: '`docker stop` of the three at once over fresh ssh',
+  plan: '`raftyard plan`',
+  again: '**`raftyard apply --yes`** again, without changes',
+  stop: 'parallel `docker stop` over new SSH connections',
   destroy: '**`raftyard destroy --yes`** until exit',
 };
 
 /** The table of targets. */
 export const goals = (verdicts) =>
   [
-    '| | value | target | |',
-    '|---|---|---|---|',
+    '| Goal | Result |',
+    '|---|---|',
     ...verdicts.map(
-      ({ what, ratio, target, met }) => `| ${what} | ${ratio} | ${target} | ${met ? 'met' : '**missed**'} |`,
+      ({ what, ratio, target, met }) => `| ${what}: ${target} | ${ratio}${met ? '' : ', **missed**'} |`,
     ),
   ].join('\n');
 
 /** The table of looks beside Ansible. */
 export const looksTable = (looks) =>
   [
-    '| addresses | look and plan, median, s | spread, s | Ansible, median, s | spread, s | memory, MiB |',
+    '| Addresses | Plan, s | Range | Ansible, s | Range | Peak memory, MiB |',
     '|---|---|---|---|---|---|',
     ...looks.map(
       ({ size, look, ansible, peak }) =>
@@ -115,14 +115,13 @@ export const looksTable = (looks) =>
 /** What a part returns that has a section of docs/benchmarks.md to itself. */
 export const section = (part, title, verdicts, body) => ({
   verdicts,
-  file: 'benchmarks.md',
   text: `## ${title}
 
-\`npm run bench -- --only ${part}\` on ${new Date().toISOString().slice(0, 10)}: ${machine()}.
-
-${goals(verdicts)}
+\`npm run bench -- --only ${part}\` on ${machine()}.
 
 ${body}
+
+${goals(verdicts)}
 `,
 });
 
@@ -136,12 +135,12 @@ export function withSections(page, text) {
 export function page({ rounds, results, versions }, speed) {
   const rows = Object.values(results).map(
     ({ title, quorum, whole }) =>
-      `| ${title} | ${s(median(quorum))} | ${spread(quorum)} | ${quorum.map(s).join(', ')} | ${s(median(whole))} |`,
+      `| ${title} | ${s(median(quorum))} | ${spread(quorum)} | ${s(median(whole))} |`,
   );
   const own = results.apply.own;
   const lives = Object.entries(LIFE).map(([what, title]) => {
     const times = speed.lives.map((life) => life[what]);
-    return `| ${title} | ${s(median(times))} | ${spread(times)} | ${times.map(s).join(', ')} |`;
+    return `| ${title} | ${s(median(times))} | ${spread(times)} |`;
   });
   const phases = Object.entries(PHASES).map(([name, { title }]) => {
     const times = speed.phases.map((each) => each[name]);
@@ -149,66 +148,42 @@ export function page({ rounds, results, versions }, speed) {
   });
   return `# Benchmarks
 
-Written by \`npm run bench\` on ${new Date().toISOString().slice(0, 10)}; run it to get the numbers of your machine.
+\`npm run bench\` writes this page. All hosts are practice hosts that share one computer's cores, with no network between them. Figures are
+medians unless stated otherwise.
 
-- Machine: ${machine()}. The three hosts are practice hosts (\`raftyard range\`) on it and share its cores.
-- Consul ${versions.consul} in both images (the build that the range has), Docker Engine ${versions.docker} on the hosts, ansible-core ${versions.ansible}.
-- ${rounds} rounds of each measurement; medians of one run.
+## Deploying three servers
 
-## Goals
+\`npm run bench -- --only raising\` on ${machine()}.
+Consul ${versions.consul}, Docker Engine ${versions.docker}, ansible-core ${versions.ansible} with pipelining; ${rounds} rounds.
 
-${goals(judge(results, speed))}
+Time to quorum runs from Docker's creation time of the first container until all agents report the same leader, polled every 20 ms. The
+methods take turns on clean hosts that have the image, with firewalld stopped. The first two use the classic style, the others the robust
+style with \`raft_multiplier\` 1.
 
-The later sections have goals of their own. What a change of a running cluster costs its users: [rolling-changes.md](rolling-changes.md).
-
-## Raftyard's own time
-
-Whole commands, from their start to their end. The look: \`raftyard plan\` of that many addresses, all on the three practice
-hosts, beside \`ansible -m setup -f 50\` of the same (pipelining on); both log in anew each time, as root with the same
-key, and both ran once before the clock. Memory is the most that the process had.
-
-${looksTable(speed.looks)}
-
-The life of a cluster of three servers, firewalld running: for the floor the ports are open before the clock starts,
-Raftyard opens them itself.
-
-| what | median, s | spread, s | rounds, s |
+| Method | Time to quorum, s | Range | From command start, s |
 |---|---|---|---|
+${rows.join('\n')}
+
+Ansible's time depends on the start order: a server that starts before the one it joins waits 30 s to retry. Raftyard's own \`quorumMs\`
+was ${s(median(own))} s (${spread(own)}).
+
+Whole commands with firewalld running; only Raftyard's time includes opening the ports:
+
+| Command | Time, s | Range |
+|---|---|---|
 ${lives.join('\n')}
 
-Where the time of that first \`raftyard apply\` goes, by the journal that it writes: how long at least one host was at it. Hosts are at
-different things at a time, so that the sum may be more than the whole.
+Phases of that first apply, from its journal. They overlap between hosts.
 
-| what | median, s | spread, s |
+| Phase | Time, s | Range |
 |---|---|---|
 ${phases.join('\n')}
 
-## Time to quorum
+\`raftyard plan\`, including host checks, beside \`ansible -m setup -f 50\`. The addresses share the three hosts. Both log in as root each
+time, after one warm-up run.
 
-- In each round, all four ways run one after the other, and the order rotates from round to round.
-- Before each: no container, no volume, no /opt/consul; the images are on the hosts; firewalld is stopped, so that
-  the ways differ in nothing but how they start Consul.
-- Clock: from the creation of the first of the three containers (Docker's own time stamp) until all three agents
-  name the same leader, asked every 20 ms on each host's loopback through SSH. The same observer and the same clock
-  for all four ways.
+${looksTable(speed.looks)}
 
-| way | median, s | spread, s | rounds, s | whole command to leader, median, s |
-|---|---|---|---|---|
-${rows.join('\n')}
-
-The last column counts from the start of the command: for Raftyard that includes looking at the hosts (preflight) and
-planning. Raftyard's own clock (\`quorumMs\` of its summary, from before the first create request) had a median of
-${s(median(own))} s, spread ${spread(own)} s.
-
-## What the ways do
-
-- **The tutorial's scripts**: ssh to host 1, make consul-start.sh, run it; then host 2; then host 3. progrium/consul,
-  the tutorial's flags.
-- **Ansible**: a playbook with the same steps and the same scripts, all hosts at a time, pipelining on. A server that
-  starts before the one that it joins fails its first join and waits Consul's default retry interval of 30 s: hence the
-  spread.
-- **Parallel floor**: the \`docker run\` lines of Raftyard's own plan (hashicorp/consul behaviour, robust style,
-  raft_multiplier 1), on all hosts at once over SSH connections that are open already.
-- **Raftyard**: \`raftyard apply --yes\`, robust style, raft_multiplier 1.
+${goals(judge(results, speed))}
 `;
 }

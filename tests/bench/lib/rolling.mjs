@@ -17,7 +17,7 @@ const PAUSE_MS = 200;
 const TITLES = {
   election: 'an election: `docker stop` of the leader',
   raftyard: '**`raftyard apply`**',
-  hand: '`docker rm -f` and `docker run`, host after host',
+  hand: '`docker rm -f` and `docker run`, one host at a time',
   ansible: 'the same by Ansible, `serial: 1`',
 };
 
@@ -203,13 +203,13 @@ export function judgeRolling({ servers, all }) {
       of('election', 'longest'),
       1.25,
     ),
-    atMost('sum of the pauses ÷ by hand', of('raftyard', 'sum'), of('hand', 'sum'), 0.2),
+    atMost('sum of the pauses ÷ plain Docker', of('raftyard', 'sum'), of('hand', 'sum'), 0.2),
     atMost('sum of the pauses ÷ Ansible', of('raftyard', 'sum'), of('ansible', 'sum'), 0.2),
-    none('answers without a service whose client was not being re-created', total(all.raftyard, 'untimely')),
+    none('responses that lack the service of a running client', total(all.raftyard, 'untimely')),
   ];
 }
 
-/** The section of docs/rolling-changes.md for one version of Consul. */
+/** The section of docs/benchmarks.md for one version of Consul. */
 export function rollingSection(measured) {
   const rows = (results, clients) =>
     Object.entries(results).map(([way, runs]) => {
@@ -219,14 +219,14 @@ export function rollingSection(measured) {
       const fewest = clients === 0 ? '' : Math.min(...each(runs, 'fewest'));
       return `| ${[TITLES[way], clients, runs.length, ...cells, s(median(each(runs, 'whole'))), total(runs, 'lost'), fewest].join(' | ')} |`;
     });
-  return `## Consul ${measured.consul}
+  return `## Rolling updates on Consul ${measured.consul}
 
-${new Date().toISOString().slice(0, 10)}; ${machine()}.
+\`npm run bench -- --only rolling --consul FILE\` on ${machine()}.
 
-${goals(judgeRolling(measured))}
-
-| way | clients | runs | longest pause, s | sum of pauses, s | whole, s | writes lost | fewest services in an answer |
+| Method | Clients | Runs | Longest pause, s | All pauses, s | Total, s | Writes lost | Fewest services |
 |---|---|---|---|---|---|---|---|
 ${[...rows(measured.servers, 0), ...rows(measured.all, CLIENTS)].join('\n')}
+
+${goals(judgeRolling(measured))}
 `;
 }

@@ -9,7 +9,7 @@ import { phasesOf } from './phases.mjs';
 import { ansibleIn, floor } from './ways.mjs';
 
 /** Addresses that are looked at, all of them on the range's three hosts. */
-const SIZES = [3, 16, 64];
+export const SIZES = [3, 16, 64];
 /** Last part of the first address that the bench adds to a host. */
 const FIRST = 120;
 /** As many addresses as fit into the range's network; further hosts have the same ones with a second port of sshd. */

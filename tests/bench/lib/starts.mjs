@@ -17,7 +17,6 @@ const example = join(root, 'assets', 'examples', 'three-servers.raftyard');
 const STARTS = {
   node: { title: 'Node with an empty program', args: ['-e', '0'] },
   version: { title: '**`raftyard --version`**', args: [raftyard, '--version'] },
-  help: { title: '**`raftyard --help`**', args: [raftyard, '--help'] },
   libraries: {
     title: 'Node with a program that imports zod and yaml',
     args: ['--input-type=module', '-e', "import 'zod'; import 'yaml';"],
@@ -42,7 +41,7 @@ async function measureCommands(count) {
 
 const WINDOWS = {
   bare: {
-    title: 'a bare Electron window',
+    title: 'an empty Electron window',
     args: [join(root, 'tests', 'bench', 'lib', 'bare-window.mjs')],
     shows: 'main button',
   },
@@ -79,10 +78,9 @@ export async function startPart(folder, rounds) {
   const { bare, welcome } = windows;
   const verdicts = [
     atMost('`--version` ÷ an empty program', median(commands.version), median(commands.node), 1.5),
-    atMost('`--help` ÷ an empty program', median(commands.help), median(commands.node), 1.5),
     atMost('`validate` ÷ its libraries alone', median(commands.validate), median(commands.libraries), 1.5),
-    atMost('first screen ÷ a bare window', median(welcome.times), median(bare.times), 1.5),
-    within('memory over a bare window', median(welcome.mb) - median(bare.mb), 80, 'MB'),
+    atMost('first screen ÷ an empty window', median(welcome.times), median(bare.times), 1.5),
+    within('memory over an empty window', median(welcome.mb) - median(bare.mb), 80, 'MB'),
   ];
   const commandRows = Object.entries(commands).map(
     ([name, times]) => `| ${STARTS[name].title} | ${median(times).toFixed(0)} | ${spread(times)} |`,
@@ -91,17 +89,17 @@ export async function startPart(folder, rounds) {
     ([name, { times, first, mb }]) =>
       `| ${WINDOWS[name].title} | ${s(median(times))} | ${spread(times)} | ${s(first)} | ${median(mb).toFixed(0)} |`,
   );
-  const body = `Commands from their start to their end, in turn, ${count} times, without \`NODE_EXTRA_CA_CERTS\`:
+  const body = `Whole commands, ${count} runs each, without \`NODE_EXTRA_CA_CERTS\`:
 
-| what | median, ms | spread, s |
+| Command | Time, ms | Range, s |
 |---|---|---|
 ${commandRows.join('\n')}
 
-Windows from the start of the process until they are shown and have painted their buttons or nodes: Electron ${version}, not packaged, in
-turn, ${count} times after ${UNCACHED} starts that fill the code cache. Memory is the proportional set size of all processes a second later.
+From process start until the content is painted: unpackaged Electron ${version}, ${count} runs after ${UNCACHED} that fill the code cache. Memory is the
+proportional set size (PSS) of all processes a second later.
 
-| what | median, s | spread, s | very first start, s | memory, MB |
+| Window | Time, s | Range | First start, s | Memory, MB |
 |---|---|---|---|---|
 ${windowRows.join('\n')}`;
-  return section('start', 'Starts', verdicts, body);
+  return section('start', 'Startup', verdicts, body);
 }

@@ -16,13 +16,12 @@ import { isUntried, UNTRIED_SINCE } from '../../../src/shared/versions/index.js'
 const passed = { passed: true, date: '2026-11-30T10:00', commit: 'abc', took: 20 };
 const failed = { ...passed, passed: false, failure: 'no leader' };
 
-/** The cells of a story's row, by column. */
-function cells(page: string, story: string): Record<string, string> {
-  const rows = page.split('\n').map((line) => line.slice(2, -2).split(' | '));
-  const [head = []] = rows.filter(([first]) => first === 'story');
-  const [row = []] = rows.filter(([first]) => first === story);
-  return Object.fromEntries(head.map((column, index) => [column, row[index] ?? '']));
-}
+/** Returns the result rows of a page, each as its cells. */
+const rows = (page: string): string[][] =>
+  page
+    .split('\n')
+    .filter((line) => /^\| \d/.test(line))
+    .map((line) => line.slice(2, -2).split(' | '));
 
 describe('docs/compatibility.md', () => {
   it('is what its results say (npm run compatibility)', () => {
@@ -55,43 +54,27 @@ describe('docs/compatibility.md', () => {
     ]);
     const page = compatibilityPage({ '1.8.7': { raise: passed }, '1.8.7 on trixie': { raise: failed } });
     const [main = '', hosts = ''] = page.split('## Hosts');
-    expect(cells(main, 'raise')['1.8.7']).toContain('passed');
-    expect(main).not.toContain('trixie');
-    expect(cells(hosts, 'raise')['1.8.7 on trixie']).toContain('failed');
-    expect(cells(hosts, 'again')['1.8.7 on trixie']).toBe('not run');
+    expect(rows(main)).toEqual([['1.8.7', 'raise', 'none']]);
+    expect(rows(hosts)).toEqual([['1.8.7 on trixie', 'none', '**raise** (no leader)']]);
   });
 
-  it('says not run where nothing was run', () => {
+  it('lists the releases without a result as not run', () => {
     const page = compatibilityPage({});
-    for (const { name } of STORIES)
-      for (const release of RELEASES) expect(cells(page, name)[release]).toBe('not run');
-    expect(page).toContain('Nothing yet.');
+    expect(rows(page)).toEqual([]);
+    expect(page).toContain(`Not run: Consul ${RELEASES.join(', ')}.`);
   });
 
-  it('gives what was run its full version in place of the release, in the order of versions', () => {
+  it('lists passed and failed stories in the order of versions, without dates', () => {
     const page = compatibilityPage({
-      '1.21.4': { raise: passed, rotate: failed, 'upgrade to 1.22.1': passed },
+      '1.21.4': { 'upgrade to 1.22.1': passed, raise: passed, rotate: failed },
       '1.8.7': { raise: passed },
     });
-    const row = cells(page, 'raise');
-    expect(Object.keys(row)).toEqual([
-      'story',
-      '1.8.7',
-      '1.10',
-      '1.12',
-      '1.15',
-      '1.18',
-      '1.20',
-      '1.21.4',
-      '1.22',
-      '2.0',
-      '2.1',
+    expect(rows(page)).toEqual([
+      ['1.8.7', 'raise', 'none'],
+      ['1.21.4', 'raise, upgrade to 1.22.1', '**rotate** (no leader)'],
     ]);
-    expect(row['1.21.4']).toBe('passed, 2026-11-30');
-    expect(cells(page, 'rotate')['1.21.4']).toBe('**failed**, 2026-11-30');
-    expect(cells(page, 'rotate')['1.8.7']).toBe('not run');
-    expect(cells(page, 'upgrade')['1.21.4']).toBe('passed to 1.22.1, 2026-11-30');
-    expect(page).toContain('| 1.21.4 | rotate | **failed**: no leader | 2026-11-30T10:00 | abc | 20 |');
+    expect(page).toContain('Not run: Consul 1.10, 1.12, 1.15, 1.18, 1.20, 1.22, 2.0, 2.1.');
+    expect(page).not.toContain('2026-11-30');
   });
 });
 

@@ -4,7 +4,7 @@ import { ACCEPTED, licencesPage, shippedPackages } from '../../../scripts/lib/li
 
 describe('what is shipped', () => {
   it('is listed with its licences as the lock file has it (npm run licences)', () => {
-    expect(readFileSync('docs/licences.md', 'utf8')).toBe(licencesPage('.'));
+    expect(readFileSync('docs/reference/licences.md', 'utf8')).toBe(licencesPage('.'));
   });
 
   it('may be shipped', () => {
