@@ -1,55 +1,79 @@
-/** What the documents claim is held to what is there: a test that is renamed or removed takes its claim with it. */
+/** Checks that the docs refer only to files, headings and tests that exist. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
-const root = resolve(fileURLToPath(new URL('../../..', import.meta.url)));
-const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+const read = (path: string): string => readFileSync(path, 'utf8');
+const all = (text: string, pattern: RegExp): string[] =>
+  [...text.matchAll(pattern)].map(([, found = '']) => found);
 
-const documents = [
-  'README.md',
-  'CONTRIBUTING.md',
-  'SECURITY.md',
-  'docs',
-  'docs/decisions',
-  'docs/guide/en',
-  'docs/guide/zh',
-].flatMap((path) =>
-  path.endsWith('.md')
-    ? [path]
-    : readdirSync(join(root, path))
-        .filter((name) => name.endsWith('.md'))
-        .map((name) => `${path}/${name}`),
-);
+const pages = [
+  ...readdirSync('.'),
+  ...readdirSync('docs', { recursive: true, encoding: 'utf8' }).map(
+    (path) => `docs/${path.replaceAll('\\', '/')}`,
+  ),
+].filter((path) => path.endsWith('.md'));
+
+/** Returns a page without its code blocks, where `#` starts a comment. */
+const prose = (page: string): string => read(page).replace(/^ *```.*?^ *```/gms, '');
+
+/** Returns the anchors that GitHub gives a page's headings. */
+const anchors = (page: string): string[] =>
+  all(prose(page), /^#+ (.*)/gm).map((heading) =>
+    heading
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+
+const links = (page: string): { link: string; target: string; anchor: string | undefined }[] =>
+  all(prose(page), /\]\((?!https?:|mailto:)([^)\s]+)\)/g).map((link) => {
+    const [path = '', anchor] = link.split('#');
+    return { link, target: path === '' ? page : posix.join(posix.dirname(page), path), anchor };
+  });
+
+/** Returns the note that a citation of a test file needs. `more.it` and `more.describe` run only in `npm run test:more`. */
+function ciNote(file: string): string {
+  if (!/^tests\/(unit|story|integration|e2e|packaging)\//.test(file)) return 'not in CI';
+  const source = read(file);
+  if (!/\bmore\.(it|describe|MORE)\b/.test(source)) return '';
+  return /^(it|test|describe)\b/m.test(source) ? 'partly in CI' : 'not in CI';
+}
 
 describe('docs/security.md', () => {
-  const claims = read('docs/security.md')
-    .split('\n')
-    .filter((line) => /^\| /.test(line) && !/^\| (Claim|---)/.test(line))
-    .map((line) => line.split(' | '));
+  const text = read('docs/security.md');
 
   it('names a test for every claim', () => {
+    const claims = all(text, /^(\| (?!Claim ).*)/gm);
     expect(claims.length).toBeGreaterThan(30);
-    for (const [claim = '', shown = ''] of claims)
-      expect(shown, claim).toMatch(/`tests\/[a-z0-9/-]+\.test\.ts`/);
+    for (const claim of claims) expect(claim).toMatch(/ \| `tests\/[\w/-]+\.test\.ts`/);
+  });
+
+  it('marks exactly the tests that CI leaves out', () => {
+    const cited = [...text.matchAll(/`(tests\/[\w/-]+\.test\.ts)`(?: \(([^)]*)\))?/g)];
+    expect(cited.length).toBeGreaterThan(30);
+    for (const [, file = '', note = ''] of cited) expect(note, file).toBe(ciNote(file));
   });
 });
 
-describe.each(documents)('%s', (document) => {
-  const text = read(document);
-
-  it('names no test, script or example that is not there', () => {
-    const named = [...text.matchAll(/`((?:tests|scripts|assets|src|docs)\/[\w./-]+\.\w+)`/g)].map(
-      ([, path = '']) => path,
-    );
-    expect(named.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+describe.each(pages)('%s', (page) => {
+  it('names only files that exist', () => {
+    const named = all(read(page), /`((?:tests|scripts|assets|src|docs)\/[a-z0-9][\w./-]*)`/g);
+    expect(named.filter((path) => !path.includes('NAME') && !existsSync(path))).toEqual([]);
   });
 
-  it('links to nothing that is not there', () => {
-    const links = [...text.matchAll(/\]\((?!https?:|#|mailto:)([^)#\s]+)(?:#[^)]*)?\)/g)].map(
-      ([, path = '']) => path,
+  it('links only to files and headings that exist', () => {
+    const broken = links(page).filter(
+      ({ target, anchor }) =>
+        !existsSync(target) || (anchor !== undefined && !anchors(target).includes(anchor)),
     );
-    expect(links.filter((path) => !existsSync(join(root, dirname(document), path)))).toEqual([]);
+    expect(broken.map(({ link }) => link)).toEqual([]);
   });
+});
+
+it('links to every page from another one', () => {
+  const linked = new Set(
+    pages.flatMap((page) => links(page).flatMap(({ target }) => (target === page ? [] : target))),
+  );
+  expect(pages.filter((page) => page.startsWith('docs/') && !linked.has(page))).toEqual([]);
 });

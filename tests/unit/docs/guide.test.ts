@@ -1,10 +1,7 @@
-/** The guide is held to the app: its bold words are texts of the window, its commands exist, and both languages have the same pages. */
+/** Checks the guide against the app: bold words are labels, commands exist, and both languages have the same pages. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { textsFor } from '../../../src/main/app/texts.js';
-import { en } from '../../../src/renderer/i18n/en/index.js';
-import { zh } from '../../../src/renderer/i18n/zh/index.js';
 import { zh as catalogue } from '../../../src/shared/text/zh/index.js';
 import { guideExamples } from '../../compatibility/applications/guide.js';
 import { raftyard } from '../cli/fake-io.js';
@@ -16,29 +13,28 @@ const read = (language: string, page: string): string =>
 const all = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, found = '']) => found);
 const pictures = (text: string): string[] => all(text, /images\/([\w.-]+\.png)/g);
-const texts = (value: object | string): string[] =>
-  typeof value === 'string' ? [value] : Object.values(value).flatMap(texts);
-/** The texts that the window has as messages, in both languages. */
-const WINDOW = readdirSync('src/renderer', { recursive: true, encoding: 'utf8' })
-  .filter((file) => /\.tsx?$/.test(file))
-  .flatMap((file) => all(readFileSync(join('src/renderer', file), 'utf8'), /msg`([^`]+)`/g));
-const MESSAGES = { en: WINDOW, zh: catalogue.flatMap(([key, text]) => (WINDOW.includes(key) ? text : [])) };
-const anchor = (heading: string): string =>
-  heading
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N} -]/gu, '')
-    .replaceAll(' ', '-');
+/** The message templates of the app: its pages, its menus and the labels of settings. */
+const TEMPLATES = new Set(
+  ['src/renderer', 'src/main/app', 'src/shared/topology']
+    .flatMap((folder) =>
+      readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
+    )
+    .filter((file) => /\.tsx?$/.test(file))
+    .flatMap((file) => all(readFileSync(file, 'utf8'), /msg`([^`]+)`/g)),
+);
+const TEXTS = {
+  en: [...TEMPLATES],
+  zh: catalogue.flatMap(([key, text]) => (TEMPLATES.has(key) ? text : [])),
+};
 
 describe.each(LANGUAGES)('the guide in %s', (language) => {
   const whole = PAGES.map((page) => read(language, page)).join('\n');
 
-  it('has in bold only what the app says', () => {
-    const said = texts([{ en, zh }[language], textsFor(language, ''), MESSAGES[language]]).map((text) =>
-      text.replace(/^\+ | ?…$/g, ''),
-    );
+  it('uses bold only for labels of the app', () => {
+    const labels = TEXTS[language].map((text) => text.replace(/\{#\w+\}$/, '').replace(/^\+ | ?…$/g, ''));
     const bold = all(whole.replaceAll(/\s+/g, ' '), /\*\*(.+?)\*\*/g);
     expect(bold.length).toBeGreaterThan(100);
-    expect(bold.filter((name) => !said.includes(name))).toEqual([]);
+    expect(bold.filter((name) => !labels.includes(name))).toEqual([]);
   });
 
   it('names only commands and options that exist', async () => {
@@ -52,14 +48,8 @@ describe.each(LANGUAGES)('the guide in %s', (language) => {
     }
   });
 
-  it('links only to headings that exist, and from its index to every page', () => {
-    for (const page of PAGES) {
-      expect(read(language, 'README.md')).toContain(`${page})`);
-      for (const [link, target, heading] of read(language, page).matchAll(/\]\(([\w./-]*)#([^)]+)\)/g))
-        expect(all(read(language, target || page), /^#+ (.*)/gm).map(anchor), `${page}: ${link}`).toContain(
-          heading,
-        );
-    }
+  it('links from its index to every page', () => {
+    for (const page of PAGES) expect(read(language, 'README.md')).toContain(`${page})`);
   });
 });
 
