@@ -96,7 +96,7 @@ const KEYS: readonly Capability[] = [
       kind: 'key',
       name: `services.checks.${kind}`,
       ...LOCAL_SCRIPT_CHECKS,
-      note: 'before it, only together with checks that the HTTP API registers',
+      note: 'older versions would also accept command checks over the HTTP API',
     }),
   ),
   // Consul's changelog of 1.1.0, GH-4014.
@@ -104,7 +104,7 @@ const KEYS: readonly Capability[] = [
   ...rows('key', '1.4.0', 'acl'),
   ...rows('key', '1.5.2', 'auto_encrypt'),
   // https://github.com/hashicorp/consul/pull/6654, which was backported to 1.6.
-  { kind: 'key', name: 'autopilot.min_quorum', since: '1.6.2', note: 'the API’s MinQuorum' },
+  { kind: 'key', name: 'autopilot.min_quorum', since: '1.6.2', note: 'MinQuorum in the API' },
   ...rows('key', '1.9.0', 'ui_config read_replica'),
   ...moved('1.9.0', {
     ui: 'ui_config.enabled',
@@ -120,7 +120,7 @@ const KEYS: readonly Capability[] = [
     since: '1.12.0',
     // Every tested version accepts the older keys, with a warning from 1.12 on.
     unknown: false,
-    note: 'older agents do not start with it',
+    note: 'prevents older agents from starting',
   },
   ...moved('1.12.0', {
     ca_file: 'tls.defaults.ca_file',
@@ -147,14 +147,14 @@ const KEYS: readonly Capability[] = [
 /** Default ports of an agent. https://developer.hashicorp.com/consul/docs/install/ports */
 const PORTS: readonly Capability[] = [
   ...rows('port', undefined, '8300 8301 8302 8500 8600'),
-  { kind: 'port', name: '8400', until: '0.8.0', note: 'RPC of the command line' },
-  { kind: 'port', name: '8501', note: 'only when it is told to' },
-  { kind: 'port', name: '8502', since: '1.3.0', note: 'only when it is told to' },
+  { kind: 'port', name: '8400', until: '0.8.0', note: 'CLI RPC' },
+  { kind: 'port', name: '8501', note: 'off by default' },
+  { kind: 'port', name: '8502', since: '1.3.0', note: 'off by default' },
   {
     kind: 'port',
     name: '8503',
     since: '1.14.0',
-    note: 'servers, on the address for clients, with TLS or without; not with a -grpc-port of an agent with a certificate, which has to name it',
+    note: 'on the client address of servers, with or without TLS; must be set explicitly on an agent with a certificate and -grpc-port',
   },
 ];
 
@@ -171,7 +171,7 @@ const ENDPOINTS: readonly Capability[] = [
 
 const COMMANDS: readonly Capability[] = [
   { kind: 'command', name: 'consul snapshot', since: '0.7.1' },
-  { kind: 'command', name: 'consul validate', since: '0.8.0', note: 'before it: consul configtest' },
+  { kind: 'command', name: 'consul validate', since: '0.8.0', note: 'formerly consul configtest' },
 ];
 
 const RIGHTS: readonly Capability[] = [
@@ -191,7 +191,7 @@ const DATA: readonly Capability[] = [
     kind: 'data',
     name: 'raft/wal',
     since: '1.20.0',
-    note: 'Raft log of a data directory that was empty; an earlier Consul does not look there, and begins with an empty log',
+    note: 'the Raft log of new data directories; older versions ignore it and start with an empty log',
   },
 ];
 
@@ -199,12 +199,12 @@ const DATA: readonly Capability[] = [
 const FEATURES: readonly Capability[] = [
   { kind: 'feature', name: 'secure.gossip', since: '1.4.0' },
   { kind: 'feature', name: 'secure.tls', since: '1.4.0' },
-  { kind: 'feature', name: 'secure.acl', since: '1.5.0', note: 'tokens with given secrets' },
+  { kind: 'feature', name: 'secure.acl', since: '1.5.0', note: 'needs tokens with preset secrets' },
   {
     kind: 'feature',
     name: 'dns',
     since: '1.0.0',
-    note: 'listens on the address of Docker’s bridge too; progrium/consul listens on every address',
+    note: 'also listens on Docker’s bridge; progrium/consul listens on every address',
   },
   {
     kind: 'feature',
@@ -216,7 +216,7 @@ const FEATURES: readonly Capability[] = [
     kind: 'feature',
     name: 'raftyard recover',
     since: '1.0.0',
-    note: 'the first whose servers have the IDs of Raft protocol 3 by default',
+    note: 'needs the server IDs of Raft protocol 3',
   },
 ];
 

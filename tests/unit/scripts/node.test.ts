@@ -14,7 +14,7 @@ it('set-up takes the Node that Vite runs on, and every page says which one', () 
     expect(() => checkNode(good), good).not.toThrow();
   for (const bad of ['18.20.0', '20.18.3', '21.7.0', '22.0.0', '22.11.0'])
     expect(() => checkNode(bad), bad).toThrow(`Raftyard needs ${WORDS}; this is ${bad}`);
-  expect(readFileSync('CONTRIBUTING.md', 'utf8')).toContain(WORDS);
+  expect(readFileSync('docs/install.md', 'utf8')).toContain('20.19 or a later 20.x, or Node 22.12 or later');
   // A line of the README may end between the words.
   expect(readFileSync('README.md', 'utf8').replace(/\s+/g, ' ')).toContain('Node 20.19+ or 22.12+');
 });
