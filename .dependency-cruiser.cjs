@@ -47,7 +47,13 @@ module.exports = {
     only(
       'topology',
       ['^src/shared/topology/', feature('document')],
-      ['^src/shared/topology/', feature('document'), '^src/shared/errors', ground, ...npm('zod', 'yaml')],
+      [
+        '^src/shared/topology/',
+        feature('document'),
+        '^src/shared/errors',
+        ground,
+        ...npm('zod', 'yaml', 'fastest-levenshtein'),
+      ],
     ),
     only('consul', '^src/shared/consul/', [
       '^src/shared/(consul|topology)/',
@@ -133,7 +139,12 @@ module.exports = {
       '^src/shared/',
     ]),
     only('lab', '^src/shared/lab/', ['^src/shared/(lab/|topology/types|errors)', ground]),
-    only('run', '^src/shared/run/', ['^src/shared/(run|plan|live)/', '^src/shared/errors', ground]),
+    only('run', '^src/shared/run/', [
+      '^src/shared/(run|plan|live)/',
+      '^src/shared/topology/index',
+      '^src/shared/errors',
+      ground,
+    ]),
     only('live', ['^src/shared/live/', feature('live')], ['^src/shared/live/', feature('live'), ground]),
     only('snapshots', '^src/shared/snapshots/', ['^src/shared/snapshots/', ground]),
     only('ipc-contract', '^src/shared/ipc/', ['^src/shared/', ...npm('zod')]),

@@ -2,9 +2,10 @@
 
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { ClusterSecrets, reading, watchCluster } from '../../src/main/cluster/index.js';
+import { ClusterSecrets, reading } from '../../src/main/cluster/index.js';
 import { provenAgent } from '../../src/main/cluster/sessions/proven-agent.js';
 import { placesOf } from '../../src/main/cluster/sessions/servers.js';
+import { watchCluster } from '../../src/main/features/watch/index.js';
 import type { HostConnection } from '../../src/main/host/types.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { agentToken, MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../src/shared/desired/index.js';

@@ -1,8 +1,8 @@
 /** A cluster with 100,000 keys and 2,000 checks: listings far above the size of an ordinary response. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { readDatacenter } from '../../src/main/cluster/operations/read-datacenter.js';
 import { askAgent } from '../../src/main/cluster/sessions/chosen-agent.js';
 import { readKv } from '../../src/main/features/kv/read.js';
+import { readDatacenter } from '../../src/main/features/status/read-datacenter.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { more } from './steps.js';
 import {

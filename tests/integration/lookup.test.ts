@@ -2,16 +2,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  type ClusterSecrets,
-  lookUp,
-  readDatacenter,
-  reading,
-  readKv,
-  readKvValue,
-  setMaintenance,
-  type UseCaseContext,
-} from '../../src/main/cluster/index.js';
+import { type ClusterSecrets, reading, type UseCaseContext } from '../../src/main/cluster/index.js';
+import { readKv, readKvValue } from '../../src/main/features/kv/read.js';
+import { lookUp } from '../../src/main/features/lookup/resolve.js';
+import { setMaintenance } from '../../src/main/features/maintenance/mode.js';
+import { readDatacenter } from '../../src/main/features/status/read-datacenter.js';
 
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { type ExplainedInstance, type LookupResult, reasonText } from '../../src/shared/live/index.js';

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ClusterOperations, ClusterSecrets } from '../../src/main/cluster/index.js';
 import { askDns } from '../../src/main/consul/dns.js';
+import { findDrift } from '../../src/main/features/drift/operations.js';
 import { listContainers } from '../../src/main/features/registrar/containers.js';
 import { removeInstance } from '../../src/main/features/registrar/deregister.js';
+import * as snapshots from '../../src/main/features/snapshots/operations.js';
 import { preparePracticeHosts } from '../../src/main/range/index.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
@@ -188,7 +190,7 @@ more.describe('a registrar', () => {
     expect((await statusOf(topology, secrets)).problems).toEqual([
       'the registrar of node2 does not run: the catalog no longer follows its containers',
     ]);
-    expect(said(await cluster.drift(topology, { signal })).groups).toMatchObject([
+    expect(said(await findDrift(cluster, topology, { signal })).groups).toMatchObject([
       { cause: 'registrar', differences: [{ host: 'docker02', what: 'node2: the registrar does not run' }] },
     ]);
     expect(said(await listContainers(cluster, topology, { signal })).hosts[1]).toMatchObject({
@@ -234,12 +236,12 @@ more.describe('a registrar', () => {
     await run('docker02', 'early', '-p 8082:80 -l SERVICE_NAME=late');
     await resolvesTo('late', [`${addressOf('docker02')}:8082`]);
     const path = join(folder, 'one.snap');
-    await cluster.snapshots.save(topology, { out: path }, signal);
+    await snapshots.save(cluster, topology, { out: path }, signal);
     await on('docker02', 'docker rm -f early');
     await run('docker02', 'late', '-p 8083:80 -l SERVICE_NAME=late');
     await resolvesTo('late', [`${addressOf('docker02')}:8083`]);
-    const planned = await cluster.snapshots.planRestore(topology, path, undefined, signal);
-    await cluster.snapshots.restore(topology, planned, {
+    const planned = await snapshots.planRestore(cluster, topology, path, undefined, signal);
+    await snapshots.restore(cluster, topology, planned, {
       signal,
       onPart: () => undefined,
       before: join(folder, 'two.snap'),

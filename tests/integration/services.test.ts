@@ -1,6 +1,6 @@
 /** Services of the document: registered by files and reload, watched, changed, taken away; commands only with consent. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { watchCluster } from '../../src/main/cluster/index.js';
+import { watchCluster } from '../../src/main/features/watch/index.js';
 import type { LiveEvent } from '../../src/shared/live/index.js';
 import { NOT_SECURED, readTopology, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Service, ServiceCheck, Topology } from '../../src/shared/topology/types.js';

@@ -11,7 +11,6 @@ import {
   type ClusterSecrets,
   preflight,
   reading,
-  status,
   type UseCaseContext,
 } from '../../src/main/cluster/index.js';
 import type {
@@ -20,6 +19,7 @@ import type {
   ClusterStatus,
   ProgressEvent,
 } from '../../src/main/cluster/types.js';
+import { status } from '../../src/main/features/status/read.js';
 import { createConnector } from '../../src/main/host/index.js';
 import type { ConnectorPrompts, HostConnection, HostConnector } from '../../src/main/host/types.js';
 import { rangeTopology } from '../../src/main/range/index.js';

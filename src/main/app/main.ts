@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { app, ipcMain, Menu, nativeTheme, protocol, session, shell } from 'electron';
 import { loadLanguage } from '../../shared/text/index.js';
+import { clusterListHandlers } from '../features/watch/ipc-background.js';
 import type { Yard } from '../features/watch/ipc-cluster-list.js';
 import { documentHandlers, openDocument } from '../ipc/documents.js';
 import { openGateway, withRest } from '../ipc/gateway.js';
@@ -164,9 +165,7 @@ function start(): void {
   const isRunning = (): boolean => operations.current?.tasks.running === true;
   const yard: Yard = setupBackground({
     file: join(folder, 'yard.json'),
-    cluster: {
-      watchUnattended: (...all) => operations.use(({ cluster }) => cluster.watchUnattended(...all)),
-    },
+    watch: (...all) => operations.use(({ watchUnattended }) => watchUnattended(...all)),
     prompts: questions.unattended,
     recent: () => recent.files.map(({ path }) => path),
     outbox: window,
@@ -201,7 +200,7 @@ function start(): void {
           onState: (state) => window.setDocument(state),
           onRecent: () => menu.renew(),
         }),
-        ...yard.handlers(),
+        ...clusterListHandlers(yard),
       },
       operations,
     ),

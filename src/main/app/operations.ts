@@ -5,14 +5,21 @@ import { safeStorage } from 'electron';
 import { ClusterOperations } from '../cluster/index.js';
 import { applicationHandlers } from '../features/applications/ipc.js';
 import { dailyHandlers } from '../features/daily/ipc.js';
+import { driftHandlers } from '../features/drift/ipc.js';
 import { exportHandlers } from '../features/export/ipc.js';
 import { keyHandlers } from '../features/kv/ipc.js';
 import { LabSession } from '../features/lab/ipc.js';
+import { lookupHandlers } from '../features/lookup/ipc.js';
+import { maintenanceHandlers } from '../features/maintenance/ipc.js';
+import { nodeHandlers } from '../features/nodes/ipc.js';
+import { LogStreams } from '../features/nodes/ipc-logs.js';
 import { rangeHandlers } from '../features/range/ipc.js';
 import { registrarHandlers } from '../features/registrar/ipc.js';
 import { secretHandlers } from '../features/secrets/ipc.js';
 import { snapshotHandlers } from '../features/snapshots/ipc.js';
+import { statusHandlers } from '../features/status/ipc.js';
 import { LiveSession } from '../features/watch/ipc.js';
+import { watchUnattended } from '../features/watch/operations.js';
 import { clusterHandlers } from '../ipc/cluster.js';
 import type { Dialogs } from '../ipc/dialogs.js';
 import { hostHandlers } from '../ipc/hosts.js';
@@ -64,7 +71,8 @@ export function setupOperations({
     },
   });
   const tasks = new Tasks(window);
-  const live = new LiveSession(cluster, tasks, window);
+  const live = new LiveSession(cluster, window);
+  const logs = new LogStreams(cluster, window, live.watched);
   const consulUi = new ConsulUi({ window: () => window.current, cluster, outbox: window, texts });
   const handlers = {
     ...taskHandlers(tasks),
@@ -78,6 +86,12 @@ export function setupOperations({
     ...rangeHandlers(tasks, dialogs),
     ...new LabSession(tasks, window).handlers(),
     ...live.handlers(),
+    ...logs.handlers(),
+    ...nodeHandlers(cluster, tasks, live.watched),
+    ...maintenanceHandlers(cluster, tasks, live.watched),
+    ...lookupHandlers(cluster, tasks, live.watched),
+    ...driftHandlers(cluster, live.watched),
+    ...statusHandlers(cluster, live.watched),
     ...keyHandlers(cluster, live.watched, dialogs, window),
     ...consulUiHandlers(consulUi),
     ...exportHandlers(dialogs),
@@ -87,7 +101,8 @@ export function setupOperations({
     tasks.cancelAll();
     questions.withdrawAll();
     consulUi.dispose();
+    logs.end();
     void live.end();
   };
-  return { cluster, tasks, live, handlers, endPage };
+  return { cluster, tasks, live, handlers, endPage, watchUnattended: watchUnattended.bind(null, cluster) };
 }

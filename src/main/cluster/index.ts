@@ -1,23 +1,11 @@
-/** Cluster operations: the command line and the app call only {@link ClusterOperations}. */
+/** The engine that all features share: connections, secrets, preflight, planning and applying. */
 
-export { imageFolder } from '../features/images/fetch.js';
-export { imageVersions } from '../features/images/versions/index.js';
-export { Keys } from '../features/kv/changes.js';
-export { readKv, readKvValue } from '../features/kv/read.js';
-export { lookUp } from '../features/lookup/resolve.js';
-export { setMaintenance } from '../features/maintenance/mode.js';
-export { agentLogs } from '../features/nodes/logs.js';
-export { underTraffic } from '../features/rehearsal/traffic.js';
-export { isOnHost } from '../features/snapshots/on-hosts.js';
-export { status } from '../features/status/read.js';
-export { refuseKept } from '../features/upgrade/run.js';
-export { type ClusterWatch, type WatchHandlers, watchCluster } from '../features/watch/index.js';
 export { applyPlan } from './apply/index.js';
 export { Journal } from './apply/journal.js';
+export { refuseNewHolders, refuseOpenApi, refuseOtherName } from './operations/consent.js';
 export { ClusterOperations } from './operations/index.js';
-export { readDatacenter } from './operations/read-datacenter.js';
-export type { Caller, PlannedChange } from './operations/types.js';
-export { type UseCases, useCases } from './operations/use-cases.js';
+export { plannedOperation } from './operations/naming.js';
+export type { AskOptions, Caller, ChangeOptions, PlannedChange } from './operations/types.js';
 export { preflight } from './preflight/index.js';
 export { requireTls } from './secrets/access.js';
 export type { Change } from './secrets/change.js';

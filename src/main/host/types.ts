@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
 import type Docker from 'dockerode';
+import type { ConsentHost } from '../../shared/ipc/types.js';
 import type { RootAccess } from '../../shared/plan/facts.js';
 import type { Text } from '../../shared/text/index.js';
 import type { Host, SshClientName } from '../../shared/topology/types.js';
@@ -169,22 +170,6 @@ export interface SecretQuestion {
    * user and the hosts that pull. Absent: valid once.
    */
   readonly boundTo?: string;
-}
-
-/** What a document requests for one of its hosts, and the user has not yet approved. */
-export interface ConsentHost {
-  readonly host: string;
-  readonly user: string;
-  readonly address: string;
-  readonly port: number;
-  /** Fingerprints of the host key, `SHA256:…`; several if the document lists several. */
-  readonly fingerprints: readonly string[];
-  /** true if only the document vouches for the key: this computer does not know the host. */
-  readonly unknown: boolean;
-  /** Secrets of this computer that would be sent to the host: `the environment variable PW`. */
-  readonly secrets: readonly Text[];
-  /** The document has this computer's `ssh` connect, whose configuration may run programs for the host. */
-  readonly openssh: boolean;
 }
 
 /** One question for all hosts of a document. */

@@ -24,6 +24,7 @@ export const options = z.strictObject({
   withoutLeader: z.string().max(255).optional(),
   recover: z.array(name).max(100).readonly().optional(),
   image: z.string().min(1).max(512).optional(),
+  upgrade: z.boolean().optional(),
 });
 export const sshClient = z.enum(['builtin', 'openssh']);
 export const host = z.strictObject({

@@ -100,6 +100,8 @@ export interface PlanOptionsInput {
   readonly adopt?: boolean | undefined;
   /** Only bring this image to every host, for a later stop of an upgrade. */
   readonly image?: string | undefined;
+  /** With `image`: plan the whole document with that image, instead of only pulling it. */
+  readonly upgrade?: boolean | undefined;
   /** Path of a local `docker save` archive. */
   readonly imageArchive?: string | undefined;
 }
@@ -144,19 +146,7 @@ export type Question =
       readonly kind: 'consent';
       /** Name of the document; absent if the hosts belong to none. */
       readonly document?: string;
-      readonly hosts: readonly {
-        readonly host: string;
-        readonly user: string;
-        readonly address: string;
-        readonly port: number;
-        readonly fingerprints: readonly string[];
-        /** The host key is pinned in the document only, not known to this computer. */
-        readonly unknown: boolean;
-        /** Local secrets that would be sent to the host. */
-        readonly secrets: readonly Text[];
-        /** The document has this computer's `ssh` connect to the host. */
-        readonly openssh: boolean;
-      }[];
+      readonly hosts: readonly ConsentHost[];
     }
   | {
       readonly id: string;
@@ -310,4 +300,20 @@ export interface LabNews {
   readonly events?: readonly LiveEvent[];
   readonly line?: LogLine & { readonly node: string };
   readonly step?: StepResult;
+}
+
+/** What a document requests for one of its hosts, and the user has not yet approved. */
+export interface ConsentHost {
+  readonly host: string;
+  readonly user: string;
+  readonly address: string;
+  readonly port: number;
+  /** Fingerprints of the host key, `SHA256:…`; several if the document lists several. */
+  readonly fingerprints: readonly string[];
+  /** true if only the document vouches for the key: this computer does not know the host. */
+  readonly unknown: boolean;
+  /** Secrets of this computer that would be sent to the host: `the environment variable PW`. */
+  readonly secrets: readonly Text[];
+  /** The document has this computer's `ssh` connect, whose configuration may run programs for the host. */
+  readonly openssh: boolean;
 }

@@ -6,7 +6,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Services } from '../../../src/main/cli/services.js';
 import { output } from '../../../src/main/cli/terminal.js';
-import type { UseCases } from '../../../src/main/cluster/index.js';
 import type { ApplySummary, UseCaseContext } from '../../../src/main/cluster/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { problem } from '../../../src/shared/live/index.js';
@@ -17,6 +16,7 @@ import { english, msg, said } from '../../../src/shared/text/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { appliedFacts, bareFacts, threeServers } from '../plan/fixture.js';
+import type { Fakes } from './fake-io.js';
 import { fakeIo, fakeServices, raftyard } from './fake-io.js';
 
 const folder = temporaryFolder('raftyard-cli-');
@@ -45,8 +45,8 @@ interface Fake {
   readonly facts?: Facts;
   readonly summary?: ApplySummary;
   readonly apply?: (plan: Plan, context: UseCaseContext) => Promise<ApplySummary>;
-  readonly preflight?: UseCases['preflight'];
-  readonly history?: UseCases['history'];
+  readonly preflight?: Fakes['preflight'];
+  readonly history?: Fakes['history'];
 }
 
 function cluster({ facts = bare, summary = GOOD, apply, preflight, history }: Fake = {}): Services {
@@ -202,7 +202,7 @@ describe('apply', () => {
   it('looks once with --yes, and where nothing would change; once more after a question', async () => {
     const looks = async (argv: readonly string[], facts: Facts): Promise<number> => {
       let times = 0;
-      const preflight: UseCases['preflight'] = async () => {
+      const preflight: Fakes['preflight'] = async () => {
         times += 1;
         return facts;
       };
@@ -217,7 +217,7 @@ describe('apply', () => {
 
   it('runs nothing that was not shown: hosts that change while it asks end it', async () => {
     let times = 0;
-    const preflight: UseCases['preflight'] = async () => {
+    const preflight: Fakes['preflight'] = async () => {
       times += 1;
       return times === 1 ? bare : done;
     };
@@ -385,7 +385,7 @@ describe('apply', () => {
 
   it('makes no plan of a look at the hosts that was cut short', async () => {
     const io = fakeIo();
-    const preflight: UseCases['preflight'] = async () => {
+    const preflight: Fakes['preflight'] = async () => {
       io.interrupt();
       return bare;
     };

@@ -2,7 +2,7 @@
 import { createReadStream, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { ClusterSecrets, UseCases } from '../../../src/main/cluster/index.js';
+import type { ClusterSecrets } from '../../../src/main/cluster/index.js';
 import {
   keepSnapshot,
   listSnapshots,
@@ -19,6 +19,7 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { threeServers } from '../plan/fixture.js';
 import { REAL, recordFor } from '../store/real-snapshot.js';
+import type { Fakes } from './fake-io.js';
 import { fakeIo, fakeServices, raftyard } from './fake-io.js';
 
 const TOKEN = '0b4a7b5e-1111-4222-8333-a1b2c3d4e5f6';
@@ -62,12 +63,12 @@ const practice = newTopology({
   })),
 });
 
-const use: Partial<UseCases> = {
+const use: Partial<Fakes> = {
   createConnector: () => ({
     connect: () => Promise.reject(new Error('no host here')),
     close: async () => undefined,
   }),
-  applyUnderLock: (async () => ({ result: 'done', failed: [] })) as unknown as UseCases['applyUnderLock'],
+  applyUnderLock: (async () => ({ result: 'done', failed: [] })) as unknown as Fakes['applyUnderLock'],
   findSnapshots: async ({ id }) => ({ snapshots: await listSnapshots(id), unread: [] }),
   planRestore: async (_topology, archive) => ({
     archive,

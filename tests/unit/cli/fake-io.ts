@@ -1,8 +1,22 @@
 import { Readable, Writable } from 'node:stream';
+import { onTestFinished, vi } from 'vitest';
 import type { Io, Output } from '../../../src/main/cli/io.js';
 import { run } from '../../../src/main/cli/run.js';
 import type { RangeServices, Services } from '../../../src/main/cli/services.js';
-import { ClusterOperations, type UseCases, useCases } from '../../../src/main/cluster/index.js';
+import * as apply from '../../../src/main/cluster/apply/index.js';
+import * as underLock from '../../../src/main/cluster/apply/under-lock.js';
+import { ClusterOperations } from '../../../src/main/cluster/index.js';
+import * as preflight from '../../../src/main/cluster/preflight/index.js';
+import * as history from '../../../src/main/features/history/read.js';
+import * as fetching from '../../../src/main/features/images/fetch.js';
+import * as versions from '../../../src/main/features/images/versions/index.js';
+import * as importing from '../../../src/main/features/import/index.js';
+import * as onHosts from '../../../src/main/features/snapshots/on-hosts.js';
+import * as restore from '../../../src/main/features/snapshots/restore.js';
+import * as save from '../../../src/main/features/snapshots/save.js';
+import * as status from '../../../src/main/features/status/read.js';
+import * as background from '../../../src/main/features/watch/background.js';
+import * as connector from '../../../src/main/host/connector.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { checkJson } from '../../json-output.js';
 
@@ -74,6 +88,30 @@ const unexpected = (): never => {
   throw new Error('this command must not touch a host');
 };
 
+/** The functions that reach hosts or the network, each with the module that exports it. */
+const MODULES = {
+  createConnector: connector,
+  preflight,
+  applyPlan: apply,
+  applyUnderLock: underLock,
+  status,
+  watchAlerts: background,
+  importCluster: importing,
+  history,
+  fetchImage: fetching,
+  imageVersions: versions,
+  saveSnapshot: save,
+  findSnapshots: onHosts,
+  downloadSnapshot: onHosts,
+  deleteHostSnapshot: onHosts,
+  planRestore: restore,
+  restoreSnapshot: restore,
+};
+
+export type Fakes = {
+  [Name in keyof typeof MODULES]: (typeof MODULES)[Name] extends Record<Name, infer F> ? F : never;
+};
+
 const RANGE = ['rangeUp', 'rangeStatus', 'rangeDown', 'rangeTopology'];
 
 function only(names: readonly string[], given: object): object {
@@ -81,19 +119,26 @@ function only(names: readonly string[], given: object): object {
 }
 
 /** As the real one, with nothing to lock. */
-const unlocked = ({ applyPlan = unexpected }: Partial<UseCases>) =>
+const unlocked = ({ applyPlan = unexpected }: Partial<Fakes>) =>
   (async (topology, context, { plan: make, agreed, begin, ...options }) => {
     const plan = await make(context);
     if (agreed !== undefined && agreed.id !== plan.id)
       throw new RaftyardError('plan-outdated', 'the hosts have changed since the plan was created');
     return (await begin(plan)) ? await applyPlan(topology, plan, context, options) : null;
-  }) as UseCases['applyUnderLock'];
+  }) as Fakes['applyUnderLock'];
 
-/** Services of which only the given ones may be called. */
-export function fakeServices(cluster: Partial<UseCases> = {}, range: Partial<RangeServices> = {}): Services {
-  const use = only(Object.keys(useCases), { applyUnderLock: unlocked(cluster), ...cluster }) as UseCases;
+/** Services of which only the given ones may be called. The functions are replaced from the first use until the end of the test. */
+export function fakeServices(cluster: Partial<Fakes> = {}, range: Partial<RangeServices> = {}): Services {
+  const fakes = only(Object.keys(MODULES), { applyUnderLock: unlocked(cluster), ...cluster });
   return {
-    cluster: async (caller) => new ClusterOperations(caller, use),
+    cluster: async (caller) => {
+      for (const [name, fake] of Object.entries(fakes)) {
+        const module = MODULES[name as keyof Fakes] as unknown as Record<string, () => unknown>;
+        const spy = vi.spyOn(module, name).mockImplementation(fake);
+        onTestFinished(() => spy.mockRestore());
+      }
+      return new ClusterOperations(caller);
+    },
     range: async () => only(RANGE, range) as RangeServices,
   };
 }

@@ -2,7 +2,7 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { ClusterOperations } from '../../../src/main/cluster/index.js';
+import * as operations from '../../../src/main/features/secrets/operations.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { threeServers } from '../plan/fixture.js';
@@ -14,7 +14,7 @@ it('revokes the token only if the new one can be written', async () => {
   const file = join(folder, 'shop.raftyard');
   writeFileSync(file, serialiseTopology(threeServers()));
   const asked = vi
-    .spyOn(ClusterOperations.prototype, 'scrapeCredentials')
+    .spyOn(operations, 'prometheusFiles')
     .mockResolvedValue([{ path: 'token', mode: 0o600, content: 'new' }]);
   onTestFinished(() => asked.mockRestore());
   const renew = (out: string) => raftyard(['secrets', 'prometheus', file, '--renew', '--out', out]);

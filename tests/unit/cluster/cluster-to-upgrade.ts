@@ -1,12 +1,12 @@
 /** A stand-in for a cluster of Consul 1.8.7 that is upgraded: it runs what was applied last. */
 import type { Services } from '../../../src/main/cli/services.js';
-import type { UseCases } from '../../../src/main/cluster/index.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import type { Facts, PastRun, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { leftOut, planApply, stoppers } from '../../../src/shared/plan/index.js';
 import { msg } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { versionNamed } from '../../../src/shared/values/index.js';
+import type { Fakes } from '../cli/fake-io.js';
 import { fakeServices } from '../cli/fake-io.js';
 import { appliedFacts, bareFacts, threeServers } from '../plan/fixture.js';
 
@@ -88,7 +88,7 @@ export function clusterToUpgrade(documentText: () => string, done: string[], odd
       }),
     );
   };
-  const applyPlan: UseCases['applyPlan'] = async (topology, plan) => {
+  const applyPlan: Fakes['applyPlan'] = async (topology, plan) => {
     const [stopper] = stoppers(plan);
     if (stopper !== undefined) throw new RaftyardError('blocked', stopper.message);
     const kinds = new Set(plan.steps.map(({ action }) => action.kind));

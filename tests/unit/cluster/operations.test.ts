@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Caller, ClusterOperations } from '../../../src/main/cluster/index.js';
+import * as snapshots from '../../../src/main/features/snapshots/operations.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { GOSSIP_KEY } from '../../../src/shared/desired/index.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
@@ -80,9 +81,9 @@ describe('a snapshot', () => {
         passphrase: async () => PASSPHRASE,
       },
     });
-    await cluster.snapshots.save(secured, {}, signal);
+    await snapshots.save(cluster, secured, {}, signal);
     expect(log).toEqual(['save, keys false']);
-    await expect(cluster.snapshots.save(secured, { encrypt: true }, signal)).rejects.toThrow('locked');
+    await expect(snapshots.save(cluster, secured, { encrypt: true }, signal)).rejects.toThrow('locked');
     // The kit beside an encrypted one opens it nevertheless.
     const kit = await Vault.create(vault, PASSPHRASE);
     expect(await cluster.secrets.sealOf('its salt', kit.place)).toBe(kit.seal);

@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { findUpgradePath } from '../../../src/main/features/upgrade/operations.js';
 import { tokensEnding, upgradeTasks } from '../../../src/main/features/upgrade/run.js';
 import { planApply, upgradeWay } from '../../../src/shared/plan/index.js';
 import { legacyBlocker } from '../../../src/shared/plan/security/legacy-tokens.js';
@@ -73,7 +74,9 @@ it('finds no way for a cluster whose token stays locked: its agents would seem t
     secrets: { keyring: null, vault: fileURLToPath(import.meta.url), passphrase: async () => null },
   });
   const secured = { ...first, secure: { gossip: true, tls: true, acl: true } };
-  await expect(cluster.upgrades.way(secured, '1.12.9', new AbortController().signal)).rejects.toMatchObject({
+  await expect(
+    findUpgradePath(cluster, secured, '1.12.9', new AbortController().signal),
+  ).rejects.toMatchObject({
     code: 'cancelled',
   });
 });

@@ -1,11 +1,13 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ClusterOperations } from '../../../src/main/cluster/index.js';
 import { snapshotHandlers } from '../../../src/main/features/snapshots/ipc.js';
+import * as snapshots from '../../../src/main/features/snapshots/operations.js';
 import { Questions, type SecretKeeper } from '../../../src/main/ipc/questions.js';
 import { Tasks } from '../../../src/main/ipc/tasks.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import type { Question } from '../../../src/shared/ipc/index.js';
 import type { ProgressEvent } from '../../../src/shared/run/types.js';
+import type { PlannedRestore, SavedSnapshot } from '../../../src/shared/snapshots/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import { threeServers } from '../plan/fixture.js';
 
@@ -45,17 +47,20 @@ describe('a task', () => {
   it('that restores a snapshot is not cancelled once Consul has it, and reports failures', async () => {
     const tasks = new Tasks(window().outbox);
     const topology = threeServers();
-    const snapshots = {
-      download: async () => ({ path: '/a.snap' }),
-      open: (path: string, _topology: unknown, _signal: unknown, use: (path: string) => unknown) => use(path),
-      planRestore: async (_topology: unknown, archive: string) => ({ archive }),
-      restore: async (_topology: unknown, _agreed: unknown, options: { onSend?: () => void }) => {
-        options.onSend?.();
+    const spies = [
+      vi.spyOn(snapshots, 'download').mockResolvedValue({ path: '/a.snap' } as SavedSnapshot),
+      vi.spyOn(snapshots, 'open').mockImplementation((_cluster, path, _topology, _signal, use) => use(path)),
+      vi
+        .spyOn(snapshots, 'planRestore')
+        .mockImplementation(async (_cluster, _topology, archive) => ({ archive }) as PlannedRestore),
+      vi.spyOn(snapshots, 'restore').mockImplementation(async (_cluster, _topology, _agreed, { onSend }) => {
+        onSend?.({} as SavedSnapshot);
         tasks.cancel('restore');
         throw new RaftyardError('quorum-not-reached', 'no leader');
-      },
-    };
-    const handlers = snapshotHandlers({ snapshots } as unknown as ClusterOperations, tasks);
+      }),
+    ];
+    for (const spy of spies) onTestFinished(() => spy.mockRestore());
+    const handlers = snapshotHandlers({} as ClusterOperations, tasks);
     const text = serialiseTopology(topology);
     await handlers['snapshots:plan-restore']({ task: 'plan', text, name: 'docker01:a.snap' });
     const wish = { task: 'restore', archive: '/a.snap', cluster: topology.name, breakLock: false };

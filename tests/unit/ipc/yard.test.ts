@@ -11,18 +11,16 @@ it('starts only those watches anew after an answer that have had a question', as
   const signals: AbortSignal[] = [];
   const yard = new Yard({
     file: join(temporaryFolder('raftyard-yard-'), 'yard.json'),
-    cluster: {
-      watchUnattended: (_topology, prompts, _onAlert, { signal }) => {
-        if (signals.push(signal) === 2) void prompts.secret({ host: 'a', kind: 'password', prompt: '' });
-        return new Promise(ignore);
-      },
+    watch: (_topology, prompts, _onAlert, { signal }) => {
+      if (signals.push(signal) === 2) void prompts.secret({ host: 'a', kind: 'password', prompt: '' });
+      return new Promise(ignore);
     },
     prompts: new Questions({ send: ignore }, keeper, ignore).unattended,
     recent: () => paths,
     onChange: ignore,
     onAlert: ignore,
   });
-  for (const path of paths) await yard.handlers()['yard:watch']({ path, on: true });
+  for (const path of paths) await yard.setWatched(path, true);
   for (let answers = 0; answers < 2; answers += 1) {
     yard.askAgain();
     await yard.refresh();

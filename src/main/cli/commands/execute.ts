@@ -1,14 +1,12 @@
 /** Shows a plan, asks for confirmation and applies it: common to all commands that change hosts. */
 
 import { RaftyardError } from '../../../shared/errors.js';
-import { needsApiConfirmation } from '../../../shared/features/container-api/document.js';
-import { didAllBut, NEW_HOLDER } from '../../../shared/plan/index.js';
-import { traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { verdictOf } from '../../../shared/run/rehearsal.js';
 import { type Message, msg, stepsIn } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { Change, PlannedChange } from '../../cluster/index.js';
+import { refuseNewHolders, refuseOpenApi } from '../../cluster/index.js';
 import type { ApplySummary, Interrupted, ProgressEvent } from '../../cluster/types.js';
 import type { App } from '../app.js';
 import { EXIT } from '../exit.js';
@@ -32,47 +30,20 @@ export function showPlan(app: App, { plan, lastMs, rehearsal }: PlannedChange, v
   if (rehearsal !== undefined) app.note(verdictOf(rehearsal));
 }
 
-/**
- * Requires explicit consent, in addition to `--yes`, for an API that is open to the network or to containers without ACLs.
- * @param exposeApi consent was given; only `apply` has the option for it
- * @throws RaftyardError usage
- */
-function refuseOpenApi(topology: Topology, plan: Plan, exposeApi: boolean): void {
-  if (!needsApiConfirmation(topology) || exposeApi) return;
-  // An adopted container already listens, so Raftyard does not expose it.
-  if (!plan.steps.some((step) => traitsOf(step).createsAgent)) return;
-  throw new RaftyardError(
-    'usage',
-    topology.api === 'exposed'
-      ? msg`api: exposed without ACLs: anyone who can reach the hosts controls the cluster`
-      : msg`api: containers without ACLs: every container on the hosts controls the cluster`,
-    {
-      hint: msg`Turn on secure.acl, or keep api: loopback, which Raftyard reaches over SSH. To expose the API anyway, apply with --expose-api.`,
-    },
-  );
-}
-
-/**
- * Requires explicit consent, in addition to `--yes`, before a host receives the cluster's keys for the first time: the author of the
- * document may have added a host of their own.
- * @throws RaftyardError usage
- */
-function refuseNewHolders({ issues }: Plan): void {
-  const hosts = issues.flatMap(({ code, host }) => (code === NEW_HOLDER && host !== undefined ? [host] : []));
-  if (hosts.length === 0) return;
-  throw new RaftyardError('usage', msg`${hosts} would receive the keys of this cluster for the first time`, {
-    hint: msg`Apply without --yes and confirm, or use --allow-secret-references if these hosts are yours.`,
-  });
-}
-
 export const declined = (): RaftyardError => new RaftyardError('cancelled', msg`nothing was changed`);
 
-const CODES: Record<ApplySummary['result'], number> = {
+/** Exit codes by the result of a run. */
+export const RESULT_CODES: Record<ApplySummary['result'], number> = {
   done: EXIT.good,
   partial: EXIT.failed,
   failed: EXIT.failed,
   cancelled: EXIT.cancelled,
 };
+
+interface Applied {
+  readonly plan: Pick<Plan, 'issues'>;
+  readonly summary: ApplySummary;
+}
 
 export interface Execution {
   readonly change: Change;
@@ -86,28 +57,27 @@ export interface Execution {
   readonly shown?: (plan: Plan) => void;
   /** Called once the plan is confirmed and its hosts are locked, before the first step. */
   readonly begins?: () => Promise<void>;
-  /** Hosts that were named before and left out: the run succeeds without them. */
-  readonly without?: readonly string[];
   /** Returns the error for a declined plan. */
   readonly refusal?: (plan: Plan) => RaftyardError;
 }
 
 /**
  * Changes a cluster: inspects its hosts, shows the plan, asks for confirmation unless it was given beforehand, applies the plan and prints
- * the summary. Returns the exit code.
+ * the summary.
  *
+ * @returns null if there was nothing to do
  * @throws RaftyardError usage, plan-outdated, lock-held, blocked, conflict; the refusal
  */
-export async function changeCluster(
+export async function runChange(
   app: App,
   topology: Topology,
   options: ExecuteOptions,
   { change, question, exposeApi = false, ...execution }: Execution,
-): Promise<number> {
+): Promise<Applied | null> {
   const cluster = await app.cluster();
   const { signal } = app;
   const { imageArchive } = options;
-  const run = new Run(app, () => cluster.interrupted(topology), options.verbose === true, execution.without);
+  const run = new Run(app, () => cluster.interrupted(topology), options.verbose === true);
   const running = { signal, onEvent: run.onEvent, breakLock: options.breakLock === true };
   const show = (planned: PlannedChange): boolean => {
     if (execution.comesToNothing?.(planned) === true) return false;
@@ -128,7 +98,7 @@ export async function changeCluster(
   }
   const planned = await cluster.plan(topology, change, { signal, imageArchive, apply: true });
   const { plan } = planned;
-  if (!show(planned)) return EXIT.good;
+  if (!show(planned)) return null;
   // Do not ask about a plan that cannot be applied or changes nothing.
   if (planned.toAgree) {
     if (app.json) app.err.line(planSummary(plan));
@@ -141,6 +111,12 @@ export async function changeCluster(
   return await run.end(cluster.apply(planned, { ...running, onBegin }));
 }
 
+/** Like {@link runChange}, and returns the exit code. */
+export async function changeCluster(...args: Parameters<typeof runChange>): Promise<number> {
+  const applied = await runChange(...args);
+  return applied === null ? EXIT.good : RESULT_CODES[applied.summary.result];
+}
+
 /** Output of a run: progress as text, or one JSON event per line. */
 class Run {
   #progress: ApplyProgress | undefined;
@@ -150,7 +126,6 @@ class Run {
     readonly app: App,
     readonly interrupted: () => Interrupted | null,
     readonly verbose: boolean,
-    readonly without: readonly string[] = [],
   ) {}
 
   readonly onEvent = (event: ProgressEvent): void => {
@@ -169,12 +144,12 @@ class Run {
     if (!json) this.#progress = new ApplyProgress(err, errStyle, plan, this.verbose);
   }
 
-  /** Waits for the summary and prints it; null: there was nothing to run. Returns the exit code. */
-  async end(applying: Promise<ApplySummary | null>): Promise<number> {
+  /** Waits for the summary and prints it; null: there was nothing to run. */
+  async end(applying: Promise<ApplySummary | null>): Promise<Applied | null> {
     const summary = await applying.finally(() => this.#progress?.end());
-    if (summary === null) return EXIT.good;
+    if (summary === null) return null;
     if (!this.app.json)
       for (const line of summaryLines(summary, this.#plan.steps, this.app.style)) this.app.out.line(line);
-    return didAllBut(this.without, this.#plan, summary) ? EXIT.good : CODES[summary.result];
+    return { plan: this.#plan, summary };
   }
 }

@@ -1,7 +1,7 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { leftOut } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
-import type { Topology } from '../../../shared/topology/types.js';
+import { refuseOtherName } from '../../cluster/index.js';
 import { writeFileAtomic } from '../../store/atomic.js';
 import type { App } from '../app.js';
 import { parseTopology, readText, savedPlan } from '../documents.js';
@@ -24,18 +24,6 @@ export interface PlanCommandOptions extends VaultOptions {
   readonly host?: string;
   /** The cluster's name, as confirmation. */
   readonly withoutLeader?: string;
-}
-
-/**
- * Re-creating agents without a leader requires the cluster's name as confirmation: `--yes` does not cover it.
- * @throws RaftyardError usage
- */
-export function refuseOtherName({ name }: Topology, typed: string | undefined): void {
-  if (typed === undefined || typed === name) return;
-  throw new RaftyardError(
-    'usage',
-    msg`--without-leader takes the name of the cluster, and this one is ${name}`,
-  );
 }
 
 /** Returns how much of a plan to show: commands are truncated to a terminal's width, but complete in files and pipes. */

@@ -1,5 +1,6 @@
+import type { ConsentHost } from '../../../shared/ipc/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
-import type { ConsentHost, ConsentQuestion } from '../../host/types.js';
+import type { ConsentQuestion } from '../../host/types.js';
 import type { Style } from './style.js';
 
 function headOf({ document, hosts }: ConsentQuestion): Message {

@@ -3,7 +3,6 @@ import { outlineOf } from '../../../shared/plan/index.js';
 import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import { doneTitles } from '../../../shared/run/history.js';
 import { type Message, msg } from '../../../shared/text/index.js';
-import type { ContainerOperation } from '../../features/nodes/operation.js';
 import { operationOfPlan } from '../apply/run-record.js';
 import type { Change } from '../secrets/change.js';
 import type { PlannedChange } from './types.js';
@@ -41,10 +40,3 @@ export function effectsOf(planned: Planned): readonly Message[] {
   const effects = outline.length > 0 ? outline : doneTitles(plan.steps).titles;
   return [PURPOSES[plannedOperation(planned)](plan.clusterName), ...effects];
 }
-
-/** Titles of the operations on an agent. */
-export const AGENT_TITLES: Readonly<Record<ContainerOperation, (node: string) => Message>> = {
-  start: (node) => msg`Start the agent ${node}`,
-  stop: (node) => msg`Stop the agent ${node}`,
-  restart: (node) => msg`Restart the agent ${node}`,
-};

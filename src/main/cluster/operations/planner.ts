@@ -11,16 +11,16 @@ import { isDeployed, lastDuration, mergedRuns } from '../../../shared/run/histor
 import { isMessage, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { snapshotRefusals } from '../../features/snapshots/access.js';
-import { tokensEnding } from '../../features/upgrade/run.js';
+import { legacyTokens, tokensEnding } from '../../features/upgrade/run.js';
 import { NoPassphrase } from '../../store/secrets/no-passphrase.js';
 import { ArchiveSource } from '../apply/archive-source.js';
 import { Journal } from '../apply/journal.js';
+import { preflight } from '../preflight/index.js';
 import type { SecretAccess } from '../secrets/access.js';
 import { type Change, type KeptSecrets, planChange, refuseChange } from '../secrets/change.js';
 import { reading } from '../secrets/tokens.js';
 import type { UseCaseContext } from '../types.js';
 import type { Caller, PlannedChange } from './types.js';
-import type { UseCases } from './use-cases.js';
 
 /** Changes that create the secret store if there is none. */
 const CREATES: ReadonlySet<Change['kind']> = new Set(['apply', 'reset-acl']);
@@ -44,14 +44,13 @@ export class Planner {
   constructor(
     private readonly caller: Pick<Caller, 'onLook' | 'prepareHosts'>,
     private readonly secrets: SecretAccess,
-    private readonly use: UseCases,
   ) {}
 
   /** Runs the preflight. @throws RaftyardError cancelled */
   async facts(topology: Topology, context: UseCaseContext, secrets: KeptSecrets): Promise<Facts> {
     if (topology.registerContainers !== undefined) await this.caller.prepareHosts?.(topology, context.signal);
     const done = this.caller.onLook?.(topology.hosts.length);
-    const facts = await this.use.preflight(topology, reading(context, secrets), secrets).finally(done);
+    const facts = await preflight(topology, reading(context, secrets), secrets).finally(done);
     // After an interruption hosts appear unreachable: draw no conclusions from that.
     context.signal?.throwIfAborted();
     return facts;
@@ -66,9 +65,7 @@ export class Planner {
     imageArchive: string | undefined,
   ): Promise<PlannedChange> {
     const facts = await this.facts(topology, context, secrets);
-    const legacy = await tokensEnding(topology, facts, () =>
-      this.use.legacyTokens(topology, context, secrets),
-    );
+    const legacy = await tokensEnding(topology, facts, () => legacyTokens(topology, context, secrets));
     const journal = new Journal(context.journalDir, topology.id);
     const runs = mergedRuns([journal.runs()]);
     const known =

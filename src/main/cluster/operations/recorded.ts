@@ -4,15 +4,12 @@ import { statePath } from '../../../shared/plan/index.js';
 import type { Operation } from '../../../shared/plan/operation.js';
 import type { RecordedRun } from '../../../shared/run/history.js';
 import { recordedTitles } from '../../../shared/run/history.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import type { Message } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { MaintenanceWish } from '../../features/maintenance/mode.js';
-import type { restoreSnapshot } from '../../features/snapshots/restore.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { locked } from '../apply/host-lock.js';
 import { Journal } from '../apply/journal.js';
-import { placesOf } from '../sessions/servers.js';
 import { recordRun } from '../state-file.js';
 import type { UseCaseContext } from '../types.js';
 
@@ -83,48 +80,4 @@ export class OperationRecord {
   #write(connection: HostConnection, run: RecordedRun): Promise<void> {
     return recordRun(Promise.resolve(connection), statePath(this.#topology.workdir), run);
   }
-}
-
-/** Describes a change of maintenance mode. The reason is left out: it is free text, and the state file is readable by all users. */
-export function maintenanceTitle({ node, service, on }: MaintenanceWish): Message {
-  if (service === undefined)
-    return on ? msg`Enable maintenance mode on ${node}` : msg`Disable maintenance mode on ${node}`;
-  return on
-    ? msg`Enable maintenance mode for ${service} on ${node}`
-    : msg`Disable maintenance mode for ${service} on ${node}`;
-}
-
-/** Returns a restore that is recorded on the datacenter's servers once the snapshot is being sent; until then nothing has changed. */
-export function recordedRestore(restore: typeof restoreSnapshot): typeof restoreSnapshot {
-  return async (topology, planned, context, secrets, options) => {
-    const { datacenter, record: saved } = planned;
-    const title =
-      saved === null
-        ? msg`Restore a snapshot into ${datacenter}`
-        : msg`Restore the snapshot of ${saved.takenAt} into ${datacenter}`;
-    const record = new OperationRecord(topology, context, 'restore', title);
-    const servers = placesOf(topology).filter(
-      (one) => one.datacenter === datacenter && one.role === 'server',
-    );
-    let sent = false;
-    let result: Result = 'failed';
-    try {
-      const restored = await restore(topology, planned, context, secrets, {
-        ...options,
-        onSend: (before) => {
-          sent = true;
-          record.begin();
-          options.onSend?.(before);
-        },
-      });
-      result = 'done';
-      return restored;
-    } finally {
-      if (sent)
-        await record.endOn(
-          result,
-          servers.map(({ host }) => host),
-        );
-    }
-  };
 }

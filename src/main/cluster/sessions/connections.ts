@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { digestOf } from '../../../shared/digest.js';
 import type { SshClientName } from '../../../shared/topology/types.js';
-import type { createConnector } from '../../host/index.js';
+import { createConnector } from '../../host/index.js';
 import type { ConnectorPrompts, HostConnector } from '../../host/types.js';
 import { raftyardHome } from '../../store/paths.js';
 import { holder } from '../../store/process-identity.js';
@@ -26,13 +26,16 @@ interface Shared {
 /** One connector per set of hosts in use; the latest one stays open for reuse. */
 export class Connections {
   readonly #caller: ConnectionCaller;
-  readonly #create: typeof createConnector;
   readonly #shared = new Map<string, Shared>();
   #latest: string | null = null;
 
-  constructor(caller: ConnectionCaller, create: typeof createConnector) {
+  constructor(caller: ConnectionCaller) {
     this.#caller = caller;
-    this.#create = create;
+  }
+
+  /** Returns separate connections that use other prompts. The caller must close them. */
+  withPrompts(prompts: ConnectorPrompts): Connections {
+    return new Connections({ ...this.#caller, prompts });
   }
 
   /** Keeps the connector of these hosts open until `release`. */
@@ -43,7 +46,7 @@ export class Connections {
     const key = digestOf({ ...options, document: of.id });
     const shared = this.#shared.get(key) ?? {
       key,
-      connector: this.#create({ prompts, ...options }),
+      connector: createConnector({ prompts, ...options }),
       users: 0,
     };
     this.#shared.set(key, shared);

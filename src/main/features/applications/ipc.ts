@@ -1,8 +1,8 @@
 /** Request handlers for applications. */
 import type { ClusterOperations } from '../../cluster/index.js';
+import { topologyOf } from '../../ipc/topology-of.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
-import { topologyOf } from '../../ipc/topology-of.js';
 import { checkApplication } from './check.js';
 import { applicationEnv } from './env.js';
 import { applicationsInOverlap } from './rotation.js';

@@ -11,6 +11,7 @@ import { declined } from '../../cli/commands/execute.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import { pad } from '../../cli/print/style.js';
+import { operateAgent } from '../nodes/operations.js';
 import { runConsul } from './consul.js';
 import { readLogs } from './logs.js';
 import { checkTokenRequest, issueManagementToken } from './token.js';
@@ -125,7 +126,7 @@ export async function restart(
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
   const reported = new Set<string>();
-  await cluster.operateAgent(topology, node, 'restart', {
+  await operateAgent(cluster, topology, node, 'restart', {
     signal: app.signal,
     anyway,
     onWait: (reason) => {

@@ -1,8 +1,8 @@
 /** Request handlers for daily work with a running cluster. */
 import type { ClusterOperations } from '../../cluster/index.js';
+import { topologyOf } from '../../ipc/topology-of.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
-import { topologyOf } from '../../ipc/topology-of.js';
 import { issueManagementToken } from './token.js';
 
 export function dailyHandlers(cluster: ClusterOperations, tasks: Tasks) {

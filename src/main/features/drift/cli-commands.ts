@@ -3,6 +3,7 @@ import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import { driftLines } from './cli-print.js';
+import { findDrift } from './operations.js';
 
 const CODES: Readonly<Record<Drift['state'], number>> = {
   none: EXIT.good,
@@ -13,7 +14,7 @@ const CODES: Readonly<Record<Drift['state'], number>> = {
 /** `raftyard drift FILE`: exit code 2 if something is not as the document says, 1 if that is unknown. Changes nothing. */
 export async function drift(app: App, file: string): Promise<number> {
   const topology = await loadTopology(file);
-  const found = await (await app.cluster()).drift(topology, { signal: app.signal });
+  const found = await findDrift(await app.cluster(), topology, { signal: app.signal });
   if (app.json) app.result<'drift'>(found);
   else for (const line of driftLines(found, app.style)) app.out.line(line);
   return CODES[found.state];

@@ -5,13 +5,14 @@ import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import { table } from '../../cli/print/style.js';
+import { readHistory } from './operations.js';
 
 const timeOf = (at: string): string => `${at.slice(0, 10)} ${at.slice(11, 16)} UTC`;
 
 /** `raftyard history FILE`: who changed the cluster, when, by which plan, and how that ended. Changes nothing. */
 export async function history(app: App, file: string): Promise<number> {
   const topology = await loadTopology(file);
-  const { runs, unread, rehearsals } = await (await app.cluster()).history(topology, app.signal);
+  const { runs, unread, rehearsals } = await readHistory(await app.cluster(), topology, app.signal);
   const { say } = app.style;
   if (app.json) app.result<'history'>({ runs, unread, rehearsals });
   else if (runs.length === 0) app.tell(msg`Nothing is recorded of ${topology.name}.`);

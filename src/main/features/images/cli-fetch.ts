@@ -6,6 +6,7 @@ import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import { noteOf } from '../../cli/print/progress.js';
+import { fetchImages } from './operations.js';
 
 export interface FetchImageCommandOptions {
   readonly out: string;
@@ -26,7 +27,7 @@ export async function fetchImageFile(
     throw new RaftyardError('usage', msg`${out} already exists`, {
       hint: msg`Use --force to overwrite it.`,
     });
-  await (await app.cluster()).images.fetch(topology, {
+  await fetchImages(await app.cluster(), topology, {
     architecture,
     target: () => out,
     replace: true,

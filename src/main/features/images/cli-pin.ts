@@ -1,23 +1,17 @@
 import { registrarImage } from '../../../shared/features/registrar/image.js';
 import { setRegistrarImage } from '../../../shared/features/registrar/image-edit.js';
 import { type Message, msg } from '../../../shared/text/index.js';
-import { TopologyDocument } from '../../../shared/topology/index.js';
+import { setField } from '../../../shared/topology/index.js';
 import { withoutDigest } from '../../../shared/values/index.js';
 import type { App } from '../../cli/app.js';
 import { parseTopology, readText } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
-import type { ClusterOperations } from '../../cluster/index.js';
 import { writeTopologyFile } from '../../store/topology-file.js';
+import { pinImages } from './operations.js';
+import type { Pinned } from './pin.js';
 
 export interface PinOptions {
   readonly remove?: boolean;
-}
-
-/** Replaces the image in the document; comments and every other byte are kept. @throws RaftyardError io */
-export async function writeImage(file: string, text: string, image: string): Promise<void> {
-  const document = TopologyDocument.open(text);
-  document.set(['image'], image);
-  await writeTopologyFile(file, document.toString());
 }
 
 /** `raftyard pin FILE`: writes the current digests of Consul's image and the registrar's into the document. Does not change hosts. */
@@ -30,9 +24,9 @@ export async function pin(app: App, file: string, { remove }: PinOptions): Promi
   const write = async (consul: string, registrar: string | undefined): Promise<boolean> => {
     const edited =
       registrar === undefined || registrar === before ? text : setRegistrarImage(text, topology, registrar);
-    if (consul !== image) await writeImage(file, edited, consul);
-    else if (edited !== text) await writeTopologyFile(file, edited);
-    return consul !== image || edited !== text;
+    const next = consul === image ? edited : setField(edited, ['image'], consul);
+    if (next !== text) await writeTopologyFile(file, next);
+    return next !== text;
   };
   if (remove === true) {
     const plain = withoutDigest(image);
@@ -46,9 +40,7 @@ export async function pin(app: App, file: string, { remove }: PinOptions): Promi
     }
     return EXIT.good;
   }
-  const { images } = await app.cluster();
-  const pinned = await images.pin(topology, app.signal);
-  const second = await images.pinRegistrar(topology, app.signal);
+  const { consul: pinned, registrar: second } = await pinImages(await app.cluster(), topology, app.signal);
   const changed = await write(pinned.image, second?.image);
   if (app.json)
     app.result<'pin'>({ ...pinned, ...(second === undefined ? {} : { registrar: second.image }), changed });
@@ -60,11 +52,7 @@ export async function pin(app: App, file: string, { remove }: PinOptions): Promi
 }
 
 /** @param before the image as the document had it */
-function outcome(
-  file: string,
-  before: string | undefined,
-  pinned: Awaited<ReturnType<ClusterOperations['images']['pin']>>,
-): Message {
+function outcome(file: string, before: string | undefined, pinned: Pinned): Message {
   if (pinned.image === before) return msg`${before} is already pinned to its current digest.`;
   return pinned.from === 'registry'
     ? msg`${file} now contains ${pinned.image}, the digest that ${pinned.host} got from the registry; every host uses exactly this image.`

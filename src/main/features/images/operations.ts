@@ -1,61 +1,98 @@
 /** Operations on the image of a document. None of them changes a cluster. */
-
+import { join } from 'node:path';
 import { desiredImage } from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
 import { registrarImage } from '../../../shared/features/registrar/image.js';
+import type { Facts } from '../../../shared/plan/facts.js';
+import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { UseCases } from '../../cluster/operations/use-cases.js';
+import type { ClusterOperations, PlannedChange } from '../../cluster/index.js';
 import { registryFor } from '../../cluster/secrets/registry-login.js';
-import type { Connections } from '../../cluster/sessions/connections.js';
-import type { FetchOptions } from './fetch.js';
-import type { Pinned } from './pin.js';
-import type { RegistryVersions } from './versions/index.js';
+import { raftyardHome } from '../../store/paths.js';
+import { type FetchOptions, fetchImage, imageFolder } from './fetch.js';
+import { type Pinned, pinImage } from './pin.js';
+import { imageVersions, type RegistryVersions } from './versions/index.js';
 
-/** The image operations of one caller. */
-export class ImageOperations {
-  constructor(
-    private readonly connections: Connections,
-    private readonly use: UseCases,
-  ) {}
+/** Returns the topology's image with its current digest. @throws RaftyardError image-unavailable … */
+export const pinConsul = (
+  cluster: ClusterOperations,
+  topology: Topology,
+  signal: AbortSignal,
+): Promise<Pinned> => cluster.connections.use(topology, signal, (context) => pinImage(topology, context));
 
-  /** Returns the topology's image with its current digest. @throws RaftyardError image-unavailable … */
-  pin(topology: Topology, signal: AbortSignal): Promise<Pinned> {
-    return this.connections.use(topology, signal, (context) => this.use.pinImage(topology, context));
-  }
+/** Like {@link pinConsul}, and also for the registrar's image if the document has a registrar. */
+export async function pinImages(
+  cluster: ClusterOperations,
+  topology: Topology,
+  signal: AbortSignal,
+): Promise<{ readonly consul: Pinned; readonly registrar?: Pinned }> {
+  const consul = await pinConsul(cluster, topology, signal);
+  const image = registrarImage(topology);
+  if (image === undefined) return { consul };
+  const { pull: _, ...rest } = topology;
+  const registrar = await cluster.connections.use(topology, signal, (context) =>
+    pinImage({ ...rest, ...image }, context),
+  );
+  return { consul, registrar };
+}
 
-  /** Like {@link pin}, for the registrar's image; undefined if the document has no registrar. */
-  async pinRegistrar(topology: Topology, signal: AbortSignal): Promise<Pinned | undefined> {
-    const registrar = registrarImage(topology);
-    if (registrar === undefined) return undefined;
-    const { pull: _, ...rest } = topology;
-    return await this.connections.use(topology, signal, (context) =>
-      this.use.pinImage({ ...rest, ...registrar }, context),
-    );
-  }
+/** Returns the image versions in its registry. @param thorough may prompt for the password and query through hosts */
+export const listVersions = (
+  cluster: ClusterOperations,
+  topology: Topology,
+  thorough: boolean,
+  signal: AbortSignal,
+): Promise<RegistryVersions> =>
+  cluster.connections.use(topology, signal, (context) => imageVersions(topology, { thorough }, context));
 
-  /** Returns the image versions in its registry. @param thorough may prompt for the password and query through hosts */
-  versions(topology: Topology, thorough: boolean, signal: AbortSignal): Promise<RegistryVersions> {
-    return this.connections.use(topology, signal, (context) =>
-      this.use.imageVersions(topology, { thorough }, context),
-    );
-  }
-
-  /** Pulls the topology's image, and the registrar's, with the local Docker into one archive. @returns its path */
-  async fetch(
-    topology: Topology,
-    options: Pick<FetchOptions, 'architecture' | 'target' | 'replace' | 'signal' | 'onNote'>,
-  ): Promise<string> {
-    return await this.connections.use(topology, options.signal, async ({ connector }) => {
-      const sourceOf = async (wanted: Pick<Topology, 'image' | 'pull'>) => ({
-        reference: wanted.image,
-        from: desiredImage(wanted).from,
-        login: await registryFor(wanted, connector).login(null),
-      });
-      const registrar = registrarImage(topology);
-      return await this.use.fetchImage({
-        ...options,
-        ...(await sourceOf(topology)),
-        ...(registrar === undefined ? {} : { also: await sourceOf(registrar) }),
-      });
+/** Pulls the topology's image, and the registrar's, with the local Docker into one archive. @returns its path */
+export async function fetchImages(
+  cluster: ClusterOperations,
+  topology: Topology,
+  options: Pick<FetchOptions, 'architecture' | 'target' | 'replace' | 'signal' | 'onNote'>,
+): Promise<string> {
+  return await cluster.connections.use(topology, options.signal, async ({ connector }) => {
+    const sourceOf = async (wanted: Pick<Topology, 'image' | 'pull'>) => ({
+      reference: wanted.image,
+      from: desiredImage(wanted).from,
+      login: await registryFor(wanted, connector).login(null),
     });
-  }
+    const registrar = registrarImage(topology);
+    return await fetchImage({
+      ...options,
+      ...(await sourceOf(topology)),
+      ...(registrar === undefined ? {} : { also: await sourceOf(registrar) }),
+    });
+  });
+}
+
+/** Like {@link fetchImages}, for the architecture of a plan's hosts and into Raftyard's own folder. */
+export async function fetchImagesForPlan(
+  cluster: ClusterOperations,
+  { topology, facts }: PlannedChange,
+  options: Pick<FetchOptions, 'signal' | 'onNote'>,
+): Promise<string> {
+  const architecture = oneOf(architecturesOf(facts));
+  const target = await imageFolder(join(raftyardHome(), 'images'), topology.image);
+  return await fetchImages(cluster, topology, { ...options, architecture, target });
+}
+
+/** Returns the architectures of the reachable hosts, in Docker's names. */
+const architecturesOf = (facts: Facts): string[] => [
+  ...new Set(Object.values(facts).flatMap((fact) => (fact.reachable ? [fact.os.architecture] : []))),
+];
+
+/** Returns the hosts' common architecture, since an archive has an image for only one. @throws RaftyardError image-unavailable */
+function oneOf(architectures: readonly string[]): string {
+  const [one, ...others] = architectures;
+  if (one !== undefined && others.length === 0) return one;
+  if (one === undefined)
+    throw new RaftyardError('image-unavailable', msg`no host was reachable, so the architecture is unknown`);
+  throw new RaftyardError(
+    'image-unavailable',
+    msg`the hosts have different architectures: ${architectures}`,
+    {
+      hint: msg`Let each host pull the image itself, or load it on them by hand.`,
+    },
+  );
 }

@@ -6,6 +6,7 @@ import { writeNew } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import { parseHosts } from '../../cli/hosts.js';
 import { clean } from '../../cli/print/clean.js';
+import { importDocument } from './operations.js';
 
 export interface ImportCommandOptions {
   readonly host?: readonly string[];
@@ -31,7 +32,7 @@ export async function importHosts(app: App, options: ImportCommandOptions): Prom
     throw new RaftyardError('usage', msg`no host given`, {
       hint: msg`Use --host USER@ADDRESS once for each host.`,
     });
-  const { text, notes, errors } = await (await app.cluster()).import(hosts, app.signal);
+  const { text, notes, errors } = await importDocument(await app.cluster(), hosts, app.signal);
   if (options.out !== undefined) await writeNew(options.out, text, options.force === true);
   const end = errors.length === 0 ? EXIT.good : EXIT.invalid;
   if (app.json) {

@@ -1,4 +1,4 @@
-/** Request handlers that change keys. The window confirms what was planned by its ID, and only while changes are allowed. */
+/** Request handlers that read and change keys. The window confirms what was planned by its ID, and only while changes are allowed. */
 import { randomUUID } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -6,13 +6,15 @@ import type { Request } from '../../../shared/ipc/index.js';
 import { type KeyChange, undoing } from '../../../shared/live/index.js';
 import { msg, named } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { type ClusterOperations, Keys } from '../../cluster/index.js';
+import type { ClusterOperations, UseCaseContext } from '../../cluster/index.js';
 import { Changes } from '../../ipc/changes.js';
 import type { Dialogs } from '../../ipc/dialogs.js';
 import type { Outbox, SomeHandlers } from '../../ipc/gateway.js';
 import { writeFileAtomic } from '../../store/atomic.js';
 import { fileError } from '../../store/file-error.js';
 import { utf8Text } from '../../store/topology-file.js';
+import { Keys } from './changes.js';
+import { readKv, readKvValue } from './read.js';
 
 const MOST_EDITS = 100;
 const MOST_BYTES = 32 * 1024 * 1024;
@@ -61,6 +63,17 @@ export function keyHandlers(
     return path === null ? null : await keys.planImport(await readExport(path));
   };
   return {
+    'kv:list': ({ datacenter, prefix, through, search }) => {
+      const topology = watched();
+      const list = (context: UseCaseContext) =>
+        readKv(topology, datacenter, prefix, context, through, search);
+      return cluster.ask(topology, list, { unlock: false });
+    },
+    'kv:value': ({ datacenter, key, through }) => {
+      const topology = watched();
+      const read = (context: UseCaseContext) => readKvValue(topology, datacenter, key, context, through);
+      return cluster.ask(topology, read, { unlock: false });
+    },
     'kv:allow': ({ allow }) => {
       if (allow === true) {
         allowedFor = watched().id;

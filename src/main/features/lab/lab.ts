@@ -16,11 +16,12 @@ import { quote } from '../../../shared/shell/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { allNodes, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { agentLogs, type WatchHandlers, watchCluster } from '../../cluster/index.js';
 import { pause, pollUntil, stopIfAborted } from '../../lib/wait.js';
 import { assetPath, type RangeConsole, rangeConsole } from '../../range/index.js';
 import { forgetTwin, TWINS } from '../../twin/leftovers.js';
 import { type Twin, type TwinServices, type TwinWish, withTwin } from '../../twin/twin.js';
+import { agentLogs } from '../nodes/logs.js';
+import { type WatchHandlers, watchCluster } from '../watch/index.js';
 
 /** The longest wait is for WAN gossip, which takes about a minute to give a server up. */
 const STEP_MS = 180_000;

@@ -3,6 +3,7 @@ import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import { lookupLines } from './cli-print.js';
+import { lookUpName } from './operations.js';
 
 export interface LookupCommandOptions extends VaultOptions {
   readonly node?: string;
@@ -18,7 +19,13 @@ export async function lookup(
 ): Promise<number> {
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
-  const found = await cluster.lookUp(topology, name, { node, about: datacenter }, { signal: app.signal });
+  const found = await lookUpName(
+    cluster,
+    topology,
+    name,
+    { node, about: datacenter },
+    { signal: app.signal },
+  );
   if (app.json) app.result<'lookup'>(found);
   else for (const line of lookupLines(found, app.style)) app.out.line(line);
   const answered =

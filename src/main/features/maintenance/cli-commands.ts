@@ -1,5 +1,4 @@
 import { RaftyardError } from '../../../shared/errors.js';
-import { maintenanceOutlook } from '../../../shared/live/index.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { App } from '../../cli/app.js';
@@ -7,6 +6,7 @@ import { declined } from '../../cli/commands/execute.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
+import { changeMaintenance, emptiedServices } from './operations.js';
 
 export interface MaintenanceOptions extends VaultOptions {
   readonly node: string;
@@ -31,26 +31,21 @@ export async function maintenance(app: App, file: string, options: MaintenanceOp
   const cluster = await app.cluster();
   const { signal } = app;
   if (on && options.yes !== true) {
-    const datacenter = place.datacenter.name;
-    const now = await cluster.readDatacenter(topology, datacenter, node, { signal });
-    const nodes = [...new Set(now.nodeChecks.map((entry) => entry.node))].map((name) => ({
-      name,
-      nodeChecks: now.nodeChecks.filter((entry) => entry.node === name).map(({ check }) => check),
-    }));
-    const outlook = maintenanceOutlook(
-      { services: now.services, datacenters: [{ name: datacenter, nodes }] },
-      datacenter,
-      node,
-      service === undefined ? undefined : idOf(now.services, node, service),
+    const emptied = await emptiedServices(
+      cluster,
+      topology,
+      place.datacenter.name,
+      { node, service },
+      signal,
     );
-    if (outlook.emptied.length > 0) {
+    if (emptied.length > 0) {
       if (!app.json || !app.io.interactive)
-        app.err.line(msg`While ${node} is in maintenance, no instance answers for ${outlook.emptied}.`);
+        app.err.line(msg`While ${node} is in maintenance, no instance answers for ${emptied}.`);
       app.needAnswer(false, 'maintenance');
       if (!(await app.confirm(msg`Continue?`))) throw declined();
     }
   }
-  const done = await cluster.setMaintenance(topology, { node, service, on, reason }, signal);
+  const done = await changeMaintenance(cluster, topology, { node, service, on, reason }, signal);
   if (app.json) app.result<'maintenance'>({ node, on, ...(on ? { reason } : {}), ...done });
   else app.out.line(outcome(done.service === undefined ? node : msg`${done.service} on ${node}`, on, done));
   return EXIT.good;
@@ -68,18 +63,3 @@ function outcome(
     ? msg`${what} is in maintenance; the servers have not received the change yet`
     : msg`${what} is out of maintenance; the servers have not received the change yet`;
 }
-
-/** Returns the ID of an instance given by its ID or service name. */
-const idOf = (
-  services: readonly {
-    readonly name: string;
-    readonly instances: readonly { readonly node: string; readonly id: string }[];
-  }[],
-  node: string,
-  wanted: string,
-): string => {
-  const here = services.flatMap(({ name, instances }) =>
-    instances.filter((entry) => entry.node === node).map(({ id }) => ({ id, name })),
-  );
-  return (here.find(({ id }) => id === wanted) ?? here.find(({ name }) => name === wanted))?.id ?? wanted;
-};

@@ -1,8 +1,8 @@
 /** Request handlers for the containers of a cluster's hosts. */
 import type { ClusterOperations } from '../../cluster/index.js';
+import { topologyOf } from '../../ipc/topology-of.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
-import { topologyOf } from '../../ipc/topology-of.js';
 import { listContainers } from './containers.js';
 import { removeInstance } from './deregister.js';
 

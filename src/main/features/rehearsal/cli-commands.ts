@@ -13,6 +13,7 @@ import { table } from '../../cli/print/style.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import { removeLeftovers } from '../../twin/leftovers.js';
 import { agreeToHosts } from '../range/cli-commands.js';
+import * as snapshots from '../snapshots/operations.js';
 import { listSnapshots } from '../snapshots/store/index.js';
 import { drill } from './drill.js';
 import { rehearse } from './rehearse.js';
@@ -59,9 +60,9 @@ export async function drillSnapshot(app: App, file: string, options: DrillOption
     });
   app.tell(msg`Restoring ${wanted} on practice hosts, which are removed afterwards with everything on them.`);
   if (options.yes !== true) await agreeToHosts(app);
-  const { snapshots } = await app.cluster();
+  const operations = await app.cluster();
   const original = await snapshots.placeOf(wanted);
-  const report = await snapshots.open(wanted, cluster, app.signal, (archive) =>
+  const report = await snapshots.open(operations, wanted, cluster, app.signal, (archive) =>
     drill(
       {
         cluster,

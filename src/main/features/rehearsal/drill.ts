@@ -14,6 +14,7 @@ import { upgradeProblem } from '../../../shared/versions/index.js';
 import { datacenterOf } from '../../cluster/index.js';
 import { TWINS } from '../../twin/leftovers.js';
 import { type Twin, type TwinServices, type TwinWish, withTwin } from '../../twin/twin.js';
+import * as snapshots from '../snapshots/operations.js';
 import { readSnapshot, recordDrill, recordOf } from '../snapshots/store/index.js';
 
 export interface DrillWish extends Pick<TwinWish, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
@@ -84,13 +85,13 @@ async function restoreInto(
   { archive, signal, onProgress }: DrillWish,
   attempt: number,
 ): Promise<SnapshotContent & Pick<StoredSnapshot, 'consul'>> {
-  const planned = await operations.snapshots.planRestore(topology, archive, undefined, signal);
-  await operations.snapshots.restore(topology, planned, {
+  const planned = await snapshots.planRestore(operations, topology, archive, undefined, signal);
+  await snapshots.restore(operations, topology, planned, {
     signal,
     onPart: (title) => onProgress({ title }),
     before: join(folder, `before-${attempt}.snap`),
   });
-  return await operations.snapshots.save(topology, { out: join(folder, `after-${attempt}.snap`) }, signal);
+  return await snapshots.save(operations, topology, { out: join(folder, `after-${attempt}.snap`) }, signal);
 }
 
 /**

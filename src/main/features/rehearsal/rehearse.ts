@@ -21,12 +21,13 @@ import {
   Journal,
   type PlannedChange,
   type ProgressEvent,
-  underTraffic,
 } from '../../cluster/index.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import { TWINS } from '../../twin/leftovers.js';
 import { type Twin, type TwinServices, type TwinWish, withTwin } from '../../twin/twin.js';
+import * as snapshots from '../snapshots/operations.js';
 import { leftOut } from './drill.js';
+import { underTraffic } from './traffic.js';
 
 const ID = TWINS.rehearsal.id;
 const APPLY: Change = { kind: 'apply', options: {} };
@@ -91,24 +92,24 @@ async function restoreLatest(
   datacenter: string,
   { cluster, planned, signal, onProgress }: RehearsalWish,
 ): Promise<readonly Message[]> {
-  const latest = (await cluster.snapshots.find(planned.topology, signal)).snapshots.find(
+  const latest = (await snapshots.find(cluster, planned.topology, signal)).snapshots.find(
     (one) => one.datacenter === datacenter,
   );
   if (latest === undefined) return [msg`the cluster’s data: there is no snapshot`];
-  return await cluster.snapshots.open(
+  return await snapshots.open(
+    cluster,
     latest.host === undefined ? latest.path : latest.name,
     planned.topology,
     signal,
     async (archive) => {
-      const { snapshots } = twin.operations;
       const restore = await snapshots
-        .planRestore(before, archive, datacenter, signal)
+        .planRestore(twin.operations, before, archive, datacenter, signal)
         .catch((error: unknown) => {
           if (toEnvelope(error).code === 'blocked') return toEnvelope(error);
           throw error;
         });
       if ('code' in restore) return [msg`the cluster’s data: ${restore.message}`];
-      await snapshots.restore(before, restore, {
+      await snapshots.restore(twin.operations, before, restore, {
         signal,
         onPart: (title) => onProgress({ title }),
         before: join(twin.folder, 'before.snap'),

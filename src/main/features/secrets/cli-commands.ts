@@ -6,6 +6,7 @@ import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import { type VaultOptions, vaultPath } from '../../cli/vault.js';
 import { probeFolder, writeFolder } from '../../store/folder.js';
+import { prometheusFiles } from './operations.js';
 
 export interface KitOptions extends VaultOptions {
   readonly out: string;
@@ -53,7 +54,7 @@ export async function writeScrapeCredentials(
   // The file of a revoked token is not worth keeping.
   const overwrite = force || renew;
   await probeFolder(out, overwrite);
-  const files = await (await app.cluster()).scrapeCredentials(topology, renew, app.signal);
+  const files = await prometheusFiles(await app.cluster(), topology, renew, app.signal);
   const written = await writeFolder(out, files, { force: overwrite, zip: false });
   if (app.json)
     app.result<'secrets prometheus'>({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });

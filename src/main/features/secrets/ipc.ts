@@ -1,9 +1,9 @@
 /** Request handlers for the cluster's keys: recovery kits, and the user's own CA. */
 import type { ClusterOperations } from '../../cluster/index.js';
 import { requireTls } from '../../cluster/index.js';
+import { topologyOf } from '../../ipc/topology-of.js';
 import type { Dialogs } from '../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
-import { topologyOf } from '../../ipc/topology-of.js';
 import { readSmall } from '../../store/small-file.js';
 
 /** Maximum number of CA files read; a certificate and a key are enough. */

@@ -13,6 +13,7 @@ import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import { table } from '../../cli/print/style.js';
 import type { VaultOptions } from '../../cli/vault.js';
+import * as snapshots from './operations.js';
 import { kitOf, pruneSnapshots, readSnapshot, recordOf } from './store/index.js';
 
 export interface SaveOptions extends VaultOptions {
@@ -73,7 +74,7 @@ export async function uploadSnapshot(
 ): Promise<number> {
   const access = accessTo(app, bucket);
   const topology = await loadTopology(file);
-  const uploaded = await (await app.cluster()).snapshots.upload(topology, wanted, access, app.signal);
+  const uploaded = await snapshots.upload(await app.cluster(), topology, wanted, access, app.signal);
   if (app.json) app.result<'snapshot upload'>({ uploaded });
   else app.out.line(uploaded);
   return EXIT.good;
@@ -90,12 +91,13 @@ export async function saveSnapshot(app: App, file: string, options: SaveOptions)
       msg`--keep is for the snapshots in Raftyard’s own folder, not for --out`,
     );
   const wish = { datacenter, stale, encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
-  const { secrets, snapshots } = await app.cluster();
+  const cluster = await app.cluster();
+  const { secrets } = cluster;
   // Nothing else opens the vault of a cluster without ACLs, whose recovery kit is kept beside the snapshot.
   if (options.vaultPassphraseFile !== undefined || options.vaultPassphraseFd !== undefined)
     await secrets.of(topology, { create: false });
-  const saved = await snapshots.save(topology, wish, app.signal);
-  const uploaded = access && (await snapshots.upload(topology, saved.path, access, app.signal));
+  const saved = await snapshots.save(cluster, topology, wish, app.signal);
+  const uploaded = access && (await snapshots.upload(cluster, topology, saved.path, access, app.signal));
   const deleted = keep === undefined ? [] : await pruneSnapshots(topology.id, saved.datacenter, keep);
   if (app.json) app.result<'snapshot save'>({ ...saved, uploaded, deleted });
   else {
@@ -116,13 +118,13 @@ const drilled = ({ good }: DrillRecord, when: string): Message =>
 export async function listOfSnapshots(app: App, file: string, { bucket }: DownloadOptions): Promise<number> {
   const topology = await loadTopology(file);
   if (bucket !== undefined) {
-    const names = await (await app.cluster()).snapshots.inBucket(topology, accessTo(app, bucket), app.signal);
+    const names = await snapshots.inBucket(topology, accessTo(app, bucket), app.signal);
     if (app.json) app.result<'snapshot list'>(names.map((name) => ({ name })));
     else for (const name of names) app.out.line(name);
     if (names.length === 0) app.tell(msg`There is no snapshot of ${topology.name}.`);
     return EXIT.good;
   }
-  const { snapshots: all, unread } = await (await app.cluster()).snapshots.find(topology, app.signal);
+  const { snapshots: all, unread } = await snapshots.find(await app.cluster(), topology, app.signal);
   if (unread.length > 0) app.note(msg`These hosts could not be asked for snapshots: ${unread}.`);
   if (app.json) {
     app.result<'snapshot list'>(all);
@@ -157,11 +159,17 @@ export async function downloadSnapshot(
   { out, bucket, encrypt = bucket !== undefined }: DownloadOptions,
 ): Promise<number> {
   const topology = await loadTopology(file);
-  const { snapshots } = await app.cluster();
+  const cluster = await app.cluster();
   const wish = { encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
   const saved = await (bucket === undefined
-    ? snapshots.download(topology, wanted, wish, app.signal)
-    : snapshots.fromBucket(topology, wanted, { ...wish, access: accessTo(app, bucket) }, app.signal));
+    ? snapshots.download(cluster, topology, wanted, wish, app.signal)
+    : snapshots.fromBucket(
+        cluster,
+        topology,
+        wanted,
+        { ...wish, access: accessTo(app, bucket) },
+        app.signal,
+      ));
   if (app.json) app.result<'snapshot download'>(saved);
   else {
     app.out.line(saved.path);
@@ -172,9 +180,10 @@ export async function downloadSnapshot(
 
 /** `raftyard snapshot inspect ARCHIVE` */
 export async function inspectSnapshot(app: App, wanted: string, { of }: WhereOptions): Promise<number> {
-  const { snapshots } = await app.cluster();
+  const cluster = await app.cluster();
   const path = await snapshots.placeOf(wanted);
   const { content, record, kit } = await snapshots.open(
+    cluster,
     wanted,
     await documentOf(of),
     app.signal,
@@ -224,13 +233,13 @@ export async function verifySnapshots(
   wanted: readonly string[],
   { of }: WhereOptions,
 ): Promise<number> {
-  const { snapshots } = await app.cluster();
+  const cluster = await app.cluster();
   const topology = await documentOf(of);
   const results = [];
   for (const one of wanted) {
     app.signal.throwIfAborted();
     const result = await snapshots
-      .open(one, topology, app.signal, (path) => readSnapshot(path, app.signal))
+      .open(cluster, one, topology, app.signal, (path) => readSnapshot(path, app.signal))
       .then(
         ({ index }) => ({ archive: one, good: true, index }) as const,
         (error: unknown) => ({ archive: one, good: false, error: toEnvelope(error) }) as const,
@@ -250,7 +259,7 @@ export async function deleteSnapshots(
   wanted: readonly string[],
   { yes, of }: DeleteOptions,
 ): Promise<number> {
-  const { snapshots } = await app.cluster();
+  const cluster = await app.cluster();
   const topology = await documentOf(of);
   const paths: string[] = [];
   for (const one of wanted) paths.push(await snapshots.placeOf(one));
@@ -260,7 +269,7 @@ export async function deleteSnapshots(
     if (!(await app.confirm(paths.length === 1 ? msg`Delete this snapshot?` : msg`Delete these snapshots?`)))
       throw declined();
   }
-  for (const path of paths) await snapshots.delete(path, topology, app.signal);
+  for (const path of paths) await snapshots.remove(cluster, path, topology, app.signal);
   if (app.json) app.result<'snapshot delete'>({ deleted: paths });
   else for (const path of paths) app.out.line(msg`Deleted ${path}`);
   return EXIT.good;

@@ -8,6 +8,7 @@ import { declined } from '../../cli/commands/execute.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
+import * as snapshots from './operations.js';
 
 export interface RestoreSnapshotOptions extends VaultOptions {
   readonly datacenter?: string;
@@ -45,11 +46,11 @@ export async function restoreSnapshot(
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
   const { signal } = app;
-  await cluster.snapshots.open(wanted, topology, signal, async (archive) => {
-    const planned = await cluster.snapshots.planRestore(topology, archive, options.datacenter, signal);
+  await snapshots.open(cluster, wanted, topology, signal, async (archive) => {
+    const planned = await snapshots.planRestore(cluster, topology, archive, options.datacenter, signal);
     show(app, topology, planned);
     await confirm(app, topology, options.replace);
-    const restored = await cluster.snapshots.restore(topology, planned, {
+    const restored = await snapshots.restore(cluster, topology, planned, {
       signal,
       breakLock: options.breakLock === true,
       onPart: (what) => app.tell(msg`${what} …`),

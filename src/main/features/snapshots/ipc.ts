@@ -5,15 +5,17 @@ import type { Request } from '../../../shared/ipc/index.js';
 import type { PlannedRestore } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { type ClusterOperations, isOnHost } from '../../cluster/index.js';
+import type { ClusterOperations } from '../../cluster/index.js';
+import { topologyOf } from '../../ipc/topology-of.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
-import { topologyOf } from '../../ipc/topology-of.js';
 import { twinServices } from '../range/ipc.js';
 import { drill } from '../rehearsal/drill.js';
+import { isOnHost } from './on-hosts.js';
+import * as snapshots from './operations.js';
 import { listSnapshots, readSnapshot } from './store/index.js';
 
-export function snapshotHandlers({ snapshots }: ClusterOperations, tasks: Tasks) {
+export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks) {
   /** The window confirms what was planned, and sends no archive of its own. `place`: where the archive is. */
   let held: {
     readonly topology: Topology;
@@ -37,60 +39,63 @@ export function snapshotHandlers({ snapshots }: ClusterOperations, tasks: Tasks)
     'snapshots:list': async ({ cluster: id, text }) =>
       text === undefined
         ? { snapshots: await listSnapshots(id), unread: [] }
-        : await snapshots.find(topologyOf(text)),
+        : await snapshots.find(cluster, topologyOf(text)),
     'snapshots:download': ({ task, text, name, bucket: access }) =>
       tasks.run(task, (signal) =>
         access === undefined
-          ? snapshots.download(topologyOf(text), name, {}, signal)
-          : snapshots.fromBucket(topologyOf(text), name, { access }, signal),
+          ? snapshots.download(cluster, topologyOf(text), name, {}, signal)
+          : snapshots.fromBucket(cluster, topologyOf(text), name, { access }, signal),
       ),
     'snapshots:upload': (asked) =>
-      onSnapshot(asked, (topology, place, signal) => snapshots.upload(topology, place, asked.bucket, signal)),
+      onSnapshot(asked, (topology, place, signal) =>
+        snapshots.upload(cluster, topology, place, asked.bucket, signal),
+      ),
     'snapshots:in-bucket': ({ task, text, bucket }) =>
       tasks.run(task, (signal) => snapshots.inBucket(topologyOf(text), bucket, signal)),
     'snapshots:verify': (asked) =>
       onSnapshot(asked, (topology, place, signal) =>
-        snapshots.open(place, topology, signal, (archive) => readSnapshot(archive, signal)),
+        snapshots.open(cluster, place, topology, signal, (archive) => readSnapshot(archive, signal)),
       ),
     'snapshots:drill': ({ consul, ...asked }) =>
-      onSnapshot(asked, async (cluster, original, signal) => {
+      onSnapshot(asked, async (topology, original, signal) => {
         const wish = {
-          cluster,
+          cluster: topology,
           original,
           signal,
           onProgress: tasks.note(asked.task),
           ...(consul && { consul }),
         };
-        return await snapshots.open(original, cluster, signal, (archive) =>
+        return await snapshots.open(cluster, original, topology, signal, (archive) =>
           drill({ ...wish, archive }, twinServices),
         );
       }),
     'snapshots:delete': (asked) =>
       onSnapshot(
         asked,
-        async (topology, place, signal) => void (await snapshots.delete(place, topology, signal)),
+        async (topology, place, signal) => void (await snapshots.remove(cluster, place, topology, signal)),
       ),
     'snapshots:save': ({ task, text, datacenter }) =>
-      tasks.run(task, (signal) => snapshots.save(topologyOf(text), { datacenter }, signal)),
+      tasks.run(task, (signal) => snapshots.save(cluster, topologyOf(text), { datacenter }, signal)),
     'snapshots:plan-restore': ({ task, text, name }) =>
       tasks.run(task, async (signal) => {
         const topology = topologyOf(text);
         const here = (await listSnapshots(topology.id)).find((one) => one.name === name);
-        const { path: place } = here ?? (await snapshots.download(topology, name, {}, signal));
-        const planned = await snapshots.open(place, topology, signal, (archive) =>
-          snapshots.planRestore(topology, archive, undefined, signal),
+        const { path: place } = here ?? (await snapshots.download(cluster, topology, name, {}, signal));
+        const planned = await snapshots.open(cluster, place, topology, signal, (archive) =>
+          snapshots.planRestore(cluster, topology, archive, undefined, signal),
         );
         held = { topology, place, planned };
         return planned;
       }),
-    'snapshots:restore': ({ task, archive, cluster, breakLock }) =>
+    'snapshots:restore': ({ task, archive, cluster: typedName, breakLock }) =>
       tasks.run(task, async (signal) => {
-        if (held === null || held.planned.archive !== archive || held.topology.name !== cluster)
+        if (held === null || held.planned.archive !== archive || held.topology.name !== typedName)
           throw new RaftyardError('plan-outdated', msg`this restore was not confirmed`);
         const { topology, place, planned } = held;
         const note = tasks.note(task);
-        return await snapshots.open(place, topology, signal, (opened) =>
+        return await snapshots.open(cluster, place, topology, signal, (opened) =>
           snapshots.restore(
+            cluster,
             topology,
             { ...planned, archive: opened },
             { signal, breakLock, onPart: (title) => note({ title }), onSend: () => tasks.complete(task) },

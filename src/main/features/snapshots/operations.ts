@@ -12,12 +12,17 @@ import type {
 } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { UseCases } from '../../cluster/operations/use-cases.js';
-import type { SecretAccess } from '../../cluster/secrets/access.js';
-import type { Connections } from '../../cluster/sessions/connections.js';
-import { type FoundSnapshots, isOnHost } from './on-hosts.js';
-import type { RestoreOptions } from './restore.js';
-import { needKit, type SnapshotWish } from './save.js';
+import type { ClusterOperations } from '../../cluster/index.js';
+import {
+  deleteHostSnapshot,
+  downloadSnapshot,
+  type FoundSnapshots,
+  findSnapshots,
+  isOnHost,
+} from './on-hosts.js';
+import { planRestore as planRestoreOnHosts, type RestoreOptions, restoreSnapshot } from './restore.js';
+import { recordedRestore } from './restore-record.js';
+import { needKit, type SnapshotWish, saveSnapshot } from './save.js';
 import { Bucket } from './store/bucket.js';
 import { decrypted } from './store/encrypted.js';
 import {
@@ -51,183 +56,199 @@ function ownRecord({ id, name }: Topology, archive: string): SnapshotRecord {
   );
 }
 
-/** Saves, finds and restores snapshots; part of `ClusterOperations`. */
-export class SnapshotOperations {
-  constructor(
-    readonly connections: Connections,
-    readonly secrets: SecretAccess,
-    readonly use: UseCases,
-    readonly confirmProduction: (topology: Topology) => Promise<void>,
-  ) {}
+/** Saves a snapshot of a datacenter on this computer. @throws RaftyardError secrets-needed, consul-api, io, cancelled … */
+export async function save(
+  cluster: ClusterOperations,
+  topology: Topology,
+  wish: SnapshotWish,
+  signal: AbortSignal,
+): Promise<SavedSnapshot> {
+  const secrets = await cluster.secrets.forAsking(topology);
+  const keys = await keysOf(cluster, topology, wish.encrypt);
+  return await cluster.connections.use(topology, signal, (context) =>
+    saveSnapshot(topology, { ...wish, keys }, context, secrets),
+  );
+}
 
-  /** Saves a snapshot of a datacenter on this computer. @throws RaftyardError secrets-needed, consul-api, io, cancelled … */
-  async save(topology: Topology, wish: SnapshotWish, signal: AbortSignal): Promise<SavedSnapshot> {
-    const secrets = await this.secrets.forAsking(topology);
-    const keys = await this.#keys(topology, wish.encrypt);
-    return await this.connections.use(topology, signal, (context) =>
-      this.use.saveSnapshot(topology, { ...wish, keys }, context, secrets),
-    );
-  }
+/** Returns the snapshots on this computer and on the servers' hosts. @throws RaftyardError io, cancelled */
+export function find(
+  cluster: ClusterOperations,
+  topology: Topology,
+  signal?: AbortSignal,
+): Promise<FoundSnapshots> {
+  return cluster.connections.use(topology, signal, (context) => findSnapshots(topology, context));
+}
 
-  /** Returns the snapshots on this computer and on the servers' hosts. @throws RaftyardError io, cancelled */
-  find(topology: Topology, signal?: AbortSignal): Promise<FoundSnapshots> {
-    return this.connections.use(topology, signal, (context) => this.use.findSnapshots(topology, context));
-  }
+/**
+ * Downloads and verifies a snapshot from a host.
+ * @param wish.out file to write; absent: one in the store
+ * @throws RaftyardError io, conflict, sudo-denied, secrets-needed, cancelled …
+ */
+export async function download(
+  cluster: ClusterOperations,
+  topology: Topology,
+  name: string,
+  { out, encrypt = false }: Pick<SnapshotWish, 'out' | 'encrypt'>,
+  signal: AbortSignal,
+): Promise<SavedSnapshot> {
+  const keys = encrypt ? needKit(topology, await keysOf(cluster, topology, true)) : undefined;
+  return await cluster.connections.use(topology, signal, (context) =>
+    downloadSnapshot(topology, name, { out, keys }, context),
+  );
+}
 
-  /**
-   * Downloads and verifies a snapshot from a host.
-   * @param wish.out file to write; absent: one in the store
-   * @throws RaftyardError io, conflict, sudo-denied, secrets-needed, cancelled …
-   */
-  async download(
-    topology: Topology,
-    name: string,
-    { out, encrypt = false }: Pick<SnapshotWish, 'out' | 'encrypt'>,
-    signal: AbortSignal,
-  ): Promise<SavedSnapshot> {
-    const keys = encrypt ? needKit(topology, await this.#keys(topology, true)) : undefined;
-    return await this.connections.use(topology, signal, (context) =>
-      this.use.downloadSnapshot(topology, name, { out, keys }, context),
-    );
-  }
+/**
+ * Calls `use` with the path of an archive. One on a host is downloaded, and an encrypted one decrypted, for that time.
+ * @param wanted a path, or a name in the list
+ * @param topology needed for a snapshot on a host
+ * @throws RaftyardError io, usage, sudo-denied, secrets-needed, cancelled …; errors of `use`
+ */
+export async function open<T>(
+  cluster: ClusterOperations,
+  wanted: string,
+  topology: Topology | undefined,
+  signal: AbortSignal,
+  use: (path: string) => Promise<T>,
+): Promise<T> {
+  const here = isOnHost(wanted) ? null : await findSnapshot(wanted);
+  const encryption = here === null ? null : await encryptionOf(here);
+  if (here !== null && encryption === null) return await use(here);
+  return await inFolder(async (folder) => {
+    const out = join(folder, wanted.slice(wanted.indexOf(':') + 1).replace(/^.*[/\\]/, ''));
+    if (here !== null && encryption !== null)
+      await decryptSnapshot(here, await cluster.secrets.sealOf(encryption.kit, kitOf(here)), out);
+    else await download(cluster, documentOf(wanted, topology), wanted, { out }, signal);
+    return await use(out);
+  });
+}
 
-  /**
-   * Calls `use` with the path of an archive. One on a host is downloaded, and an encrypted one decrypted, for that time.
-   * @param wanted a path, or a name in the list
-   * @param topology needed for a snapshot on a host
-   * @throws RaftyardError io, usage, sudo-denied, secrets-needed, cancelled …; errors of `use`
-   */
-  async open<T>(
-    wanted: string,
-    topology: Topology | undefined,
-    signal: AbortSignal,
-    use: (path: string) => Promise<T>,
-  ): Promise<T> {
-    const here = isOnHost(wanted) ? null : await findSnapshot(wanted);
-    const encryption = here === null ? null : await encryptionOf(here);
-    if (here !== null && encryption === null) return await use(here);
-    return await inFolder(async (folder) => {
-      const out = join(folder, wanted.slice(wanted.indexOf(':') + 1).replace(/^.*[/\\]/, ''));
-      if (here !== null && encryption !== null)
-        await decryptSnapshot(here, await this.secrets.sealOf(encryption.kit, kitOf(here)), out);
-      else await this.download(documentOf(wanted, topology), wanted, { out }, signal);
-      return await use(out);
-    });
-  }
-
-  /**
-   * Verifies a snapshot, encrypts it for the cluster's recovery kit, and copies it to a bucket.
-   * @param wanted as {@link open} finds it
-   * @returns the address of the copy
-   * @throws RaftyardError usage, secrets-needed, io, cancelled …
-   */
-  async upload(
-    topology: Topology,
-    wanted: string,
-    access: BucketAccess,
-    signal: AbortSignal,
-  ): Promise<string> {
-    const bucket = new Bucket(access, topology.id, signal);
-    const { kit, seal } = needKit(topology, await this.#keys(topology, true));
-    return await inFolder(async (folder) => {
-      const { path } = await this.open(wanted, topology, signal, (archive) => {
-        const record = ownRecord(topology, archive);
-        const copy = join(folder, basename(newSnapshotPath(record, true)));
-        return keepSnapshot(copy, createReadStream(archive), record, { kit, seal, signal });
-      });
-      return await bucket.put(path);
-    });
-  }
-
-  /** Returns the names of a cluster's snapshots in a bucket. @throws RaftyardError usage, io, cancelled */
-  async inBucket({ id }: Topology, access: BucketAccess, signal: AbortSignal): Promise<readonly string[]> {
-    return await new Bucket(access, id, signal).list();
-  }
-
-  /**
-   * Copies a snapshot from a bucket to this computer, where it stays encrypted. That it opens proves that nobody but the holder of the
-   * recovery kit wrote it.
-   * @param wish.out file to write; absent: one in the store
-   * @throws RaftyardError usage, secrets-needed, conflict, io, cancelled
-   */
-  fromBucket(
-    topology: Topology,
-    name: string,
-    { out, access }: Pick<SnapshotWish, 'out'> & { readonly access: BucketAccess },
-    signal: AbortSignal,
-  ): Promise<SavedSnapshot> {
-    return inFolder(async (folder) => {
-      const archive = await new Bucket(access, topology.id, signal).get(name, folder);
+/**
+ * Verifies a snapshot, encrypts it for the cluster's recovery kit, and copies it to a bucket.
+ * @param wanted as {@link open} finds it
+ * @returns the address of the copy
+ * @throws RaftyardError usage, secrets-needed, io, cancelled …
+ */
+export async function upload(
+  cluster: ClusterOperations,
+  topology: Topology,
+  wanted: string,
+  access: BucketAccess,
+  signal: AbortSignal,
+): Promise<string> {
+  const bucket = new Bucket(access, topology.id, signal);
+  const { kit, seal } = needKit(topology, await keysOf(cluster, topology, true));
+  return await inFolder(async (folder) => {
+    const { path } = await open(cluster, wanted, topology, signal, (archive) => {
       const record = ownRecord(topology, archive);
-      const encryption = await encryptionOf(archive);
-      if (encryption === null)
-        throw new RaftyardError('io', msg`${name} was changed, or is encrypted for another recovery kit`);
-      const seal = await this.secrets.sealOf(encryption.kit, kitPath(archive));
-      const kit = readFileSync(kitPath(archive), 'utf8');
-      return await keepSnapshot(out ?? newSnapshotPath(record, true), decrypted(archive, seal), record, {
-        kit,
-        seal,
-        signal,
-      });
+      const copy = join(folder, basename(newSnapshotPath(record, true)));
+      return keepSnapshot(copy, createReadStream(archive), record, { kit, seal, signal });
     });
-  }
+    return await bucket.put(path);
+  });
+}
 
-  /** Returns the path of a snapshot on this computer, or its name if a host has it. @throws RaftyardError io if there is none */
-  placeOf(wanted: string): Promise<string> {
-    return isOnHost(wanted) ? Promise.resolve(wanted) : findSnapshot(wanted);
-  }
+/** Returns the names of a cluster's snapshots in a bucket. @throws RaftyardError usage, io, cancelled */
+export async function inBucket(
+  { id }: Topology,
+  access: BucketAccess,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  return await new Bucket(access, id, signal).list();
+}
 
-  /** Deletes a snapshot, as {@link open} finds it. @throws RaftyardError io, usage, sudo-denied, cancelled … */
-  async delete(wanted: string, topology: Topology | undefined, signal: AbortSignal): Promise<void> {
-    if (!isOnHost(wanted)) return await deleteSnapshot(await findSnapshot(wanted));
-    const known = documentOf(wanted, topology);
-    await this.confirmProduction(known);
-    await this.connections.use(known, signal, (context) =>
-      this.use.deleteHostSnapshot(known, wanted, context),
-    );
-  }
+/**
+ * Copies a snapshot from a bucket to this computer, where it stays encrypted. That it opens proves that nobody but the holder of the
+ * recovery kit wrote it.
+ * @param wish.out file to write; absent: one in the store
+ * @throws RaftyardError usage, secrets-needed, conflict, io, cancelled
+ */
+export function fromBucket(
+  cluster: ClusterOperations,
+  topology: Topology,
+  name: string,
+  { out, access }: Pick<SnapshotWish, 'out'> & { readonly access: BucketAccess },
+  signal: AbortSignal,
+): Promise<SavedSnapshot> {
+  return inFolder(async (folder) => {
+    const archive = await new Bucket(access, topology.id, signal).get(name, folder);
+    const record = ownRecord(topology, archive);
+    const encryption = await encryptionOf(archive);
+    if (encryption === null)
+      throw new RaftyardError('io', msg`${name} was changed, or is encrypted for another recovery kit`);
+    const seal = await cluster.secrets.sealOf(encryption.kit, kitPath(archive));
+    const kit = readFileSync(kitPath(archive), 'utf8');
+    return await keepSnapshot(out ?? newSnapshotPath(record, true), decrypted(archive, seal), record, {
+      kit,
+      seal,
+      signal,
+    });
+  });
+}
 
-  /**
-   * Verifies that a snapshot can be restored into the cluster. Changes nothing.
-   * @param datacenter default: that of the snapshot
-   * @throws RaftyardError io, usage, blocked, secrets-needed, cancelled …
-   */
-  async planRestore(
-    topology: Topology,
-    archive: string,
-    datacenter: string | undefined,
-    signal: AbortSignal,
-  ): Promise<PlannedRestore> {
-    const secrets = await this.secrets.forAsking(topology);
-    return await this.connections.use(topology, signal, (context) =>
-      this.use.planRestore(topology, archive, datacenter, context, secrets),
-    );
-  }
+/** Returns the path of a snapshot on this computer, or its name if a host has it. @throws RaftyardError io if there is none */
+export function placeOf(wanted: string): Promise<string> {
+  return isOnHost(wanted) ? Promise.resolve(wanted) : findSnapshot(wanted);
+}
 
-  /** Restores a confirmed snapshot. @throws RaftyardError lock-held, consul-api, secrets-needed, cancelled … */
-  async restore(
-    topology: Topology,
-    agreed: PlannedRestore,
-    { signal, ...options }: RestoreOptions & { readonly signal: AbortSignal },
-  ): Promise<Restored> {
-    const secrets = await this.secrets.forAsking(topology);
-    const keys = await this.#keys(topology);
-    return await this.connections.use(topology, signal, (context) =>
-      this.use.restoreSnapshot(topology, agreed, context, secrets, { ...options, keys }),
-    );
-  }
+/** Deletes a snapshot, as {@link open} finds it. @throws RaftyardError io, usage, sudo-denied, cancelled … */
+export async function remove(
+  cluster: ClusterOperations,
+  wanted: string,
+  topology: Topology | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  if (!isOnHost(wanted)) return await deleteSnapshot(await findSnapshot(wanted));
+  const known = documentOf(wanted, topology);
+  await cluster.confirmProduction(known, [msg`This deletes a snapshot from its host.`]);
+  await cluster.connections.use(known, signal, (context) => deleteHostSnapshot(known, wanted, context));
+}
 
-  /**
-   * Returns what is kept beside an archive of the cluster's secrets.
-   * @param unlock may prompt for a passphrase, and throws if there is no way to the secrets
-   */
-  async #keys(topology: Topology, unlock = false): Promise<SnapshotKeys | undefined> {
-    if (unlock) return await (await this.secrets.of(topology, { create: false }))?.forSnapshot();
-    try {
-      return await (await this.secrets.opened(topology))?.forSnapshot();
-    } catch {
-      // A broken store must stop neither a backup nor a restore.
-      return undefined;
-    }
+/**
+ * Verifies that a snapshot can be restored into the cluster. Changes nothing.
+ * @param datacenter default: that of the snapshot
+ * @throws RaftyardError io, usage, blocked, secrets-needed, cancelled …
+ */
+export async function planRestore(
+  cluster: ClusterOperations,
+  topology: Topology,
+  archive: string,
+  datacenter: string | undefined,
+  signal: AbortSignal,
+): Promise<PlannedRestore> {
+  const secrets = await cluster.secrets.forAsking(topology);
+  return await cluster.connections.use(topology, signal, (context) =>
+    planRestoreOnHosts(topology, archive, datacenter, context, secrets),
+  );
+}
+
+/** Restores a confirmed snapshot. @throws RaftyardError lock-held, consul-api, secrets-needed, cancelled … */
+export async function restore(
+  cluster: ClusterOperations,
+  topology: Topology,
+  agreed: PlannedRestore,
+  { signal, ...options }: RestoreOptions & { readonly signal: AbortSignal },
+): Promise<Restored> {
+  const secrets = await cluster.secrets.forAsking(topology);
+  const keys = await keysOf(cluster, topology);
+  return await cluster.connections.use(topology, signal, (context) =>
+    recordedRestore(restoreSnapshot)(topology, agreed, context, secrets, { ...options, keys }),
+  );
+}
+
+/**
+ * Returns what is kept beside an archive of the cluster's secrets.
+ * @param unlock may prompt for a passphrase, and throws if there is no way to the secrets
+ */
+async function keysOf(
+  cluster: ClusterOperations,
+  topology: Topology,
+  unlock = false,
+): Promise<SnapshotKeys | undefined> {
+  if (unlock) return await (await cluster.secrets.of(topology, { create: false }))?.forSnapshot();
+  try {
+    return await (await cluster.secrets.opened(topology))?.forSnapshot();
+  } catch {
+    // A broken store must stop neither a backup nor a restore.
+    return undefined;
   }
 }

@@ -3,6 +3,7 @@ import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import { statusLines } from './cli-print.js';
+import { readStatus } from './operations.js';
 
 export interface StatusOptions extends VaultOptions {
   readonly detailedExitcode?: boolean;
@@ -11,7 +12,7 @@ export interface StatusOptions extends VaultOptions {
 /** `raftyard status FILE`: exit code 1 if the cluster is unhealthy; with `--detailed-exitcode` 2 if there are warnings. */
 export async function status(app: App, file: string, { detailedExitcode }: StatusOptions): Promise<number> {
   const topology = await loadTopology(file);
-  const found = await (await app.cluster()).status(topology, app.signal);
+  const found = await readStatus(await app.cluster(), topology, app.signal);
   if (app.json) app.result<'status'>(found);
   else for (const line of statusLines(found, app.style)) app.out.line(line);
   if (!found.healthy) return EXIT.failed;

@@ -1,73 +1,69 @@
 /** Operations before and after an upgrade; each of its stops is an ordinary change. */
+
 import {
   behind,
   type ClusterWay,
   runningVersions,
   type UpgradeTask,
-  type UpgradeWay,
   upgradeWay,
 } from '../../../shared/plan/index.js';
 import { lastUpgrade, mergedRuns } from '../../../shared/run/history.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { Journal } from '../../cluster/apply/journal.js';
-import type { ChangeOptions, Looked } from '../../cluster/operations/types.js';
-import type { UseCases } from '../../cluster/operations/use-cases.js';
-import type { SecretAccess } from '../../cluster/secrets/access.js';
-import type { Connections } from '../../cluster/sessions/connections.js';
-import type { ImageOperations } from '../images/operations.js';
-import { proveUpgraded, tokensEnding, upgradeTasks } from './run.js';
+import { type ChangeOptions, type ClusterOperations, Journal } from '../../cluster/index.js';
+import { pinConsul } from '../images/operations.js';
+import { legacyTokens, proveUpgraded, refuseKept, tokensEnding, upgradeTasks } from './run.js';
 
-interface Cluster {
-  readonly connections: Connections;
-  readonly secrets: SecretAccess;
-  readonly images: ImageOperations;
-  look(topology: Topology, signal: AbortSignal): Promise<Looked>;
+/**
+ * Returns the upgrade path to a version of Consul. Changes nothing.
+ * @param onFound called with the path, even if it is then refused
+ * @throws RaftyardError usage if there is no path; blocked if Raftyard did not create an agent's container; conflict if the path is empty
+ *   but an agent does not report the version; secrets-needed, cancelled
+ */
+export async function findUpgradePath(
+  cluster: ClusterOperations,
+  topology: Topology,
+  version: string,
+  signal: AbortSignal,
+  onFound?: (path: ClusterWay) => void,
+): Promise<ClusterWay> {
+  // Without their token, agents do not say what they run: they would pass for agents that do not answer.
+  const secrets = await cluster.secrets.forAsking(topology);
+  const { facts } = await cluster.look(topology, signal);
+  const legacy = await cluster.connections.use(topology, signal, (context) =>
+    tokensEnding(topology, facts, () => legacyTokens(topology, context, secrets), version),
+  );
+  const way = upgradeWay(topology, runningVersions(facts), version, legacy);
+  const left = behind(topology, facts, version);
+  if (way.stops.length === 0) proveUpgraded(version, left);
+  const onHosts = Object.values(facts).map((found) => (found.reachable && found.workdir.runs) || []);
+  const here = new Journal(cluster.connections.journalDir, topology.id).runs();
+  const last = lastUpgrade(mergedRuns([...onHosts, here]));
+  const path = { ...way, behind: left, ...(last === undefined ? {} : { last }) };
+  onFound?.(path);
+  refuseKept(path);
+  return path;
 }
 
-/** The upgrade operations of one caller. */
-export class UpgradeOperations {
-  constructor(
-    private readonly cluster: Cluster,
-    private readonly use: UseCases,
-  ) {}
+/** Returns what an upgrade does, in order. Changes nothing. @throws RaftyardError usage, image-unavailable, cancelled … */
+export const listUpgradeTasks = (
+  cluster: ClusterOperations,
+  topology: Topology,
+  path: ClusterWay,
+  { signal, imageArchive }: ChangeOptions,
+): Promise<readonly UpgradeTask[]> =>
+  upgradeTasks(
+    topology,
+    path,
+    imageArchive,
+    async (unpinned) => (await pinConsul(cluster, unpinned, signal)).image,
+  );
 
-  /**
-   * Returns the way to another version of Consul.
-   * @throws RaftyardError usage if there is none; conflict if nothing is left to do, and yet not every agent says so; secrets-needed,
-   *   cancelled
-   */
-  async way(topology: Topology, version: string, signal: AbortSignal): Promise<ClusterWay> {
-    // Without their token, agents do not say what they run: they would pass for agents that do not answer.
-    const secrets = await this.cluster.secrets.forAsking(topology);
-    const { facts } = await this.cluster.look(topology, signal);
-    const legacy = await this.cluster.connections.use(topology, signal, (context) =>
-      tokensEnding(topology, facts, () => this.use.legacyTokens(topology, context, secrets), version),
-    );
-    const way = upgradeWay(topology, runningVersions(facts), version, legacy);
-    const left = behind(topology, facts, version);
-    if (way.stops.length === 0) proveUpgraded(version, left);
-    const onHosts = Object.values(facts).map((found) => (found.reachable && found.workdir.runs) || []);
-    const here = new Journal(this.cluster.connections.journalDir, topology.id).runs();
-    const last = lastUpgrade(mergedRuns([...onHosts, here]));
-    return { ...way, behind: left, ...(last === undefined ? {} : { last }) };
-  }
-
-  /** Asks every agent for its version. @throws RaftyardError conflict if one runs another, or does not answer; cancelled */
-  async prove(topology: Topology, version: string, signal: AbortSignal): Promise<void> {
-    proveUpgraded(version, behind(topology, (await this.cluster.look(topology, signal)).facts, version));
-  }
-
-  /** Returns what an upgrade does, in order. Changes nothing. @throws RaftyardError usage, image-unavailable, cancelled … */
-  tasks(
-    topology: Topology,
-    way: UpgradeWay,
-    { signal, imageArchive }: ChangeOptions,
-  ): Promise<readonly UpgradeTask[]> {
-    return upgradeTasks(
-      topology,
-      way,
-      imageArchive,
-      async (unpinned) => (await this.cluster.images.pin(unpinned, signal)).image,
-    );
-  }
+/** Asks every agent for its version. @throws RaftyardError conflict if one runs another, or does not answer; cancelled */
+export async function verifyUpgrade(
+  cluster: ClusterOperations,
+  topology: Topology,
+  version: string,
+  signal: AbortSignal,
+): Promise<void> {
+  proveUpgraded(version, behind(topology, (await cluster.look(topology, signal)).facts, version));
 }

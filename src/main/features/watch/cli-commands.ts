@@ -10,6 +10,7 @@ import { EXIT } from '../../cli/exit.js';
 import { toJson } from '../../cli/print/clean.js';
 import { type Style, styleIn } from '../../cli/print/style.js';
 import type { VaultOptions } from '../../cli/vault.js';
+import { watchProblems } from './operations.js';
 
 export interface WatchOptions extends VaultOptions {
   readonly onChange?: string;
@@ -90,7 +91,8 @@ export async function watch(
     if (untilProblem === true && hasError(change.began)) over.abort();
   };
   const watches = documents.map(({ file, topology }) =>
-    cluster.watch(
+    watchProblems(
+      cluster,
       topology,
       (alert) =>
         tell({ type: 'change', at: new Date().toISOString(), file, cluster: topology.name, ...alert }),

@@ -15,13 +15,12 @@ import {
 } from '../../../shared/live/index.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { ClusterOperations } from '../../cluster/index.js';
 import type { ConnectorPrompts } from '../../host/types.js';
-import type { SomeHandlers } from '../../ipc/gateway.js';
 import { writeFileAtomic } from '../../store/atomic.js';
 import { readJson } from '../../store/json-file.js';
 import { messageSchema } from '../../store/message-schema.js';
 import { readTopologyFile } from '../../store/topology-file.js';
+import type { QuietOptions } from './background.js';
 
 /** Problems that were told, by the path of each watched document. One that cannot be read is told again. */
 const keptSchema = z.record(
@@ -34,7 +33,13 @@ const keptSchema = z.record(
 export interface YardDeps {
   /** Where the choice of watched clusters is kept. */
   readonly file: string;
-  readonly cluster: Pick<ClusterOperations, 'watchUnattended'>;
+  /** Watches one cluster until the signal aborts. */
+  readonly watch: (
+    topology: Topology,
+    prompts: ConnectorPrompts,
+    onAlert: (alert: Alert) => void,
+    options: QuietOptions & { readonly signal: AbortSignal },
+  ) => Promise<never>;
   /** Returns the prompts for one watch. @param onAsked called with each of its questions */
   readonly prompts: (onAsked: () => void) => ConnectorPrompts;
   /** Returns the paths of the documents opened last. */
@@ -55,6 +60,7 @@ interface Entry {
   running: AbortController | null;
 }
 
+/** Supervises the background watches, and stores which clusters are watched. */
 export class Yard {
   readonly #deps: YardDeps;
   readonly #watched: Map<string, Alerts>;
@@ -104,18 +110,13 @@ export class Yard {
     if (this.watches) void this.refresh();
   }
 
-  handlers() {
-    return {
-      'yard:list': () => this.refresh(),
-      'yard:watch': async ({ path, on }) => {
-        if (!on) this.#watched.delete(path);
-        else if (this.#deps.recent().includes(path) && !this.#watched.has(path))
-          this.#watched.set(path, new Alerts());
-        await this.refresh();
-        await this.#keep();
-        return undefined;
-      },
-    } satisfies SomeHandlers;
+  /** Turns the background watch of a recently opened document on or off. */
+  async setWatched(path: string, on: boolean): Promise<void> {
+    if (!on) this.#watched.delete(path);
+    else if (this.#deps.recent().includes(path) && !this.#watched.has(path))
+      this.#watched.set(path, new Alerts());
+    await this.refresh();
+    await this.#keep();
   }
 
   async #read(entry: Entry): Promise<void> {
@@ -134,7 +135,7 @@ export class Yard {
   }
 
   #start(entry: Entry): void {
-    const { cluster, prompts, onAlert } = this.#deps;
+    const { watch, prompts, onAlert } = this.#deps;
     const alerts = this.#watched.get(entry.path);
     if (
       alerts === undefined ||
@@ -160,14 +161,12 @@ export class Yard {
     const onAsked = (): void => {
       entry.asked = true;
     };
-    cluster
-      .watchUnattended(entry.topology, prompts(onAsked), tell, { alerts, onGlance, signal })
-      .catch((error: unknown) => {
-        if (signal.aborted) return;
-        this.#stop(entry);
-        entry.error = toEnvelope(error).message;
-        this.#tell();
-      });
+    watch(entry.topology, prompts(onAsked), tell, { alerts, onGlance, signal }).catch((error: unknown) => {
+      if (signal.aborted) return;
+      this.#stop(entry);
+      entry.error = toEnvelope(error).message;
+      this.#tell();
+    });
   }
 
   #stop(entry: Entry): void {

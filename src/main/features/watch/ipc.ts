@@ -1,30 +1,16 @@
-/** The live view of the open document's cluster, with its logs, KV store and containers. */
+/** The live view of the open document's cluster. */
 
-import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import type { LogLine } from '../../../shared/ipc/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import {
-  agentLogs,
-  type ClusterOperations,
-  type ClusterSecrets,
-  type ClusterWatch,
-  reading,
-  readKv,
-  readKvValue,
-  type UseCaseContext,
-  watchCluster,
-} from '../../cluster/index.js';
-import type { Outbox, SomeHandlers } from '../../ipc/gateway.js';
-import type { Tasks } from '../../ipc/tasks.js';
+import { type ClusterOperations, type ClusterSecrets, reading } from '../../cluster/index.js';
 import { topologyOf } from '../../ipc/topology-of.js';
+import type { Outbox, SomeHandlers } from '../../ipc/gateway.js';
+import { type ClusterWatch, watchCluster } from './index.js';
 
-/** Log lines are sent in batches, so that a verbose agent does not cause a message for each. */
-const LINES_MS = 60;
-
+/** Watches one cluster for the window, and sends its state as events. */
 export class LiveSession {
   readonly #cluster: ClusterOperations;
-  readonly #tasks: Tasks;
   readonly #outbox: Outbox;
   #watch: ClusterWatch | null = null;
   #release: (() => void) | null = null;
@@ -37,11 +23,9 @@ export class LiveSession {
   #turn = 0;
   /** Nodes that were chosen in the charts. */
   readonly #sampled = new Set<string>();
-  readonly #streams = new Map<string, AbortController>();
 
-  constructor(cluster: ClusterOperations, tasks: Tasks, outbox: Outbox) {
+  constructor(cluster: ClusterOperations, outbox: Outbox) {
     this.#cluster = cluster;
-    this.#tasks = tasks;
     this.#outbox = outbox;
     cluster.secrets.onNews(() => void this.#learn((of) => cluster.secrets.readily(of)));
   }
@@ -114,7 +98,6 @@ export class LiveSession {
 
   /** Ends all work, after the window was closed or reloaded. */
   async end(): Promise<void> {
-    for (const stream of this.#streams.values()) stream.abort();
     await this.stop();
     this.#topology = null;
   }
@@ -126,7 +109,6 @@ export class LiveSession {
   };
 
   handlers() {
-    const now = this.watched;
     return {
       'live:start': async ({ text }) => {
         await this.start(text);
@@ -140,71 +122,6 @@ export class LiveSession {
         await this.stop();
         return undefined;
       },
-      'live:operate': ({ task, node, operation, anyway = false }) =>
-        this.#tasks.run(task, async (signal) => {
-          await this.#cluster.operateAgent(now(), node, operation, { signal, anyway });
-          return undefined;
-        }),
-      'live:maintenance': ({ task, ...wish }) =>
-        this.#tasks.run(task, (signal) => this.#cluster.setMaintenance(now(), wish, signal)),
-      'live:drift': () => this.#cluster.drift(now(), { unlock: false }),
-      'live:autopilot': ({ datacenter }) => this.#cluster.autopilot(now(), datacenter, { unlock: false }),
-      'live:read': ({ datacenter, through }) =>
-        this.#cluster.readDatacenter(now(), datacenter, through, { unlock: false }),
-      'live:look-up': ({ task, name, ...whom }) =>
-        this.#tasks.run(task, (signal) => this.#cluster.lookUp(now(), name, whom, { signal, unlock: false })),
-      'logs:start': ({ stream, node, tail }) => {
-        this.#logs(stream, now(), node, tail);
-        return undefined;
-      },
-      'logs:stop': ({ stream }) => {
-        this.#streams.get(stream)?.abort();
-        return undefined;
-      },
-      'kv:list': ({ datacenter, prefix, through, search }) => {
-        const topology = now();
-        const list = (context: UseCaseContext) =>
-          readKv(topology, datacenter, prefix, context, through, search);
-        return this.#cluster.ask(topology, list, { unlock: false });
-      },
-      'kv:value': ({ datacenter, key, through }) => {
-        const topology = now();
-        const read = (context: UseCaseContext) => readKvValue(topology, datacenter, key, context, through);
-        return this.#cluster.ask(topology, read, { unlock: false });
-      },
     } satisfies SomeHandlers;
-  }
-
-  #logs(stream: string, topology: Topology, node: string, tail: number): void {
-    const controller = new AbortController();
-    this.#streams.set(stream, controller);
-    let waiting: LogLine[] = [];
-    let timer: NodeJS.Timeout | undefined;
-    const flush = (): void => {
-      clearTimeout(timer);
-      timer = undefined;
-      if (waiting.length > 0) this.#outbox.send('logs:lines', { stream, lines: waiting });
-      waiting = [];
-    };
-    const onLine = (line: LogLine): void => {
-      waiting.push(line);
-      timer ??= setTimeout(flush, LINES_MS);
-    };
-    const { signal } = controller;
-    this.#cluster.connections
-      .use(topology, signal, (context) =>
-        agentLogs(topology, node, context, { tail, follow: true, signal, onLine }),
-      )
-      .then(
-        () => {
-          flush();
-          this.#outbox.send('logs:ended', { stream });
-        },
-        (error: unknown) => {
-          flush();
-          this.#outbox.send('logs:ended', { stream, error: toEnvelope(error) });
-        },
-      )
-      .finally(() => this.#streams.delete(stream));
   }
 }

@@ -1,11 +1,12 @@
 /** What a document may use of this computer, and for which hosts: asked once for all of its hosts, and stored. */
 import { createHash } from 'node:crypto';
 import { RaftyardError } from '../../../shared/errors.js';
+import type { ConsentHost } from '../../../shared/ipc/types.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Host, SshClientName } from '../../../shared/topology/types.js';
 import { hostPattern, trustKey } from '../../store/known-hosts.js';
 import { addLines, textOf } from '../../store/lines.js';
-import type { ConnectorPrompts, Consent, ConsentHost, HostKeyQuestion, RegistryAccount } from '../types.js';
+import type { ConnectorPrompts, Consent, HostKeyQuestion, RegistryAccount } from '../types.js';
 import { type KeyConsents, type KeyFiles, knownKeys, printOf } from './host-keys.js';
 import { readsThisComputer, sourceOf } from './references.js';
 

@@ -2,9 +2,9 @@
 import type { DatacenterReading } from '../../../shared/ipc/types.js';
 import { servicesOf } from '../../../shared/live/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { readServices, toCheck } from '../../cluster/sessions/answers.js';
+import { askAgent, otherDatacenter, pathTo } from '../../cluster/sessions/chosen-agent.js';
 import type { HostContext } from '../../host/with-host.js';
-import { readServices, toCheck } from '../sessions/answers.js';
-import { askAgent, otherDatacenter, pathTo } from '../sessions/chosen-agent.js';
 
 /**
  * Returns services and checks of a datacenter, read through one agent. If the agent is in another datacenter, its servers forward the

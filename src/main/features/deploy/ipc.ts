@@ -1,0 +1,81 @@
+/** Request handlers for preflight, plan and apply. */
+
+import type { PlanOptionsInput, PlanView } from '../../../shared/ipc/index.js';
+import { presenceOn } from '../../../shared/plan/index.js';
+import type { ClusterOperations } from '../../cluster/index.js';
+import { type Change, type PlannedChange, plannedOperation } from '../../cluster/index.js';
+import { topologyOf } from '../../ipc/topology-of.js';
+import type { SomeHandlers } from '../../ipc/gateway.js';
+import type { HeldPlans } from '../../ipc/held-plans.js';
+import type { Tasks } from '../../ipc/tasks.js';
+
+/** Returns the handlers. */
+export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: HeldPlans) {
+  const plan = (
+    task: string,
+    text: string,
+    change: Change,
+    { image, imageArchive }: Pick<PlanOptionsInput, 'image' | 'imageArchive'> = {},
+  ): Promise<PlanView> =>
+    tasks.run(task, async (signal) => {
+      const written = topologyOf(text);
+      const topology = image === undefined ? written : { ...written, image };
+      const planned = await cluster.plan(topology, change, { signal, imageArchive });
+      plans.add(planned);
+      return { ...viewOf(planned), operation: plannedOperation(planned) };
+    });
+  return {
+    'cluster:preflight': ({ task, text }) =>
+      tasks.run(task, (signal) => cluster.look(topologyOf(text), signal)),
+    'cluster:plan': ({ task, text, options }) => plan(task, text, changeOf(options), options),
+    'cluster:plan-destroy': ({ task, text, keepData, snapshot }) =>
+      plan(task, text, { kind: 'destroy', keepData, snapshot }),
+    'cluster:apply': ({ task, plan: id, breakLock }) =>
+      tasks.run(task, (signal) =>
+        cluster.apply(plans.get(id), {
+          signal,
+          onEvent: tasks.progress(task),
+          breakLock: breakLock === true,
+        }),
+      ),
+  } satisfies SomeHandlers;
+}
+
+/** Returns the change that the user has asked for. */
+function changeOf({
+  rotate,
+  resetAcl,
+  recover: gone,
+  image,
+  upgrade,
+  imageArchive: _sent,
+  ...options
+}: PlanOptionsInput): Change {
+  if (image !== undefined && upgrade !== true) return { kind: 'images', options: {} };
+  if (gone !== undefined)
+    return { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } };
+  if (resetAcl === true) return { kind: 'reset-acl' };
+  return rotate === true ? { kind: 'rotate' } : { kind: 'apply', options };
+}
+
+const viewOf = ({
+  topology,
+  plan,
+  checks,
+  changes,
+  applicable,
+  lastMs,
+  rehearsal,
+  change,
+  facts,
+}: PlannedChange): Omit<PlanView, 'operation'> => ({
+  plan,
+  checks,
+  changes,
+  applicable,
+  ...(lastMs === undefined ? {} : { lastMs }),
+  ...(rehearsal === undefined ? {} : { rehearsal }),
+  // A twin has only containers that Raftyard starts.
+  rehearsable: change.kind === 'apply' && plan.steps.every(({ action }) => action.kind !== 'adopt'),
+  looked: presenceOn(facts, topology.id),
+});

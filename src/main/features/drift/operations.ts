@@ -1,0 +1,19 @@
+/** Configuration drift. */
+
+import { type Drift, driftOf } from '../../../shared/plan/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { AskOptions, ClusterOperations } from '../../cluster/index.js';
+import { planChange } from '../../cluster/secrets/change.js';
+
+/** Returns what differs from the document: the plan's own findings, by cause. @throws RaftyardError secrets-needed, cancelled */
+export async function findDrift(
+  cluster: ClusterOperations,
+  topology: Topology,
+  { signal, unlock = true }: AskOptions,
+): Promise<Drift> {
+  const secrets = await (unlock
+    ? cluster.secrets.of(topology, { create: false })
+    : cluster.secrets.opened(topology));
+  const facts = await cluster.facts(topology, secrets, signal);
+  return driftOf(topology, facts, planChange({ kind: 'apply', options: {} }, topology, facts, secrets));
+}

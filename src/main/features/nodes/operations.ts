@@ -1,0 +1,36 @@
+/** Starts, stops and restarts agents. */
+
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { type ClusterOperations, reading } from '../../cluster/index.js';
+import { OperationRecord } from '../../cluster/operations/recorded.js';
+import { type ContainerOperation, containerOperation, type OperationOptions } from './operation.js';
+
+/** Titles of the operations on an agent. */
+const AGENT_TITLES: Readonly<Record<ContainerOperation, (node: string) => Message>> = {
+  start: (node) => msg`Start the agent ${node}`,
+  stop: (node) => msg`Stop the agent ${node}`,
+  restart: (node) => msg`Restart the agent ${node}`,
+};
+
+/** Starts, stops or restarts a node's agent: see {@link containerOperation}. */
+export async function operateAgent(
+  cluster: ClusterOperations,
+  topology: Topology,
+  node: string,
+  operation: ContainerOperation,
+  { signal, ...options }: Pick<OperationOptions, 'anyway' | 'onWait'> & { readonly signal: AbortSignal },
+): Promise<void> {
+  const title = AGENT_TITLES[operation](node);
+  if (operation !== 'start') await cluster.confirmProduction(topology, [title]);
+  // With ACLs, the servers need a token to report whether one of them can be stopped.
+  const secrets = operation === 'start' ? null : await cluster.secrets.forAsking(topology).catch(() => null);
+  await cluster.connections.use(topology, signal, (context) => {
+    const record = new OperationRecord(topology, context, operation, title);
+    return containerOperation(topology, node, operation, reading(context, secrets), {
+      ...options,
+      secrets: secrets ?? undefined,
+      onEnd: (result, connection) => record.endOnLocked(result, connection),
+    });
+  });
+}

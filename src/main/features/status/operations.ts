@@ -1,0 +1,35 @@
+/** Reads the state of a running cluster once. */
+
+import type { AutopilotValues } from '../../../shared/consul/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import type { AskOptions, ClusterOperations, ClusterStatus, UseCaseContext } from '../../cluster/index.js';
+import { askAgent } from '../../cluster/sessions/chosen-agent.js';
+import { status } from './read.js';
+
+/** Returns the cluster's status as reported by Consul. @throws RaftyardError cancelled, secrets-needed */
+export async function readStatus(
+  cluster: ClusterOperations,
+  topology: Topology,
+  signal: AbortSignal,
+): Promise<ClusterStatus> {
+  const found = await cluster.ask(topology, (context) => status(topology, context), { signal });
+  signal.throwIfAborted();
+  return found;
+}
+
+/** Returns autopilot's settings in a datacenter; none if its Consul is too old. @throws RaftyardError consul-api … */
+export function readAutopilot(
+  cluster: ClusterOperations,
+  topology: Topology,
+  datacenter: string,
+  options: AskOptions,
+): Promise<AutopilotValues> {
+  const read = (context: UseCaseContext) =>
+    askAgent(
+      topology,
+      { datacenter },
+      context,
+      async ({ api }) => (await api.autopilotConfiguration())?.values ?? {},
+    );
+  return cluster.ask(topology, read, options);
+}

@@ -1,0 +1,19 @@
+/** Request handlers for upgrades. */
+
+import type { ClusterOperations } from '../../cluster/index.js';
+import { topologyOf } from '../../ipc/topology-of.js';
+import type { SomeHandlers } from '../../ipc/gateway.js';
+import type { Tasks } from '../../ipc/tasks.js';
+import { findUpgradePath, listUpgradeTasks } from './operations.js';
+
+/** Returns the handlers. */
+export function upgradeHandlers(cluster: ClusterOperations, tasks: Tasks) {
+  return {
+    'cluster:upgrade': ({ task, text, version }) =>
+      tasks.run(task, async (signal) => {
+        const topology = topologyOf(text);
+        const way = await findUpgradePath(cluster, topology, version, signal);
+        return { way, tasks: await listUpgradeTasks(cluster, topology, way, { signal }) };
+      }),
+  } satisfies SomeHandlers;
+}

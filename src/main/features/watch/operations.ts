@@ -1,0 +1,33 @@
+/** Watches a cluster for problems. */
+
+import type { Alert } from '../../../shared/live/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { type Caller, type ClusterOperations, reading } from '../../cluster/index.js';
+import { type QuietOptions, watchAlerts } from './background.js';
+
+/** Reports problems that begin and end, until the signal aborts. @throws RaftyardError cancelled, secrets-needed */
+export const watchProblems = (
+  cluster: ClusterOperations,
+  topology: Topology,
+  onAlert: (alert: Alert) => void,
+  signal: AbortSignal,
+): Promise<never> => cluster.ask(topology, (context) => watchAlerts(topology, context, onAlert), { signal });
+
+/** Like {@link watchProblems}, with connections of its own that end with it. Unlocks no vault. @param prompts answer without the user */
+export async function watchUnattended(
+  cluster: ClusterOperations,
+  topology: Topology,
+  prompts: Caller['prompts'],
+  onAlert: (alert: Alert) => void,
+  options: QuietOptions & { readonly signal: AbortSignal },
+): Promise<never> {
+  const secrets = await cluster.secrets.readily(topology);
+  const own = cluster.connections.withPrompts(prompts);
+  try {
+    return await own.use(topology, options.signal, (context) =>
+      watchAlerts(topology, reading(context, secrets), onAlert, options),
+    );
+  } finally {
+    await own.close();
+  }
+}
