@@ -1,8 +1,11 @@
-/** Upgrades the cluster of the open document: what main lists for the way, in order, each planned and applied like any other change. */
+/** The window's side of an upgrade: it runs the shared workflow with the open document and the plan page. */
 import { create } from 'zustand';
+import { RaftyardError } from '../../shared/errors.js';
 import type { PlanView } from '../../shared/ipc/index.js';
-import { type ClusterWay, didAllBut, hostsLeftOut, type UpgradeTask } from '../../shared/plan/index.js';
-import { setField } from '../../shared/topology/index.js';
+import type { ClusterWay, UpgradeTask } from '../../shared/plan/index.js';
+import type { ApplySummary } from '../../shared/run/types.js';
+import { runUpgrade, type UpgradeChange, type UpgradeUi } from '../../shared/run/upgrade.js';
+import { msg } from '../../shared/text/index.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { issueKey, unconfirmed, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
@@ -41,23 +44,13 @@ export async function showUpgrade(version: string): Promise<void> {
   await findWay(version);
 }
 
-/**
- * Begins the upgrade whose way is shown. Ends at the first task that fails, is cancelled, or gives way to another plan; after the last one,
- * every agent is asked for its version.
- */
+/** Begins the upgrade whose way is shown. It ends early if a task fails, is cancelled, or is replaced by another plan. */
 export async function startUpgrade(): Promise<void> {
   const { upgrade } = useUpgrade.getState();
   if (upgrade === null || upgrade.running) return;
-  const isOpen = (): boolean => useDocument.getState().key === upgrade.document;
-  let agreed = useDocument.getState().text;
   progress({ running: true });
   try {
-    for (const [done, task] of upgrade.tasks.entries()) {
-      progress({ done });
-      if (!isOpen() || !(await perform(task, agreed, hostsLeftOut(upgrade.way)))) return;
-      if (task.kind === 'apply') agreed = useRun.getState().text ?? agreed;
-    }
-    if (isOpen()) await findWay(upgrade.way.to);
+    await runUpgrade(upgrade.way, upgrade.tasks, windowUi(upgrade));
   } catch (error) {
     tellError(error);
   } finally {
@@ -70,47 +63,68 @@ export async function continueUpgrade({ way }: Upgrade): Promise<void> {
   if ((await findWay(way.to)) !== null) await startUpgrade();
 }
 
-/**
- * Performs a task; waits for the user if its plan needs confirmation, or has edits made since the upgrade began: they may be half done.
- * @param agreed text of the document without such edits
- * @param without hosts that the upgrade leaves out, as it said before it began
- * @returns whether it succeeded
- */
-async function perform(task: UpgradeTask, agreed: string, without: readonly string[]): Promise<boolean> {
-  const run = useRun.getState();
-  if (task.kind === 'apply' && !(await writeImage(task.image))) return false;
-  await run.plan(task.kind === 'images' ? { image: task.image } : {});
-  const { view, text } = useRun.getState();
-  if (view === null || view === run.view || !view.applicable) return false;
-  if (view.changes === 0) return true;
-  const ended = applied(view, without);
-  for (const issue of unconfirmed(useRun.getState()))
-    if (issue.code === 'host-unreachable' && without.includes(issue.host ?? ''))
-      run.confirm(issueKey(issue), true);
-  const edited = task.kind === 'apply' && text !== withImage(agreed, task.image);
-  if (!edited && unconfirmed(useRun.getState()).length === 0) void run.apply();
-  return await ended;
+function windowUi({ document }: Upgrade): UpgradeUi {
+  const isOpen = (): boolean => useDocument.getState().key === document;
+  return {
+    readDocument: async () => useDocument.getState().text,
+    editDocument,
+    change: async (change) => {
+      progress({ done: change.index });
+      return isOpen() ? await planAndApply(change) : 'not-applied';
+    },
+    verify: async (version) => {
+      if (isOpen()) await findWay(version);
+    },
+  };
 }
 
-const withImage = (text: string, image: string): string => setField(text, ['image'], image);
-
-/**
- * Writes the image into the document, and saves it if it was saved: any computer can continue from there.
- * @returns false if it could not be saved
- */
-async function writeImage(image: string): Promise<boolean> {
+/** Edits the document, and saves it unless it has other unsaved edits. @throws RaftyardError cancelled if it cannot be saved */
+async function editDocument(edit: (text: string) => string): Promise<void> {
   const before = useDocument.getState();
-  before.edit((text) => withImage(text, image));
-  return before.path === null || isDirty(before) || (await saveFile());
+  before.edit(edit);
+  // The plan already contains this edit, so it stays current.
+  useRun.setState(({ text }) => ({ text: text === null ? null : edit(text) }));
+  if (before.path !== null && !isDirty(before) && !(await saveFile()))
+    throw new RaftyardError('cancelled', msg`nothing was changed`);
 }
 
-/** Resolves when a plan was applied, could not be, or gave way to another one. Returns whether everything succeeded but on hosts left out. */
-const applied = (view: PlanView, without: readonly string[]): Promise<boolean> =>
+/** Plans a change and applies it. Waits for the user if the plan needs confirmation. */
+async function planAndApply({
+  kind,
+  image,
+  edited,
+  isAccepted,
+  beforeApply,
+}: UpgradeChange): ReturnType<UpgradeUi['change']> {
+  const run = useRun.getState();
+  await run.plan({ image, upgrade: kind === 'apply' });
+  const { view } = useRun.getState();
+  if (view === run.view) return 'not-applied';
+  useRun.setState({
+    // The user can plan this change again and apply it after the upgrade has stopped.
+    beforeApply: async () => {
+      const { destroy, options } = useRun.getState();
+      if (destroy === null && options.image === image && options.upgrade === true) await beforeApply();
+    },
+  });
+  if (view === null || !view.applicable) return 'not-applied';
+  if (view.changes === 0) {
+    await beforeApply();
+    return 'unchanged';
+  }
+  const ended = summaryOf(view);
+  for (const issue of unconfirmed(useRun.getState()).filter(isAccepted)) run.confirm(issueKey(issue), true);
+  if (!edited && unconfirmed(useRun.getState()).length === 0) void run.apply();
+  const summary = await ended;
+  return summary === null ? 'not-applied' : { plan: view.plan, summary };
+}
+
+/** Resolves with the summary of a plan's run; with null if the plan could not be applied, or was discarded or replaced. */
+const summaryOf = (view: PlanView): Promise<ApplySummary | null> =>
   new Promise((resolve) => {
     const stop = useRun.subscribe((state) => {
       if (state.view === view && state.summary === null && state.error === null) return;
       stop();
-      const { summary } = state;
-      resolve(state.view === view && summary !== null && didAllBut(without, view.plan, summary));
+      resolve(state.view === view ? state.summary : null);
     });
   });
