@@ -2,17 +2,11 @@
 import { msg } from '../text/message.js';
 import { durationMs } from '../values/index.js';
 import type { Draft } from './draft.js';
-import { durationWithin } from './fields.js';
 import type { Report } from './report.js';
+import { DEFAULT_CERTIFICATE_LIFETIME, SETTINGS } from './settings.js';
 import type { Topology } from './types.js';
 
 const DAY_MS = 86_400_000;
-
-/** One year, like `consul tls cert create`. https://developer.hashicorp.com/consul/commands/tls/cert */
-export const DEFAULT_CERTIFICATE_LIFETIME = '8760h';
-
-/** From one minute to the ten years of a CA that Raftyard creates. */
-export const certificateLifetime = durationWithin('1m', '87600h');
 
 /** Returns the lifetime of a cluster's certificates in milliseconds. */
 export const certificateLifetimeMs = ({
@@ -28,7 +22,7 @@ const SHORT_MS = 30 * DAY_MS;
 /** Warns of a lifetime that has no effect, or that is short. */
 export function checkCertificateLifetime(draft: Draft, report: Report): void {
   const { certificateLifetime: written } = draft;
-  if (written === undefined || certificateLifetime(written) !== undefined) return;
+  if (written === undefined || !SETTINGS.certificateLifetime.schema.safeParse(written).success) return;
   const path = ['certificateLifetime'];
   if (!draft.secure.tls)
     report.warn('certificate-lifetime-unused', path, msg`this has no effect without secure.tls`);

@@ -4,8 +4,9 @@ import { RaftyardError } from '../errors.js';
 import { DEFAULT_LOG_LIMIT } from '../features/agent-config/document.js';
 import { msg } from '../text/message.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
-import { DEFAULT_WORKDIR, defaultAdvertise, sshSettings } from './read.js';
-import { NOT_SECURED } from './secure-parts.js';
+import { defaultAdvertise, sshSettings } from './read.js';
+import { readSettings } from './setting-kinds.js';
+import { SETTINGS } from './settings.js';
 import { show } from './text.js';
 import {
   type ApiExposure,
@@ -53,24 +54,22 @@ export interface NewTopology {
 
 /** Returns a topology with a new ID and the tutorial's names: node1, node2, … in containers consul01, consul02, … */
 export function newTopology(options: NewTopology): Topology {
+  const { name, image = DEFAULT_IMAGE, bootstrap, api, firewall, data, secure } = options;
   const servers = options.servers ?? options.hosts.length;
   return {
     version: DOCUMENT_VERSION,
     id: globalThis.crypto.randomUUID(),
-    name: options.name,
-    image: options.image ?? DEFAULT_IMAGE,
-    bootstrap: options.bootstrap ?? 'robust',
-    api: options.api ?? 'loopback',
-    firewall: options.firewall ?? 'open',
-    data: options.data ?? 'volume',
-    secure: options.secure ?? NOT_SECURED,
-    workdir: DEFAULT_WORKDIR,
-    raftMultiplier: 1,
-    agentOptions: [],
-    logLimit: DEFAULT_LOG_LIMIT,
-    ...((options.disableUpdateCheck ?? options.bootstrap !== 'classic')
-      ? { disableUpdateCheck: true as const }
-      : {}),
+    ...readSettings(SETTINGS, {
+      name,
+      image,
+      bootstrap,
+      api,
+      firewall,
+      data,
+      secure,
+      logLimit: DEFAULT_LOG_LIMIT,
+      disableUpdateCheck: options.disableUpdateCheck ?? bootstrap !== 'classic',
+    }),
     datacenters: [
       {
         name: options.datacenter ?? 'dc1',

@@ -1,77 +1,12 @@
-/** The document's `dns` section: who uses Consul's DNS, and which other settings conflict with that. */
+/** Checks which other settings conflict with the document's `dns` section. */
 
-import { type Message, msg } from '../text/message.js';
-import {
-  familyOf,
-  isHostName,
-  isIpAddress,
-  isLoopback,
-  isNotOneHost,
-  isUnspecified,
-} from '../values/index.js';
+import { msg } from '../text/message.js';
+import { familyOf } from '../values/index.js';
 import { neededFor } from '../versions/index.js';
 import type { Draft } from './draft.js';
-import type { Rule } from './fields.js';
+import { fields, list } from './lenient.js';
 import type { Report } from './report.js';
 import { show } from './text.js';
-import type { DnsOptions } from './types.js';
-
-/** Default search domain, as in the tutorial: `web` resolves to `web.service.consul`. */
-export const DEFAULT_SEARCH: readonly string[] = ['service.consul'];
-
-/** Maximum number of upstream servers, more than needed: the C library uses only three entries of resolv.conf. */
-export const MAX_UPSTREAM = 6;
-
-/** Validates a DNS server for all other names, which containers and the agent must be able to reach. */
-export const upstreamAddress: Rule = (value) => {
-  const problem = (code: string, message: Message) => ({ code, message });
-  const shown = show(value);
-  if (!isIpAddress(value))
-    return problem('bad-upstream', msg`"${shown}" is not the IP address of a DNS server`);
-  if (isLoopback(value))
-    return problem(
-      'upstream-loopback',
-      msg`"${shown}" is a loopback address: in a container it is the container itself`,
-    );
-  if (isUnspecified(value) || isNotOneHost(value))
-    return problem('upstream-not-single', msg`"${shown}" is not the address of a single server`);
-  return undefined;
-};
-
-/** Validates a search domain as in resolv.conf: lower-case letters, digits, dashes, dots. */
-export const searchDomain: Rule = (value) =>
-  isHostName(value) && value === value.toLowerCase() && !isIpAddress(value)
-    ? undefined
-    : { code: 'bad-search', message: msg`"${show(value)}" is not a search domain such as service.consul` };
-
-interface WrittenDns {
-  readonly containers?: boolean | undefined;
-  readonly hosts?: boolean | undefined;
-  readonly upstream?: readonly string[] | undefined;
-  readonly search?: readonly string[] | undefined;
-}
-
-/** Returns the `dns` options; none if neither containers nor hosts use Consul's DNS, since the other settings then have no effect. */
-export function dnsFrom(written: WrittenDns | undefined): { readonly dns?: DnsOptions } {
-  const { containers = false, hosts = false, upstream = [], search = DEFAULT_SEARCH } = written ?? {};
-  return containers || hosts ? { dns: { containers, hosts, upstream, search } } : {};
-}
-
-/** Returns the section as written in a document, without defaults. */
-export function writeDns({ containers, hosts, upstream, search }: DnsOptions): Record<string, unknown> {
-  const usual = search.length === DEFAULT_SEARCH.length && search.every((d, i) => d === DEFAULT_SEARCH[i]);
-  return {
-    ...(containers ? { containers } : {}),
-    ...(hosts ? { hosts } : {}),
-    ...(upstream.length === 0 ? {} : { upstream }),
-    ...(usual ? {} : { search }),
-  };
-}
-
-type Fields = Readonly<Record<string, unknown>>;
-const fields = (value: unknown): Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : {};
-const list = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
 /** Agent options that would move Consul's DNS away from the queried address. */
 const IN_THE_WAY = /^--?(dns-port|domain|client)(=|$)/;

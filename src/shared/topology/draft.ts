@@ -7,6 +7,7 @@ import { fields, list, text } from './lenient.js';
 import type { Path } from './report.js';
 import { secureFrom } from './secure-parts.js';
 import { type DraftService, draftServices } from './services-draft.js';
+import { SETTINGS } from './settings.js';
 import type { Role, Secure } from './types.js';
 
 export interface DraftNode {
@@ -83,7 +84,7 @@ export function draftOf(value: unknown): Draft {
   const top = fields(value);
   return {
     image: imageOf(text(top['image'])),
-    bootstrap: text(top['bootstrap']) ?? 'robust',
+    bootstrap: text(top['bootstrap']) ?? SETTINGS.bootstrap.default,
     api: text(top['api']),
     firewall: text(top['firewall']),
     data: text(top['data']),

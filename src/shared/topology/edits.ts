@@ -1,12 +1,14 @@
 /**
  * Document edits from the canvas and forms: text in, text out, comments kept. They also work on unfinished documents with errors elsewhere.
  */
+
 import { RaftyardError } from '../errors.js';
 import { replaceApplicationHost } from '../features/applications/document-edits.js';
 import { msg } from '../text/message.js';
 import { type DocumentPath, type DocumentValue, edit, TopologyDocument } from './document.js';
 import { type Draft, type DraftDatacenter, type DraftNode, defaultContainer } from './draft.js';
 import { fields, writtenAt } from './lenient.js';
+import { SETTINGS } from './settings.js';
 import { readSource } from './source.js';
 import type { Role } from './types.js';
 
@@ -309,7 +311,12 @@ export function renameNode(text: string, ref: NodeRef, name: string): string {
 }
 
 /** Mappings that have no meaning when empty. */
-const OPTIONAL: ReadonlySet<unknown> = new Set(['ssh', 'secure', 'dns', 'pull', 'autopilot']);
+const OPTIONAL: ReadonlySet<unknown> = new Set([
+  'ssh',
+  'secure',
+  'pull',
+  ...Object.entries(SETTINGS).flatMap(([key, { settings }]) => (settings === undefined ? [] : [key])),
+]);
 
 /** Sets a value, or removes it if `undefined`, which restores the default; a mapping of options goes with its last entry. */
 export function setField(text: string, path: DocumentPath, value: DocumentValue | undefined): string {

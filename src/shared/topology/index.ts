@@ -1,7 +1,6 @@
 /** The topology document: reading with validation, writing, editing with comments kept, creating. */
 export {
   certificateLifetimeMs,
-  DEFAULT_CERTIFICATE_LIFETIME,
   renewalWindowMs,
 } from './certificate-lifetime.js';
 export {
@@ -10,7 +9,6 @@ export {
   type NewHost,
   newTopology,
 } from './create.js';
-export { DEFAULT_SEARCH } from './dns.js';
 export {
   type DocumentPath,
   type DocumentValue,
@@ -21,7 +19,7 @@ export type { Draft, DraftDatacenter, DraftHost, DraftNode } from './draft.js';
 
 export * from './edits.js';
 export { writtenAt } from './lenient.js';
-export { DEFAULT_WORKDIR, type DocumentModel, readModel, readTopology, sshSettings } from './read.js';
+export { type DocumentModel, readModel, readTopology, sshSettings } from './read.js';
 export { MAX_FINDINGS } from './report.js';
 export {
   isSecured,
@@ -34,6 +32,7 @@ export { serialiseTopology } from './serialise.js';
 export * from './service-edits.js';
 export * from './services-draft.js';
 export { ALL_CHECK_KINDS, type AnyCheckKind, kindOf } from './services-shape.js';
+export { DEFAULT_CERTIFICATE_LIFETIME, SETTINGS } from './settings.js';
 export * from './templates.js';
 export { suggest } from './text.js';
 export * from './types.js';

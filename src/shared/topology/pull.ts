@@ -1,14 +1,25 @@
 /** The document's `pull` section: registry mirror and login for pulling the image. */
+import { z } from 'zod';
 import { msg } from '../text/message.js';
 import { isImageReference } from '../values/index.js';
 import { type Rule, SECRET_VALUE } from './fields.js';
 import { fields, text } from './lenient.js';
 import type { Report } from './report.js';
+import { custom } from './setting-kinds.js';
 import { show } from './text.js';
-import type { PullOptions } from './types.js';
+import { text as line, secret } from './text-shape.js';
+
+/** Registry mirror and login for pulling the image. */
+export interface PullOptions {
+  /** Registry that mirrors the image, without a scheme: `registry.example:5000`; absent: the image's own registry. */
+  readonly mirror?: string;
+  readonly user?: string;
+  /** Secret reference, never the secret itself: `env:NAME`, `file:PATH` or `prompt`. */
+  readonly password?: string;
+}
 
 /** Validates a registry with an optional path: `registry.example:5000`, `registry.example/hub`. */
-export const registryMirror: Rule = (value) => {
+const registryMirror: Rule = (value) => {
   const [head = '', ...path] = value.split('/');
   const isHost = head.includes('.') || head.includes(':') || head === 'localhost';
   // With a name appended, it must be a valid image reference.
@@ -29,29 +40,31 @@ export const registryMirror: Rule = (value) => {
 };
 
 /** Validates a registry user: one word without a colon. */
-export const registryUser: Rule = (value) =>
+const registryUser: Rule = (value) =>
   /^[^\s:]+$/.test(value)
     ? undefined
     : { code: 'bad-registry-user', message: msg`"${show(value)}" is not a valid user name for a registry` };
 
-interface WrittenPull {
-  readonly mirror?: string | undefined;
-  readonly user?: string | undefined;
-  readonly password?: string | undefined;
-}
-
-/** Returns the `pull` options; none if nothing is set. */
-export function pullFrom(written: WrittenPull | undefined): { readonly pull?: PullOptions } {
-  const { mirror, user, password } = written ?? {};
-  if (mirror === undefined && user === undefined) return {};
-  return {
-    pull: {
+export const pullSetting = custom({
+  schema: z.strictObject({
+    mirror: line(registryMirror)
+      .optional()
+      .describe("Registry to use instead of the image's own, without `https://`."),
+    user: line(registryUser).optional().describe('Registry user. Requires `password`.'),
+    password: secret.optional().describe('Reference to the registry password.'),
+  }),
+  read(written): PullOptions | undefined {
+    const { mirror, user, password } = written ?? {};
+    if (mirror === undefined && user === undefined) return undefined;
+    return {
       ...(mirror === undefined ? {} : { mirror }),
       ...(user === undefined ? {} : { user }),
       ...(user === undefined || password === undefined ? {} : { password }),
-    },
-  };
-}
+    };
+  },
+  section: 'image',
+  description: 'Where hosts pull the image from.',
+});
 
 /** Checks that user and password are both given. */
 export function checkPull(value: unknown, report: Report): void {

@@ -1,33 +1,29 @@
 /** Parses a text into a topology, with all findings. */
 
-import { agentSettingsOf, configOf } from '../features/agent-config/document.js';
+import { configOf } from '../features/agent-config/document.js';
 import { checkConfigs } from '../features/agent-config/document-rules.js';
-import { applicationsFrom } from '../features/applications/document.js';
 import { checkApplications } from '../features/applications/document-checks.js';
-import { registerContainersFrom } from '../features/registrar/document.js';
 import { checkRegisterContainers } from '../features/registrar/document-checks.js';
 import { msg } from '../text/message.js';
 import { isIpAddress, MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
 import { checkAgentOptions } from './agent-options.js';
 import { checkCertificateLifetime } from './certificate-lifetime.js';
 import { crossCheck } from './crosscheck.js';
-import { checkDns, dnsFrom } from './dns.js';
+import { checkDns } from './dns.js';
 import { type Draft, defaultContainer, draftOf } from './draft.js';
 import { fields, list } from './lenient.js';
-import { checkPull, pullFrom } from './pull.js';
+import { checkPull } from './pull.js';
 import type { Report } from './report.js';
 import { checkRisks, checkSecure } from './risks.js';
 import { checkShape, type WrittenDocument } from './schema.js';
-import { secureFrom } from './secure-parts.js';
 import { checkServices } from './services.js';
 import { servicesFrom } from './services-shape.js';
+import { readSettings } from './setting-kinds.js';
+import { SETTINGS } from './settings.js';
 import { readSource, type Source } from './source.js';
 import { show } from './text.js';
 import type { Finding } from './types.js';
 import { DOCUMENT_VERSION, type Host, type ReadResult, type SshSettings, type Topology } from './types.js';
-
-/** Default directory on the hosts, as in the tutorial. */
-export const DEFAULT_WORKDIR = '/opt/consul';
 
 type WrittenHost = WrittenDocument['hosts'][number];
 
@@ -78,43 +74,11 @@ function hostFrom(written: WrittenHost): Host {
   };
 }
 
-/** Converts a number written as text, as the inspector does. */
-const atOnceFrom = (written: number | string): number | string =>
-  typeof written === 'string' && !written.endsWith('%') ? Number(written) : written;
-
 function topologyFrom(written: WrittenDocument): Topology {
-  const autopilot = Object.entries(written.autopilot ?? {}).filter(([, value]) => value !== undefined);
   return {
     version: written.raftyard,
     id: written.id.toLowerCase(),
-    name: written.name,
-    image: written.image,
-    ...pullFrom(written.pull),
-    bootstrap: written.bootstrap ?? 'robust',
-    api: written.api ?? 'loopback',
-    firewall: written.firewall ?? 'open',
-    data: written.data ?? 'volume',
-    secure: secureFrom(written.secure ?? {}),
-    ...(written.certificateLifetime === undefined
-      ? {}
-      : { certificateLifetime: written.certificateLifetime }),
-    ...dnsFrom(written.dns),
-    workdir: written.workdir ?? DEFAULT_WORKDIR,
-    raftMultiplier: written.raftMultiplier ?? 1,
-    agentOptions: written.agentOptions ?? [],
-    ...(written.scriptChecks === true ? { scriptChecks: true as const } : {}),
-    ...(written.prometheus === true ? { prometheus: true as const } : {}),
-    ...(written.disableUpdateCheck === true ? { disableUpdateCheck: true as const } : {}),
-    ...(written.serverRejoinAgeMax === undefined ? {} : { serverRejoinAgeMax: written.serverRejoinAgeMax }),
-    ...(written.clientsAtOnce === undefined ? {} : { clientsAtOnce: atOnceFrom(written.clientsAtOnce) }),
-    ...(autopilot.length === 0 ? {} : { autopilot: Object.fromEntries(autopilot) }),
-    ...(written.dailySnapshots === undefined ? {} : { dailySnapshots: written.dailySnapshots }),
-    ...(written.label === undefined ? {} : { label: written.label }),
-    ...(written.snapshotDays === undefined ? {} : { snapshotDays: written.snapshotDays }),
-    ...(written.snapshotToken === true ? { snapshotToken: true as const } : {}),
-    ...agentSettingsOf(written),
-    ...applicationsFrom(written.applications),
-    ...registerContainersFrom(written.registerContainers),
+    ...readSettings(SETTINGS, written),
     datacenters: written.datacenters.map((datacenter) => ({
       name: datacenter.name,
       nodes: datacenter.nodes.map((node) => ({

@@ -1,127 +1,82 @@
 /** Schema of a document as written: zod defines the fields, fields.ts validates their values. */
 
 import { z } from 'zod';
-import { agentSettingsShape } from '../features/agent-config/document.js';
+import { consulConfig } from '../features/agent-config/document-values.js';
 import { application, applicationKeys } from '../features/applications/document.js';
-import { registerContainers, registrarOptions } from '../features/registrar/document.js';
+import { registrarOptions } from '../features/registrar/document.js';
 import { isMessage, type Message, msg } from '../text/message.js';
 import { MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
-import { certificateLifetime } from './certificate-lifetime.js';
-import { MAX_UPSTREAM, searchDomain, upstreamAddress } from './dns.js';
 import * as rule from './fields.js';
 import { writtenAt } from './lenient.js';
-import { registryMirror, registryUser } from './pull.js';
 import type { Path, Report } from './report.js';
-import { nodeMetaOption } from './service-fields.js';
 import { check, service } from './services-shape.js';
+import { shapeOf } from './setting-kinds.js';
+import { SETTINGS } from './settings.js';
 import { didYouMean, show, tooMany } from './text.js';
-import { text } from './text-shape.js';
+import { secret, text } from './text-shape.js';
 import { DOCUMENT_VERSION } from './types.js';
 
-const agentOptions = z
-  .array(text((option) => rule.agentOption(option) ?? nodeMetaOption(option), 1024))
-  .max(64)
-  .optional();
-
 const ssh = z.strictObject({
-  client: z.enum(['builtin', 'openssh']).optional(),
-  user: text(rule.sshUser).optional(),
-  port: z.int().min(1).max(65535).optional(),
-  identity: text(rule.identityPath).optional(),
-  agent: z.boolean().optional(),
-  password: text(rule.secretReference).optional(),
-  passphrase: text(rule.secretReference).optional(),
-  sudoPassword: text(rule.secretReference).optional(),
-  hostKeys: z.array(text(rule.hostKey, 4096)).max(16).optional(),
-  jump: z.array(text(rule.hostEntryName)).max(8).optional(),
+  client: z.enum(['builtin', 'openssh']).optional().describe("Raftyard's SSH client, or the `ssh` program."),
+  user: text(rule.sshUser).optional().describe('Login user. Defaults to `~/.ssh/config`, then `root`.'),
+  port: z.int().min(1).max(65535).optional().describe('Defaults to `~/.ssh/config`, then 22.'),
+  identity: text(rule.identityPath).optional().describe('Path of a private key on this computer.'),
+  agent: z.boolean().optional().describe('Use the SSH agent. On unless `identity` or `password` is set.'),
+  password: secret.optional().describe('Reference to the login password.'),
+  passphrase: secret.optional().describe("Reference to the private key's passphrase."),
+  sudoPassword: secret.optional().describe('Reference to the sudo password.'),
+  hostKeys: z
+    .array(text(rule.hostKey, 4096))
+    .max(16)
+    .optional()
+    .describe('Pinned keys: `ssh-ed25519 AAAA…`.'),
+  jump: z.array(text(rule.hostEntryName)).max(8).optional().describe('Jump hosts from `hosts`, in order.'),
 });
 
 const host = z.strictObject({
-  name: text(rule.hostEntryName),
-  address: text(rule.sshAddress),
-  advertise: text(rule.advertiseAddress).optional(),
-  advertiseWan: text(rule.advertiseAddress).optional(),
-  httpApi: text(rule.httpApi).optional(),
-  token: text(rule.secretReference).optional(),
-  ssh: ssh.optional(),
+  name: text(rule.hostEntryName).describe('Name in this document.'),
+  address: text(rule.sshAddress).describe('IP address, DNS name, or alias in `~/.ssh/config`.'),
+  advertise: text(rule.advertiseAddress).optional().describe('IP address for Consul. Defaults to `address`.'),
+  advertiseWan: text(rule.advertiseAddress)
+    .optional()
+    .describe('IP address for other datacenters. Defaults to `advertise`.'),
+  httpApi: text(rule.httpApi)
+    .optional()
+    .meta({ description: 'HTTP API of an adopted agent.', default: '127.0.0.1:8500' }),
+  token: secret.optional().describe('Reference to an ACL token for an adopted agent.'),
+  ssh: ssh.optional().describe('How to log in.'),
 });
 
 const node = z.strictObject({
-  name: text(rule.nodeName),
-  host: text(rule.hostEntryName),
-  role: z.enum(['server', 'client']).optional(),
-  bootstrap: z.boolean().optional(),
-  container: text(rule.containerName).optional(),
-  agentOptions,
-  config: agentSettingsShape.config,
-  services: z.array(service).max(1000).optional(),
+  name: text(rule.nodeName).describe(
+    'Node name in Consul. DNS does not resolve names with dots or underscores.',
+  ),
+  host: text(rule.hostEntryName).describe('Entry of `hosts`. Each host runs one node.'),
+  role: z
+    .enum(['server', 'client'])
+    .optional()
+    .meta({ description: 'Role of the agent.', default: 'server' }),
+  bootstrap: z.boolean().optional().describe('In the classic style, the server with `-bootstrap-expect`.'),
+  container: text(rule.containerName).optional().describe('Container name. Defaults to `consul-NAME`.'),
+  agentOptions: SETTINGS.agentOptions.schema.optional().describe("Added after the cluster's options."),
+  config: consulConfig.optional().describe('Overrides the configuration of the cluster and the role.'),
+  services: z.array(service).max(1000).optional().describe('Services that this agent registers.'),
 });
 
 const datacenter = z.strictObject({
-  name: text(rule.datacenterName),
-  nodes: z.array(node).min(1).max(MAX_HOSTS),
+  name: text(rule.datacenterName).describe('Lower-case letters, digits, `-` and `_`.'),
+  nodes: z.array(node).min(1).max(MAX_HOSTS).describe('Consul agents.'),
 });
-
-const secure = z.strictObject({
-  gossip: z.boolean().optional(),
-  tls: z.boolean().optional(),
-  acl: z.boolean().optional(),
-});
-
-const pull = z.strictObject({
-  mirror: text(registryMirror).optional(),
-  user: text(registryUser).optional(),
-  password: text(rule.secretReference).optional(),
-});
-
-const dns = z.strictObject({
-  containers: z.boolean().optional(),
-  hosts: z.boolean().optional(),
-  upstream: z.array(text(upstreamAddress)).max(MAX_UPSTREAM).optional(),
-  search: z.array(text(searchDomain)).max(6).optional(),
-});
-
-/** Beyond these limits, no server counts as healthy or votes within the time that a change waits for it. */
-const autopilot = z
-  .strictObject({
-    cleanupDeadServers: z.boolean(),
-    lastContactThreshold: text(rule.durationWithin('200ms', '1m'), 16),
-    maxTrailingLogs: z.int().min(100).max(1_000_000),
-    serverStabilizationTime: text(rule.durationWithin('1s', '30s'), 16),
-  })
-  .partial();
 
 export const documentSchema = z.strictObject({
-  raftyard: z.literal(DOCUMENT_VERSION),
-  id: text(rule.uuid),
-  name: text(rule.clusterName),
-  label: text(rule.label, 24).optional(),
-  image: text(rule.imageReference),
-  pull: pull.optional(),
-  bootstrap: z.enum(['robust', 'classic']).optional(),
-  api: z.enum(['loopback', 'containers', 'exposed']).optional(),
-  firewall: z.enum(['open', 'disable', 'leave']).optional(),
-  data: z.enum(['volume', 'anonymous']).optional(),
-  secure: secure.optional(),
-  certificateLifetime: text(certificateLifetime, 16).optional(),
-  dns: dns.optional(),
-  workdir: text(rule.workingDirectory).optional(),
-  raftMultiplier: z.int().min(1).max(10).optional(),
-  agentOptions,
-  ...agentSettingsShape,
-  scriptChecks: z.boolean().optional(),
-  prometheus: z.boolean().optional(),
-  disableUpdateCheck: z.boolean().optional(),
-  serverRejoinAgeMax: text(rule.rejoinAge, 16).optional(),
-  clientsAtOnce: z.union([z.int().min(1).max(999), text(rule.atOnce, 16)]).optional(),
-  autopilot: autopilot.optional(),
-  dailySnapshots: z.int().min(1).max(366).optional(),
-  snapshotDays: z.int().min(1).max(3660).optional(),
-  snapshotToken: z.boolean().optional(),
-  applications: z.array(application).max(200).optional(),
-  registerContainers: registerContainers.optional(),
-  datacenters: z.array(datacenter).min(1).max(MAX_DATACENTERS),
-  hosts: z.array(host).min(1).max(MAX_HOSTS),
+  raftyard: z.literal(DOCUMENT_VERSION).describe('Format version.'),
+  id: text(rule.uuid).meta({
+    description: 'UUID that identifies the cluster on its hosts.',
+    pattern: '^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$',
+  }),
+  ...shapeOf(SETTINGS),
+  datacenters: z.array(datacenter).min(1).max(MAX_DATACENTERS).describe('Datacenters and their nodes.'),
+  hosts: z.array(host).min(1).max(MAX_HOSTS).describe('Machines that run nodes or serve as jump hosts.'),
 });
 
 /** A document as written, with a valid schema but without defaults. */
@@ -131,10 +86,11 @@ export type WrittenDocument = z.infer<typeof documentSchema>;
 export function knownKeys(path: Path): readonly string[] {
   const shapes: Record<string, object> = {
     '': documentSchema.shape,
-    secure: secure.shape,
-    dns: dns.shape,
-    autopilot: autopilot.shape,
-    pull: pull.shape,
+    ...Object.fromEntries(
+      Object.entries(SETTINGS).flatMap(([key, { schema }]) =>
+        schema instanceof z.ZodObject ? [[key, schema.shape]] : [],
+      ),
+    ),
     'applications/#': application.shape,
     'applications/#/keys': applicationKeys.shape,
     registerContainers: registrarOptions.shape,

@@ -1,5 +1,16 @@
 /** The parts of `secure`: parsing and writing in one place. */
-import type { Secure } from './types.js';
+import { z } from 'zod';
+import { custom } from './setting-kinds.js';
+
+/** Security features of the cluster; each can be enabled separately. */
+export interface Secure {
+  /** Gossip between agents is encrypted with the cluster's own key. */
+  readonly gossip: boolean;
+  /** RPC between agents uses TLS with the cluster's own CA; servers also have an HTTPS API. */
+  readonly tls: boolean;
+  /** Every request needs a token; Raftyard creates and stores the tokens. */
+  readonly acl: boolean;
+}
 
 export type SecurePart = keyof Secure;
 
@@ -15,11 +26,25 @@ export const WHOLLY_SECURED: Secure = { gossip: true, tls: true, acl: true };
 export const isSecured = (secure: Secure): boolean => SECURE_PARTS.some((part) => secure[part]);
 
 /** Returns the settings from a mapping; missing parts are off. */
-export function secureFrom(written: Readonly<Partial<Record<SecurePart, unknown>>>): Secure {
+export function secureFrom(written: Readonly<Partial<Record<SecurePart, unknown>>> = {}): Secure {
   return { gossip: written.gossip === true, tls: written.tls === true, acl: written.acl === true };
 }
 
 /** Returns the section as written in a document: only enabled parts. */
-export function writeSecure(secure: Secure): Readonly<Partial<Record<SecurePart, true>>> {
+function writeSecure(secure: Secure): Readonly<Partial<Record<SecurePart, true>>> {
   return Object.fromEntries(SECURE_PARTS.filter((part) => secure[part]).map((part) => [part, true]));
 }
+
+const part = (description: string) => z.boolean().optional().meta({ description, default: false });
+
+export const secureSetting = custom({
+  schema: z.strictObject({
+    gossip: part('Encrypt gossip.'),
+    tls: part("Use TLS between agents, with the cluster's own CA."),
+    acl: part('Require an ACL token for every request.'),
+  }),
+  read: secureFrom,
+  write: (secure) => (isSecured(secure) ? writeSecure(secure) : undefined),
+  section: 'security',
+  description: 'Raftyard creates and stores the keys, certificates and tokens.',
+});

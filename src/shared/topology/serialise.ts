@@ -1,12 +1,10 @@
 /** Serialises a topology to a readable document: choices are written out, defaults are omitted. */
 import { Document } from 'yaml';
-import { agentSettingsOf, configOf } from '../features/agent-config/document.js';
-import { writeApplication } from '../features/applications/document.js';
-import { writeRegisterContainers } from '../features/registrar/document.js';
-import { writeDns } from './dns.js';
-import { DEFAULT_WORKDIR, defaultAdvertise, defaultAgent } from './read.js';
-import { isSecured, writeSecure } from './secure-parts.js';
+import { configOf } from '../features/agent-config/document.js';
+import { defaultAdvertise, defaultAgent } from './read.js';
 import { writeServices } from './services-shape.js';
+import { writeSettings } from './setting-kinds.js';
+import { SETTINGS } from './settings.js';
 import { PARSE_OPTIONS } from './source.js';
 import { DOCUMENT_VERSION, type Host, type Node, type SshSettings, type Topology } from './types.js';
 
@@ -68,40 +66,7 @@ export function serialiseTopology(topology: Topology): string {
     {
       raftyard: DOCUMENT_VERSION,
       id: topology.id,
-      name: topology.name,
-      ...unless(topology.label === undefined, 'label', topology.label),
-      image: topology.image,
-      ...unless(topology.pull === undefined, 'pull', topology.pull),
-      bootstrap: topology.bootstrap,
-      api: topology.api,
-      firewall: topology.firewall,
-      data: topology.data,
-      ...unless(!isSecured(topology.secure), 'secure', writeSecure(topology.secure)),
-      ...unless(
-        topology.certificateLifetime === undefined,
-        'certificateLifetime',
-        topology.certificateLifetime,
-      ),
-      ...(topology.dns === undefined ? {} : { dns: writeDns(topology.dns) }),
-      ...unless(topology.workdir === DEFAULT_WORKDIR, 'workdir', topology.workdir),
-      ...unless(topology.raftMultiplier === 1, 'raftMultiplier', topology.raftMultiplier),
-      ...unless(topology.agentOptions.length === 0, 'agentOptions', topology.agentOptions),
-      ...agentSettingsOf(topology),
-      ...unless(topology.scriptChecks !== true, 'scriptChecks', true),
-      ...unless(topology.prometheus !== true, 'prometheus', true),
-      ...unless(topology.disableUpdateCheck !== true, 'disableUpdateCheck', true),
-      ...unless(topology.serverRejoinAgeMax === undefined, 'serverRejoinAgeMax', topology.serverRejoinAgeMax),
-      ...unless(topology.clientsAtOnce === undefined, 'clientsAtOnce', topology.clientsAtOnce),
-      ...unless(topology.autopilot === undefined, 'autopilot', topology.autopilot),
-      ...unless(topology.dailySnapshots === undefined, 'dailySnapshots', topology.dailySnapshots),
-      ...unless(topology.snapshotDays === undefined, 'snapshotDays', topology.snapshotDays),
-      ...unless(topology.snapshotToken !== true, 'snapshotToken', true),
-      ...(topology.registerContainers === undefined
-        ? {}
-        : { registerContainers: writeRegisterContainers(topology.registerContainers) }),
-      ...(topology.applications === undefined
-        ? {}
-        : { applications: topology.applications.map(writeApplication) }),
+      ...writeSettings(SETTINGS, topology),
       datacenters: topology.datacenters.map((d) => ({ name: d.name, nodes: d.nodes.map(writeNode) })),
       hosts: topology.hosts.map(writeHost),
     },

@@ -38,34 +38,41 @@ const command = z
   .min(1)
   .max(1000);
 
+/** Returns the shape with a description for keys that Consul defines. */
+const passedOn = <Shape extends Record<string, z.ZodType>>(shape: Shape): Shape =>
+  Object.fromEntries(
+    Object.entries(shape).map(([key, schema]) => [key, schema.describe('Passed to Consul as written.')]),
+  ) as Shape;
+
 export const check = z.strictObject({
-  http: text(rule.httpUrl, 8192).optional(),
-  tcp: text(rule.tcpAddress).optional(),
-  ttl: text(rule.duration, 32).optional(),
-  docker: text(rule.containerReference).optional(),
-  command: command.optional(),
-  script: command.optional(),
-  docker_container_id: text(rule.containerReference).optional(),
-  args: command.optional(),
-  interval: text(rule.duration, 32).optional(),
-  timeout: text(rule.duration, 32).optional(),
-  ...checkOptions.shape,
+  http: text(rule.httpUrl, 8192).optional().describe('URL to request.'),
+  tcp: text(rule.tcpAddress).optional().describe('`host:port` to connect to.'),
+  ttl: text(rule.duration, 32).optional().describe("Longest time between the service's own status reports."),
+  docker: text(rule.containerReference).optional().describe('Container in which `command` runs.'),
+  command: command.optional().describe('Command of a `docker` check.'),
+  script: command.optional().describe("Command that runs in Consul's container."),
+  docker_container_id: text(rule.containerReference).optional().describe("Consul's name for `docker`."),
+  args: command.optional().describe("Consul's name for `command` and `script`."),
+  interval: text(rule.duration, 32).optional().describe('Time between checks, such as `10s`.'),
+  timeout: text(rule.duration, 32).optional().describe('Time limit of one check.'),
+  ...passedOn(checkOptions.shape),
 });
 
 export const service = z.strictObject({
-  name: text(rule.serviceName),
-  id: text(rule.serviceId, 1024).optional(),
-  port: z.int().min(1).max(65535).optional(),
-  address: text(rule.serviceAddress).optional(),
-  tags: z.array(rule.freeText()).max(1000).optional(),
+  name: text(rule.serviceName).describe('Service name.'),
+  id: text(rule.serviceId, 1024).optional().describe('Unique on the node. Defaults to `name`.'),
+  port: z.int().min(1).max(65535).optional().describe('Service port.'),
+  address: text(rule.serviceAddress).optional().describe("Defaults to the node's address."),
+  tags: z.array(rule.freeText()).max(1000).optional().describe('Service tags.'),
   // At most 64 pairs, keys of 128 and values of 512 bytes: https://developer.hashicorp.com/consul/docs/reference/service
   meta: z
     .record(z.string(), rule.freeText({ bytes: rule.META_VALUE_BYTES }))
     .superRefine(rule.metaKeys)
-    .optional(),
-  checks: z.array(check).max(1000).optional(),
-  check: check.optional(),
-  ...serviceOptions.shape,
+    .optional()
+    .describe('Up to 64 key/value pairs.'),
+  checks: z.array(check).max(1000).optional().describe('Health checks.'),
+  check: check.optional().describe('One more check, after `checks`.'),
+  ...passedOn(serviceOptions.shape),
 });
 
 type WrittenService = z.infer<typeof service>;

@@ -3,9 +3,9 @@
 import { defaultApi } from '../features/container-api/document.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
 import { newTopology } from './create.js';
-import { DEFAULT_SEARCH } from './dns.js';
 import { NOT_SECURED, WHOLLY_SECURED } from './secure-parts.js';
 import { serialiseTopology } from './serialise.js';
+import { DEFAULT_SEARCH } from './settings-groups.js';
 import type { DnsOptions, Service, Topology } from './types.js';
 
 export const TEMPLATES = [

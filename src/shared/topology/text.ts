@@ -1,4 +1,5 @@
 /** Text helpers for the topology document: allowed characters, and how values are shown in messages. */
+import { distance } from 'fastest-levenshtein';
 import { type Message, msg } from '../text/message.js';
 
 /**
@@ -23,25 +24,6 @@ export function show(text: string): string {
     .replace(UNPRINTABLE_ALL, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-/** Returns the Levenshtein distance, or `limit + 1` as soon as it exceeds `limit`. */
-export function distance(a: string, b: string, limit: number): number {
-  if (Math.abs(a.length - b.length) > limit) return limit + 1;
-  let previous = Array.from({ length: b.length + 1 }, (_, i) => i);
-  for (let i = 1; i <= a.length; i++) {
-    const row = [i];
-    let best = i;
-    for (let j = 1; j <= b.length; j++) {
-      const cost = a[i - 1] === b[j - 1] ? 0 : 1;
-      const value = Math.min((previous[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1, (previous[j - 1] ?? 0) + cost);
-      row.push(value);
-      best = Math.min(best, value);
-    }
-    if (best > limit) return limit + 1;
-    previous = row;
-  }
-  return previous[b.length] ?? limit + 1;
-}
-
 const plain = (text: string) => text.toLowerCase().replace(/[-_. ]/g, '');
 
 /**
@@ -56,7 +38,8 @@ export function suggest(word: string, candidates: Iterable<string>): string | un
   for (const candidate of candidates) {
     const other = plain(candidate);
     const limit = Math.min(Math.max(2, Math.floor(other.length / 3)), Math.max(1, other.length - 1));
-    const d = wanted === other ? 0 : distance(wanted, other, limit);
+    if (Math.abs(wanted.length - other.length) > limit) continue;
+    const d = distance(wanted, other);
     if (d <= limit && d < bestDistance) {
       best = candidate;
       bestDistance = d;

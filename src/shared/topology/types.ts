@@ -1,115 +1,28 @@
 /** The topology document after parsing: all defaults filled in, all references valid. */
 
-import type { AgentSettings } from '../features/agent-config/document.js';
 import type { CheckOptions, ServiceOptions } from '../features/agent-config/document-services.js';
 import type { ConsulConfig } from '../features/agent-config/document-values.js';
-import type { Application } from '../features/applications/document.js';
-import type { RegisterContainers } from '../features/registrar/document.js';
 import type { Finding } from './report.js';
+import type { Values } from './setting-kinds.js';
+import type { SETTINGS } from './settings.js';
 
 export type { Finding } from './report.js';
+export type { Secure } from './secure-parts.js';
 
 export const DOCUMENT_VERSION = 1;
 
-export type BootstrapStyle = 'robust' | 'classic';
 export type Role = 'server' | 'client';
-/** Who can reach an agent's HTTP API: the host itself, also the containers on it, or every machine. */
-export type ApiExposure = 'loopback' | 'containers' | 'exposed';
-export type FirewallMode = 'open' | 'disable' | 'leave';
-/** `volume`: a named volume (kept when the container is re-created); `anonymous`: as in the tutorial, lost with the container. */
-export type DataMode = 'volume' | 'anonymous';
+export type BootstrapStyle = Topology['bootstrap'];
+export type ApiExposure = Topology['api'];
+export type FirewallMode = Topology['firewall'];
+export type DataMode = Topology['data'];
+export type DnsOptions = NonNullable<Topology['dns']>;
+export type AutopilotSettings = NonNullable<Topology['autopilot']>;
 
-/** Security features of the cluster; each can be enabled separately. */
-export interface Secure {
-  /** Gossip between agents is encrypted with the cluster's own key. */
-  readonly gossip: boolean;
-  /** RPC between agents uses TLS with the cluster's own CA; servers also have an HTTPS API. */
-  readonly tls: boolean;
-  /** Every request needs a token; Raftyard creates and stores the tokens. */
-  readonly acl: boolean;
-}
-
-/** Who uses Consul's DNS. */
-export interface DnsOptions {
-  /** Containers on every host: the Docker Engine sets the bridge address, on which Consul listens, as their DNS server. */
-  readonly containers: boolean;
-  /** The hosts themselves: systemd-resolved forwards the domain `.consul` to Consul. */
-  readonly hosts: boolean;
-  /** IP addresses of DNS servers for all other names; empty: each host's current ones. */
-  readonly upstream: readonly string[];
-  /** Search domains of containers. */
-  readonly search: readonly string[];
-}
-
-/** Registry mirror and login for pulling the image. */
-export interface PullOptions {
-  /** Registry that mirrors the image, without a scheme: `registry.example:5000`; absent: the image's own registry. */
-  readonly mirror?: string;
-  readonly user?: string;
-  /** Secret reference, never the secret itself: `env:NAME`, `file:PATH` or `prompt`. */
-  readonly password?: string;
-}
-
-/** Settings of autopilot. https://developer.hashicorp.com/consul/api-docs/operator/autopilot#update-configuration */
-export interface AutopilotSettings {
-  /** Removes failed servers from Raft, down to MinQuorum. */
-  readonly cleanupDeadServers?: boolean;
-  /** Longest time without contact to the leader of a healthy server, as a Go duration. */
-  readonly lastContactThreshold?: string;
-  /** Most entries of the Raft log that a healthy server is behind. */
-  readonly maxTrailingLogs?: number;
-  /** Time that a new server has to be healthy before it votes, as a Go duration. */
-  readonly serverStabilizationTime?: string;
-}
-
-export interface Topology extends AgentSettings {
+export interface Topology extends Values<typeof SETTINGS> {
   readonly version: typeof DOCUMENT_VERSION;
   /** UUID; the cluster's identity on hosts (label `raftyard.cluster`). */
   readonly id: string;
-  readonly name: string;
-  /** What the cluster is for: `development`, `staging`, `production`, or any other word. Changes nothing on hosts. */
-  readonly label?: string;
-  /** Docker image reference, for example `hashicorp/consul:2.0.3`; with a digest it is pinned and verified on every host. */
-  readonly image: string;
-  /** Absent: hosts pull from the image's own registry, without a login. */
-  readonly pull?: PullOptions;
-  readonly bootstrap: BootstrapStyle;
-  readonly api: ApiExposure;
-  readonly firewall: FirewallMode;
-  readonly data: DataMode;
-  readonly secure: Secure;
-  /** How long the certificates that Raftyard issues are valid, as a Go duration: `2160h`; absent: one year. */
-  readonly certificateLifetime?: string;
-  /** Absent: neither containers nor hosts use Consul's DNS. */
-  readonly dns?: DnsOptions;
-  /** Absolute POSIX path on every host, default `/opt/consul`. */
-  readonly workdir: string;
-  /** Consul's performance.raft_multiplier, 1..10; default 1. Not sent in the classic style. */
-  readonly raftMultiplier: number;
-  /** Extra agent options, one argument each, for example `-log-level=debug`. */
-  readonly agentOptions: readonly string[];
-  /** Allows checks that run commands (`script`, `docker`); absent: they are rejected. */
-  readonly scriptChecks?: true;
-  /** Agents also serve their metrics in the format of Prometheus, on their HTTP API. */
-  readonly prometheus?: true;
-  /** Agents do not ask HashiCorp's server for new versions and known faults; absent: they do, Consul's default. */
-  readonly disableUpdateCheck?: true;
-  /** Maximum downtime after which a server may still start, in whole hours: `720h`; absent: Consul's default, 168 h. */
-  readonly serverRejoinAgeMax?: string;
-  /** Maximum number of clients of a datacenter to stop at the same time during changes, absolute or in percent (`20%`); absent: one. */
-  readonly clientsAtOnce?: number | string;
-  /** For every datacenter; a setting that is absent stays as Consul has it. */
-  readonly autopilot?: AutopilotSettings;
-  /** Number of daily snapshots that each server's host keeps; absent: it saves none. */
-  readonly dailySnapshots?: number;
-  /** Age in days after which a host deletes a daily snapshot, except its latest; absent: only their number counts. */
-  readonly snapshotDays?: number;
-  /** Consent to a token on the servers' hosts that saves daily snapshots despite ACLs; absent: with ACLs none are saved. */
-  readonly snapshotToken?: true;
-  /** Applications that get access to the cluster; absent if there are none. */
-  readonly applications?: readonly Application[];
-  /** Absent: containers are not registered as services. */
-  readonly registerContainers?: RegisterContainers;
   readonly datacenters: readonly Datacenter[];
   readonly hosts: readonly Host[];
 }

@@ -1,7 +1,7 @@
 /** Turns the configuration files of agents that someone else started into a document's `config` keys. */
 import type { Path } from '../../topology/report.js';
 import { show } from '../../topology/text.js';
-import { type AgentSettings, agentSettingsOf } from './document.js';
+import { type AgentSettings, isFilled } from './document.js';
 import { configProblems, consentEntries } from './document-rules.js';
 import { type ConfigValue, type ConsulConfig, isMapping } from './document-values.js';
 
@@ -103,7 +103,9 @@ export function sharedConfigs(agents: readonly Agent[]): {
     beyond(common(agents.filter((agent) => agent.server === server).map((agent) => agent.config)), config);
   const [serverConfig, clientConfig] = [ofRole(true), ofRole(false)];
   return {
-    settings: agentSettingsOf({ config, serverConfig, clientConfig }),
+    settings: Object.fromEntries(
+      Object.entries({ config, serverConfig, clientConfig }).filter(([, own]) => isFilled(own)),
+    ),
     ownOf: (agent) => beyond(agent.config, { ...config, ...(agent.server ? serverConfig : clientConfig) }),
   };
 }

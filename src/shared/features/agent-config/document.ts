@@ -1,8 +1,8 @@
 /** The document's `config`, `serverConfig`, `clientConfig` and `logLimit`: settings of the agents beyond Raftyard's own keys. */
 import { msg } from '../../text/message.js';
 import type { Rule } from '../../topology/fields.js';
+import { custom } from '../../topology/setting-kinds.js';
 import { show } from '../../topology/text.js';
-import { text } from '../../topology/text-shape.js';
 import { type ConsulConfig, consulConfig, mergeConfigs } from './document-values.js';
 
 /** Each key is absent if it is empty. */
@@ -12,8 +12,6 @@ export interface AgentSettings {
   /** The same for servers, and for clients; it overrides `config`, and a node's `config` overrides both. */
   readonly serverConfig?: ConsulConfig;
   readonly clientConfig?: ConsulConfig;
-  /** Disk space for the log of each agent's container, such as `100MB`; absent: the engine's setting applies. */
-  readonly logLimit?: string;
 }
 
 /** The keys with a configuration at the top of a document, least specific first. */
@@ -28,40 +26,30 @@ export function megabytesOf(limit: string): number {
   return Number(amount) * (unit === 'GB' ? 1000 : 1);
 }
 
-const logLimit: Rule = (v) =>
+/** Validates a `logLimit`. */
+export const logLimit: Rule = (v) =>
   megabytesOf(v) >= 5 && megabytesOf(v) <= 100_000
     ? undefined
     : { code: 'bad-size', message: msg`"${show(v)}" is not a size from 5MB to 100GB, such as 100MB` };
 
-/** Schemas of the keys at the top of a document. */
-export const agentSettingsShape = {
-  config: consulConfig.optional(),
-  serverConfig: consulConfig.optional(),
-  clientConfig: consulConfig.optional(),
-  logLimit: text(logLimit, 16).optional(),
-};
-
-const isFilled = (config: ConsulConfig | undefined): config is ConsulConfig =>
+/** Returns whether a configuration has a key. */
+export const isFilled = (config: ConsulConfig | undefined): config is ConsulConfig =>
   Object.keys(config ?? {}).length > 0;
 
 /** Returns a node's `config` as a key, for reading and for writing; no key if it is empty. */
 export const configOf = (config: ConsulConfig | undefined): { readonly config?: ConsulConfig } =>
   isFilled(config) ? { config } : {};
 
-/** Returns the settings that a document or a topology has, for reading and for writing. */
-export function agentSettingsOf({
-  config,
-  serverConfig,
-  clientConfig,
-  logLimit: limit,
-}: { readonly [Key in keyof AgentSettings]?: AgentSettings[Key] | undefined }): AgentSettings {
-  return {
-    ...(limit === undefined ? {} : { logLimit: limit }),
-    ...configOf(config),
-    ...(isFilled(serverConfig) ? { serverConfig } : {}),
-    ...(isFilled(clientConfig) ? { clientConfig } : {}),
-  };
-}
+/** Declares one of the top-level keys with a configuration. */
+export const configSetting = (description: string) =>
+  custom({
+    schema: consulConfig,
+    read: (config) => configOf(config).config,
+    write: (config) => configOf(config).config,
+    section: 'config',
+    position: 1,
+    description,
+  });
 
 /** Returns the configuration that the document gives one agent: the cluster's, its role's and its own. */
 export const effectiveConfig = (

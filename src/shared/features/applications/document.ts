@@ -66,29 +66,31 @@ const groupName: rule.Rule = (value) =>
     : { code: 'bad-group', message: msg`"${show(value)}" is neither the name nor the ID of a group` };
 
 export const applicationKeys = z.strictObject({
-  read: z.array(text(keyPrefix)).max(100).optional(),
-  write: z.array(text(keyPrefix)).max(100).optional(),
+  read: z.array(text(keyPrefix)).max(100).optional().describe('Key prefixes that it can read.'),
+  write: z.array(text(keyPrefix)).max(100).optional().describe('Key prefixes that it can read and write.'),
 });
 
 export const application = z.strictObject({
-  name: text(applicationName),
-  hosts: z.array(text(rule.hostEntryName)).optional(),
+  name: text(applicationName).describe('Lower-case letters, digits, and inner `-` and `_`.'),
+  hosts: z.array(text(rule.hostEntryName)).optional().describe('Hosts that get its env file.'),
   services: z
     .array(text((value) => ruleText(value) ?? serviceName(value)))
     .max(100)
-    .optional(),
-  keys: applicationKeys.optional(),
-  locks: z.boolean().optional(),
-  readAgent: z.boolean().optional(),
+    .optional()
+    .describe('Services that it can register.'),
+  keys: applicationKeys.optional().describe('Access to the KV store. `/` means all keys.'),
+  locks: z.boolean().optional().describe('Allow it to create sessions.'),
+  readAgent: z.boolean().optional().describe("Allow it to read agents' settings, metrics and logs."),
   group: z
     .preprocess((value) => (typeof value === 'number' ? String(value) : value), text(groupName))
-    .optional(),
+    .optional()
+    .meta({ description: 'Name or ID of a group that can read the env file.', type: ['string', 'integer'] }),
 });
 
-/** Returns the applications with their defaults; no key if there are none. */
-export function applicationsFrom(written: readonly z.infer<typeof application>[] = []): {
-  readonly applications?: readonly Application[];
-} {
+/** Returns the applications with their defaults; undefined if there are none. */
+export function applicationsFrom(
+  written: readonly z.infer<typeof application>[] = [],
+): readonly Application[] | undefined {
   const applications = written.map(
     ({ name, hosts = [], services = [], keys, locks = false, readAgent = false, group }) => ({
       name,
@@ -100,7 +102,7 @@ export function applicationsFrom(written: readonly z.infer<typeof application>[]
       ...(group === undefined ? {} : { group }),
     }),
   );
-  return applications.length === 0 ? {} : { applications };
+  return applications.length === 0 ? undefined : applications;
 }
 
 const listed = (key: string, values: readonly string[]) => (values.length === 0 ? {} : { [key]: values });

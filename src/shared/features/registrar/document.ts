@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { msg } from '../../text/message.js';
 import * as rule from '../../topology/fields.js';
+import { custom } from '../../topology/setting-kinds.js';
 import { show } from '../../topology/text.js';
 import { refuse, text } from '../../topology/text-shape.js';
 
@@ -28,12 +29,17 @@ const claimableName: rule.Rule = (value) => {
 };
 
 export const registrarOptions = z.strictObject({
-  services: z.array(text(claimableName)).min(1).max(100).optional(),
-  image: text(rule.imageReference).optional(),
+  services: z
+    .array(text(claimableName))
+    .min(1)
+    .max(100)
+    .optional()
+    .describe('The only names that containers can claim.'),
+  image: text(rule.imageReference).optional().describe('Node.js image that runs the registrar.'),
 });
 
 /** Not a union, which would hide what is wrong inside the mapping. */
-export const registerContainers = z.preprocess((written, context) => {
+const registerContainers = z.preprocess((written, context) => {
   if (typeof written === 'boolean') return written ? {} : undefined;
   if (written === undefined || (typeof written === 'object' && !Array.isArray(written))) return written;
   refuse(context, {
@@ -43,20 +49,14 @@ export const registerContainers = z.preprocess((written, context) => {
   return undefined;
 }, registrarOptions.optional());
 
-/** Returns the registrar's settings; no key if it is off. */
-export function registerContainersFrom(written: z.infer<typeof registerContainers>): {
-  readonly registerContainers?: RegisterContainers;
-} {
-  if (written === undefined) return {};
-  const { services, image } = written;
-  return {
-    registerContainers: {
-      ...(services === undefined ? {} : { services }),
-      ...(image === undefined ? {} : { image }),
-    },
-  };
-}
-
-/** Returns the settings as written in a document. */
-export const writeRegisterContainers = (settings: RegisterContainers): RegisterContainers | true =>
-  Object.keys(settings).length === 0 ? true : settings;
+export const registerContainersSetting = custom({
+  schema: registerContainers.meta({ type: ['boolean', 'object'] }),
+  read(written): RegisterContainers | undefined {
+    if (written === undefined) return undefined;
+    const { services, image } = written;
+    return { ...(services === undefined ? {} : { services }), ...(image === undefined ? {} : { image }) };
+  },
+  write: (settings) => (Object.keys(settings).length === 0 ? true : settings),
+  section: 'containers',
+  description: "Register labelled containers on the nodes' hosts as services.",
+});

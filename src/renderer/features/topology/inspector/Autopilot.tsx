@@ -1,15 +1,16 @@
 import { useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { AutopilotValues } from '../../../../shared/consul/index.js';
+import { msg } from '../../../../shared/text/index.js';
+import { SETTINGS, writtenAt } from '../../../../shared/topology/index.js';
+import { useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
 import { keepReading } from '../../../lib/tasks.js';
 import { useLive } from '../../../stores/live.js';
 import { useUi } from '../../../stores/ui.js';
-import { write } from './edit.js';
 import { asText } from './fields.js';
-import { ChoiceField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { useSearching, useSetting } from './Section.js';
+import { SettingField, yesOrNo } from './SettingField.js';
 
 /** Returns the settings that are in force, by datacenter, while they can be seen; without those that have no leader. */
 function useInForce(): readonly (readonly [string, AutopilotValues])[] {
@@ -35,55 +36,26 @@ function useInForce(): readonly (readonly [string, AutopilotValues])[] {
   return found;
 }
 
-const CLEANUP = ['autopilot', 'cleanupDeadServers'];
-
 /** Edits autopilot's settings in the document, each beside the value that Consul has now. */
 export function Autopilot() {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const inForce = useInForce();
-  const helpOf = (key: keyof AutopilotValues): string => {
-    const now = inForce.flatMap(([datacenter, { [key]: value }]) =>
-      value === undefined
-        ? []
-        : [
-            t('autopilot.now', {
-              datacenter,
-              value: typeof value === 'boolean' ? t(`autopilot.${value}`) : value,
-            }),
-          ],
-    );
-    return [t(`autopilot.help.${key}`), ...now].join(' ');
-  };
+  const current = (key: string): string[] =>
+    inForce.flatMap(([datacenter, values]) => {
+      const value = writtenAt(values, [key]);
+      if (value === undefined) return [];
+      return say(msg`Now in ${datacenter}: ${typeof value === 'boolean' ? yesOrNo(value) : asText(value)}.`);
+    });
   return (
     <>
-      <ChoiceField
-        path={CLEANUP}
-        label={t('autopilot.cleanupDeadServers')}
-        value={asText(useWritten(CLEANUP)) || 'unchanged'}
-        data={(['unchanged', 'true', 'false'] as const).map((value) => ({
-          value,
-          label: t(`autopilot.${value}`),
-        }))}
-        help={helpOf('cleanupDeadServers')}
-        onChoose={(value) => write(CLEANUP, value === 'unchanged' ? undefined : value === 'true')}
-      />
-      {(['lastContactThreshold', 'maxTrailingLogs', 'serverStabilizationTime'] as const).map((key) => (
-        <TextField
-          key={key}
-          path={['autopilot', key]}
-          label={t(`autopilot.${key}`)}
-          help={helpOf(key)}
-          placeholder={t('autopilot.unchanged')}
-          commit={(text) =>
-            write(
-              ['autopilot', key],
-              key === 'maxTrailingLogs' && /^[1-9]\d*$/.test(text) ? Number(text) : text || undefined,
-            )
-          }
-        />
+      {Object.keys(SETTINGS.autopilot.settings).map((key) => (
+        <SettingField key={key} path={['autopilot', key]} notes={current(key)} />
       ))}
       <div className={styles.description} {...useSetting('autopilot MinQuorum')}>
-        {helpOf('minQuorum')}
+        {[
+          say(msg`MinQuorum is the least number of servers that autopilot leaves in Raft.`),
+          ...current('minQuorum'),
+        ].join(' ')}
       </div>
     </>
   );

@@ -1,53 +1,10 @@
-/** The cluster's settings that concern containers: whether they reach the API, and whether they register themselves. */
-import { useTranslation } from 'react-i18next';
+/** Fields for the registrar, which registers containers as services. */
 import { REGISTRAR_IMAGE } from '../../../../shared/features/registrar/image.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
-import {
-  type ApiExposure,
-  type DocumentValue,
-  setField,
-  writtenAt,
-} from '../../../../shared/topology/index.js';
+import { type DocumentValue, setField, writtenAt } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { rename, write } from './edit.js';
-import { ChoiceField, LinesField, SwitchField, TextField, useWritten } from './inputs.js';
-
-export const API_CHOICES = ['loopback', 'containers', 'exposed'] as const satisfies readonly ApiExposure[];
-
-interface ApiFieldProps {
-  readonly api: ApiExposure;
-  /** As in the document, also if it is invalid. */
-  readonly written: string;
-}
-
-/** Chooses who can reach the HTTP API. */
-export function ApiField({ api, written }: ApiFieldProps) {
-  const { t } = useTranslation('inspector');
-  const say = useSay();
-  const acl = useWritten(['secure', 'acl']) === true;
-  const help =
-    api !== 'containers'
-      ? t(`cluster.apiHelp.${api === 'exposed' && acl ? 'guarded' : api}`)
-      : say(
-          acl
-            ? msg`Containers reach their host’s agent on Docker’s bridge address, and their tokens determine what they can do. Other machines cannot reach it.`
-            : msg`Containers reach their host’s agent on Docker’s bridge address. Other machines cannot reach it. Without ACLs, the plan asks you to confirm this.`,
-        );
-  return (
-    <ChoiceField
-      path={['api']}
-      label={t('cluster.api')}
-      value={written}
-      data={API_CHOICES.map((value) => ({
-        value,
-        label:
-          value === 'containers' ? say(msg`On loopback, and for containers`) : t(`cluster.apis.${value}`),
-      }))}
-      help={help}
-      onChoose={(value) => write(['api'], value)}
-    />
-  );
-}
+import { LinesField, SwitchField, TextField, useWritten } from './inputs.js';
 
 const KEY = 'registerContainers';
 

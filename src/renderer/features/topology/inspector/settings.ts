@@ -1,53 +1,34 @@
 /** The cluster's settings by section, and which of them differ from their defaults. Pure. */
-import {
-  DEFAULT_CERTIFICATE_LIFETIME,
-  DEFAULT_WORKDIR,
-  type DocumentPath,
-  writtenAt,
-} from '../../../../shared/topology/index.js';
+import { type DocumentPath, SETTINGS, writtenAt } from '../../../../shared/topology/index.js';
+import type { SectionName, Setting, Settings } from '../../../../shared/topology/setting-kinds.js';
 import { fieldKey } from './fields.js';
 
-/** Settings of each section, in the order in which they are shown. */
-export const SECTIONS = {
-  image: ['image', 'pull'],
-  start: ['bootstrap', 'raftMultiplier', 'workdir', 'agentOptions'],
-  network: ['api', 'firewall'],
-  security: ['secure', 'certificateLifetime'],
-  dns: ['dns'],
-  containers: ['registerContainers'],
-  config: ['config', 'serverConfig', 'clientConfig', 'logLimit'],
-  data: ['data', 'dailySnapshots', 'snapshotDays', 'snapshotToken'],
-  autopilot: ['autopilot'],
-  upkeep: ['clientsAtOnce', 'serverRejoinAgeMax', 'disableUpdateCheck', 'prometheus'],
-} as const;
+export type { SectionName };
 
-export type SectionName = keyof typeof SECTIONS;
+const ALL: Settings = SETTINGS;
 
-/** What applies while nothing is written; for settings that are not here: nothing, or off. */
-const DEFAULTS: Readonly<Record<string, unknown>> = {
-  bootstrap: 'robust',
-  raftMultiplier: 1,
-  workdir: DEFAULT_WORKDIR,
-  api: 'loopback',
-  firewall: 'open',
-  certificateLifetime: DEFAULT_CERTIFICATE_LIFETIME,
-  data: 'volume',
-  dailySnapshots: 0,
-  snapshotDays: 0,
-};
+/** Returns the declaration of a top-level key, or of a key in a group. */
+export const settingAt = ([key = '', inner]: DocumentPath): Setting | undefined =>
+  inner === undefined ? ALL[key] : ALL[key]?.settings?.[inner];
 
-const OPTIONAL: ReadonlySet<unknown> = new Set(
-  Object.values(SECTIONS)
-    .flat()
-    .filter((key) => key !== 'image'),
-);
+const positionOf = (key: string): number => ALL[key]?.position ?? Number.MAX_SAFE_INTEGER;
+
+/** Returns the top-level keys of a section, in the order in which they are shown. */
+const keysOf = (section: SectionName): readonly string[] =>
+  Object.keys(ALL)
+    .filter((key) => ALL[key]?.section === section)
+    .sort((a, b) => positionOf(a) - positionOf(b));
+
+export const SECTIONS = Object.fromEntries(
+  Object.values(ALL).flatMap(({ section }) => (section === undefined ? [] : [[section, keysOf(section)]])),
+) as Readonly<Record<SectionName, readonly string[]>>;
 
 /** Returns whether a setting of the cluster has a default, and the document says something else. */
 export function isChanged(document: unknown, path: DocumentPath): boolean {
+  const top = settingAt(path.slice(0, 1));
   // A registry's password belongs to its user.
-  if (!OPTIONAL.has(path[0]) || fieldKey(path) === 'pull.password') return false;
+  if (top?.section === undefined || top.required || fieldKey(path) === 'pull.password') return false;
   const written = writtenAt(document, path);
-  // Without a value, these stay as Consul has them.
-  if (path[0] === 'autopilot') return written !== undefined;
-  return written !== undefined && written !== false && written !== DEFAULTS[fieldKey(path)];
+  const { field, default: fallback = field?.control === 'number' ? 0 : undefined } = settingAt(path) ?? {};
+  return written !== undefined && written !== fallback && (written !== false || field?.control === 'yes-no');
 }

@@ -1,0 +1,114 @@
+/** Inspector fields for the settings that shared/topology/settings.ts declares. */
+import { Autocomplete } from '@mantine/core';
+import { type Message, msg } from '../../../../shared/text/index.js';
+import { type DocumentPath, writtenAt } from '../../../../shared/topology/index.js';
+import { helpText } from '../../../../shared/topology/setting-kinds.js';
+import { useSay } from '../../../i18n/index.js';
+import { useDocument } from '../../../stores/document.js';
+import { useDraft, write } from './edit.js';
+import { asList, asText, listToLines } from './fields.js';
+import { ChoiceField, LinesField, NumberField, SwitchField, TextField, useWritten } from './inputs.js';
+import { Field, type FieldProps } from './Panel.js';
+import { SECTIONS, type SectionName, settingAt } from './settings.js';
+
+export const yesOrNo = (value: boolean): Message => (value ? msg`Yes` : msg`No`);
+
+/** Offers known values, and accepts any other. */
+function SuggestingField({
+  suggestions,
+  ...field
+}: FieldProps & { readonly suggestions: readonly string[] }) {
+  const draft = useDraft(
+    asText(useWritten(field.path)),
+    (next) => write(field.path, next.trim() || undefined),
+    (next) => next.trim(),
+  );
+  return (
+    <Field {...field}>
+      {(input) => <Autocomplete {...input} {...draft} data={suggestions} filter={({ options }) => options} />}
+    </Field>
+  );
+}
+
+interface SettingFieldProps {
+  readonly path: DocumentPath;
+  /** Sentences that follow the help. */
+  readonly notes?: readonly string[];
+}
+
+/** Renders the field of a setting, or the fields of a group. Settings with their own component render nothing. */
+export function SettingField({ path, notes = [] }: SettingFieldProps) {
+  const say = useSay();
+  const document = useDocument((state) => state.shown.value);
+  const { field, settings = {}, required = false, default: fallback } = settingAt(path) ?? {};
+  if (field === undefined)
+    return Object.keys(settings).map((key) => <SettingField key={key} path={[...path, key]} />);
+  if (field.visible?.(document) === false) return null;
+  const written = writtenAt(document, path);
+  const help = helpText(field.help, written ?? fallback, document);
+  const common = {
+    path,
+    label: say(field.label),
+    term: field.term,
+    help: help === undefined ? undefined : [say(help), ...notes].join(' '),
+  };
+  const placeholder = say(field.placeholder ?? listToLines(asList([fallback].flat())));
+  switch (field.control) {
+    case 'switch':
+      return (
+        <SwitchField {...common} checked={written === true} onSwitch={(on) => write(path, on || undefined)} />
+      );
+    case 'number':
+      return (
+        <NumberField
+          {...common}
+          min={fallback === undefined ? 0 : field.min}
+          max={field.max}
+          fallback={Number(fallback ?? 0)}
+        />
+      );
+    case 'lines':
+      return <LinesField {...common} placeholder={placeholder} />;
+    case 'choice':
+      return (
+        <ChoiceField
+          {...common}
+          value={asText(written) || asText(fallback)}
+          data={Object.entries(field.choices).map(([value, { label }]) => ({ value, label: say(label) }))}
+          onChoose={(value) => write(path, value)}
+        />
+      );
+    case 'yes-no':
+      return (
+        <ChoiceField
+          {...common}
+          value={asText(written) || 'unchanged'}
+          data={[
+            { value: 'unchanged', label: placeholder },
+            ...[true, false].map((value) => ({ value: String(value), label: say(yesOrNo(value)) })),
+          ]}
+          onChoose={(value) => write(path, value === 'unchanged' ? undefined : value === 'true')}
+        />
+      );
+    case 'text': {
+      if (field.suggestions !== undefined)
+        return <SuggestingField {...common} suggestions={field.suggestions} />;
+      const commit = (text: string): void =>
+        write(
+          path,
+          field.numeric && /^[1-9]\d*$/.test(text) ? Number(text) : text || (required ? '' : undefined),
+        );
+      return <TextField {...common} mono={field.mono ?? false} placeholder={placeholder} commit={commit} />;
+    }
+  }
+}
+
+/** Settings whose fields are placed by another component. */
+const PLACED = ['certificateLifetime', 'logLimit', 'autopilot'];
+
+/** Renders the declared fields of a section. */
+export function SettingFields({ section }: { readonly section: SectionName }) {
+  return SECTIONS[section]
+    .filter((key) => !PLACED.includes(key))
+    .map((key) => <SettingField key={key} path={[key]} />);
+}

@@ -1,0 +1,127 @@
+/** The settings that are mappings of simple keys: `dns` and `autopilot`. */
+import { type Message, msg } from '../text/message.js';
+import { isHostName, isIpAddress, isLoopback, isNotOneHost, isUnspecified } from '../values/index.js';
+import type { Rule } from './fields.js';
+import { type Fields, fields } from './lenient.js';
+import { boolean, duration, flag, group, integer, list } from './setting-kinds.js';
+import { show } from './text.js';
+
+/** Default search domain, as in the tutorial: `web` resolves to `web.service.consul`. */
+export const DEFAULT_SEARCH: readonly string[] = ['service.consul'];
+
+/** Maximum number of upstream servers, more than needed: the C library uses only three entries of resolv.conf. */
+const MAX_UPSTREAM = 6;
+
+/** Validates a DNS server for all other names, which containers and the agent must be able to reach. */
+const upstreamAddress: Rule = (value) => {
+  const problem = (code: string, message: Message) => ({ code, message });
+  const shown = show(value);
+  if (!isIpAddress(value))
+    return problem('bad-upstream', msg`"${shown}" is not the IP address of a DNS server`);
+  if (isLoopback(value))
+    return problem(
+      'upstream-loopback',
+      msg`"${shown}" is a loopback address: in a container it is the container itself`,
+    );
+  if (isUnspecified(value) || isNotOneHost(value))
+    return problem('upstream-not-single', msg`"${shown}" is not the address of a single server`);
+  return undefined;
+};
+
+/** Validates a search domain as in resolv.conf: lower-case letters, digits, dashes, dots. */
+const searchDomain: Rule = (value) =>
+  isHostName(value) && value === value.toLowerCase() && !isIpAddress(value)
+    ? undefined
+    : { code: 'bad-search', message: msg`"${show(value)}" is not a search domain such as service.consul` };
+
+const hasDns = (document: Fields): boolean => Object.keys(fields(document['dns'])).length > 0;
+
+export const dnsSetting = group({
+  section: 'dns',
+  description: 'Who resolves names such as `web.service.consul`.',
+  // The lists have no effect on their own.
+  active: ({ containers, hosts }) => containers || hosts,
+  settings: {
+    containers: flag({
+      always: true,
+      term: 'dns',
+      label: msg`DNS for containers`,
+      help: (on) =>
+        on === true
+          ? msg`Every container on these hosts finds services by name, such as web.service.consul. Consul answers on port 53 of Docker’s bridge. Docker Engine is restarted once on each host, one host after another, together with the host’s containers; containers that keep running use Consul from their next start on.`
+          : msg`Containers use the host’s DNS servers, which do not know Consul’s names.`,
+      description: 'Containers use Consul DNS. Enabling it restarts Docker Engine on each host.',
+    }),
+    hosts: flag({
+      always: true,
+      term: 'dns',
+      label: msg`DNS for the hosts`,
+      help: (on) =>
+        on === true
+          ? msg`systemd-resolved on every host forwards names below .consul to Consul; other names are resolved as before. Requires systemd-resolved.`
+          : msg`The hosts themselves cannot resolve .consul.`,
+      description: 'systemd-resolved on each host forwards `.consul` to Consul.',
+    }),
+    upstream: list({
+      rule: upstreamAddress,
+      max: MAX_UPSTREAM,
+      default: [],
+      always: true,
+      visible: hasDns,
+      placeholder: msg`the current ones of each host`,
+      label: msg`DNS servers for other names`,
+      help: msg`IP addresses, one per line. Consul forwards other names to them, and containers use them when Consul is down.`,
+      description: "IP addresses of DNS servers for other names. If empty, each host's own.",
+    }),
+    search: list({
+      rule: searchDomain,
+      max: 6,
+      default: DEFAULT_SEARCH,
+      always: true,
+      visible: hasDns,
+      label: msg`Search domains`,
+      help: msg`With service.consul, a container finds web.service.consul by the short name web.`,
+      description: 'Search domains of containers.',
+    }),
+  },
+});
+
+/** Shown for an autopilot setting that the document leaves to Consul. */
+export const UNCHANGED = msg`As Consul has it`;
+
+/**
+ * Beyond these limits, no server counts as healthy or votes within the time that a change waits for it.
+ * https://developer.hashicorp.com/consul/api-docs/operator/autopilot#update-configuration
+ */
+export const autopilotSetting = group({
+  section: 'autopilot',
+  description: 'Applied to every datacenter without a restart. A removed key keeps its value in Consul.',
+  settings: {
+    cleanupDeadServers: boolean({
+      placeholder: UNCHANGED,
+      label: msg`Remove dead servers`,
+      help: msg`Takes failed servers out of Raft.`,
+    }),
+    lastContactThreshold: duration({
+      min: '200ms',
+      max: '1m',
+      placeholder: UNCHANGED,
+      label: msg`Last contact threshold`,
+      help: msg`A server that hears nothing of the leader for longer is unhealthy.`,
+    }),
+    maxTrailingLogs: integer({
+      min: 100,
+      max: 1_000_000,
+      placeholder: UNCHANGED,
+      label: msg`Most trailing log entries`,
+      help: msg`A server that is further behind the leader is unhealthy.`,
+    }),
+    serverStabilizationTime: duration({
+      min: '1s',
+      max: '30s',
+      placeholder: UNCHANGED,
+      label: msg`Stabilization time`,
+      help: msg`A new server votes after it has been healthy for this long.`,
+    }),
+  },
+});

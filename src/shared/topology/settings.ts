@@ -1,0 +1,300 @@
+/**
+ * The top-level keys of a document, in the order in which they are written. A declaration here defines the key's schema, its type in
+ * `Topology`, its inspector field and its entry in the reference. After a change, run `npm run reference`.
+ */
+import { z } from 'zod';
+import { configSetting, DEFAULT_LOG_LIMIT, logLimit } from '../features/agent-config/document.js';
+import { application, applicationsFrom, writeApplication } from '../features/applications/document.js';
+import { registerContainersSetting } from '../features/registrar/document.js';
+import { msg } from '../text/message.js';
+import { LABELS } from '../values/index.js';
+import { firstWith } from '../versions/index.js';
+import * as rule from './fields.js';
+import { type Fields, writtenAt } from './lenient.js';
+import { pullSetting } from './pull.js';
+import { secureSetting } from './secure-parts.js';
+import { nodeMetaOption } from './service-fields.js';
+import { choice, custom, duration, flag, integer, list, type Setting, string } from './setting-kinds.js';
+import { autopilotSetting, dnsSetting } from './settings-groups.js';
+import { text } from './text-shape.js';
+
+/** One year, like `consul tls cert create`. https://developer.hashicorp.com/consul/commands/tls/cert */
+export const DEFAULT_CERTIFICATE_LIFETIME = '8760h';
+
+const hasAcl = (document: Fields): boolean => writtenAt(document, ['secure', 'acl']) === true;
+
+/** Returns whether hosts can save daily snapshots: with ACLs they need a token. */
+export const allowsSnapshots = (document: Fields): boolean =>
+  !hasAcl(document) || document['snapshotToken'] === true;
+
+const clientsAtOnce: Setting<number | string | undefined> = {
+  ...string({
+    rule: rule.atOnce,
+    mono: true,
+    section: 'upkeep',
+    position: 1,
+    label: msg`Clients changed at once`,
+    help: msg`How many clients of a datacenter are restarted at the same time, as a number (3) or a share (20%), for example for a new image. Servers always restart one at a time, and before the clients.`,
+    description: 'Clients per datacenter that restart at the same time: a number, or a share such as `20%`.',
+  }),
+  default: 1,
+  schema: z.union([z.int().min(1).max(999), text(rule.atOnce, 16)]),
+  // The inspector writes numbers as text.
+  read: (written) =>
+    written === undefined ? undefined : String(written).endsWith('%') ? String(written) : Number(written),
+};
+
+export const SETTINGS = {
+  name: string({
+    rule: rule.clusterName,
+    always: true,
+    label: msg`Name`,
+    description: 'Display name, at most 64 characters.',
+  }),
+  label: string({
+    rule: rule.label,
+    maxLength: 24,
+    suggestions: LABELS,
+    label: msg`Label`,
+    help: msg`With “production”, risky changes need the typed name.`,
+    description:
+      "`development`, `staging`, `production` or your own word; sets the window's colour. With `production`, risky changes require the cluster's name.",
+  }),
+  image: custom({
+    schema: text(rule.imageReference),
+    required: true,
+    read: String,
+    section: 'image',
+    description: 'Docker image of Consul. A digest (`@sha256:…`) pins it, and is verified on every host.',
+  }),
+  pull: pullSetting,
+  bootstrap: choice({
+    default: 'robust',
+    always: true,
+    section: 'start',
+    position: 1,
+    term: 'bootstrap-expect',
+    label: msg`Bootstrap style`,
+    choices: {
+      robust: {
+        label: msg`Robust`,
+        help: msg`Every server gets the same flags and joins the others: any boot order works.`,
+      },
+      classic: {
+        label: msg`Classic, as in the tutorial`,
+        help: msg`One server waits for the others, which join it. After a power failure, the boot order matters.`,
+      },
+    },
+    description:
+      '`robust` gives all servers the same flags. With `classic`, the others join one bootstrap server, and agents have no configuration file.',
+  }),
+  api: choice({
+    default: 'loopback',
+    always: true,
+    section: 'network',
+    label: msg`HTTP API`,
+    choices: {
+      loopback: {
+        label: msg`On the loopback address only`,
+        summary: msg`API over SSH`,
+        help: msg`Port 8500 is not reachable from the network; Raftyard and the Consul UI reach it over SSH.`,
+      },
+      containers: {
+        label: msg`On loopback, and for containers`,
+        summary: msg`API for containers`,
+        help: (_, document) =>
+          hasAcl(document)
+            ? msg`Containers reach their host’s agent on Docker’s bridge address, and their tokens determine what they can do. Other machines cannot reach it.`
+            : msg`Containers reach their host’s agent on Docker’s bridge address. Other machines cannot reach it. Without ACLs, the plan asks you to confirm this.`,
+      },
+      exposed: {
+        label: msg`On all addresses`,
+        summary: msg`API exposed`,
+        help: (_, document) =>
+          hasAcl(document)
+            ? msg`Everyone can reach the port; their tokens determine what they can do. With TLS it is 8501, and plain 8500 is not exposed.`
+            : msg`Anyone who can reach port 8500 controls the cluster, and through its checks the hosts.`,
+      },
+    },
+    description: 'Who can reach the HTTP API: the host, also its containers, or the whole network.',
+  }),
+  firewall: choice({
+    default: 'open',
+    always: true,
+    section: 'network',
+    term: 'lan-gossip',
+    label: msg`Firewall`,
+    choices: {
+      open: {
+        label: msg`Open required ports`,
+        summary: msg`ports open`,
+        help: msg`Opens exactly the ports that each role needs, to the cluster’s other addresses. Destroy removes the rules.`,
+      },
+      disable: {
+        label: msg`Stop and disable`,
+        summary: msg`firewall off`,
+        help: msg`Stops the firewall of every host, as in the tutorial: all other ports are open too.`,
+      },
+      leave: {
+        label: msg`Do not change`,
+        summary: msg`firewall as it is`,
+        help: msg`Raftyard changes nothing. Gossip needs 8301 (TCP and UDP), and servers need 8300 too.`,
+      },
+    },
+    description:
+      "Open each role's ports to the cluster's other hosts, stop the firewall, or leave it unchanged.",
+  }),
+  data: choice({
+    default: 'volume',
+    always: true,
+    section: 'data',
+    term: 'data-volume',
+    label: msg`Data`,
+    choices: {
+      volume: {
+        label: msg`Named volume`,
+        help: msg`Kept when the container is re-created, with Raft state and node ID.`,
+      },
+      anonymous: {
+        label: msg`Anonymous volume`,
+        help: msg`Lost with the container, as in the tutorial: the server returns as a new member.`,
+      },
+    },
+    description:
+      "Consul's data is in a named volume, or in an anonymous one that is lost with the container.",
+  }),
+  secure: secureSetting,
+  certificateLifetime: duration({
+    min: '1m',
+    // The lifetime of a CA that Raftyard creates.
+    max: '87600h',
+    default: DEFAULT_CERTIFICATE_LIFETIME,
+    mono: true,
+    section: 'security',
+    visible: (document) =>
+      writtenAt(document, ['secure', 'tls']) === true || 'certificateLifetime' in document,
+    label: msg`Certificate lifetime`,
+    help: msg`How long the servers’ certificates are valid, such as 2160h for 90 days. An apply renews them in the last third of that time, at most 30 days before they expire. Nothing is restarted.`,
+    description: 'Validity of the certificates that Raftyard issues.',
+  }),
+  dns: dnsSetting,
+  workdir: string({
+    rule: rule.workingDirectory,
+    default: '/opt/consul',
+    always: true,
+    mono: true,
+    section: 'start',
+    label: msg`Working directory`,
+    help: msg`On every host, for start script and configuration.`,
+    description: 'Directory for the start script and the configuration on every host.',
+  }),
+  raftMultiplier: integer({
+    min: 1,
+    max: 10,
+    default: 1,
+    always: true,
+    section: 'start',
+    position: 2,
+    term: 'raft-multiplier',
+    label: msg`Raft multiplier`,
+    help(value, document) {
+      if (document['bootstrap'] === 'classic')
+        return msg`Not set in the classic style, which uses Consul’s default of 5.`;
+      if (Number(value) <= 2)
+        return msg`Detects a failed leader fastest; requires reliable hosts. Recommended for production.`;
+      return Number(value) < 5
+        ? msg`Between fast and slow detection.`
+        : msg`Tolerates slow hosts; detects a failed leader later. 5 is Consul’s default.`;
+    },
+    description: "Consul's `performance.raft_multiplier`. Not set in the classic style.",
+  }),
+  agentOptions: list({
+    rule: (option) => rule.agentOption(option) ?? nodeMetaOption(option),
+    maxLength: 1024,
+    max: 64,
+    default: [],
+    always: true,
+    section: 'start',
+    label: msg`Extra agent options`,
+    help: msg`For every node, one per line.`,
+    description: 'Extra options of `consul agent`, as `-name=value`. An unknown name causes a warning.',
+  }),
+  logLimit: string({
+    rule: logLimit,
+    maxLength: 16,
+    mono: true,
+    section: 'config',
+    placeholder: msg`As set in Docker`,
+    label: msg`Log size limit`,
+    help: msg`Disk space for each agent’s log, such as ${DEFAULT_LOG_LIMIT}. Changing it re-creates the agents’ containers.`,
+    description: "Disk space for each agent's log, `5MB` to `100GB`. If unset, Docker's setting applies.",
+  }),
+  config: configSetting('Consul configuration for all agents.'),
+  serverConfig: configSetting('Overrides `config` on servers.'),
+  clientConfig: configSetting('Overrides `config` on clients.'),
+  scriptChecks: flag({
+    label: msg`Allow checks that run commands`,
+    help: msg`For the whole cluster, and only from files on the hosts, never over the HTTP API. For a check in a container, the Docker socket is mounted into Consul’s container: anyone who controls Consul there has root access to the host. The agents concerned are restarted.`,
+    description: 'Allow watches, and checks that run commands.',
+  }),
+  prometheus: flag({
+    section: 'upkeep',
+    label: msg`Metrics for Prometheus`,
+    help: msg`Agents also serve their metrics in the format of Prometheus. A change restarts them in turn, and opens no port. Export has the configuration for Prometheus and Grafana.`,
+    description: 'Serve metrics in Prometheus format. A change restarts the agents.',
+  }),
+  disableUpdateCheck: flag({
+    section: 'upkeep',
+    position: 3,
+    label: msg`Disable update checks`,
+    help: msg`disable_update_check: otherwise each agent asks HashiCorp’s server for new versions and known faults, which fails in closed networks. A change restarts the agents.`,
+    description: 'Stop agents from checking with HashiCorp for updates.',
+  }),
+  serverRejoinAgeMax: string({
+    rule: rule.rejoinAge,
+    maxLength: 16,
+    mono: true,
+    section: 'upkeep',
+    position: 2,
+    placeholder: '168h',
+    label: msg`Maximum downtime of a server`,
+    help: msg`server_rejoin_age_max, from Consul ${firstWith('key', 'server_rejoin_age_max')} on, in hours: a server that was stopped for longer refuses to start, because its data is outdated. A change restarts the servers.`,
+    description:
+      "Hours that a server can be down and still rejoin, `6h` to `87600h`. Consul's default is `168h`.",
+  }),
+  clientsAtOnce,
+  autopilot: autopilotSetting,
+  dailySnapshots: integer({
+    min: 1,
+    max: 366,
+    section: 'data',
+    label: msg`Daily snapshots to keep on each server`,
+    help: (_, document) =>
+      allowsSnapshots(document)
+        ? msg`A systemd timer on each server’s host saves Consul’s state once a day. 0: none.`
+        : msg`With ACLs, none are saved until you allow a token on the servers’ hosts.`,
+    description: "Daily snapshots to keep on each server's host. With ACLs, requires `snapshotToken`.",
+  }),
+  snapshotDays: integer({
+    min: 1,
+    max: 3660,
+    section: 'data',
+    label: msg`Days to keep a daily snapshot`,
+    help: msg`The latest one always stays. 0: only their number counts.`,
+    description: 'Days until a daily snapshot is deleted. The latest is always kept.',
+  }),
+  snapshotToken: flag({
+    section: 'data',
+    visible: (document) => hasAcl(document) || document['snapshotToken'] === true,
+    label: msg`Allow a token for snapshots`,
+    help: msg`Stored on each server’s host, for root only. Whoever has it can create a token with all rights.`,
+    description: "Store a token with `acl:write` on each server's host, for daily snapshots.",
+  }),
+  registerContainers: registerContainersSetting,
+  applications: custom({
+    schema: z.array(application).max(200),
+    read: applicationsFrom,
+    write: (applications) => applications.map(writeApplication),
+    description: 'Programs that get an ACL token and an env file.',
+  }),
+};
