@@ -33,6 +33,8 @@ export interface MembershipApi {
 export interface CatalogNode {
   readonly name: string;
   readonly id: string;
+  /** Whether an agent has synced this entry. Agents always set the metadata key `consul-network-segment`, which is reserved for them. */
+  readonly syncedByAgent: boolean;
 }
 
 const rootsAnswer = z
@@ -41,8 +43,16 @@ const rootsAnswer = z
 
 const nodesAnswer = z.array(
   z
-    .object({ Node: z.string(), ID: z.string().default('') })
-    .transform(({ Node, ID }) => ({ name: Node, id: ID })),
+    .object({
+      Node: z.string(),
+      ID: z.string().default(''),
+      Meta: z.record(z.string(), z.string()).nullish(),
+    })
+    .transform(({ Node, ID, Meta }) => ({
+      name: Node,
+      id: ID,
+      syncedByAgent: Meta?.['consul-network-segment'] !== undefined,
+    })),
 );
 
 /** Returns the client's methods for members and the catalog's nodes. */

@@ -40,6 +40,8 @@ class Hosts {
   tooManyKeys = false;
   /** Checks that the restored catalog has, instead of the recorded ones. */
   checks: readonly object[] | undefined;
+  /** Nodes that the restored catalog has, instead of the recorded ones. */
+  nodes: readonly object[] | undefined;
   readonly deregistered: string[] = [];
   /** Number of requests for a snapshot that Raft still refuses, as after a change of servers. */
   refusals = 0;
@@ -84,6 +86,8 @@ class Hosts {
           }
           if (this.checks !== undefined && path.startsWith('/v1/health/state/any'))
             return { status: 200, headers: {}, body: JSON.stringify(this.checks) };
+          if (this.nodes !== undefined && path.startsWith('/v1/catalog/nodes'))
+            return { status: 200, headers: {}, body: JSON.stringify(this.nodes) };
           const changes = path.startsWith('/v1/acl/') || method === 'PUT';
           const own = changes ? this.#acls.answer(request) : undefined;
           return own === undefined ? answer('1.22.0', form, request) : { status: 200, headers: {}, ...own };
@@ -245,6 +249,16 @@ describe('a restore', () => {
       ServiceName: '',
     });
     hosts.checks = [check(member, 'serfHealth'), check('removed', 'serfHealth'), check('database', 'tcp')];
+    await restoreSecured(await heldBy('docker01'));
+    expect(hosts.deregistered).toEqual(['{"Node":"removed"}']);
+  });
+
+  it('removes a former agent that had no serfHealth check yet when the snapshot was saved', async () => {
+    hosts.checks = [];
+    hosts.nodes = [
+      { Node: 'removed', Meta: { 'consul-network-segment': '' } },
+      { Node: 'database', Meta: { 'external-node': 'true' } },
+    ];
     await restoreSecured(await heldBy('docker01'));
     expect(hosts.deregistered).toEqual(['{"Node":"removed"}']);
   });

@@ -319,6 +319,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     const nodes = await consul.catalogNodes();
     expect(nodes.map(({ name }) => name).sort()).toEqual(['client1', 'node1', 'node2', 'node3']);
     for (const { id } of nodes) expect(id).toMatch(/^[0-9a-f-]{36}$/);
+    expect(nodes.every(({ syncedByAgent }) => syncedByAgent)).toBe(true);
     expect(await consul.catalogNode('client1')).toEqual({ node: 'client1', address: '127.0.0.4' });
     expect(await consul.catalogNode('nobody')).toBeNull();
     expect(await consul.registeredServices('client1')).toEqual([

@@ -19,7 +19,8 @@ const AT_ONCE = 8;
 
 /**
  * Removes the nodes that a snapshot brought back although their agents are no longer members: their services would pass as healthy.
- * External nodes have no `serfHealth` check, and stay. Consul does the same, but only in its periodic reconciliation.
+ * External nodes stay. Consul's periodic reconciliation removes only nodes that have a `serfHealth` check, which is missing in a snapshot
+ * saved within a minute after a restore onto new hosts.
  */
 export async function removeFormerNodes(
   api: ConsulApi,
@@ -29,8 +30,12 @@ export async function removeFormerNodes(
   const present = new Set(members.flatMap(({ name, status }) => (status === 'left' ? [] : [name])));
   // Without rights, Consul lists no members at all.
   if (present.size === 0) return;
-  for (const { node, check } of (await api.checks(undefined, place)).value)
-    if (check === 'serfHealth' && !present.has(node)) await api.deregisterNode(node, place);
+  const [nodes, checks] = await Promise.all([api.catalogNodes(place), api.checks(undefined, place)]);
+  const agents = new Set([
+    ...nodes.filter(({ syncedByAgent }) => syncedByAgent).map(({ name }) => name),
+    ...checks.value.filter(({ check }) => check === 'serfHealth').map(({ node }) => node),
+  ]);
+  for (const node of agents) if (!present.has(node)) await api.deregisterNode(node, place);
 }
 
 /** Restarts a running client, and waits until a server accepts its new certificate. */
