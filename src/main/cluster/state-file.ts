@@ -69,6 +69,7 @@ const pastRun = z.object({
   image: text,
   what: z.array(text).max(10),
   titles: z.array(messageSchema).max(10).exactOptional(),
+  mainStep: text.exactOptional(),
   agents: z.number().exactOptional(),
   end: z
     .object({

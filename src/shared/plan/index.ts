@@ -7,6 +7,7 @@ export type { ArchiveKnown } from './host/image.js';
 export type { PlanOptions } from './host/node.js';
 export { timerFiles } from './host/snapshots.js';
 export { statePath, uploadPath } from './host/steps.js';
+export { isStillValid } from './identity.js';
 export { planImages } from './images.js';
 export { needsName, outlineOf } from './outline.js';
 export {

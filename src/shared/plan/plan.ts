@@ -1,5 +1,5 @@
 import { digestOf } from '../digest.js';
-import { changesIn, type Message, msg, said } from '../text/index.js';
+import { changesIn, type Message, msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { PlanBuilder } from './builder.js';
 import { NO_LEADER } from './cluster/life.js';
@@ -7,6 +7,7 @@ import { draftOf } from './draft.js';
 import type { Facts } from './facts.js';
 import { ADOPTED_STAYS } from './host/issues.js';
 import type { PlanOptions } from './host/node.js';
+import { planId } from './identity.js';
 import type { IssueCode } from './issue-codes.js';
 import { APPLY } from './phases.js';
 import { factsDigest } from './relevant.js';
@@ -33,10 +34,7 @@ export function planApply(topology: Topology, facts: Facts, options: PlanOptions
   return finishPlan('apply', topology, facts, new PlanBuilder(draft));
 }
 
-/** Issues that say why something does not answer: the next look may find another reason, or none in time, and nothing else to do. */
-const PASSING: ReadonlySet<IssueCode> = new Set<IssueCode>(['host-unreachable', 'image-unavailable']);
-
-/** Completes a plan; its ID is the digest of its content, without {@link PASSING} reasons. */
+/** Completes a plan with its digests and its ID. */
 export function finishPlan(kind: Plan['kind'], topology: Topology, facts: Facts, builder: PlanBuilder): Plan {
   if (builder.steps.some(changesHost))
     builder.issue({
@@ -54,9 +52,7 @@ export function finishPlan(kind: Plan['kind'], topology: Topology, facts: Facts,
     issues: builder.issues,
     steps: builder.steps,
   };
-  // Digest of the rendered messages: the ID is the same in every version that writes the same sentences.
-  const lasting = body.issues.filter(({ code }) => !PASSING.has(code));
-  return { ...body, id: digestOf(said({ ...body, issues: lasting })) };
+  return { ...body, id: planId(body) };
 }
 
 /** Returns the number of steps that change a host; 0 if the hosts already match the document. */

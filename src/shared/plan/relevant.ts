@@ -1,6 +1,14 @@
 import { digestOf } from '../digest.js';
+import type { DnsFacts } from './dns/facts.js';
 import type { Facts, HostFacts } from './facts.js';
 import { restartDueOf } from './security/restart-due.js';
+
+/** Omits the messages that explain why an engine's file cannot be changed: its state and digest identify the problem. */
+const relevantDns = ({ daemonJson, dockerOpts, ...dns }: DnsFacts): unknown => ({
+  ...dns,
+  daemonJson: { ...daemonJson, problem: undefined },
+  dockerOpts: dockerOpts && { ...dockerOpts, problem: undefined },
+});
 
 /** Returns the facts of a host that a plan depends on: not latency, clock, free disk space or transient listeners. */
 function relevant(facts: HostFacts): unknown {
@@ -32,7 +40,7 @@ function relevant(facts: HostFacts): unknown {
     volume: facts.volume === undefined ? null : volume,
     sourceTowards: facts.sourceTowards,
     firewall: facts.firewall,
-    dns: facts.dns ?? null,
+    dns: facts.dns === undefined ? null : relevantDns(facts.dns),
     ...(facts.containerApi === undefined ? {} : { containerApi: facts.containerApi }),
     workdir: {
       exists: facts.workdir.exists,

@@ -359,7 +359,7 @@ export interface PlanIssue {
 export interface Plan {
   readonly version: 1;
   readonly kind: 'apply' | 'destroy';
-  /** Digest of everything below: the same plan has the same id. */
+  /** Digest of the inputs, issues and actions, without any message. */
   readonly id: string;
   readonly clusterId: string;
   readonly clusterName: string;

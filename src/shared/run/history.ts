@@ -13,6 +13,8 @@ import type { Rehearsal } from './rehearsal.js';
 export interface RecordedRun extends PastRun {
   /** What was done; absent in records that an earlier version wrote or rewrote. `plan` is empty for an operation without a plan. */
   readonly operation?: Operation;
+  /** Kind of the step that describes the run best; absent if there is none, and in records of earlier versions. */
+  readonly mainStep?: string;
 }
 
 export interface History {
@@ -53,17 +55,15 @@ export function recordedTitles(titles: readonly Message[]): Titles {
   return { what: told.map(([words]) => words), titles: told.map(([, title]) => title) };
 }
 
+/** Returns the steps that the history lists, the most descriptive one first. */
+export const rankedSteps = (steps: readonly Step[]): readonly Step[] =>
+  steps
+    .filter((step) => traitsOf(step).historyRank !== null)
+    .sort((a, b) => (traitsOf(a).historyRank ?? 0) - (traitsOf(b).historyRank ?? 0));
+
 /** Returns the titles of the steps that tell best what a plan does. */
 export function tellingTitles({ steps }: Pick<Plan, 'steps'>): Titles {
-  return recordedTitles(
-    steps
-      .flatMap((step) => {
-        const rank = traitsOf(step).historyRank;
-        return rank === null ? [] : [{ rank, title: step.title }];
-      })
-      .sort((a, b) => a.rank - b.rank)
-      .map(({ title }) => title),
-  );
+  return recordedTitles(rankedSteps(steps).map(({ title }) => title));
 }
 
 /** Returns the titles that describe the completed steps of a run; those of minor changes if there were no others. */
@@ -100,14 +100,17 @@ export function lastUpgrade(runs: readonly RecordedRun[]): PastUpgrade | undefin
  */
 export function lastDuration(runs: readonly RecordedRun[], plan: Plan): number | undefined {
   const agents = agentsIn(plan);
-  const [main] = tellingTitles(plan).titles;
+  const [main] = rankedSteps(plan.steps);
   if (main === undefined) return undefined;
   const like = runs.find(
     (run) =>
       run.kind === plan.kind &&
       run.end?.result === 'done' &&
       run.agents === agents &&
-      run.titles?.[0]?.template === main.template,
+      // Records of earlier versions have only the title.
+      (run.mainStep === undefined
+        ? run.titles?.[0]?.template === main.title.template
+        : run.mainStep === main.action.kind),
   );
   return like?.end === undefined ? undefined : Date.parse(like.end.at) - Date.parse(like.at);
 }

@@ -4,7 +4,7 @@ import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import type { RecordedRun } from '../../../shared/run/history.js';
-import { agentsIn, doneTitles } from '../../../shared/run/history.js';
+import { agentsIn, doneTitles, rankedSteps } from '../../../shared/run/history.js';
 import type { ApplySummary } from '../types.js';
 import type { Journal } from './journal.js';
 
@@ -50,7 +50,13 @@ export class RunRecord {
     this.#done.add(id);
     const before = this.#run;
     const steps = this.#plan.steps.filter((step) => this.#done.has(step.id));
-    this.#run = { ...before, ...doneTitles(steps), agents: agentsIn({ steps }) };
+    const [main] = rankedSteps(steps);
+    this.#run = {
+      ...before,
+      ...doneTitles(steps),
+      ...(main && { mainStep: main.action.kind }),
+      agents: agentsIn({ steps }),
+    };
     const firstAgent = before.agents === 0 && this.#run.agents !== 0;
     if (firstAgent || this.#run.what.join() !== before.what.join()) this.#journal?.progress(this.#run);
   }

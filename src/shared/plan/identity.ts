@@ -1,0 +1,75 @@
+/** Decides whether two plans are the same. No message is compared, so rewording one never invalidates a plan. */
+import { digestOf } from '../digest.js';
+import type { IssueCode } from './issue-codes.js';
+import { STEP_KINDS } from './step-kinds.js';
+import type { Plan, PlanIssue, Step } from './types.js';
+
+/** The parts of a plan that identify it. A plan that was saved as JSON has them too. */
+export interface PlanContent extends Omit<Plan, 'id' | 'issues' | 'steps'> {
+  readonly issues: readonly Omit<PlanIssue, 'message' | 'hint'>[];
+  readonly steps: readonly Pick<
+    Step,
+    'id' | 'host' | 'node' | 'risk' | 'needs' | 'startAfter' | 'turn' | 'action'
+  >[];
+}
+
+/** Issues that depend on a timeout, and may be missing from the next plan although its steps are the same. */
+const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>(['host-unreachable', 'image-unavailable']);
+
+/** Returns the distinct combinations of severity, code and subject. */
+function issueKeys(issues: PlanContent['issues']): string[] {
+  const keys = issues
+    .filter(({ code }) => !TRANSIENT.has(code))
+    .map(({ severity, code, host, node, address }) => JSON.stringify([severity, code, host, node, address]));
+  return [...new Set(keys)].sort();
+}
+
+/** Returns the ID of a plan: the digest of its inputs, its issues, its actions and their order. */
+export function planId(plan: PlanContent): string {
+  const { version, kind, clusterId, documentDigest, factsDigest } = plan;
+  const steps = plan.steps.map(({ id, host, node, risk, needs, startAfter, turn, action }) => [
+    id,
+    host,
+    node,
+    risk,
+    needs,
+    startAfter,
+    turn,
+    action,
+  ]);
+  return digestOf([version, kind, clusterId, documentDigest, factsDigest, issueKeys(plan.issues), steps]);
+}
+
+/** Returns the digest of what a user approves: the document, the changes on hosts, and the issues that are more than information. */
+function approvalDigest({ kind, documentDigest, issues, steps }: PlanContent): string {
+  // Another version of Raftyard may have saved a kind of step that this one does not know.
+  const changes = steps.filter(({ action }) => STEP_KINDS[action.kind]?.changesHost !== false);
+  return digestOf([
+    kind,
+    documentDigest,
+    issueKeys(issues.filter(({ severity }) => severity !== 'note' && severity !== 'warning')),
+    changes.map(({ host, action }) => [host, action]),
+  ]);
+}
+
+/**
+ * Returns whether a saved plan is still valid, given the plan that was just computed. Earlier versions of Raftyard computed IDs in another
+ * way, collected other facts and ran other checks, so their plans are valid as long as they make the same changes.
+ * @param saved as read from a file; a malformed plan is not valid
+ */
+export function isStillValid(saved: { readonly id: string }, current: Plan): boolean {
+  if (saved.id === current.id) return true;
+  if (!hasContent(saved) || planId(saved) === saved.id) return false;
+  return approvalDigest(saved) === approvalDigest(current);
+}
+
+/** Checks only as much as the digests need: nothing of a saved plan is executed. */
+function hasContent(saved: object): saved is PlanContent {
+  const { issues, steps } = saved as { readonly issues?: unknown; readonly steps?: unknown };
+  return (
+    Array.isArray(issues) &&
+    issues.every((issue) => typeof issue?.code === 'string') &&
+    Array.isArray(steps) &&
+    steps.every((step) => typeof step?.action?.kind === 'string')
+  );
+}

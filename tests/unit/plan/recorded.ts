@@ -1,0 +1,34 @@
+/** The recorded clusters of tests/fixtures/raised-by, as inputs of the planner. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { sha256Hex } from '../../../src/shared/digest.js';
+import type { Facts } from '../../../src/shared/plan/facts.js';
+import type { PlanOptions } from '../../../src/shared/plan/index.js';
+import { readTopology } from '../../../src/shared/topology/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { SITUATIONS } from '../../fixtures/saved-plans/situations.js';
+
+export const FIXTURES = join(import.meta.dirname, '../../fixtures');
+
+export interface RecordedCluster {
+  readonly topology: Topology;
+  readonly facts: Facts;
+  readonly options: PlanOptions;
+}
+
+/** Returns a cluster that commit d311c59 deployed. */
+export function recordedCluster(
+  form: string,
+  situation: keyof typeof SITUATIONS = 'unchanged',
+): RecordedCluster {
+  const recorded = JSON.parse(readFileSync(join(FIXTURES, 'raised-by/d311c59', `${form}.json`), 'utf8')) as {
+    readonly document: string;
+    readonly facts: Facts;
+    readonly digests: Readonly<Record<string, string | null>>;
+  };
+  const { document, facts } = SITUATIONS[situation](recorded);
+  const { topology, findings } = readTopology(document);
+  if (topology === undefined) throw new Error(JSON.stringify(findings));
+  const digest = (template: string) => recorded.digests[sha256Hex(template)] ?? undefined;
+  return { topology, facts, options: { secrets: { rotate: false, digest } } };
+}
