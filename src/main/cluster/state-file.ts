@@ -1,6 +1,7 @@
 /** Reads and writes `<workdir>/.raftyard/state.json` on hosts: what Raftyard created there, and the runs that changed it. */
 
 import { z } from 'zod';
+import type { FileSettings } from '../../shared/desired/file-settings.js';
 import type { HostState } from '../../shared/plan/facts.js';
 import { OPERATIONS } from '../../shared/plan/operation.js';
 import type { RecordedState } from '../../shared/plan/types.js';
@@ -27,6 +28,12 @@ const dnsRecord = z.object({
     .exactOptional(),
   resolver: z.object({ path: z.string(), sha256: z.string() }).exactOptional(),
 });
+const fileSettings = z.object({
+  raftMultiplier: z.number(),
+  disableUpdateCheck: z.literal(true).exactOptional(),
+  serverRejoinAgeMax: z.string().exactOptional(),
+  prometheus: z.literal(true).exactOptional(),
+} satisfies Record<keyof FileSettings, z.ZodType>);
 const hostState = z.looseObject({
   version: z.literal(1),
   clusterId: z.string(),
@@ -39,6 +46,7 @@ const hostState = z.looseObject({
   rules: texts,
   firewallDisabled: z.boolean(),
   files: z.array(z.object({ path: z.string(), sha256: z.string() })),
+  fileSettings: fileSettings.exactOptional(),
   secretFiles: texts.exactOptional(),
   services: texts.exactOptional(),
   /** Ignores parts that a later version of Raftyard may write. */

@@ -14,6 +14,7 @@ import type { Datacenter, Host, Node, Topology } from '../topology/types.js';
 import { runReference, sameAddress } from '../values/index.js';
 import { has } from '../versions/index.js';
 import { desiredDns, type FoundOnHosts, KEEP_USER, readsVariable } from './dns.js';
+import { fileSettingsOf } from './file-settings.js';
 import { desiredImage } from './image.js';
 import { CLUSTER_LABEL, CONFIG_LABEL, FILES_LABEL, NODE_LABEL } from './labels.js';
 import { startScript } from './script.js';
@@ -312,6 +313,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     ...(host.httpApi === undefined ? {} : { httpApi: host.httpApi }),
     workdir: topology.workdir,
     files: [script, ...all],
+    ...(node.role === 'server' && files.length > 0 ? { fileSettings: fileSettingsOf(topology) } : {}),
     ...configOf(node.config),
     ...(dns === undefined ? {} : { dns }),
     ...desiredContainerApi(topology, host, context.found),

@@ -24,10 +24,10 @@ function askMembers(node: GatedNode): string[] {
 }
 
 /**
- * Returns shell code that ends the script if another server is down; a first start has nobody to ask.
- * @param down gossip states of a server that is missed: one that has left has no vote any more, and is listed for three more days
+ * Returns shell code that ends the script if another server is down; a first start has nobody to ask. A server that has left does not
+ * count: it has no vote any more, and is listed for three more days.
  */
-export function askOthers(node: GatedNode, down = 'failed|leaving'): string[] {
+export function askOthers(node: GatedNode): string[] {
   if (node.role !== 'server') return [];
   return [
     '',
@@ -37,7 +37,7 @@ export function askOthers(node: GatedNode, down = 'failed|leaving'): string[] {
     '}',
     'alive=0',
     'if [ -n "$existing" ] && [ "$replace" = no ]; then',
-    `  down=$(servers '${down}' "$existing" | cut -d ' ' -f 1 | xargs)`,
+    `  down=$(servers 'failed|leaving' "$existing" | cut -d ' ' -f 1 | xargs)`,
     '  [ -z "$down" ] ||',
     '    fail "Other servers are down: $down. Bring them back first, or remove them: consul force-leave -prune NAME. To go on anyway, give --replace."',
     '  alive=$(servers alive "$existing" | wc -l)',

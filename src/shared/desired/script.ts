@@ -10,7 +10,7 @@ import { writeSecrets } from './script-secrets.js';
 import { DOCKER_SOCKET } from './services.js';
 import type { DesiredContainer, DesiredFile, DesiredNode } from './types.js';
 
-export type ScriptInput = Pick<
+type ScriptInput = Pick<
   DesiredNode,
   'clusterId' | 'clusterName' | 'node' | 'role' | 'image' | 'container' | 'volume' | 'secret' | 'workdir'
 > & {
@@ -22,7 +22,7 @@ export type ScriptInput = Pick<
 const comment = (text: string): string => `# ${text.replace(/[^\x20-\x7e]+/g, ' ')}`;
 
 /** Returns a chmod that runs only if the mode differs: a user who does not own the file could not set even the same mode. */
-export function chmodUnless(path: string, mode: number): string {
+function chmodUnless(path: string, mode: number): string {
   const octal = mode.toString(8);
   return `[ -n "$(find ${quote(path)} -prune -perm ${octal})" ] || chmod ${octal} ${quote(path)}`;
 }
@@ -44,7 +44,7 @@ const askLogDriver = ({ logOptions }: DesiredContainer): string[] =>
       ];
 
 /** Returns `docker run` with exactly the container's options, laid out as in the tutorial. */
-export function runCommand(container: DesiredContainer): string {
+function runCommand(container: DesiredContainer): string {
   const lines = [
     'docker run -d',
     `--restart ${container.restart}`,
@@ -115,7 +115,7 @@ function head(input: ScriptInput): string[] {
 }
 
 /** On Debian 13 the `docker` program is a package of its own, which an engine works without. */
-export const PROGRAM_HINT = ' If only the program docker is missing: apt-get install docker-cli';
+const PROGRAM_HINT = ' If only the program docker is missing: apt-get install docker-cli';
 
 function checkDocker(): string[] {
   return [
@@ -236,16 +236,12 @@ function replaceAndRun({ clusterName, node, role, container, volume }: ScriptInp
   ];
 }
 
-/** Parts of the script that differ between versions: they write files and secrets, and replace the container. */
-export interface ScriptParts {
-  readonly askOthers?: (input: ScriptInput) => string[];
-  readonly writeFiles: (input: ScriptInput) => string[];
-  readonly writeSecrets: (input: ScriptInput) => string[];
-  readonly replaceAndRun: (input: ScriptInput) => string[];
-}
-
-/** Returns a start script with these parts. */
-export function scriptOf(input: ScriptInput, parts: ScriptParts): string {
+/**
+ * Returns the start script of a node: POSIX sh, every value quoted, safe to run again. It replaces only a container with this cluster's
+ * label, and a server only while no other one is down, unless `--replace` is given; its `docker run` creates the same container as the app.
+ * The lines that `SCRIPT_VALUES` (plan/host/earlier-script.ts) matches must keep their form.
+ */
+export function startScript(input: ScriptInput): string {
   const lines = [
     ...head(input),
     '',
@@ -254,35 +250,14 @@ export function scriptOf(input: ScriptInput, parts: ScriptParts): string {
     ...getImage(input.container, input.image, input.workdir),
     '',
     ...checkExisting(input),
-    ...(parts.askOthers?.(input) ?? []),
-    ...parts.writeFiles(input),
-    ...parts.writeSecrets(input),
+    ...askOthers(input),
+    ...(input.files.length === 0 && input.secret === undefined ? [] : ['', ...PUT]),
+    ...writeFiles(input),
+    ...writeSecrets(input),
     ...createVolume(input),
     '',
-    ...parts.replaceAndRun(input),
+    ...replaceAndRun(input),
+    ...awaitOthers(input),
   ];
   return `${lines.join('\n')}\n`;
 }
-
-/** The parts as they were before a server was replaced only while the others are there. */
-export const UNGATED: ScriptParts = {
-  writeFiles: (of) => [
-    ...(of.files.length === 0 && of.secret === undefined ? [] : ['', ...PUT]),
-    ...writeFiles(of),
-  ],
-  writeSecrets,
-  replaceAndRun,
-};
-
-/** The parts with which a server is replaced only while the others are there. */
-export const GATED: ScriptParts = {
-  ...UNGATED,
-  askOthers: (of) => askOthers(of),
-  replaceAndRun: (of) => [...replaceAndRun(of), ...awaitOthers(of)],
-};
-
-/**
- * Returns the start script of a node: POSIX sh, every value quoted, safe to run again. It replaces only a container with this cluster's
- * label, and a server only while no other one is down, unless `--replace` is given; its `docker run` creates the same container as the app.
- */
-export const startScript = (input: ScriptInput): string => scriptOf(input, GATED);

@@ -1,7 +1,9 @@
 /** Desired state of every host: the only source for plan and export. */
+
 import type { ConsulConfig } from '../features/agent-config/document-values.js';
 import type { SecurePart } from '../topology/secure-parts.js';
 import type { FirewallMode, Role } from '../topology/types.js';
+import type { FileSettings } from './file-settings.js';
 
 export interface DesiredFile {
   /** Absolute path on the host. */
@@ -166,6 +168,8 @@ export interface DesiredNode {
   readonly workdir: string;
   /** consul-start.sh first, then configuration files (none in the classic style). */
   readonly files: readonly DesiredFile[];
+  /** Document settings in a server's configuration file; absent for a client, and in the classic style. */
+  readonly fileSettings?: FileSettings;
   /** What the document's `config` keys give this agent, merged; absent if nothing. Its file is in `files`. */
   readonly config?: ConsulConfig;
   /** Absent if the cluster has no secrets. */

@@ -11,7 +11,6 @@ import { withJoiningServers } from './cluster/migration.js';
 import type { Ordered } from './cluster/order.js';
 import type { Facts } from './facts.js';
 import { foundOf } from './found.js';
-import { withScriptThere } from './host/compare.js';
 import type { PlanOptions } from './host/node.js';
 import type { NodeWork } from './host/work.js';
 import { type RollOut, rollOutOf } from './security/stages.js';
@@ -46,10 +45,7 @@ export type Phase = (draft: Draft) => Draft;
 export function draftOf(topology: Topology, observed: Facts, options: PlanOptions = {}): Draft {
   const placed = new Set(allNodes(topology).map(({ host }) => host.name));
   const facts = withoutReturnedAgents(topology.id, observed, placed);
-  const wanted = desiredNodes(topology, foundOf(topology, facts)).map((node) =>
-    withScriptThere(node, facts[node.host]),
-  );
-  const nodes = withJoiningServers(wanted, facts);
+  const nodes = withJoiningServers(desiredNodes(topology, foundOf(topology, facts)), facts);
   const rollOut = rollOutOf(nodes, facts, options.secrets?.rotate === true);
   return {
     topology,

@@ -1,6 +1,7 @@
 /** Facts that preflight collects from a host. Serialisable; a plan is a pure function of these facts and the document. */
 
 import type { AutopilotValues } from '../consul/index.js';
+import type { FileSettings } from '../desired/file-settings.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
 import type { LogState } from '../features/agent-config/log.js';
@@ -168,6 +169,8 @@ export interface HostState {
   readonly firewallDisabled: boolean;
   /** Files that Raftyard wrote, with the digest of the written content. */
   readonly files: readonly { readonly path: string; readonly sha256: string }[];
+  /** Document settings in a server's configuration file; absent if an earlier version wrote the record. */
+  readonly fileSettings?: FileSettings;
   /** Secret files that Raftyard wrote; their digests never leave the host. */
   readonly secretFiles?: readonly string[];
   /** IDs of services that Raftyard registered. */
@@ -292,6 +295,8 @@ export interface ReachableFacts {
     readonly changeable?: string;
     /** Facts of the desired files that exist. */
     readonly files: readonly FileFacts[];
+    /** Lines of the start script that carry the document's values; absent if there are none. */
+    readonly scriptValues?: readonly string[];
     readonly state?: HostState;
     /** Runs that changed this host, from the same file, oldest first; absent if none is recorded. */
     readonly runs?: readonly PastRun[];

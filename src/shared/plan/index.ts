@@ -3,6 +3,7 @@ export { sharedMachines } from './document-issues.js';
 export { type Difference, type Drift, driftOf } from './drift.js';
 export { presenceOn } from './found.js';
 export { checksByHosts, groupsOf, hostsOf, MOST_CASES, type StepCase, type StepGroup } from './groups.js';
+export { SCRIPT_VALUES } from './host/earlier-script.js';
 export type { ArchiveKnown } from './host/image.js';
 export type { PlanOptions } from './host/node.js';
 export { timerFiles } from './host/snapshots.js';

@@ -1,8 +1,8 @@
 /** A cluster as it is and as a plan leaves it, small enough for practice hosts and without anything that leads elsewhere. Pure. */
 
 import { API_PORT, carriedOptions, parseAgentCommand } from '../consul/index.js';
-import { CLUSTER_LABEL, desiredNodes, NODE_LABEL, TELEMETRY_OPTION } from '../desired/index.js';
-import { sha256Hex } from '../digest.js';
+import { withFileSettings } from '../desired/file-settings.js';
+import { CLUSTER_LABEL, NODE_LABEL, TELEMETRY_OPTION } from '../desired/index.js';
 import { RaftyardError } from '../errors.js';
 import { boundKeys, portableConfig, withPresentSettings } from '../features/agent-config/plan-twin.js';
 import { mapConfigs } from '../features/agent-config/settings.js';
@@ -10,7 +10,7 @@ import { withDefaultRegistrarImage, withPresentRegistrar } from '../features/reg
 import { type Message, msg, named } from '../text/index.js';
 import type { ApiExposure, Datacenter, Node, Topology } from '../topology/types.js';
 import type { ContainerFacts, Facts, ReachableFacts } from './facts.js';
-import { foundOf } from './found.js';
+import { presentSettings } from './present-settings.js';
 import { changesHost, STEP_KINDS } from './step-kinds.js';
 import type { Plan, Step } from './types.js';
 
@@ -58,45 +58,6 @@ function apiOf({ container, host }: Running): ApiExposure {
   const bridge = host.containerApi?.bridge?.address;
   const isThere = host.listeners.some(({ port, address }) => port === API_PORT && address === bridge);
   return isThere ? 'containers' : 'loopback';
-}
-
-type FileSettings = Pick<
-  Topology,
-  'raftMultiplier' | 'disableUpdateCheck' | 'serverRejoinAgeMax' | 'prometheus'
->;
-
-const withSettings = (
-  { disableUpdateCheck: _check, serverRejoinAgeMax: _age, prometheus: _prometheus, ...topology }: Topology,
-  settings: FileSettings,
-): Topology => ({ ...topology, ...settings });
-
-/** Hosts tell only a digest of their configuration file. Returns the settings that give that of a server; undefined if none do. */
-function fileSettings(
-  topology: Topology,
-  facts: Facts,
-  running: readonly Running[],
-): FileSettings | undefined {
-  const digests = new Set(
-    running.flatMap(({ node, host }) =>
-      node.role === 'server' ? host.workdir.files.map(({ sha256 }) => sha256) : [],
-    ),
-  );
-  const { raftMultiplier: likely, serverRejoinAgeMax } = topology;
-  const found = foundOf(topology, facts);
-  const server = running.find(({ node }) => node.role === 'server');
-  const before = server === undefined ? topology : { ...topology, api: apiOf(server) };
-  return [...new Set([likely, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10])]
-    .flatMap((raftMultiplier): FileSettings[] => [
-      { raftMultiplier, disableUpdateCheck: true },
-      { raftMultiplier },
-    ])
-    .flatMap((one) => (serverRejoinAgeMax === undefined ? one : [{ ...one, serverRejoinAgeMax }, one]))
-    .flatMap((one): FileSettings[] => [one, { ...one, prometheus: true }])
-    .find((settings) =>
-      desiredNodes(withSettings(before, settings), found).some(({ files }) =>
-        files.some(({ path, content }) => path.endsWith('/raftyard.json') && digests.has(sha256Hex(content))),
-      ),
-    );
 }
 
 /** Returns the datacenter in which a plan does most to agents: the others may only get new firewall rules and scripts. */
@@ -204,10 +165,19 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
     ],
   };
   const hasFile = running.length > 0 && plain.bootstrap === 'robust';
-  const settings = hasFile ? fileSettings(topology, facts, running) : undefined;
+  const runningServers = running.filter(({ node }) => node.role === 'server');
+  const [first] = runningServers;
+  const settings =
+    hasFile && first !== undefined
+      ? presentSettings(
+          { ...topology, api: apiOf(first) },
+          facts,
+          runningServers.map(({ host }) => host),
+        )
+      : undefined;
   const others = plain.datacenters.flatMap((one) => (one.name === name ? [] : one.name));
   const before = present(
-    settings === undefined ? after : withSettings(after, settings),
+    settings === undefined ? after : withFileSettings(after, settings),
     name,
     running.filter(({ node }) => kept.has(node.host)),
     plan,

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { checkHosts } from '../../../src/shared/plan/checks/index.js';
 import type { Facts, ListenerFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, planApply } from '../../../src/shared/plan/index.js';
+import { planApply } from '../../../src/shared/plan/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 
@@ -21,8 +21,7 @@ const each = (
   );
 
 describe('an engine that maps users (userns-remap)', () => {
-  // Documents from the time of the earlier scripts have no log limit.
-  const { logLimit: _logLimit, ...topology } = threeServers();
+  const topology = threeServers();
   const remapped = (found: ReachableFacts): Partial<ReachableFacts> =>
     found.docker === undefined ? {} : { docker: { ...found.docker, usernsRemap: true } };
 
@@ -32,40 +31,6 @@ describe('an engine that maps users (userns-remap)', () => {
     expect(run?.action).toMatchObject({ container: { networkMode: 'host', usernsMode: 'host' } });
     expect(run?.commands?.join('\n')).toContain('--net=host --userns=host');
     expect(plan.issues.filter(({ severity }) => severity === 'blocker')).toEqual([]);
-  });
-
-  /** SHA-256 of the start scripts that Raftyard wrote earlier. */
-  const FORMER: Readonly<Record<string, readonly string[]>> = {
-    'without --userns (443d180)': [
-      '320dc8f6bd95c5400718cdb56bb6c960ae7dba61d618a6e63b0d0485c68511ed',
-      'a7327cea0498e3b4af58f90d552932835e86cd3374789c54fc35557ff5478bc0',
-      'c1f94093cf00c79bdf9968d3163caaeb5f2205742a25c79fe6c0f6a48be5ec11',
-    ],
-    'without a question to the other servers (3328972)': [
-      'aae172ad78b02f9a0c041de8a57a6dfb68e90500294efbd9206cac202f75cfda',
-      '3ee8d272955b15fab3c403a83e2fd747c07c494efd80dc129eafc0c80aa6c7bd',
-      'e04d7f8d16bdcba7df475dd26ba71860807208900ed83647b7721cb89d7ef01d',
-    ],
-    'for which a server that has left is down (b96709b)': [
-      'd66f17f9a9f080b0f94e725c792180ebbe1a6459e68f1798b0e5f8bcd15a50ad',
-      '8fd9c7fb378364121862c942707acf711d8555f97b37cc2cadab4daf48e2ddb3',
-      '2620d6d9682a85193f163aeea86e5a8b173201518c098c747c543acb25ebaccf',
-    ],
-  };
-
-  it.each(Object.entries(FORMER))('changes no cluster with earlier start scripts: %s', (_, digests) => {
-    const former = each(raised(topology), ({ workdir }, index) => ({
-      workdir: {
-        ...workdir,
-        files: workdir.files.map((file) =>
-          file.path.endsWith('/consul-start.sh') ? { ...file, sha256: digests[index] ?? '' } : file,
-        ),
-      },
-    }));
-    expect(changeCount(planApply(topology, former))).toBe(0);
-    // There, a script without the option would start no container.
-    const without = digests === FORMER['without --userns (443d180)'];
-    expect(changeCount(planApply(topology, each(former, remapped))) > 0).toBe(without);
   });
 });
 

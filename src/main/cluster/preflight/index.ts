@@ -151,6 +151,7 @@ async function hostFacts(
   ]);
   const elsewhere = answer.rootDirectory !== undefined && answer.rootDirectory !== '/var/lib/docker';
   const { state, runs } = parseStateFile(all.get('state')?.[0]);
+  const scriptValues = all.get('script-value');
   const proven = parse.parseProven(first(all, 'proven'));
   const restartDue = parse.parseRestartDue(all.get('restart-due')?.[0]);
   const addresses = parse.parseAddresses(all);
@@ -202,6 +203,7 @@ async function hostFacts(
       ...(first(all, 'workdir') === 'not-a-directory' ? { notADirectory: true } : {}),
       ...(changeable === '' ? {} : { changeable }),
       files: parse.parseFiles(all, files),
+      ...(scriptValues === undefined ? {} : { scriptValues }),
       ...(state === undefined ? {} : { state }),
       ...(runs.length === 0 ? {} : { runs }),
       ...(proven === undefined ? {} : { proven }),

@@ -3,6 +3,7 @@
  * their own are nested sections, so that their lines cannot be mistaken for those of another part.
  */
 
+import { SCRIPT_VALUES } from '../../../shared/plan/index.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { ENV_FILES_SCRIPT } from '../../features/applications/preflight.js';
 import { FIREWALL_SCRIPT, UNIT_FUNCTIONS } from '../../host/firewall/read.js';
@@ -150,6 +151,9 @@ if [ "$names" = yes ]; then look_at_names "$resolver" "$workdir/.raftyard" </dev
 due="$workdir/.raftyard/restart-due.json"
 if [ -f "$due" ]; then echo "restart-due=$(head -c 4096 -- "$due" | base64 | tr -d '\\n')"; fi
 if [ -f "$workdir/.raftyard/image" ]; then head -c 300 -- "$workdir/.raftyard/image" | head -n 1 | section proven; fi
+if [ -f "$workdir/consul-start.sh" ]; then
+  grep -E '${SCRIPT_VALUES}' "$workdir/consul-start.sh" 2>/dev/null | head -n 50 | section script-value
+fi
 i=0
 while [ "$i" -lt "$count" ]; do
   if [ -f "$1" ]; then

@@ -1,6 +1,5 @@
 /** Comparison of an existing container with the desired one. */
 import { bootstrapOnlyDifference } from '../../consul/index.js';
-import { formerScripts } from '../../desired/former-script.js';
 import { CLUSTER_LABEL, FILES_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import { DOCKER_SOCKET } from '../../desired/services.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
@@ -8,7 +7,7 @@ import { sha256Hex } from '../../digest.js';
 import { settingsPath } from '../../features/agent-config/settings.js';
 import { type Message, msg } from '../../text/index.js';
 import { parseImage, runReference } from '../../values/index.js';
-import type { ContainerFacts, HostFacts, ReachableFacts } from '../facts.js';
+import type { ContainerFacts, ReachableFacts } from '../facts.js';
 
 /** Returns whether Raftyard created a container for this node of this cluster, according to its labels. */
 export function isOurs(container: ContainerFacts, node: Pick<DesiredNode, 'clusterId' | 'node'>): boolean {
@@ -100,22 +99,4 @@ export function staleConfiguration(
     const have = facts.workdir.files.find((entry) => entry.path === file.path);
     return have !== undefined && have.sha256 !== sha256Hex(file.content);
   });
-}
-
-/**
- * Returns the node with the start script that its host has, if an earlier version of Raftyard wrote an equivalent one: a new version alone
- * changes nothing on a host. The next change of the document that affects the script writes the new form.
- */
-export function withScriptThere(node: DesiredNode, facts: HostFacts | undefined): DesiredNode {
-  const [script, ...files] = node.files;
-  if (script === undefined || facts?.reachable !== true) return node;
-  const have = facts.workdir.files.find(({ path }) => path === script.path);
-  if (have === undefined || have.sha256 === sha256Hex(script.content)) return node;
-  // On an engine that maps users, the container of the oldest ones would not start.
-  const starts = (former: string): boolean =>
-    facts.docker?.usernsRemap !== true || /^ {2}--userns=host /m.test(former);
-  const content = formerScripts({ ...node, files }).find(
-    (former) => have.sha256 === sha256Hex(former) && starts(former),
-  );
-  return content === undefined ? node : { ...node, files: [{ ...script, content }, ...files] };
 }

@@ -24,6 +24,7 @@ import { inForceBefore, type RollOut, reachedOf } from '../security/stages.js';
 import type { SnapshotAccess } from '../snapshot-source.js';
 import type { PlanIssue } from '../types.js';
 import { existingContainer, isOurs } from './compare.js';
+import { hasEarlierScript } from './earlier-script.js';
 import { addFirewall, leftOpen } from './firewall.js';
 import { type ArchiveKnown, addImage, imageBlocker } from './image.js';
 import {
@@ -257,6 +258,7 @@ export function planNode(
     membership: options.membership,
     ...(dns === undefined ? {} : { dns }),
     minQuorum: options.follows,
+    keepsScript: hasEarlierScript(node, facts, existing),
   };
 
   const found = containerNeed(node, facts, existing, adopted, life !== 'new');
@@ -291,7 +293,9 @@ export function planNode(
   const files: TurnFiles = { input, firewall, secrets, services: servicesNow };
   const waits = runs && need !== 'replace' && rollOut.change === 'roll-out';
   const stops = waits ? reachedOf(rollOut, node.node) < LAST_STAGE : life === 'led' && need === 'replace';
-  const turn = (stops || held !== undefined) && hasFiles(files) ? files : undefined;
+  // The start script of an earlier version is no change by itself, but any other change of the host replaces it.
+  const renewing = { ...input, keepsScript: false };
+  const turn = (stops || held !== undefined) && hasFiles(files) ? { ...files, input: renewing } : undefined;
   const timer = timerNeed(input, options.secrets?.digest);
   const guard = guardNeed(input, firewall.disable || firewall.enable);
   const changes =
@@ -308,15 +312,16 @@ export function planNode(
     timer.kind !== 'none' ||
     guard.kind === 'on' ||
     dnsChanges(dns);
+  const written = changes ? renewing : input;
   if (turn !== undefined) addRecordBeforeTurn(lane, input, firewall);
-  else if (changes) addRecord(lane, input, recordedState(input, firewall));
+  else if (changes) addRecord(lane, input, recordedState(written, firewall));
   if (newlyAdopted && existing !== undefined) addAdoption(lane, existing);
   addFirewall(lane, input, firewall);
   if (dns !== undefined) addDnsRules(lane, facts, dns.rules);
   addGuard(lane, facts, guard);
   addSecretFiles(lane, urgent);
   if (turn === undefined) {
-    addFiles(lane, input);
+    addFiles(lane, written);
     addSecretFiles(lane, secrets, waits ? inForceBefore(rollOut, node.node, 1) : undefined);
     addServiceFiles(lane, servicesNow);
   }
@@ -344,7 +349,7 @@ export function planNode(
     ...(turn === undefined ? {} : { turn }),
     ...(timer.kind === 'none' ? {} : { timer }),
     ...(guard.kind === 'none' ? {} : { guard }),
-    ...endingOf(input, firewall),
-    ...(dns === undefined ? {} : { names: { need: dns, state: recordedState(input, firewall) } }),
+    ...endingOf(written, firewall),
+    ...(dns === undefined ? {} : { names: { need: dns, state: recordedState(written, firewall) } }),
   };
 }

@@ -13,6 +13,7 @@ import { recordedGone } from '../cluster/gone.js';
 import type { DnsNeed } from '../dns/need.js';
 import type { Facts, FirewallFacts, HostState, ReachableFacts } from '../facts.js';
 import type { RecordedState } from '../types.js';
+import { digestAt, fileAt } from './files.js';
 import { recordsTimer } from './snapshots.js';
 
 export interface HostInput {
@@ -27,6 +28,8 @@ export interface HostInput {
   readonly membership: Membership;
   /** MinQuorum of its datacenter follows the number of servers. */
   readonly minQuorum?: boolean;
+  /** The start script of an earlier version stays, in the working directory and in the record. */
+  readonly keepsScript?: boolean;
 }
 
 /** Returns the path of a host's record: its state before Raftyard, and what is Raftyard’s. */
@@ -172,8 +175,8 @@ export interface FileNeed {
 export function fileNeeds(input: HostInput): FileNeed[] {
   if (input.adopted) return [];
   const { facts, node } = input;
-  return node.files.flatMap((file): FileNeed[] => {
-    const have = facts.workdir.files.find((entry) => entry.path === file.path);
+  return node.files.slice(input.keepsScript === true ? 1 : 0).flatMap((file): FileNeed[] => {
+    const have = fileAt(facts, file.path);
     const wanted = sha256Hex(file.content);
     if (have !== undefined && have.sha256 === wanted && (have.mode & 0o777) === file.mode) return [];
     if (have === undefined) return [{ file, state: 'new' }];
@@ -237,9 +240,13 @@ export function recordedState(input: HostInput, need: FirewallNeed): RecordedSta
     files: adopted
       ? (previous?.files ?? [])
       : [
-          ...node.files.map((file) => ({ path: file.path, sha256: sha256Hex(file.content) })),
+          ...node.files.map(({ path, content }, index) => {
+            const kept = index === 0 && input.keepsScript === true ? digestAt(facts, path) : undefined;
+            return { path, sha256: kept ?? sha256Hex(content) };
+          }),
           ...formerServices(input),
         ],
+    ...(node.fileSettings === undefined || adopted ? {} : { fileSettings: node.fileSettings }),
     ...(node.secret === undefined || adopted
       ? previous?.secretFiles === undefined
         ? {}
@@ -271,16 +278,18 @@ export function recordedState(input: HostInput, need: FirewallNeed): RecordedSta
 function stateBeforeTurn(input: HostInput, need: FirewallNeed): RecordedState {
   const {
     files: _files,
+    fileSettings: _fileSettings,
     secretFiles: _secretFiles,
     secured: _secured,
     services: _services,
     ...rest
   } = recordedState(input, need);
   const previous = input.facts.workdir.state;
-  const { secretFiles, services } = previous ?? {};
+  const { fileSettings, secretFiles, services } = previous ?? {};
   return {
     ...rest,
     files: previous?.files ?? [],
+    ...(fileSettings === undefined ? {} : { fileSettings }),
     ...(secretFiles === undefined ? {} : { secretFiles, secured: securedParts(previous) }),
     ...(services === undefined ? {} : { services }),
   };
