@@ -41,46 +41,46 @@ import { addLeftoverRemoval, addNodeTokenRemoval, writeTokens } from './security
 import { changesHost } from './step-kinds.js';
 
 /** Reports risky choices in the document. */
-const document = phase((builder, { topology, nodes }) => documentIssues(topology, nodes, builder));
+const checkDocument = phase((builder, { topology, nodes }) => documentIssues(topology, nodes, builder));
 
 /** Reports settings that have no effect, and logs without a limit. */
-const settings = phase((builder, { topology, nodes, facts }) => {
+const checkSettings = phase((builder, { topology, nodes, facts }) => {
   for (const issue of settingsIssues(topology, nodes, facts)) builder.issue(issue);
 });
 
 /** Reports issues of the Consul versions that are to run. */
-const versions = phase((builder, { topology, nodes, facts }) =>
+const checkVersions = phase((builder, { topology, nodes, facts }) =>
   versionIssues(topology, nodes, facts, builder),
 );
 
 /** Reports images that a host may fail to pull, and archives that cannot be verified. */
-const images = phase((builder, { nodes, facts, options }) => {
+const checkImages = phase((builder, { nodes, facts, options }) => {
   const unpulled = pullWarning(nodes, facts, options.archive === true);
   const unproven = archiveBlocker(nodes, facts, options.archiveKnown);
   for (const issue of [unpulled, unproven]) if (issue !== null) builder.issue(issue);
 });
 
 /** Reports what prevents the cluster from being secured as the document says. */
-const secrets = phase((builder, { topology, nodes, facts, rollOut, options }) =>
+const checkSecrets = phase((builder, { topology, nodes, facts, rollOut, options }) =>
   secretIssues(topology, nodes, facts, rollOut, options.secrets, builder),
 );
 
 /** Reports what becomes of nodes that the document no longer has, or has on another host. */
-const formerNodes = phase((builder, draft) => leavingIssues(builder, draft));
+const checkFormerNodes = phase((builder, draft) => leavingIssues(builder, draft));
 
 /** Blocks changes that would lose the data of a datacenter. */
-const data = phase(dataIssues);
+const checkDataLoss = phase(dataIssues);
 
 /** Lets new nodes reach the agents that they replace. */
-const formerFirewalls = findingPhase((builder, draft) => ({
+const openFormerFirewalls = findingPhase((builder, draft) => ({
   membership: addFormerFirewalls(builder, draft),
 }));
 
 /** Lets agents register again whose names the catalog has with other node IDs. */
-const nodeIds = phase(addNodeRegistration);
+const reregisterNodes = phase(addNodeRegistration);
 
 /** Prepares every host with the steps that depend on no other host. */
-const hosts = findingPhase((builder, { topology, nodes, facts, rollOut, membership, options }) => ({
+const prepareHosts = findingPhase((builder, { topology, nodes, facts, rollOut, membership, options }) => ({
   datacenters: topology.datacenters.map(({ name }) =>
     prepareDatacenter(
       name,
@@ -100,7 +100,7 @@ const tokenMaker =
     addTokens(builder, draft, worksOf(draft), needs);
 
 /** Starts and re-creates agents, with the tokens that they need. */
-const agents = findingPhase((builder, draft) => ({
+const startAgents = findingPhase((builder, draft) => ({
   ordered: addInOrder(builder, {
     ...draft,
     atOnce: atOnceBy(draft.topology),
@@ -117,14 +117,14 @@ const stoppedIn = ({ datacenters, options, topology }: Draft): Draft['datacenter
 const hasAcls = ({ topology, rollOut }: Draft): boolean => topology.secure.acl && !rollOut.active.has('acl');
 
 /** Saves snapshots before servers get a newer Consul. */
-const saves = findingPhase((builder, draft) => {
+const snapshotBeforeUpgrade = findingPhase((builder, draft) => {
   const { datacenters, options } = draft;
   const led = options.snapshot === false ? [] : datacenters.filter(({ life }) => life === 'led');
   return { saved: addSnapshots(builder, led, hasAcls(draft)) };
 });
 
 /** Frees the names of nodes that move to another host, and the hosts of nodes that are renamed. */
-const moves = findingPhase((builder, draft) => {
+const moveNodes = findingPhase((builder, draft) => {
   const { datacenters, facts, saved } = draft;
   if (stoppedIn(draft).length > 0) return {};
   const { membership, works: renamed } = addSoleServerRenames(builder, draft, worksOf(draft));
@@ -142,7 +142,7 @@ const moves = findingPhase((builder, draft) => {
 });
 
 /** Makes former nodes leave, and removes what their hosts still have. Needs a leader. */
-const leaving = findingPhase((builder, draft) => {
+const removeFormerNodes = findingPhase((builder, draft) => {
   const { membership, ordered, facts, options } = draft;
   if (!membership.known || stoppedIn(draft).length > 0) return {};
   const keepData = options.keepData === true;
@@ -151,7 +151,7 @@ const leaving = findingPhase((builder, draft) => {
 });
 
 /** Restarts every agent to secure the cluster, or rotates the gossip key. Both need a leader. */
-const keys = phase((builder, draft) => {
+const rollOutSecurity = phase((builder, draft) => {
   const { rollOut, ordered, options, topology } = draft;
   if (stoppedIn(draft).length > 0) return;
   const works = worksOf(draft);
@@ -167,7 +167,7 @@ const keys = phase((builder, draft) => {
 });
 
 /** Registers services. */
-const services = phase((builder, draft) => {
+const registerServices = phase((builder, draft) => {
   const { topology, rollOut, ordered } = draft;
   const late = rollOut.active.has('acl');
   addServices(
@@ -184,7 +184,7 @@ const services = phase((builder, draft) => {
 });
 
 /** Lets containers and hosts resolve names through Consul. */
-const names = phase((builder, draft) => {
+const configureDns = phase((builder, draft) => {
   const works = worksOf(draft);
   const held = new Set(works.flatMap((work) => (work.held === undefined ? [] : [work.node.datacenter])));
   addNames(
@@ -194,7 +194,7 @@ const names = phase((builder, draft) => {
 });
 
 /** Removes tokens of former nodes and firewall rules that are no longer needed. Skipped without a leader: membership is then unknown. */
-const formerRights = phase((builder, draft) => {
+const revokeFormerAccess = phase((builder, draft) => {
   if (stoppedIn(draft).length > 0) return;
   const works = worksOf(draft);
   const { membership } = draft;
@@ -208,7 +208,7 @@ const formerRights = phase((builder, draft) => {
 });
 
 /** Sets autopilot's MinQuorum to the number of servers in the document. */
-const minQuorum = phase((builder, draft) => {
+const setMinQuorum = phase((builder, draft) => {
   for (const { name } of draft.topology.datacenters)
     addMinQuorum(
       builder,
@@ -220,12 +220,12 @@ const minQuorum = phase((builder, draft) => {
 });
 
 /** Sets what the document says of autopilot. */
-const autopilot = phase((builder, { datacenters, facts, topology }) => {
+const configureAutopilot = phase((builder, { datacenters, facts, topology }) => {
   for (const { works } of datacenters) addSettings(builder, works, facts, topology.autopilot);
 });
 
 /** Starts or removes the timers for daily snapshots, once the agents run. */
-const snapshots = phase((builder, draft) => {
+const scheduleSnapshots = phase((builder, draft) => {
   const works = worksOf(draft);
   const make = (): readonly string[] => {
     const made = builder.steps.findLast(({ action }) => action.kind === 'acl-tokens');
@@ -239,19 +239,19 @@ const snapshots = phase((builder, draft) => {
 });
 
 /** Starts, re-creates or removes the registrars. Without a leader they stay as they are. */
-const registrars = phase((builder, draft) => {
+const deployRegistrars = phase((builder, draft) => {
   if (stoppedIn(draft).length === 0 || aclSeen(draft.facts) !== undefined)
     addRegistrars(builder, draft, tokenMaker(builder, draft));
 });
 
 /** Removes containers that an interrupted re-creation left. */
-const leftovers = phase((builder, draft) => addAsideRemovals(builder, worksOf(draft)));
+const removeLeftoverContainers = phase((builder, draft) => addAsideRemovals(builder, worksOf(draft)));
 
 /** Repeats the checks that failed in an earlier run. */
-const failedChecks = phase(addFailedChecks);
+const repeatFailedChecks = phase(addFailedChecks);
 
 /** Reports consequences of the steps: interrupted writes, upgrades, and requested actions that the plan does not perform. */
-const consequences = phase((builder, draft) => {
+const reportConsequences = phase((builder, draft) => {
   const { nodes, facts, rollOut, options } = draft;
   writesStop(builder, nodes, facts);
   refuseLegacyTokens(builder, worksOf(draft), options.secrets?.legacy);
@@ -260,7 +260,7 @@ const consequences = phase((builder, draft) => {
 });
 
 /** Reports what remains to be done in datacenters without a leader. */
-const leaderless = phase((builder, draft) => {
+const reportLeaderless = phase((builder, draft) => {
   const alone = !draft.steps.some(changesHost);
   const restarts = draft.rollOut.change !== 'none';
   for (const datacenter of stoppedIn(draft))
@@ -268,49 +268,49 @@ const leaderless = phase((builder, draft) => {
 });
 
 /** Reports servers that a recovery gave up and that are back, and the hosts that nodes have left behind. */
-const returned = phase((builder, { topology, observed }) => {
+const reportReturnedServers = phase((builder, { topology, observed }) => {
   reportReturned(builder, topology, observed);
   noteOldHosts(builder, topology);
 });
 
 /** Puts snapshots first if any step deletes a server's data. */
-const safety: Phase = (draft) => ({
+const snapshotBeforeDataLoss: Phase = (draft) => ({
   ...draft,
   ...withSafetySnapshots(draft, draft.topology, draft.observed, draft.options),
 });
 
 /** Phases in order; each appends its steps and issues, except the last two, whose steps come first. */
 export const APPLY = {
-  document,
-  settings,
-  versions,
-  images,
-  secrets,
-  formerNodes,
-  data,
-  tokens: writeTokens,
-  nodeIds,
-  formerFirewalls,
-  hosts,
-  saves,
-  moves,
-  agents,
-  leaving,
-  keys,
-  services,
-  applications: phase(addApplications),
-  names,
-  minQuorum,
-  autopilot,
-  snapshots,
-  registrars,
-  leftovers,
-  formerRights,
-  failedChecks,
-  containerApi,
-  consequences,
-  leaderless,
-  returned,
-  validateFirst,
-  safety,
+  checkDocument,
+  checkSettings,
+  checkVersions,
+  checkImages,
+  checkSecrets,
+  checkFormerNodes,
+  checkDataLoss,
+  writeTokens,
+  reregisterNodes,
+  openFormerFirewalls,
+  prepareHosts,
+  snapshotBeforeUpgrade,
+  moveNodes,
+  startAgents,
+  removeFormerNodes,
+  rollOutSecurity,
+  registerServices,
+  deployApplications: phase(addApplications),
+  configureDns,
+  setMinQuorum,
+  configureAutopilot,
+  scheduleSnapshots,
+  deployRegistrars,
+  removeLeftoverContainers,
+  revokeFormerAccess,
+  repeatFailedChecks,
+  guardContainerApi: containerApi,
+  reportConsequences,
+  reportLeaderless,
+  reportReturnedServers,
+  validateConfigFirst: validateFirst,
+  snapshotBeforeDataLoss,
 } satisfies Readonly<Record<string, Phase>>;

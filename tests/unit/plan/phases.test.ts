@@ -30,11 +30,11 @@ describe('phases of a plan', () => {
   });
 
   it('prepares hosts without starting anything, then starts agents', () => {
-    const prepared = APPLY.hosts(draftOf(plain, bareFacts(plain)));
+    const prepared = APPLY.prepareHosts(draftOf(plain, bareFacts(plain)));
     expect(new Set(kinds(prepared))).toEqual(
       new Set(['record', 'firewall-open', 'directory', 'file', 'image-pull', 'volume-create']),
     );
-    const started = APPLY.agents(prepared);
+    const started = APPLY.startAgents(prepared);
     const own = kinds(started).slice(prepared.steps.length);
     expect(own.filter((kind) => kind === 'container-run')).toHaveLength(3);
     expect(started.ordered.proven).toEqual(['docker01/quorum/1']);
@@ -46,7 +46,7 @@ describe('phases of a plan', () => {
   });
 
   it('says what the document risks without looking at the hosts', () => {
-    const { issues, steps } = APPLY.document(draftOf(threeServers({ api: 'exposed' }), {}));
+    const { issues, steps } = APPLY.checkDocument(draftOf(threeServers({ api: 'exposed' }), {}));
     expect(issues.map(({ code }) => code)).toContain('api-exposed');
     expect(steps).toEqual([]);
   });
