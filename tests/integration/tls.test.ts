@@ -173,7 +173,7 @@ describe('a cluster that lives', () => {
     400_000,
   );
 
-  it('adds encrypted gossip later, and lets TLS be meanwhile', async () => {
+  it('plans to add encrypted gossip later, and lets TLS be meanwhile', async () => {
     const both = { ...topology, secure: { ...NOT_SECURED, gossip: true, tls: true } };
     const known = await secretsFor(both, store);
     const plan = await planFor(both, { secrets: known.forPlan() }, known);
@@ -181,13 +181,21 @@ describe('a cluster that lives', () => {
     // The key is another one from Consul 1.12 on.
     for (const step of kinds(plan.steps, 'secret-file'))
       expect(JSON.stringify(step.action)).toMatch(/\\"verify_incoming(?:_rpc)?\\": true/);
-    if (!more.MORE) return;
-    expect((await applyTo(both, { secrets: known })).summary.failed).toEqual([]);
-    expect(await tls(topology)).toEqual([SERVER, SERVER, SERVER]);
-    expect(await changesLeft(both, known)).toBe(0);
-    topology = both;
-    secrets = known;
   }, 240_000);
+
+  more.it(
+    'adds encrypted gossip later',
+    async () => {
+      const both = { ...topology, secure: { ...NOT_SECURED, gossip: true, tls: true } };
+      const known = await secretsFor(both, store);
+      expect((await applyTo(both, { secrets: known })).summary.failed).toEqual([]);
+      expect(await tls(topology)).toEqual([SERVER, SERVER, SERVER]);
+      expect(await changesLeft(both, known)).toBe(0);
+      topology = both;
+      secrets = known;
+    },
+    240_000,
+  );
 
   it('gets new certificates without a restart, before the old ones end', async () => {
     const [first] = topology.hosts;

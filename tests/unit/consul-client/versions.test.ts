@@ -346,22 +346,24 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     });
   });
 
-  it.each(Object.entries(READERS))('is not believed by %s in another form', async (_, [ask, path, field]) => {
-    const said = answer(version, form, { method: 'GET', path });
-    // No keyring, no ACLs, or no sample of the metrics yet.
-    if (said.status !== 200) return;
-    for (const instead of [undefined, { unlike: 'any' }]) {
-      const body = JSON.stringify(without(JSON.parse(said.body), field, instead));
-      // An empty list is `null` in Go.
-      if (body === 'null' && path !== '/v1/status/leader') continue;
-      const error = await ask(api(version, form, { instead: { [`GET ${path}`]: { body } } })).catch(
-        (caught: unknown) => caught,
-      );
-      expect(error).toBeInstanceOf(Unreadable);
-      expect(error).toMatchObject({ code: 'consul-api', host: 'docker01', retryable: false });
-      expect((error as Error).message).toContain(field.join('.'));
-    }
-  });
+  it.for(Object.entries(READERS))(
+    'is not believed by %s in another form',
+    async ([, [ask, path, field]], { skip }) => {
+      const said = answer(version, form, { method: 'GET', path });
+      skip(said.status !== 200, 'the recorded agent has no keyring, no ACLs, or no metrics yet');
+      for (const instead of [undefined, { unlike: 'any' }]) {
+        const body = JSON.stringify(without(JSON.parse(said.body), field, instead));
+        // An empty list is `null` in Go.
+        if (body === 'null' && path !== '/v1/status/leader') continue;
+        const error = await ask(api(version, form, { instead: { [`GET ${path}`]: { body } } })).catch(
+          (caught: unknown) => caught,
+        );
+        expect(error).toBeInstanceOf(Unreadable);
+        expect(error).toMatchObject({ code: 'consul-api', host: 'docker01', retryable: false });
+        expect((error as Error).message).toContain(field.join('.'));
+      }
+    },
+  );
 
   it('has a keyring where gossip is encrypted, and says so where it is not', async () => {
     if (form === 'plain') {

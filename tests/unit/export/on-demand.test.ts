@@ -1,16 +1,20 @@
-import { expect, it } from 'vitest';
+/** Every host has firewall rules for every other one, so a preview of 1,000 hosts must not compose them all. */
+import { expect, it, vi } from 'vitest';
 import { previewExport } from '../../../src/shared/export/index.js';
+import { firewallRules } from '../../../src/shared/shell/firewall.js';
 import { threeServers } from '../plan/fixture.js';
 
-// Composing them all froze the window for minutes at 1,000 hosts.
+// The setup file has already loaded the real module.
+vi.hoisted(() => vi.resetModules());
+vi.mock('../../../src/shared/shell/firewall.js', { spy: true });
+
 it.each(['scripts', 'compose', 'ansible', 'config'] as const)(
-  '%s: files with firewall rules are composed on demand',
+  '%s: firewall rules are composed only for a file that is read',
   (format) => {
-    const files = previewExport(threeServers(), format).filter(({ content }) =>
-      /source address=.{1,3}192/.test(content),
-    );
-    expect(files.length).toBeGreaterThan(0);
-    for (const file of files)
-      expect(Object.getOwnPropertyDescriptor(file, 'content')?.get, file.path).toBeDefined();
+    vi.mocked(firewallRules).mockClear();
+    const files = previewExport(threeServers(), format);
+    expect(firewallRules).not.toHaveBeenCalled();
+    expect(files.some(({ content }) => /source address=.{1,3}192/.test(content))).toBe(true);
+    expect(firewallRules).toHaveBeenCalled();
   },
 );
