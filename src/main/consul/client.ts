@@ -41,7 +41,6 @@ import {
 } from './schemas.js';
 import { type Self, type Setup, selfAnswer, setupAnswer } from './self.js';
 import type { ServiceInstance } from './service-instance.js';
-import { type ServicesApi, servicesMethods } from './services.js';
 import { type SnapshotApi, type Streaming, snapshotMethods } from './snapshot.js';
 
 export type { OtherDatacenter } from './other-datacenter.js';
@@ -113,7 +112,6 @@ export interface ConsulApi
     KvApi,
     LookupApi,
     MembershipApi,
-    ServicesApi,
     SnapshotApi {
   /** Returns `host:port` of the Raft leader as this agent sees it; empty if there is none. */
   leader(from?: OtherDatacenter): Promise<string>;
@@ -356,7 +354,6 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     ...keyringMethods({ send, get, put, read, refuse }, host),
     ...lookupMethods({ send, get, put, read, refuse }),
     ...membershipMethods({ send, get, put, read, refuse }),
-    ...servicesMethods({ get }),
     ...snapshotMethods({ send, get, put, read, refuse }, stream, { host, signal: options.signal }),
     async reload() {
       await put('/v1/agent/reload');

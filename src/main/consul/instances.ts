@@ -1,20 +1,21 @@
 /** The service instances of one node, at its agent and in the catalog: https://developer.hashicorp.com/consul/api-docs/agent/service */
 import { z } from 'zod';
+import { NOTES_PREFIX } from '../../shared/desired/services.js';
+import type { RegisteredService } from '../../shared/desired/types.js';
 import type { HttpResponse } from '../host/types.js';
 import type { Asking } from './acl.js';
-import { serviceEntry } from './service-instance.js';
+import { nodePath } from './lookup.js';
+import { instanceOf, serviceEntry } from './service-instance.js';
 
 const instance = serviceEntry
+  // `Meta`: since 1.0.7.
   .extend({ Meta: z.record(z.string(), z.string()).nullish() })
-  .transform(({ ID, Service, Address, Port, Meta }) => ({
-    id: ID,
-    name: Service,
-    /** Empty if it is the node's. */
-    address: Address,
-    port: Port,
-    meta: Meta ?? {},
-  }));
-export type NodeInstance = z.output<typeof instance>;
+  .transform((entry) => {
+    // The address as registered, which is empty for that of the node.
+    const { id, service, port, address, tags } = instanceOf({ Node: '', Address: '' }, entry);
+    return { id, name: service, port, address, tags, meta: entry.Meta ?? {} };
+  });
+export type NodeInstance = Omit<z.output<typeof instance>, 'tags'>;
 
 const byId = z.record(z.string(), instance);
 const agentAnswer = byId.transform((value) => Object.values(value));
@@ -22,10 +23,18 @@ const catalogAnswer = z
   .object({ Services: byId.nullish() })
   .nullable()
   .transform((value) => Object.values(value?.Services ?? {}));
+const notesAnswer = z
+  .array(z.object({ ServiceID: z.string(), Notes: z.string().catch('') }))
+  .nullable()
+  .transform((value) => value ?? []);
 
 export interface InstancesApi {
   /** Returns the instances that are registered with this agent. */
   agentInstances(): Promise<NodeInstance[]>;
+  /** Returns only their IDs and service names. */
+  agentServices(): Promise<readonly { readonly id: string; readonly service: string }[]>;
+  /** Returns a node's services from the catalog, without `consul` itself; notes of checks not created by Raftyard are left out. */
+  registeredServices(node: string): Promise<RegisteredService[]>;
   /** Returns a node's instances in the catalog, as the leader has them. */
   catalogInstances(node: string): Promise<NodeInstance[]>;
   /** Removes an instance from this agent, which tells the servers. Does nothing if the agent does not have it. */
@@ -44,9 +53,25 @@ export function instanceMethods({ send, get, refuse }: Asking): InstancesApi {
     const response = await send('PUT', path, body);
     if (response.status !== 200 && !isUnknown(response)) refuse(path, response);
   };
+  const agentInstances = () => get(agentAnswer, '/v1/agent/services');
   return {
-    agentInstances: () => get(agentAnswer, '/v1/agent/services'),
-    catalogInstances: (node) => get(catalogAnswer, `/v1/catalog/node/${encodeURIComponent(node)}`),
+    agentInstances,
+    agentServices: async () => (await agentInstances()).map(({ id, name }) => ({ id, service: name })),
+    async registeredServices(node) {
+      const [found, checks] = await Promise.all([
+        get(catalogAnswer, `${nodePath(node)}?stale`),
+        get(notesAnswer, `/v1/health/node/${encodeURIComponent(node)}?stale`),
+      ]);
+      const notesOf = (id: string): string[] =>
+        checks
+          .filter(({ ServiceID, Notes }) => ServiceID === id && Notes.startsWith(NOTES_PREFIX))
+          .map(({ Notes }) => Notes)
+          .sort();
+      return found
+        .filter(({ name }) => name !== 'consul')
+        .map((service) => ({ ...service, checks: notesOf(service.id) }));
+    },
+    catalogInstances: (node) => get(catalogAnswer, nodePath(node)),
     deregisterAtAgent: (id) => remove(`/v1/agent/service/deregister/${encodeURIComponent(id)}`),
     deregisterInCatalog: (node, id) =>
       remove('/v1/catalog/deregister', JSON.stringify({ Node: node, ServiceID: id })),

@@ -41,11 +41,6 @@ const queryAnswer = z
   }));
 export type QueryAnswer = z.output<typeof queryAnswer>;
 
-const agentServicesAnswer = z.record(
-  z.string(),
-  z.object({ ID: text, Service: text }).transform(({ ID, Service }) => ({ id: ID, service: Service })),
-);
-
 const agentChecksAnswer = z.record(text, check).transform((value) => Object.values(value));
 
 export interface ServiceQuery {
@@ -70,8 +65,6 @@ export interface LookupApi {
   executeQuery(name: string, datacenter?: string): Promise<QueryAnswer | null>;
   /** Returns the settings that affect this agent's DNS answers. */
   dnsSettings(): Promise<DnsSettings>;
-  /** Returns the services registered with this agent. */
-  agentServices(): Promise<readonly { readonly id: string; readonly service: string }[]>;
   agentChecks(): Promise<HealthCheck[]>;
   /**
    * Enables or disables maintenance mode for this agent's node, or for one of its services.
@@ -116,7 +109,6 @@ export function lookupMethods({ send, get, put, read, refuse }: Asking): LookupA
       return response.status === 200 ? read(queryAnswer, path, response) : refuse(path, response);
     },
     dnsSettings: () => get(dnsAnswer, '/v1/agent/self'),
-    agentServices: async () => Object.values(await get(agentServicesAnswer, '/v1/agent/services')),
     agentChecks: () => get(agentChecksAnswer, '/v1/agent/checks'),
     async setMaintenance(service, on, reason) {
       const where =

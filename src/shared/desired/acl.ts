@@ -6,6 +6,7 @@ import { applicationAcls } from '../features/applications/acl.js';
 import { registrarAcls } from '../features/registrar/acl.js';
 import type { Node, Role, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
+import { nodePolicyName, quoted } from './acl-syntax.js';
 import { dailyKept, snapshotToken } from './snapshots.js';
 import type { Settings, Stage } from './types.js';
 
@@ -85,8 +86,6 @@ export interface AclToken {
 /** Identifies management tokens that Raftyard created. */
 export const MANAGEMENT_DESCRIPTION = 'Raftyard: management';
 
-const quoted = (text: string): string => JSON.stringify(text);
-
 const READ = [
   'agent_prefix "" { policy = "read" }',
   'event_prefix "" { policy = "read" }',
@@ -98,8 +97,7 @@ const READ = [
   'session_prefix "" { policy = "read" }',
 ];
 
-/** Consul accepts letters, digits, dashes and underscores: `node.1` must not become the name of `node_1`. */
-const policyName = (node: string): string => `raftyard-agent-${node.replaceAll('.', '__')}`;
+const policyName = (node: string): string => nodePolicyName('raftyard-agent-', node);
 
 const READ_POLICY: AclPolicy = {
   name: 'raftyard-read',

@@ -172,7 +172,7 @@ async function hostFacts(
       ? ofSilent(connection, (await engine).docker, answer, Date.now() + time.clockOffsetMs)
       : answer,
   ]);
-  return {
+  const facts: ReachableFacts = {
     host: host.name,
     reachable: true,
     ...time,
@@ -210,11 +210,17 @@ async function hostFacts(
       ...(restartDue === undefined ? {} : { restartDue }),
     },
     ...dns,
-    ...(await applicationFacts(connection, topology, all, signal)),
-    ...(await certificateOn(connection, nodes, answer.containers)),
     ...agent,
-    ...(answer.docker === undefined ? {} : await registrarFacts(await engine, topology, nodes.length > 0)),
   };
+  const [withApi, applications, certificate, registrar] = await Promise.all([
+    withContainerApi(connection, topology, facts, signal),
+    applicationFacts(connection, topology, all, signal),
+    certificateOn(connection, nodes, answer.containers),
+    answer.docker === undefined
+      ? {}
+      : engine.then((found) => registrarFacts(found, topology, nodes.length > 0)),
+  ]);
+  return { ...withApi, ...applications, ...certificate, ...registrar };
 }
 
 async function factsOf(
@@ -226,16 +232,9 @@ async function factsOf(
   const signal: Signal = context.signal === undefined ? {} : { signal: context.signal };
   stopIfAborted(context);
   try {
-    return await withHost(host, context, async (connection) => {
-      const facts = await hostFacts(
-        connection,
-        nodes,
-        topology,
-        registryFor(topology, context.connector),
-        signal,
-      );
-      return await withContainerApi(connection, topology, facts, signal);
-    });
+    return await withHost(host, context, (connection) =>
+      hostFacts(connection, nodes, topology, registryFor(topology, context.connector), signal),
+    );
   } catch (error) {
     stopIfAborted(context);
     return { host: host.name, reachable: false, error: toEnvelope(error, host.name) };

@@ -1,7 +1,9 @@
 /** What a host needs for `api: containers`, and what has to be undone without it. Pure. */
+
 import type { DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
 import type { ReachableFacts } from '../../plan/facts.js';
+import { digestAt } from '../../plan/host/files.js';
 import { isOpenable } from '../../shell/firewall.js';
 import { bridgeRules, firewalldRule } from './firewall.js';
 import { guardFiles, guardPaths, guardPlaces } from './guard.js';
@@ -11,10 +13,6 @@ export interface OnHost {
   readonly node: DesiredNode;
   readonly facts: ReachableFacts;
 }
-
-/** Returns the digest of a file on the host; undefined if it is absent. */
-export const digestAt = ({ workdir }: ReachableFacts, path: string): string | undefined =>
-  workdir.files.find((file) => file.path === path)?.sha256;
 
 /** Returns whether a host has any part of the cluster's guard. */
 export const hasGuard = ({ node, facts }: OnHost): boolean =>

@@ -1,11 +1,13 @@
 /** Steps of `api: containers`. The guard is set before an agent listens on the bridge, and removed after it has stopped listening there. */
+
 import { API_PORT } from '../../consul/index.js';
 import type { Lane } from '../../plan/builder.js';
+import { digestAt } from '../../plan/host/files.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
 import { endpoint } from '../../values/index.js';
 import { guardPlaces } from './guard.js';
-import { digestAt, hasGuard, type OnHost } from './plan-need.js';
+import { hasGuard, type OnHost } from './plan-need.js';
 import type { GuardNeed } from './plan-types.js';
 
 /** Adds the steps that write the guard's files and set its rules, if the host needs them. */

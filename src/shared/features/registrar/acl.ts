@@ -1,4 +1,5 @@
 /** ACL policy and token of the registrar on each node. */
+import { nodePolicyName, quoted } from '../../desired/acl-syntax.js';
 import type { Topology } from '../../topology/types.js';
 
 /** Returns the name, in the secret store, of the token of a node's registrar. */
@@ -6,8 +7,6 @@ export const registrarToken = (node: string): string => `acl-registrar/${node}`;
 
 /** Prefix of the names of the registrars' policies. */
 export const REGISTRAR_POLICY_PREFIX = 'raftyard-registrar-';
-
-const quoted = (text: string): string => JSON.stringify(text);
 
 /** An agent lists its checks only to a token that can read its node. */
 const rulesFor = (node: string, services: readonly string[] | undefined): string =>
@@ -27,8 +26,7 @@ export function registrarAcls({ registerContainers, datacenters }: Topology) {
   const nodes = registerContainers === undefined ? [] : datacenters.flatMap(({ nodes: all }) => all);
   const each = nodes.map(({ name: node }) => ({
     node,
-    // Consul accepts no dots in a policy's name.
-    name: `${REGISTRAR_POLICY_PREFIX}${node.replaceAll('.', '__')}`,
+    name: nodePolicyName(REGISTRAR_POLICY_PREFIX, node),
     // A token is recognized by the node's name at the end of its description.
     description: `Raftyard: the registrar on ${node}`,
   }));

@@ -1,10 +1,12 @@
 /** Plans the registrar of every node, once the agents run. */
+
 import { desiredImage } from '../../desired/image.js';
 import { CONFIG_LABEL } from '../../desired/labels.js';
 import { sha256Hex } from '../../digest.js';
 import type { Lane, PlanBuilder } from '../../plan/builder.js';
 import { type Draft, worksOf } from '../../plan/draft.js';
 import type { ReachableFacts } from '../../plan/facts.js';
+import { fileAt } from '../../plan/host/files.js';
 import { addImageStep } from '../../plan/host/image.js';
 import type { NodeWork } from '../../plan/host/work.js';
 import { commandLine } from '../../shell/quote.js';
@@ -40,9 +42,6 @@ interface Need extends Pick<NodeWork, 'node' | 'facts'> {
   /** No registrar has had the Docker socket, or none in this image. */
   readonly first: 'registrar' | 'image' | undefined;
 }
-
-const fileAt = ({ workdir }: ReachableFacts, path: string) =>
-  workdir.files.find((file) => file.path === path);
 
 /** Returns whether the host has the image; if it is pinned, pulled by that digest or verified when it was loaded. */
 function hasImage(wanted: Wanted, facts: ReachableFacts, proven: string): boolean {

@@ -1,4 +1,5 @@
 /** Comparison of an existing container with the desired one. */
+
 import { bootstrapOnlyDifference } from '../../consul/index.js';
 import { CLUSTER_LABEL, FILES_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import { DOCKER_SOCKET } from '../../desired/services.js';
@@ -8,6 +9,7 @@ import { settingsPath } from '../../features/agent-config/settings.js';
 import { type Message, msg } from '../../text/index.js';
 import { parseImage, runReference } from '../../values/index.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
+import { fileAt } from './files.js';
 
 /** Returns whether Raftyard created a container for this node of this cluster, according to its labels. */
 export function isOurs(container: ContainerFacts, node: Pick<DesiredNode, 'clusterId' | 'node'>): boolean {
@@ -96,7 +98,7 @@ export function staleConfiguration(
   return node.files.slice(1).some((file) => {
     // A running agent can reload these files.
     if (file === node.services?.file || file.path === settingsPath(node.workdir)) return false;
-    const have = facts.workdir.files.find((entry) => entry.path === file.path);
+    const have = fileAt(facts, file.path);
     return have !== undefined && have.sha256 !== sha256Hex(file.content);
   });
 }

@@ -20,6 +20,7 @@ import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import { restartDuePath } from '../security/restart-due.js';
 import { hasAnonymousData, runsServer } from '../server-data.js';
 import { addClosing } from './closing.js';
+import { fileAt } from './files.js';
 import { RESTORE_CHAINS } from './firewall.js';
 import { addTimerRemoval } from './snapshots.js';
 import { uploadPath } from './steps.js';
@@ -221,7 +222,7 @@ function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane): void
     );
   };
   for (const file of state.files) {
-    const have = facts.workdir.files.find((entry) => entry.path === file.path);
+    const have = fileAt(facts, file.path);
     if (have !== undefined && have.sha256 !== file.sha256) {
       lane.builder.issue({
         severity: 'note',

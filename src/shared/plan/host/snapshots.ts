@@ -16,6 +16,7 @@ import type { ReachableFacts } from '../facts.js';
 import { changesHost } from '../step-kinds.js';
 import type { PlanIssue } from '../types.js';
 import { existingContainer } from './compare.js';
+import { digestAt } from './files.js';
 
 interface OnHost {
   readonly node: DesiredNode;
@@ -32,9 +33,6 @@ export function timerFiles(clusterId: string, workdir: string): readonly string[
 
 const isRecorded = ({ clusterId }: DesiredNode, { workdir: { state } }: ReachableFacts): boolean =>
   state?.clusterId === clusterId && state.snapshots === true;
-
-const digestAt = ({ workdir }: ReachableFacts, path: string): string | undefined =>
-  workdir.files.find((file) => file.path === path)?.sha256;
 
 const hasTimerFiles = ({ node, facts }: OnHost): boolean =>
   timerFiles(node.clusterId, node.workdir).some((path) => digestAt(facts, path) !== undefined);

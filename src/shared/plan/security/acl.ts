@@ -1,4 +1,5 @@
 /** ACLs in a plan: the management token, the other tokens, and the token of each agent. */
+
 import { versionOfImage } from '../../consul/index.js';
 import {
   MANAGEMENT_DESCRIPTION,
@@ -10,6 +11,7 @@ import {
 import { type Message, msg } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { TokenFacts } from '../facts.js';
+import { fileAt } from '../host/files.js';
 import type { NodeWork } from '../host/work.js';
 import type { StepAction } from '../types.js';
 import { addSecretFile, type PlanSecrets } from './secrets.js';
@@ -166,7 +168,7 @@ export function withoutToken(
 ): readonly NodeWork[] {
   return works.filter(({ node: { secret }, facts }) => {
     if (secret?.parts.some(({ part }) => part === 'acl') !== true) return false;
-    const have = facts.workdir.files.find((file) => file.path === secret.path);
+    const have = fileAt(facts, secret.path);
     return have === undefined || have.sha256 !== secrets?.digest(templateOf(secret));
   });
 }

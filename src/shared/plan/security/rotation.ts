@@ -1,7 +1,9 @@
 /** Rotation of the gossip key in a plan. */
+
 import { GOSSIP_KEY, GOSSIP_KEY_NEXT, templateOf, withNextKey } from '../../desired/index.js';
 import { type Message, msg } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
+import { fileAt } from '../host/files.js';
 import type { NodeWork } from '../host/work.js';
 import { addSecretFile, type PlanSecrets } from './secrets.js';
 
@@ -70,7 +72,7 @@ export function addRotation(
     const { secret } = work.node;
     if (secret === undefined) return [];
     const template = withNextKey(templateOf(secret));
-    const have = work.facts.workdir.files.find((file) => file.path === secret.path);
+    const have = fileAt(work.facts, secret.path);
     if (have?.sha256 !== undefined && have.sha256 === secrets.digest(template)) return [];
     return [
       addSecretFile(

@@ -20,6 +20,7 @@ import { isSecured, SECURE_PARTS, type SecurePart } from '../../topology/index.j
 import type { Topology } from '../../topology/types.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { Facts, InForce } from '../facts.js';
+import { fileAt } from '../host/files.js';
 import { type HostInput, securedParts } from '../host/steps.js';
 import type { IssueCode } from '../issue-codes.js';
 import { type CertificateDates, caIssue } from './certificate-dates.js';
@@ -101,7 +102,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
   const found = facts[node.host];
   const { secret } = node;
   if (secret === undefined || found?.reachable !== true) return;
-  const there = (path: string) => found.workdir.files.find((file) => file.path === path);
+  const there = (path: string) => fileAt(found, path);
   const parts = there(secret.path) === undefined ? [] : securedParts(found.workdir.state);
   const lost = (part: SecurePart, name: string): boolean =>
     parts.includes(part) &&
@@ -236,7 +237,7 @@ export function secretNeeds(
   const { secret } = node;
   if (secret === undefined || secrets === undefined || adopted) return [];
   const lacks = ({ path, template }: SecretNeed): boolean => {
-    const have = facts.workdir.files.find((file) => file.path === path);
+    const have = fileAt(facts, path);
     return have?.sha256 !== secrets.digest(template) || (have?.mode ?? 0) % 0o1000 !== secret.mode;
   };
   const have = facts.workdir.files.some((file) => file.path === secret.path);

@@ -21,6 +21,7 @@ import { PlanBuilder } from '../builder.js';
 import { addTokenRemoval } from '../cluster/former-nodes.js';
 import { type Draft, type Phase, worksOf } from '../draft.js';
 import type { TokenFacts } from '../facts.js';
+import { fileAt } from '../host/files.js';
 import type { IssueCode } from '../issue-codes.js';
 import { addAllTokens, addTokenWrites } from './acl.js';
 import type { PlanSecrets } from './secrets.js';
@@ -47,7 +48,7 @@ function hasTokens({ nodes, facts, rollOut }: Draft, secrets: PlanSecrets): bool
   return nodes.some(({ role, host, secret }) => {
     const found = facts[host];
     if (role !== 'server' || secret === undefined || found?.reachable !== true) return false;
-    const have = found.workdir.files.find(({ path }) => path === secret.path);
+    const have = fileAt(found, secret.path);
     return have !== undefined && have.sha256 !== secrets.digest(freshTemplateOf(secret));
   });
 }

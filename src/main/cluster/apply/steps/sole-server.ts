@@ -1,12 +1,11 @@
 /** Steps that rename the only server of a datacenter without losing its data. */
 import { posix } from 'node:path';
-import { buffer } from 'node:stream/consumers';
-import { pack } from 'tar-stream';
 import { joinAddress } from '../../../../shared/consul/index.js';
 import { WRITE_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { dockerError } from '../../../host/docker/errors.js';
+import { tarOf } from '../../../host/docker/tar.js';
 import { provenAgent } from '../../sessions/proven-agent.js';
 import { agentApi, inWords } from '../../sessions/servers.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
@@ -19,13 +18,6 @@ const EXIT = { everyMs: 250, withinMs: 30_000 };
 const RENAMED = { everyMs: 250, withinMs: 90_000 };
 /** A large Raft log takes a while to copy. */
 const COPY_MS = 30 * 60_000;
-
-function archiveOf(name: string, content: string): Promise<Buffer> {
-  const archive = pack();
-  archive.entry({ name, mode: 0o644 }, content);
-  archive.finalize();
-  return buffer(archive);
-}
 
 /** Returns what shows that the server does not yet lead under its new name; null if it does. */
 async function notRenamed(
@@ -56,7 +48,7 @@ export async function renameServer(
     const { State: before } = await container.inspect();
     // An agent that has left forgets the other members.
     const settings = { node_name: to, retry_join: join.map((address) => joinAddress(address)) };
-    const archive = await archiveOf(posix.basename(path), JSON.stringify(settings));
+    const archive = await tarOf([[posix.basename(path), JSON.stringify(settings)]]);
     await container.putArchive(archive, { path: posix.dirname(path) });
     const place = { name: from, role: 'server', container: old.name } as const;
     // The connection may end with the agent; the next check shows whether it has left.
@@ -71,7 +63,7 @@ export async function renameServer(
       (done) => done,
     );
     if (!exited) {
-      await container.putArchive(await archiveOf(posix.basename(path), '{}'), { path: posix.dirname(path) });
+      await container.putArchive(await tarOf([[posix.basename(path), '{}']]), { path: posix.dirname(path) });
       throw new RaftyardError(
         'quorum-not-reached',
         msg`${from} has not left the cluster: ${refusal ?? msg`it is still running`}`,
