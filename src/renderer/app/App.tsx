@@ -1,12 +1,13 @@
 import { Notification, useMantineColorScheme } from '@mantine/core';
 import { lazy, Suspense, useEffect } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../shared/text/index.js';
 import { dismissToast, useToasts } from '../commands/notify.js';
 import { Welcome } from '../features/welcome/Welcome.js';
 import { useSay } from '../i18n/index.js';
 import { useApp } from '../stores/app.js';
 import { useDocument } from '../stores/document.js';
 import { useUi } from '../stores/ui.js';
+import { ERROR_TITLES } from '../ui/labels.js';
 import styles from './App.module.css';
 import { useWorkspace } from './start.js';
 
@@ -38,8 +39,6 @@ export function App() {
 }
 
 function Toasts() {
-  const { t } = useTranslation('errors');
-  const { t: common } = useTranslation();
   const say = useSay();
   const toasts = useToasts((state) => state.toasts);
   return (
@@ -49,9 +48,13 @@ function Toasts() {
           key={id}
           withBorder
           color={kind === 'error' ? 'red' : 'raft'}
-          title={error === undefined ? undefined : [t(error.code), error.host].filter(Boolean).join(' · ')}
+          title={
+            error === undefined
+              ? undefined
+              : [say(ERROR_TITLES[error.code]), error.host].filter(Boolean).join(' · ')
+          }
           onClose={() => dismissToast(id)}
-          closeButtonProps={{ 'aria-label': common('close') }}
+          closeButtonProps={{ 'aria-label': say(msg`Close`) }}
         >
           {text ?? say(error?.message ?? '')}
           {error?.hint !== undefined && ` ${say(error.hint)}`}

@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
-import { useTranslation } from 'react-i18next';
 import { clusterPresence } from '../../shared/live/index.js';
 import { changeCount, isAsWanted } from '../../shared/plan/index.js';
+import { msg, plural } from '../../shared/text/index.js';
 import { runCommand } from '../commands/commands.js';
 import { closeDocument } from '../commands/files.js';
 import { useSay, useTime } from '../i18n/index.js';
@@ -17,16 +17,16 @@ const NO_GROUPS: readonly never[] = [];
 
 /** Shows the cluster's name, save state and health, and the next action. */
 export function TopBar() {
-  const { t } = useTranslation();
+  const say = useSay();
   const name = useDocument(documentName);
   const path = useDocument((state) => state.path);
   const label = useDocument(documentLabel);
   const dirty = useDocument(isDirty);
   const file = path?.split(/[\\/]/).at(-1);
-  const saved = path === null ? t('bar.draft') : dirty ? t('bar.unsaved') : t('bar.saved');
+  const saved = path === null ? say(msg`never saved`) : dirty ? say(msg`not saved`) : say(msg`saved`);
   return (
     <header className={styles.bar}>
-      <button type="button" className={styles.home} onClick={closeDocument} title={t('bar.home')}>
+      <button type="button" className={styles.home} onClick={closeDocument} title={say(msg`All clusters`)}>
         <Logo />
         <span className={styles.name}>{name}</span>
       </button>
@@ -41,7 +41,7 @@ export function TopBar() {
 
 /** Renders Check hosts → Plan → Review; the next step is the filled button. A plan is run only from its own page. */
 function Actions() {
-  const { t } = useTranslation();
+  const say = useSay();
   const run = useRun();
   const text = useDocument((state) => state.text);
   const valid = useDocument((state) => state.model.topology !== undefined);
@@ -58,10 +58,10 @@ function Actions() {
     return (
       <div className={styles.actions}>
         <Button variant="default" onClick={() => useUi.getState().show('plan')}>
-          {run.view?.operation === 'destroy' ? t('bar.destroying') : t('bar.applying')}
+          {run.view?.operation === 'destroy' ? say(msg`Destroying …`) : say(msg`Applying …`)}
         </Button>
         <Button color="red" variant="light" loading={run.cancelling} onClick={() => void run.cancel()}>
-          {t('bar.cancelRun')}
+          {say(msg`Cancel`)}
         </Button>
       </div>
     );
@@ -75,7 +75,7 @@ function Actions() {
         onClick={() => runCommand('check-hosts')}
         data-testid="check-hosts"
       >
-        {t('bar.checkHosts')}
+        {say(msg`Check hosts`)}
       </Button>
       <Button
         variant={ready ? 'default' : 'filled'}
@@ -84,11 +84,13 @@ function Actions() {
         onClick={() => runCommand('plan')}
         data-testid="make-plan"
       >
-        {changes === null ? t('bar.plan') : t('bar.planChanges', { count: changes })}
+        {changes === null
+          ? say(msg`Plan{#verb}`)
+          : say(plural(changes, msg`Plan · 1 change`, msg`Plan · ${changes} changes`))}
       </Button>
       {ready && !onPlanPage && (
         <Button onClick={() => runCommand('view-plan')} data-testid="review-plan">
-          {t('bar.review')}
+          {say(msg`Review plan`)}
         </Button>
       )}
     </div>
@@ -97,10 +99,10 @@ function Actions() {
 
 /** Shows the cluster's health and when it was read; outdated data is marked as such. */
 function Health() {
-  const { t } = useTranslation();
+  const say = useSay();
   const time = useTime();
   const live = useLive();
-  const { tone, text, asOf } = healthOf(live, t, time);
+  const { tone, text, asOf } = healthOf(live, say, time);
   return (
     <>
       <span className={styles.health} role="status" data-testid="health">
@@ -117,7 +119,6 @@ function Health() {
 
 /** Says that something is no longer as the document says; leads to the plan, which shows it. */
 function DriftNote() {
-  const { t } = useTranslation();
   const say = useSay();
   const groups = useLive((state) => state.drift?.groups ?? NO_GROUPS);
   const count = groups.reduce((sum, { differences }) => sum + differences.length, 0);
@@ -132,7 +133,9 @@ function DriftNote() {
       onClick={() => runCommand('plan')}
     >
       <Dot tone="warn" />
-      <span className={styles.healthText}>{t('health.drift', { count })}</span>
+      <span className={styles.healthText}>
+        {say(plural(count, msg`1 difference from the document`, msg`${count} differences from the document`))}
+      </span>
     </button>
   );
 }

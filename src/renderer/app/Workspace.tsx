@@ -10,7 +10,6 @@ import {
   Share2,
 } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { useTranslation } from 'react-i18next';
 import { msg } from '../../shared/text/index.js';
 import { labelKind } from '../../shared/values/index.js';
 import { AccessView } from '../features/access/index.js';
@@ -41,15 +40,19 @@ const VIEW: Readonly<Record<View, () => ReactNode>> = {
   export: ExportView,
 };
 
-function useViewName(): (view: View) => string {
-  const { t } = useTranslation();
-  const say = useSay();
-  return (view) => (view === 'access' ? say(msg`Access`) : t(`view.${view}`));
-}
+const VIEW_LABELS = {
+  topology: msg`Topology`,
+  plan: msg`Plan`,
+  services: msg`Services`,
+  'consul-ui': msg`Consul UI`,
+  logs: msg`Logs`,
+  export: msg`Export`,
+  access: msg`Access`,
+};
 
 /** Renders the open document with navigation rail, top bar and selected view. */
 export function Workspace() {
-  const nameOf = useViewName();
+  const say = useSay();
   const label = useDocument(documentLabel);
   const view = useUi((state) => state.view);
   const View = VIEW[view];
@@ -57,7 +60,7 @@ export function Workspace() {
     <div className={styles.shell} data-label={label && labelKind(label)}>
       <TopBar />
       <Rail />
-      <main className={styles.main} aria-label={nameOf(view)}>
+      <main className={styles.main} aria-label={say(VIEW_LABELS[view])}>
         <View />
       </main>
     </div>
@@ -89,8 +92,7 @@ const ICONS: Readonly<Record<View, typeof Share2>> = {
 
 /** Renders the navigation between the views of the open cluster. */
 function Rail() {
-  const { t } = useTranslation();
-  const nameOf = useViewName();
+  const say = useSay();
   const { view, show, openDialog } = useUi();
   return (
     <nav className={styles.rail} aria-label="Raftyard">
@@ -105,7 +107,7 @@ function Rail() {
             onClick={() => show(name)}
           >
             <Icon size={20} strokeWidth={1.75} aria-hidden />
-            {nameOf(name)}
+            {say(VIEW_LABELS[name])}
           </button>
         );
       })}
@@ -115,7 +117,7 @@ function Rail() {
         onClick={() => openDialog({ kind: 'settings' })}
       >
         <Settings size={20} strokeWidth={1.75} aria-hidden />
-        {t('view.settings')}
+        {say(msg`Settings`)}
       </button>
     </nav>
   );

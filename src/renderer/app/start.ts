@@ -2,11 +2,12 @@
 
 import { create } from 'zustand';
 import type { Response } from '../../shared/ipc/index.js';
+import { msg } from '../../shared/text/index.js';
 import { listenToMenu } from '../commands/commands.js';
 import { openFile, show } from '../commands/files.js';
 import { tell, tellError } from '../commands/notify.js';
 import { startDriftPolicy, startLivePolicy } from '../commands/watch.js';
-import { i18next } from '../i18n/index.js';
+import { sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { listenToSettings, useApp } from '../stores/app.js';
 import { isDirty, useDocument } from '../stores/document.js';
@@ -122,6 +123,6 @@ function listenToUpdates(): void {
     useApp.getState().setUpdate(update);
     if (update.kind !== 'available' || update.version === told) return;
     told = update.version;
-    tell(i18next.t('settings:update.news', { version: update.version }));
+    tell(sayNow(msg`Raftyard ${update.version} is available. See Settings.`));
   });
 }

@@ -1,6 +1,6 @@
 /** Command registry shared by the menu, the shortcuts and the buttons. */
 import type { MenuCommand } from '../../shared/ipc/index.js';
-import { i18next } from '../i18n/index.js';
+import { onLanguageChange, sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { canRunHere, useRun } from '../stores/run.js';
@@ -94,7 +94,7 @@ function keepMenuCurrent(): void {
       canUndo: past.length > 0,
       canRedo: future.length > 0,
       selection: ui().selection.length > 0,
-      ...(view !== null && canRunHere() ? { apply: actionLabel(view, i18next.getFixedT(null, 'plan')) } : {}),
+      ...(view !== null && canRunHere() ? { apply: sayNow(actionLabel(view)) } : {}),
     };
     if (JSON.stringify(state) === sent) return;
     sent = JSON.stringify(state);
@@ -103,5 +103,5 @@ function keepMenuCurrent(): void {
   useDocument.subscribe(update);
   useUi.subscribe(update);
   useRun.subscribe(update);
-  i18next.on('languageChanged', update);
+  onLanguageChange(update);
 }

@@ -1,11 +1,21 @@
 /** The action that runs the displayed plan, shared by its button, the menu and the shortcut. */
-import type { TFunction } from 'i18next';
 import type { PlanView } from '../../shared/ipc/index.js';
+import { type Message, msg, plural } from '../../shared/text/index.js';
 import { canRunHere, useRun } from '../stores/run.js';
 
+const actionLabels = (count: number, name: string) => ({
+  apply: plural(count, msg`Apply 1 change`, msg`Apply ${count} changes`),
+  destroy: msg`Destroy ${name}`,
+  recovery: msg`Recover ${name}`,
+  upgrade: msg`Upgrade ${name}`,
+  images: msg`Transfer the images`,
+  'key-rotation': msg`Rotate the gossip key`,
+  'token-reset': msg`Reset the ACL tokens`,
+});
+
 /** Returns the name of the action: `Apply 3 changes`, `Destroy shop`. */
-export const actionLabel = ({ operation, changes, plan }: PlanView, t: TFunction<'plan'>): string =>
-  t(`action.${operation}`, { count: changes, name: plan.clusterName });
+export const actionLabel = ({ operation, changes, plan }: PlanView): Message =>
+  actionLabels(changes, plan.clusterName)[operation];
 
 /** Runs the plan if its page is shown and nothing else is missing; does nothing otherwise. */
 export async function runDisplayedPlan(breakLock?: boolean): Promise<void> {

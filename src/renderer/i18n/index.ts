@@ -1,53 +1,36 @@
-/** English and Chinese, switchable at run time. One catalogue a feature; English is the source of the keys. */
-import i18next from 'i18next';
+/** The language of the window, which can change at run time. */
 import { useCallback } from 'react';
-import { initReactI18next, useTranslation } from 'react-i18next';
+import { create } from 'zustand';
 import { format, type Language, loadLanguage, type Text, timeText } from '../../shared/text/index.js';
-import { en } from './en/index.js';
 
-declare module 'i18next' {
-  interface CustomTypeOptions {
-    defaultNS: 'common';
-    resources: typeof en;
-  }
-}
+/** Renders a message in the language of the window. */
+export type Say = (text: Text) => string;
 
-void i18next.use(initReactI18next).init({
-  resources: { en },
-  initAsync: false,
-  lng: 'en',
-  fallbackLng: 'en',
-  defaultNS: 'common',
-  ns: Object.keys(en),
-  interpolation: { escapeValue: false },
-  returnNull: false,
-  showSupportNotice: false,
-});
+const useStore = create<{ readonly language: Language }>(() => ({ language: 'en' }));
 
-/** Changes the language of everything that is on the screen, and of the page itself. */
+/** Loads a language and displays the window in it. */
 export async function changeLanguage(language: Language): Promise<void> {
-  if (language === 'zh') {
-    const [{ zh }] = await Promise.all([import('./zh/index.js'), loadLanguage(language)]);
-    for (const [name, texts] of Object.entries(zh)) i18next.addResourceBundle(language, name, texts);
-  }
-  await i18next.changeLanguage(language);
+  await loadLanguage(language);
+  useStore.setState({ language });
   document.documentElement.lang = language === 'zh' ? 'zh-CN' : 'en';
 }
 
-export { i18next };
+/** Calls the listener after each change of the language. Returns a function that unsubscribes. */
+export const onLanguageChange = (listener: () => void): (() => void) => useStore.subscribe(listener);
 
 /** Returns the language of the window. */
-export function useLanguage(): Language {
-  return useTranslation().i18n.language === 'zh' ? 'zh' : 'en';
+export const useLanguage = (): Language => useStore(({ language }) => language);
+
+/** Returns a function that renders messages. The component renders again when the language changes. */
+export function useSay(): Say {
+  const language = useLanguage();
+  return useCallback((text) => format(text, language), [language]);
 }
 
-/** Puts messages into words, in the language of the window. */
-export function useSay(): (text: Text) => string {
-  const { i18n } = useTranslation();
-  return useCallback((text) => format(text, i18n.language), [i18n.language]);
-}
+/** Renders a message outside of a component. */
+export const sayNow: Say = (text) => format(text, useStore.getState().language);
 
-/** Puts moments into the time of day, in the language of the window. */
+/** Returns a function that formats a timestamp as the time of day. */
 export function useTime(): (at: string) => string {
   const language = useLanguage();
   return useCallback((at) => timeText(at, language), [language]);

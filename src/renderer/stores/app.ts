@@ -1,6 +1,7 @@
 /** State of the app: settings and system information. */
 import { create } from 'zustand';
-import type { AppInfo, LanguageChoice, UpdateState } from '../../shared/ipc/index.js';
+import type { AppInfo, UpdateState } from '../../shared/ipc/index.js';
+import { resolveLanguage } from '../../shared/text/index.js';
 import { changeLanguage } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 
@@ -8,12 +9,6 @@ interface AppStore {
   readonly info: AppInfo | null;
   load(): Promise<void>;
   setUpdate(update: UpdateState): void;
-}
-
-/** Returns `zh` for every Chinese locale, else English. */
-export function resolveLanguage(choice: LanguageChoice, locale: string): 'en' | 'zh' {
-  if (choice !== 'system') return choice;
-  return locale.toLowerCase().startsWith('zh') ? 'zh' : 'en';
 }
 
 export const useApp = create<AppStore>((set, get) => ({

@@ -1,10 +1,11 @@
 import { ActionIcon, Button, Group, Modal, TextInput, Tooltip } from '@mantine/core';
 import { Play, RotateCw, Square, Wrench } from 'lucide-react';
 import { useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
 import { maintenanceOutlook, quorumAfterLosing } from '../../shared/live/index.js';
+import { msg } from '../../shared/text/index.js';
 import { tell, tellError } from '../commands/notify.js';
+import { useSay } from '../i18n/index.js';
 import { call, newTask } from '../lib/ipc.js';
 import { useLive } from '../stores/live.js';
 import { ErrorNote } from './parts.js';
@@ -18,12 +19,42 @@ interface NodeActionsProps {
   readonly node: string;
 }
 
+const doneLabels = (node: string) => ({
+  start: msg`${node} was started.`,
+  stop: msg`${node} was stopped.`,
+  restart: msg`${node} was restarted.`,
+});
+
+const costLabels = (alive: number, voters: number) => ({
+  safe: msg`${alive} of ${voters} voters remain. Writes continue, even if one more fails.`,
+  'at-risk': msg`${alive} of ${voters} voters remain: losing one more stops writes.`,
+  stopped: msg`${alive} of ${voters} voters remain: there is no quorum, and writes stop until it is running again.`,
+});
+
+const operationLabels = (node: string) => ({
+  start: msg`Start ${node}`,
+  stop: msg`Stop ${node}`,
+  restart: msg`Restart ${node}`,
+});
+
+const VERB_LABELS = {
+  start: msg`Start`,
+  stop: msg`Stop`,
+  restart: msg`Restart`,
+};
+
+const ANYWAY_LABELS = {
+  start: msg`Start anyway`,
+  stop: msg`Stop anyway`,
+  restart: msg`Restart anyway`,
+};
+
 /**
  * Starts, stops and restarts a node's container, and shows the consequences before a stop. If the other servers report that they need this
  * server for quorum, stopping it requires a second confirmation.
  */
 export function NodeActions({ datacenter, node }: NodeActionsProps) {
-  const { t } = useTranslation('live');
+  const say = useSay();
   const snapshot = useLive((state) => state.snapshot);
   const [asking, setAsking] = useState<Operation | null>(null);
   const [busy, setBusy] = useState<Operation | null>(null);
@@ -43,7 +74,7 @@ export function NodeActions({ datacenter, node }: NodeActionsProps) {
     setBusy(operation);
     try {
       await call('live:operate', { task: newTask('operate'), datacenter, node, operation, anyway });
-      tell(t(`done.${operation}`, { node }));
+      tell(say(doneLabels(node)[operation]));
     } catch (error) {
       const envelope = toEnvelope(error);
       if (envelope.code === 'blocked' && !anyway) ask(operation, envelope);
@@ -55,20 +86,20 @@ export function NodeActions({ datacenter, node }: NodeActionsProps) {
   const outlook = snapshot === null ? null : quorumAfterLosing(snapshot, datacenter, [node]);
   const cost =
     outlook === null || found.role === 'client'
-      ? t('cost.none')
-      : t(`cost.${outlook.writes}`, { alive: outlook.aliveAfter, voters: outlook.voters });
+      ? say(msg`Its services and checks are unavailable while it is down. The servers are not affected.`)
+      : say(costLabels(outlook.aliveAfter, outlook.voters)[outlook.writes]);
   return (
     <Group gap={6}>
       {possible.map((operation) => {
         const Icon = ICON[operation];
         return (
-          <Tooltip key={operation} label={t(`operation.${operation}`, { node })}>
+          <Tooltip key={operation} label={say(operationLabels(node)[operation])}>
             <ActionIcon
               variant="default"
               size="md"
               loading={busy === operation}
               disabled={busy !== null}
-              aria-label={t(`operation.${operation}`, { node })}
+              aria-label={say(operationLabels(node)[operation])}
               onClick={() => (operation === 'start' ? void operate(operation) : ask(operation))}
               data-testid={`${operation}-${node}`}
             >
@@ -83,7 +114,7 @@ export function NodeActions({ datacenter, node }: NodeActionsProps) {
       <Modal
         opened={asking !== null}
         onClose={() => ask(null)}
-        title={<strong>{asking === null ? '' : t(`operation.${asking}`, { node })}</strong>}
+        title={<strong>{asking === null ? '' : say(operationLabels(node)[asking])}</strong>}
       >
         {refusal === null ? (
           <p className={styles.cost} data-writes={outlook?.writes}>
@@ -94,7 +125,7 @@ export function NodeActions({ datacenter, node }: NodeActionsProps) {
         )}
         <Group justify="flex-end" mt="md">
           <Button variant="default" onClick={() => ask(null)} data-autofocus>
-            {t('cancel')}
+            {say(msg`Cancel`)}
           </Button>
           <Button
             color={
@@ -103,7 +134,7 @@ export function NodeActions({ datacenter, node }: NodeActionsProps) {
             onClick={() => asking !== null && void operate(asking, refusal !== null)}
             data-testid={refusal === null ? 'confirm-operation' : 'anyway-operation'}
           >
-            {asking === null ? '' : t(refusal === null ? `verb.${asking}` : `anyway.${asking}`)}
+            {asking === null ? '' : say(refusal === null ? VERB_LABELS[asking] : ANYWAY_LABELS[asking])}
           </Button>
         </Group>
       </Modal>
@@ -124,12 +155,12 @@ const MOST = 400;
 
 /** Switches maintenance mode of a node or a service instance, which excludes it from query results; shows the consequences first. */
 export function Maintenance({ datacenter, node, service, reason: now }: MaintenanceProps) {
-  const { t } = useTranslation('live');
+  const say = useSay();
   const snapshot = useLive((state) => state.snapshot);
   const [asking, setAsking] = useState(false);
   const [reason, setReason] = useState('');
   const [busy, setBusy] = useState(false);
-  const what = service === undefined ? node : t('maintenance.serviceOn', { service, node });
+  const what = service === undefined ? node : say(msg`${service} on ${node}`);
   const on = now === undefined;
   const go = async (): Promise<void> => {
     setAsking(false);
@@ -144,7 +175,7 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
         on,
         reason: on ? text : '',
       });
-      tell(t(on ? 'maintenance.isOn' : 'maintenance.isOff', { what }));
+      tell(say(on ? msg`${what} is in maintenance.` : msg`${what} is out of maintenance.`));
     } catch (error) {
       tellError(error);
     } finally {
@@ -152,7 +183,7 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
     }
   };
   const outlook = snapshot === null ? null : maintenanceOutlook(snapshot, datacenter, node, service);
-  const label = t(on ? 'maintenance.on' : 'maintenance.off', { what });
+  const label = say(on ? msg`Put ${what} into maintenance` : msg`Take ${what} out of maintenance`);
   const id = service === undefined ? node : `${node}-${service}`;
   return (
     <>
@@ -178,7 +209,11 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
           }}
         >
           <p className={styles.cost}>
-            {t(service === undefined ? 'maintenance.node' : 'maintenance.service')}
+            {say(
+              service === undefined
+                ? msg`DNS and health queries exclude all its services until you end maintenance. The agent keeps running, and a server keeps its vote.`
+                : msg`DNS and health queries exclude it until you end maintenance.`,
+            )}
           </p>
           {outlook !== null && (
             <p
@@ -187,16 +222,16 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
               data-testid="maintenance-cost"
             >
               {outlook.emptied.length > 0
-                ? t('maintenance.emptied', { services: outlook.emptied.join(', ') })
+                ? say(msg`No other instance answers for ${outlook.emptied.join(', ')}.`)
                 : outlook.instances.length > 0
-                  ? t('maintenance.others')
-                  : t('maintenance.nothing')}
+                  ? say(msg`Other instances answer for its services meanwhile.`)
+                  : say(msg`None of its services is in any response now.`)}
             </p>
           )}
           <TextInput
             mt="sm"
-            label={t('maintenance.reason')}
-            description={t('maintenance.reasonHelp')}
+            label={say(msg`Reason`)}
+            description={say(msg`Optional; shown to others.`)}
             maxLength={MOST}
             value={reason}
             onChange={(event) => setReason(event.currentTarget.value)}
@@ -204,14 +239,14 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
           />
           <Group justify="flex-end" mt="md">
             <Button variant="default" onClick={() => setAsking(false)}>
-              {t('cancel')}
+              {say(msg`Cancel`)}
             </Button>
             <Button
               type="submit"
               color={outlook !== null && outlook.emptied.length > 0 ? 'red' : 'raft'}
               data-testid="confirm-maintenance"
             >
-              {t('maintenance.go')}
+              {say(msg`Start maintenance`)}
             </Button>
           </Group>
         </form>

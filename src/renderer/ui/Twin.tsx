@@ -1,7 +1,6 @@
 /** What is tried on a twin of the cluster: the dialog that runs it, and its report. */
 import { Button, Modal } from '@mantine/core';
 import { type ReactNode, useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { type Rehearsal, rehearsalLines, verdictOf } from '../../shared/run/rehearsal.js';
 import { msg, type Text } from '../../shared/text/index.js';
 import { tellError } from '../commands/notify.js';
@@ -21,18 +20,18 @@ interface ConsulChoiceProps {
 
 /** Says which Consul the practice hosts get, and offers to choose files. */
 export function ConsulChoice({ consul, otherwise, disabled = false, onChoose }: ConsulChoiceProps) {
-  const { t } = useTranslation('welcome');
+  const say = useSay();
   const files = consul?.map((path) => path.split(/[\\/]/).at(-1)).join(', ');
   return (
     <p>
-      {t('rangeConsul', { name: files ?? otherwise })}{' '}
+      {say(msg`Consul: ${files ?? otherwise}`)}{' '}
       <Button
         size="compact-xs"
         variant="default"
         disabled={disabled}
         onClick={() => void call('range:choose-consul').then((chosen) => onChoose(chosen?.paths), tellError)}
       >
-        {t('rangeChooseConsul')}
+        {say(msg`From files …`)}
       </Button>
     </p>
   );
@@ -45,9 +44,20 @@ interface TwinDialogProps {
   onClose(): void;
 }
 
+const DIALOG_TEXTS = {
+  rehearsal: {
+    title: msg`Rehearse this plan`,
+    text: msg`Raftyard builds a twin of the cluster as it is now, restores the last snapshot there, and runs the plan while a writer and a reader are at work. In the middle it cuts the run off once. Your hosts are not changed.`,
+  },
+  drill: {
+    title: msg`Restore drill`,
+    text: msg`Raftyard restores this snapshot in a twin of the cluster, and compares what came back with the archive. Your hosts are not changed.`,
+  },
+};
+
 /** Says what practice hosts are before it starts them. */
 export function TwinDialog({ kind, work, onClose }: TwinDialogProps) {
-  const { t } = useTranslation(['twin', 'welcome', 'common']);
+  const say = useSay();
   const { running, note, error, run, cancel } = useTask(kind);
   const [consul, setConsul] = useState<readonly string[]>();
   const [report, setReport] = useState<ReactNode>(null);
@@ -61,29 +71,36 @@ export function TwinDialog({ kind, work, onClose }: TwinDialogProps) {
       closeOnClickOutside={false}
       closeOnEscape={!running}
       withCloseButton={false}
-      title={<strong>{t(`${kind}.title`)}</strong>}
+      title={<strong>{say(DIALOG_TEXTS[kind].title)}</strong>}
     >
       {report ?? (
         <div className={styles.twin}>
-          <p>{t(`${kind}.text`)}</p>
-          <p className="muted">{t('hosts')}</p>
-          <ConsulChoice consul={consul} otherwise={t('sameConsul')} disabled={running} onChoose={setConsul} />
-          <div role="status">
-            {running && <TaskProgress note={note} title={t('welcome:rangeStarting')} />}
-          </div>
+          <p>{say(DIALOG_TEXTS[kind].text)}</p>
+          <p className="muted">
+            {say(
+              msg`The twin runs on practice hosts: containers on this computer with extensive privileges and no route to other machines. They run the document’s image: use one that you trust. They are removed afterwards with everything on them. The first start builds an image, which takes a few minutes.`,
+            )}
+          </p>
+          <ConsulChoice
+            consul={consul}
+            otherwise={say(msg`that of the cluster, if this computer can get it`)}
+            disabled={running}
+            onChoose={setConsul}
+          />
+          <div role="status">{running && <TaskProgress note={note} title={say(msg`Starting`)} />}</div>
           {error !== null && <ErrorNote error={error} />}
         </div>
       )}
       <div className="dialog-buttons">
         <Button variant="default" data-autofocus onClick={running ? cancel : onClose}>
-          {t(report === null ? 'welcome:cancel' : 'common:close')}
+          {say(report === null ? msg`Cancel` : msg`Close`)}
         </Button>
         {report === null && (
           <Button
             loading={running}
             onClick={() => void run((task) => work({ task, consul })).then(setReport)}
           >
-            {t('start')}
+            {say(msg`Start{#rehearsal}`)}
           </Button>
         )}
       </div>

@@ -1,11 +1,57 @@
 /** Events of a live cluster in words. */
-import { Trans, useTranslation } from 'react-i18next';
 import type { LiveEvent } from '../../shared/live/index.js';
+import { isMessage, type Message, msg, strong } from '../../shared/text/index.js';
 import { quorumOf } from '../../shared/values/index.js';
-import type { en } from '../i18n/en/index.js';
+import { useSay } from '../i18n/index.js';
 import type { Tone } from './parts.js';
 
-type EventKey = keyof (typeof en)['findings']['event'];
+const eventMessages = ({
+  datacenter,
+  node = '',
+  service = '',
+  check = '',
+  reason = '',
+  from = '',
+  to = '',
+  voters = 0,
+  votersAlive = 0,
+}: LiveEvent) => ({
+  'leader-elected': msg`Leader elected: ${strong(to)}`,
+  'leader-lost': msg`${strong(from)} is no longer leader, and there is no new one: writes have stopped`,
+  'leader-moved': msg`Leader moved ${strong(from)} → ${strong(to)}`,
+  'node-failed': msg`${strong(node)} failed`,
+  'node-failed-safe': msg`${strong(node)} failed · ${votersAlive} of ${voters} voters, writes continue`,
+  'node-failed-risk': msg`${strong(node)} failed · losing one more server stops writes`,
+  'node-failed-stopped': msg`${strong(node)} failed · no quorum, writes have stopped`,
+  'node-left': msg`${strong(node)} left the cluster`,
+  'node-left-risk': msg`${strong(node)} left the cluster · losing one more server stops writes`,
+  'node-left-stopped': msg`${strong(node)} left the cluster · no quorum, writes have stopped`,
+  'node-alive': msg`${strong(node)} is alive again`,
+  'node-alive-voters': msg`${strong(node)} is alive again · ${votersAlive} of ${voters} voters`,
+  'node-joined': msg`${strong(node)} joined`,
+  'voter-added': msg`${strong(node)} is now a voter · ${voters} voters`,
+  'voter-removed': msg`${strong(node)} is no longer a voter · ${voters} voters`,
+  'voter-added-plain': msg`${strong(node)} is now a voter`,
+  'voter-removed-plain': msg`${strong(node)} is no longer a voter`,
+  'check-critical': msg`Check “${check}” on ${strong(node)} became critical`,
+  'check-passing': msg`Check “${check}” on ${strong(node)} passes again`,
+  'service-critical': msg`${strong(service)} on ${node}: check “${check}” became critical`,
+  'service-passing': msg`${strong(service)} on ${node}: check “${check}” passes again`,
+  'node-maintenance': msg`${strong(node)} was put into maintenance`,
+  'node-maintenance-why': msg`${strong(node)} was put into maintenance: ${reason}`,
+  'service-maintenance': msg`${strong(service)} on ${node} was put into maintenance`,
+  'service-maintenance-why': msg`${strong(service)} on ${node} was put into maintenance: ${reason}`,
+  'node-maintained': msg`${strong(node)} is out of maintenance`,
+  'service-maintained': msg`${strong(service)} on ${node} is out of maintenance`,
+  'container-stopped': msg`The container of ${strong(node)} stopped`,
+  'container-started': msg`The container of ${strong(node)} started`,
+  stale: msg`No server of ${strong(datacenter)} answers; the data shown is no longer updated`,
+  fresh: msg`${strong(datacenter)} answers again`,
+  'wan-cut': msg`${strong(datacenter)} and ${strong(to)} can no longer reach each other; each continues on its own`,
+  'wan-back': msg`${strong(datacenter)} and ${strong(to)} can reach each other again`,
+});
+
+type EventKey = keyof ReturnType<typeof eventMessages>;
 
 interface EventLine {
   readonly key: EventKey;
@@ -65,10 +111,22 @@ export function eventLine(event: LiveEvent): EventLine {
   }
 }
 
-export function EventText({ event }: { readonly event: LiveEvent }) {
-  const { t } = useTranslation('findings');
-  const { at: _at, kind: _kind, ...values } = event;
-  return (
-    <Trans t={t} i18nKey={`event.${eventLine(event).key}`} values={values} components={{ b: <strong /> }} />
-  );
+/** Returns the message that describes an event. */
+export const eventMessage = (event: LiveEvent): Message => eventMessages(event)[eventLine(event).key];
+
+/** Renders a message with the values that `strong` marks in bold. */
+export function RichText({ message }: { readonly message: Message }) {
+  const say = useSay();
+  const template = say({ ...message, values: message.values.map((_, index) => `{${index}}`) });
+  // Odd parts are the indexes of values.
+  return template.split(/\{(\d+)\}/).map((part, index) => {
+    if (index % 2 === 0) return part;
+    const value = message.values[Number(part)] ?? '';
+    const text = say(msg`${value}`);
+    return isMessage(value) && value.strong ? <strong key={part}>{text}</strong> : text;
+  });
 }
+
+export const EventText = ({ event }: { readonly event: LiveEvent }) => (
+  <RichText message={eventMessage(event)} />
+);

@@ -3,7 +3,6 @@
 import { ActionIcon, Button, type ButtonProps, Progress } from '@mantine/core';
 import { CircleAlert, CloudOff, FolderOpen, Lock, LockOpen, Radio } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { ErrorEnvelope } from '../../shared/errors.js';
 import { clusterPresence, hasMembers } from '../../shared/live/index.js';
 import { msg, named, shortTimeText } from '../../shared/text/index.js';
@@ -16,6 +15,7 @@ import { call } from '../lib/ipc.js';
 import type { Task } from '../lib/tasks.js';
 import { useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
+import { ERROR_TITLES } from './labels.js';
 import styles from './parts.module.css';
 
 /** Colour of a status dot. A dot always has a text next to it. */
@@ -87,14 +87,13 @@ export function ErrorNote({
   readonly testId?: string;
   readonly children?: ReactNode;
 }) {
-  const { t } = useTranslation('errors');
   const say = useSay();
   return (
     <div className={styles.error} role="alert" data-testid={testId}>
       <CircleAlert size={17} aria-hidden className={styles.errorIcon} />
       <div className={styles.errorBody}>
         <strong>
-          {t(error.code)}
+          {say(ERROR_TITLES[error.code])}
           {hosts.length > 0 && ` · ${say(msg`${named(hosts)}`)}`}
         </strong>
         <p>{say(error.message)}</p>
@@ -120,7 +119,7 @@ export function Logo({ size = 24 }: { readonly size?: number }) {
 
 /** Shows since when live data is unavailable; the data displayed below dates from then. */
 export function Stale() {
-  const { t } = useTranslation('live');
+  const say = useSay();
   const time = useTime();
   const since = useLive(({ snapshot }) =>
     snapshot !== null && hasMembers(snapshot) ? snapshot.staleSince : null,
@@ -128,14 +127,15 @@ export function Stale() {
   if (since === null) return null;
   return (
     <p className={styles.stale} role="status" data-testid="stale">
-      <CloudOff size={16} aria-hidden /> {t('stale', { time: time(since) })}
+      <CloudOff size={16} aria-hidden />{' '}
+      {say(msg`No server has answered since ${time(since)}. The data shown is from that time.`)}
     </p>
   );
 }
 
 /** Starts watching the cluster of the open document. */
 export function Connect(props: ButtonProps) {
-  const { t } = useTranslation('live');
+  const say = useSay();
   const valid = useDocument((state) => state.model.topology !== undefined);
   const connect = async (): Promise<void> => {
     await watch();
@@ -144,25 +144,43 @@ export function Connect(props: ButtonProps) {
   };
   return (
     <Button {...props} disabled={!valid} onClick={() => void connect()} data-testid="connect">
-      {t('connect')}
+      {say(msg`Connect`)}
     </Button>
   );
 }
 
+const NOT_WATCHING_TEXTS = {
+  unseen: {
+    title: msg`Not looked at yet`,
+    text: msg`Connect to see whether this cluster runs, and how it is. Raftyard reads over SSH and changes nothing.`,
+  },
+  absent: {
+    title: msg`Nothing runs yet`,
+    text: msg`The hosts have no agent of this cluster. Plan and apply the topology to start them.`,
+  },
+  present: { title: msg`Not connected`, text: msg`This cluster runs. Connect to follow it over SSH.` },
+};
+
 /** Replaces a live view while no cluster is watched: says what is known, and what to do. */
 export function NotWatching() {
-  const { t } = useTranslation('live');
+  const say = useSay();
   const live = useLive();
   const presence = clusterPresence(live);
   if (live.watching && presence !== 'absent')
-    return <EmptyState icon={<Radio size={26} />} title={t('connecting')} text={t('connectingText')} />;
+    return (
+      <EmptyState
+        icon={<Radio size={26} />}
+        title={say(msg`Connecting …`)}
+        text={say(msg`Querying the agents over SSH.`)}
+      />
+    );
   return (
     <EmptyState
       icon={<Radio size={26} />}
-      title={t(`notWatching.${presence}.title`)}
-      text={t(`notWatching.${presence}.text`)}
+      title={say(NOT_WATCHING_TEXTS[presence].title)}
+      text={say(NOT_WATCHING_TEXTS[presence].text)}
     >
-      {presence === 'absent' && <Button onClick={() => runCommand('plan')}>{t('notWatching.plan')}</Button>}
+      {presence === 'absent' && <Button onClick={() => runCommand('plan')}>{say(msg`Plan{#verb}`)}</Button>}
       {!live.watching && <Connect variant={presence === 'absent' ? 'default' : 'filled'} />}
     </EmptyState>
   );
@@ -195,7 +213,7 @@ export function TaskProgress({ note, title }: TaskProgressProps) {
 
 /** Renders the file picker button of a private key field. */
 export function ChooseKeyFile({ onChoose }: { onChoose(path: string): void }) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   const choose = async (): Promise<void> => {
     try {
       const chosen = await call('hosts:choose-identity');
@@ -208,8 +226,8 @@ export function ChooseKeyFile({ onChoose }: { onChoose(path: string): void }) {
     <ActionIcon
       variant="subtle"
       color="gray"
-      aria-label={t('choose')}
-      title={t('choose')}
+      aria-label={say(msg`Choose a key file`)}
+      title={say(msg`Choose a key file`)}
       onClick={() => void choose()}
     >
       <FolderOpen size={15} />
@@ -226,7 +244,7 @@ interface AllowChangesProps {
 
 /** Switches a view between read-only and a limited time for changes. */
 export function AllowChanges({ until, testId, onAllow }: AllowChangesProps) {
-  const { t } = useTranslation('consulUi');
+  const say = useSay();
   const language = useLanguage();
   const locked = until === null;
   return (
@@ -235,15 +253,13 @@ export function AllowChanges({ until, testId, onAllow }: AllowChangesProps) {
       variant={locked ? 'default' : 'filled'}
       color={locked ? 'gray' : 'orange'}
       leftSection={locked ? <Lock size={13} /> : <LockOpen size={13} />}
-      title={t(locked ? 'changes.allowHint' : 'changes.stopHint')}
+      title={say(
+        locked ? msg`Allow changes on this page for fifteen minutes` : msg`Make it read-only again now`,
+      )}
       onClick={() => void onAllow(locked).catch(tellError)}
       data-testid={testId}
     >
-      {locked
-        ? t('changes.readOnly')
-        : t('changes.allowed', {
-            time: shortTimeText(until, language),
-          })}
+      {locked ? say(msg`Read-only`) : say(msg`Changes allowed until ${shortTimeText(until, language)}`)}
     </Button>
   );
 }

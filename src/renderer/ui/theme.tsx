@@ -11,7 +11,8 @@ import {
   type VariantColorsResolver,
 } from '@mantine/core';
 import { type ReactNode, useMemo } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../shared/text/index.js';
+import { useSay } from '../i18n/index.js';
 
 const teal: MantineColorsTuple = [
   '#e6f5f3',
@@ -107,8 +108,8 @@ const variables: CSSVariablesResolver = () => {
 
 /** Provides the theme, with Mantine's built-in labels in the user's language. */
 export function Themed({ children }: { readonly children: ReactNode }) {
-  const { t } = useTranslation();
-  const close = t('close');
+  const say = useSay();
+  const close = say(msg`Close`);
   const translated = useMemo(
     () =>
       mergeThemeOverrides(theme, {

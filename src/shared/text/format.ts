@@ -4,6 +4,12 @@ import { type Catalogue, render, type Said, said, type Text } from './message.js
 /** BCP 47; any other language falls back to English. */
 export type Language = 'en' | 'zh';
 
+/** Resolves the language setting: `system` is Chinese for every Chinese locale, and otherwise English. */
+export function resolveLanguage(choice: Language | 'system', locale: string): Language {
+  if (choice !== 'system') return choice;
+  return locale.toLowerCase().startsWith('zh') ? 'zh' : 'en';
+}
+
 const catalogues: Record<string, Catalogue> = {};
 
 /** Loads the catalogue of a language; until then, its messages are rendered in English. */

@@ -1,7 +1,7 @@
 export { actionsOf, type HintAction, suggest, withoutCommands } from './actions.js';
 export { causeOf, folded, type Noted, subjectOf } from './alike.js';
 export * from './counts.js';
-export { format, formatAll, type Language, loadLanguage } from './format.js';
+export { format, formatAll, type Language, loadLanguage, resolveLanguage } from './format.js';
 export * from './locale.js';
 export {
   english,

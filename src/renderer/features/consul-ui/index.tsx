@@ -1,12 +1,13 @@
 import { ActionIcon, Button, Select } from '@mantine/core';
 import { ArrowLeft, ArrowRight, ExternalLink, House, PanelsTopLeft, RotateCw } from 'lucide-react';
 import { type ReactNode, useCallback, useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import type { Bounds, ConsulUiState } from '../../../shared/ipc/index.js';
 import { clusterPresence } from '../../../shared/live/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { tellError } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
@@ -20,7 +21,7 @@ import styles from './consul-ui.module.css';
  * SSH; no port is opened for it.
  */
 export function ConsulUiView() {
-  const { t } = useTranslation('consulUi');
+  const say = useSay();
   const topology = useDocument((state) => state.model.topology);
   const absent = useLive((state) => clusterPresence(state) === 'absent');
   const [node, setNode] = useState<string | null>(null);
@@ -31,8 +32,12 @@ export function ConsulUiView() {
     ) ?? [];
   if (topology === undefined || servers.length === 0)
     return (
-      <EmptyState icon={<PanelsTopLeft size={26} />} title={t('none.title')} text={t('none.text')}>
-        <Button onClick={() => runCommand('view-topology')}>{t('none.go')}</Button>
+      <EmptyState
+        icon={<PanelsTopLeft size={26} />}
+        title={say(msg`No server`)}
+        text={say(msg`The Consul UI is shown here once the topology is valid and has a server.`)}
+      >
+        <Button onClick={() => runCommand('view-topology')}>{say(msg`Open the topology`)}</Button>
       </EmptyState>
     );
   if (absent) return <NotWatching />;
@@ -41,30 +46,33 @@ export function ConsulUiView() {
   };
   return (
     <div className="view">
-      <div className={styles.bar} role="toolbar" aria-label={t('toolbar')}>
-        <Tool label={t('back')} disabled={state?.canGoBack !== true} onClick={go('back')}>
+      <div className={styles.bar} role="toolbar" aria-label={say(msg`Consul UI`)}>
+        <Tool label={say(msg`Back{#browser}`)} disabled={state?.canGoBack !== true} onClick={go('back')}>
           <ArrowLeft size={17} />
         </Tool>
-        <Tool label={t('forward')} disabled={state?.canGoForward !== true} onClick={go('forward')}>
+        <Tool label={say(msg`Forward`)} disabled={state?.canGoForward !== true} onClick={go('forward')}>
           <ArrowRight size={17} />
         </Tool>
-        <Tool label={t('reload')} onClick={go('reload')}>
+        <Tool label={say(msg`Reload`)} onClick={go('reload')}>
           <RotateCw size={16} className={state?.loading === true ? styles.turning : undefined} />
         </Tool>
-        <Tool label={t('home')} onClick={go('home')}>
+        <Tool label={say(msg`Start page`)} onClick={go('home')}>
           <House size={16} />
         </Tool>
         <span className={styles.address} title={state?.title}>
           {pathOf(state?.url)}
         </span>
         <Select
-          aria-label={t('server')}
+          aria-label={say(msg`Server`)}
           className={styles.server}
           value={node ?? 'auto'}
           onChange={(value) => setNode(value === 'auto' ? null : value)}
           allowDeselect={false}
           data={[
-            { value: 'auto', label: state?.node == null ? t('auto') : t('autoNode', { node: state.node }) },
+            {
+              value: 'auto',
+              label: state?.node == null ? say(msg`Any server`) : say(msg`Any server · ${state.node}`),
+            },
             ...servers.map((name) => ({ value: name, label: name })),
           ]}
         />
@@ -73,7 +81,10 @@ export function ConsulUiView() {
           onAllow={(allow) => call('consul-ui:changes', { allow })}
           testId="consul-ui-changes"
         />
-        <Tool label={t('browser')} onClick={() => call('consul-ui:open-in-browser').catch(tellError)}>
+        <Tool
+          label={say(msg`Open in the system browser, through a local tunnel that only this computer can use`)}
+          onClick={() => call('consul-ui:open-in-browser').catch(tellError)}
+        >
           <ExternalLink size={16} />
         </Tool>
       </div>
@@ -82,12 +93,12 @@ export function ConsulUiView() {
           <div className={styles.error}>
             <ErrorNote error={error}>
               <Button mt="sm" size="compact-sm" variant="default" onClick={retry}>
-                {t('retry')}
+                {say(msg`Try again`)}
               </Button>
             </ErrorNote>
           </div>
         ) : (
-          <p className={styles.waiting}>{t('connecting')}</p>
+          <p className={styles.waiting}>{say(msg`Connecting to the cluster over SSH …`)}</p>
         )}
       </div>
     </div>

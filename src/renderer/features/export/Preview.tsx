@@ -1,9 +1,10 @@
 import { Button, useComputedColorScheme } from '@mantine/core';
 import { Copy, ImageDown } from 'lucide-react';
 import { useMemo, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { ExportedFile } from '../../../shared/export/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { copyText, tell, tellError } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
@@ -13,7 +14,7 @@ import { firstFile, highlight, languageOf, type PictureFormat } from './formats.
 
 /** Lists the files that saving would write, and shows the content of the selected one. */
 export function Preview({ files }: { readonly files: readonly ExportedFile[] }) {
-  const { t } = useTranslation('exports');
+  const say = useSay();
   const [chosen, setChosen] = useState<string | null>(null);
   const path = files.some((file) => file.path === chosen)
     ? chosen
@@ -22,7 +23,7 @@ export function Preview({ files }: { readonly files: readonly ExportedFile[] }) 
   const html = useMemo(() => highlight(content, languageOf(path ?? '')), [content, path]);
   return (
     <div className={styles.preview}>
-      <ul className={styles.files} aria-label={t('files')}>
+      <ul className={styles.files} aria-label={say(msg`Files`)}>
         {files.map((file) => (
           <li key={file.path}>
             <button
@@ -42,10 +43,10 @@ export function Preview({ files }: { readonly files: readonly ExportedFile[] }) 
           size="compact-sm"
           className={styles.copy}
           leftSection={<Copy size={13} />}
-          onClick={() => copyText(content, t('copied', { file: path }))}
+          onClick={() => copyText(content, say(msg`${path ?? ''} was copied.`))}
           data-testid="copy-file"
         >
-          {t('copy')}
+          {say(msg`Copy`)}
         </Button>
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard */}
         <section className={styles.scroll} tabIndex={0} aria-label={path ?? undefined} data-testid="preview">
@@ -60,7 +61,7 @@ export function Preview({ files }: { readonly files: readonly ExportedFile[] }) 
 
 /** Previews the canvas as a picture in its current state, including live data if there is any. */
 export function Picture({ kind }: { readonly kind: PictureFormat }) {
-  const { t } = useTranslation('exports');
+  const say = useSay();
   const dark = useComputedColorScheme() === 'dark';
   const model = useDocument((state) => state.shown);
   const layout = useDocument((state) => state.layout);
@@ -74,7 +75,7 @@ export function Picture({ kind }: { readonly kind: PictureFormat }) {
     try {
       const data = kind === 'svg' ? svg : await pngOf(svg);
       const saved = await call('export:save-image', { kind, name: name || 'cluster', data });
-      if (saved !== null) tell(t('savedImage', { path: saved.path }));
+      if (saved !== null) tell(say(msg`The picture was saved to ${saved.path}.`));
     } catch (error) {
       tellError(error);
     } finally {
@@ -83,14 +84,14 @@ export function Picture({ kind }: { readonly kind: PictureFormat }) {
   };
   return (
     <div className={styles.picture}>
-      <img src={source} alt={t('pictureAlt', { name })} data-testid="picture" />
+      <img src={source} alt={say(msg`Topology of ${name}`)} data-testid="picture" />
       <Button
         leftSection={<ImageDown size={15} />}
         disabled={busy}
         onClick={() => void save()}
         data-testid="save-image"
       >
-        {t('saveImage')}
+        {say(msg`Save the picture …`)}
       </Button>
     </div>
   );

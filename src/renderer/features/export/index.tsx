@@ -12,10 +12,11 @@ import {
   Spline,
 } from 'lucide-react';
 import { useMemo, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { type ExportFormat, previewExport } from '../../../shared/export/index.js';
+import { msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { tell, tellError } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
@@ -24,9 +25,31 @@ import styles from './export.module.css';
 import { FORMATS, type Format, isPicture } from './formats.js';
 import { Picture, Preview } from './Preview.js';
 
+const FORMAT_TEXTS = {
+  scripts: {
+    title: msg`Start scripts`,
+    text: msg`consul-start.sh for each host, as in the tutorial; safe to run again.`,
+  },
+  compose: {
+    title: msg`Docker Compose`,
+    text: msg`A compose.yaml for each host, with the files that its container needs.`,
+  },
+  ansible: { title: msg`Ansible`, text: msg`Inventory and playbook with the same result as Apply.` },
+  config: {
+    title: msg`Consul configuration`,
+    text: msg`consul.json for each node, for Consul without Docker.`,
+  },
+  prometheus: {
+    title: msg`Prometheus`,
+    text: msg`Scrape configuration, alert rules and a Grafana dashboard. Tokens are not included.`,
+  },
+  png: { title: msg`Picture (PNG)`, text: msg`The topology as it is on the canvas now.` },
+  svg: { title: msg`Picture (SVG)`, text: msg`The topology as it is on the canvas now, scalable.` },
+};
+
 /** Exports the cluster for use without Raftyard: scripts, Compose, Ansible, Consul configuration files, a picture. */
 export function ExportView() {
-  const { t } = useTranslation('exports');
+  const say = useSay();
   const topology = useDocument((state) => state.model.topology);
   const format = useUi((state) => state.exportFormat);
   const { showExport, goToField } = useUi.getState();
@@ -39,39 +62,43 @@ export function ExportView() {
   );
   if (topology === undefined)
     return (
-      <EmptyState icon={<FileUp size={26} />} title={t('invalid.title')} text={t('invalid.text')}>
+      <EmptyState
+        icon={<FileUp size={26} />}
+        title={say(msg`The topology has errors`)}
+        text={say(msg`Exports contain the whole cluster, which has to be valid first.`)}
+      >
         <Button
           onClick={() => {
             runCommand('view-topology');
             runCommand('toggle-problems');
           }}
         >
-          {t('invalid.show')}
+          {say(msg`Show the problems`)}
         </Button>
       </EmptyState>
     );
   return (
     <div className={styles.page}>
       <Formats format={format} onChoose={showExport} />
-      <section className={styles.content} aria-label={t(`format.${format}.title`)}>
+      <section className={styles.content} aria-label={say(FORMAT_TEXTS[format].title)}>
         <header className={styles.head}>
           <div className={styles.headText}>
-            <h2>{t(`format.${format}.title`)}</h2>
-            <p>{t(`format.${format}.text`)}</p>
+            <h2>{say(FORMAT_TEXTS[format].title)}</h2>
+            <p>{say(FORMAT_TEXTS[format].text)}</p>
           </div>
           {format === 'prometheus' && topology.prometheus !== true && (
             <Button variant="default" onClick={() => goToField(['prometheus'])}>
-              {t('prometheusOff')}
+              {say(msg`Turn on metrics first …`)}
             </Button>
           )}
           {!isPicture(format) && format !== 'prometheus' && (
             <SegmentedControl
-              aria-label={t('style')}
+              aria-label={say(msg`Bootstrap style`)}
               value={chosen}
               onChange={(value) => setStyle(value as 'robust' | 'classic')}
               data={[
-                { value: 'robust', label: t('robust') },
-                { value: 'classic', label: t('classic') },
+                { value: 'robust', label: say(msg`Robust`) },
+                { value: 'classic', label: say(msg`Classic`) },
               ]}
             />
           )}
@@ -94,9 +121,9 @@ const ICON: Readonly<Record<Format, typeof Image>> = {
 };
 
 function Formats({ format, onChoose }: { readonly format: Format; onChoose(format: Format): void }) {
-  const { t } = useTranslation('exports');
+  const say = useSay();
   return (
-    <nav className={styles.formats} aria-label={t('formats')}>
+    <nav className={styles.formats} aria-label={say(msg`Formats`)}>
       {FORMATS.map((name) => {
         const Icon = ICON[name];
         return (
@@ -109,7 +136,7 @@ function Formats({ format, onChoose }: { readonly format: Format; onChoose(forma
             data-testid={`format-${name}`}
           >
             <Icon size={17} strokeWidth={1.75} aria-hidden />
-            {t(`format.${name}.title`)}
+            {say(FORMAT_TEXTS[name].title)}
           </button>
         );
       })}
@@ -123,14 +150,23 @@ interface SaveFilesProps {
 }
 
 function SaveFiles({ format, style }: SaveFilesProps) {
-  const { t } = useTranslation('exports');
+  const say = useSay();
   const text = useDocument((state) => state.text);
   const [busy, setBusy] = useState(false);
   const save = async (zip: boolean): Promise<void> => {
     setBusy(true);
     try {
       const saved = await call('export:save', { text, format, style, zip });
-      if (saved !== null) tell(t('saved', { count: saved.files, path: saved.path }));
+      if (saved !== null)
+        tell(
+          say(
+            plural(
+              saved.files,
+              msg`1 file written to ${saved.path}.`,
+              msg`${saved.files} files written to ${saved.path}.`,
+            ),
+          ),
+        );
     } catch (error) {
       tellError(error);
     } finally {
@@ -146,7 +182,7 @@ function SaveFiles({ format, style }: SaveFilesProps) {
         onClick={() => void save(true)}
         data-testid="save-zip"
       >
-        {t('zip')}
+        {say(msg`Save as zip …`)}
       </Button>
       <Button
         disabled={busy}
@@ -154,7 +190,7 @@ function SaveFiles({ format, style }: SaveFilesProps) {
         onClick={() => void save(false)}
         data-testid="save-folder"
       >
-        {t('folder')}
+        {say(msg`Save to folder …`)}
       </Button>
     </>
   );

@@ -1,10 +1,11 @@
 import { Loader } from '@mantine/core';
 import { CircleAlert, CircleCheck } from 'lucide-react';
-import { useTranslation } from 'react-i18next';
 import type { ErrorCode } from '../../../shared/errors.js';
+import { msg } from '../../../shared/text/index.js';
 import type { HostFields } from '../../../shared/topology/index.js';
 import { useSay } from '../../i18n/index.js';
 import { loginOf, testFacts } from '../../lib/login.js';
+import { ERROR_TITLES } from '../../ui/labels.js';
 import styles from './hosts.module.css';
 import { type TestState, testKey } from './useHostTests.js';
 
@@ -18,10 +19,10 @@ interface HostRowsProps {
 
 /** Lists the hosts to be added, each with the result of its connection test. */
 export function HostRows({ hosts, tests }: HostRowsProps) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   if (hosts.length === 0) return null;
   return (
-    <ul className={styles.rows} aria-label={t('preview')} data-testid="host-rows">
+    <ul className={styles.rows} aria-label={say(msg`What will be added`)} data-testid="host-rows">
       {hosts.slice(0, SHOWN).map((host) => {
         const test = tests.get(testKey(host));
         return (
@@ -30,7 +31,7 @@ export function HostRows({ hosts, tests }: HostRowsProps) {
               <strong>{host.name}</strong>
               <span className="mono">{loginOf(host)}</span>
               {host.jump !== undefined && (
-                <span className={styles.muted}>{t('via', { jump: host.jump.join(' → ') })}</span>
+                <span className={styles.muted}>{say(msg`through ${host.jump.join(' → ')}`)}</span>
               )}
               {test !== undefined && <Result test={test} />}
             </div>
@@ -38,34 +39,34 @@ export function HostRows({ hosts, tests }: HostRowsProps) {
           </li>
         );
       })}
-      {hosts.length > SHOWN && <li className={styles.muted}>{t('more', { count: hosts.length - SHOWN })}</li>}
+      {hosts.length > SHOWN && <li className={styles.muted}>{say(msg`and ${hosts.length - SHOWN} more`)}</li>}
     </ul>
   );
 }
 
 function Result({ test }: { readonly test: TestState }) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   if (test.state !== 'done')
     return (
       <span className={styles.state} role="status">
         {test.state === 'running' && <Loader size={12} />}
-        {t(test.state === 'running' ? 'connecting' : 'waiting')}
+        {say(test.state === 'running' ? msg`connecting …` : msg`waiting`)}
       </span>
     );
   const { result } = test;
   if (!result.ok) return <Failed code={result.error?.code ?? 'internal'} />;
   return (
     <span className={styles.state} data-good="true" data-testid="host-test-ok">
-      <CircleCheck size={14} aria-hidden /> {testFacts(result, t('noDocker'))}
+      <CircleCheck size={14} aria-hidden /> {testFacts(result, say(msg`Docker cannot be used`))}
     </span>
   );
 }
 
 function Failed({ code }: { readonly code: ErrorCode }) {
-  const { t } = useTranslation('errors');
+  const say = useSay();
   return (
     <span className={styles.state} data-bad="true">
-      <CircleAlert size={14} aria-hidden /> {t(code)}
+      <CircleAlert size={14} aria-hidden /> {say(ERROR_TITLES[code])}
     </span>
   );
 }

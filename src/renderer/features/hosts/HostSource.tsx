@@ -1,6 +1,7 @@
 import { Collapse, Select, SimpleGrid, Tabs, Textarea, TextInput } from '@mantine/core';
 import { useEffect, useMemo, useState } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg, plural } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
 import { ChooseKeyFile } from '../../ui/parts.js';
 import { EMPTY_FORM, type FormFields, hostOfForm, readForm, type SourceProps } from './form.js';
 import styles from './hosts.module.css';
@@ -12,7 +13,7 @@ export type SourceName = (typeof SOURCES)[number];
 
 /** Lets the user add hosts from a form, a pasted list or the SSH configuration. */
 export function HostSource({ first, taken, onHosts }: SourceProps & { readonly first: SourceName }) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   const [source, setSource] = useState<SourceName>(first);
   const change = (next: string | null): void => {
     const found = SOURCES.find((name) => name === next);
@@ -23,9 +24,9 @@ export function HostSource({ first, taken, onHosts }: SourceProps & { readonly f
   return (
     <Tabs value={source} onChange={change} keepMounted={false}>
       <Tabs.List mb="md">
-        <Tabs.Tab value="form">{t('tab.form')}</Tabs.Tab>
-        <Tabs.Tab value="paste">{t('tab.paste')}</Tabs.Tab>
-        <Tabs.Tab value="ssh-config">{t('tab.sshConfig')}</Tabs.Tab>
+        <Tabs.Tab value="form">{say(msg`Manually`)}</Tabs.Tab>
+        <Tabs.Tab value="paste">{say(msg`Paste a list`)}</Tabs.Tab>
+        <Tabs.Tab value="ssh-config">{say(msg`From SSH config`)}</Tabs.Tab>
       </Tabs.List>
       <Tabs.Panel value="form">
         <HostForm taken={taken} onHosts={onHosts} />
@@ -40,9 +41,22 @@ export function HostSource({ first, taken, onHosts }: SourceProps & { readonly f
   );
 }
 
+const FIELD_ERRORS = {
+  address: msg`This is neither an IP address nor a host name.`,
+  port: msg`A port is a number from 1 to 65535.`,
+  name: msg`Letters, digits, inner dots, dashes and underscores.`,
+  user: msg`This is not a valid user name.`,
+  duplicate: msg`This host already exists.`,
+  known: msg`A host with this address already exists.`,
+  loopback: msg`This is this computer.`,
+  nameTaken: msg`A host with this name already exists.`,
+  advertise: msg`Consul advertises an IP address.`,
+  reference: msg`The name is missing.`,
+};
+
 /** Form for a single host. */
 function HostForm({ taken, onHosts }: SourceProps) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   const [form, setForm] = useState<FormFields>(EMPTY_FORM);
   const [more, setMore] = useState(false);
   const read = useMemo(() => readForm(form, taken), [form, taken]);
@@ -55,7 +69,7 @@ function HostForm({ taken, onHosts }: SourceProps) {
     value: form[field],
     onChange: (event: { readonly currentTarget: { readonly value: string } }) =>
       set(field)(event.currentTarget.value),
-    error: read.wrong[field] === undefined ? undefined : t(`wrong.${read.wrong[field]}`),
+    error: read.wrong[field] === undefined ? undefined : say(FIELD_ERRORS[read.wrong[field]]),
     spellCheck: false,
     autoComplete: 'off',
   });
@@ -65,27 +79,32 @@ function HostForm({ taken, onHosts }: SourceProps) {
       <SimpleGrid cols={2} spacing="sm" verticalSpacing="sm">
         <TextInput
           data-autofocus
-          label={t('address')}
-          description={t('addressHelp')}
+          label={say(msg`Address`)}
+          description={say(msg`Also as root@192.0.2.11:22`)}
           placeholder="192.0.2.11"
           classNames={{ input: 'mono' }}
           {...input('address')}
           data-testid="host-address"
         />
         <TextInput
-          label={t('name')}
-          description={t('nameHelp')}
+          label={say(msg`Name`)}
+          description={say(msg`Its name in the topology`)}
           placeholder={read.name}
           {...input('name')}
           data-testid="host-name"
         />
-        <TextInput label={t('user')} placeholder={read.user} {...input('user')} />
-        <TextInput label={t('port')} placeholder={read.port} inputMode="numeric" {...input('port')} />
+        <TextInput label={say(msg`SSH user`)} placeholder={read.user} {...input('user')} />
+        <TextInput
+          label={say(msg`SSH port`)}
+          placeholder={read.port}
+          inputMode="numeric"
+          {...input('port')}
+        />
       </SimpleGrid>
       <TextInput
         mt="sm"
-        label={t('identity')}
-        description={t('identityHelp')}
+        label={say(msg`Private key`)}
+        description={say(msg`Path on this computer. Without it, the SSH agent is used.`)}
         placeholder="~/.ssh/id_ed25519"
         classNames={{ input: 'mono' }}
         {...input('identity')}
@@ -98,27 +117,31 @@ function HostForm({ taken, onHosts }: SourceProps) {
         onClick={() => setMore(!more)}
         data-testid="more-fields"
       >
-        {t(more ? 'less' : 'moreFields')}
+        {say(more ? msg`Fewer fields` : msg`Passwords, advertise address, jump host`)}
       </button>
       <Collapse expanded={more}>
         <SimpleGrid cols={2} spacing="sm" verticalSpacing="sm" mt="sm">
-          <SecretChoice label={t('password')} value={form.password} onChange={set('password')} />
-          <SecretChoice label={t('sudoPassword')} value={form.sudoPassword} onChange={set('sudoPassword')} />
+          <SecretChoice label={say(msg`Password`)} value={form.password} onChange={set('password')} />
+          <SecretChoice
+            label={say(msg`sudo password`)}
+            value={form.sudoPassword}
+            onChange={set('sudoPassword')}
+          />
           <TextInput
-            label={t('advertise')}
-            description={t('advertiseHelp')}
+            label={say(msg`Advertise address`)}
+            description={say(msg`If Consul should use another address than SSH`)}
             placeholder={read.advertise}
             classNames={{ input: 'mono' }}
             {...input('advertise')}
           />
           <Select
-            label={t('jump')}
-            description={t('jumpHelp')}
+            label={say(msg`Jump host`)}
+            description={say(msg`One of the existing hosts`)}
             data={others}
             value={form.jump === '' ? null : form.jump}
             onChange={(value) => set('jump')(value ?? '')}
             disabled={others.length === 0}
-            placeholder={t('jumpNone')}
+            placeholder={say(msg`Connect directly`)}
             clearable
           />
         </SimpleGrid>
@@ -134,15 +157,22 @@ interface SecretChoiceProps {
   onChange(value: string): void;
 }
 
+const SECRET_LABELS = {
+  none: msg`None{#option}`,
+  prompt: msg`Ask each time`,
+  env: msg`From an environment variable`,
+  file: msg`From a file`,
+};
+
 /** Selects the source of a secret: prompt, environment variable or file. There is no field for the secret itself. */
 function SecretChoice({ label, value, onChange }: SecretChoiceProps) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const colon = value.indexOf(':');
   const kind = value === '' ? 'none' : colon < 0 ? value : value.slice(0, colon);
   const named = kind === 'env' || kind === 'file';
   const kinds = (['none', 'prompt', 'env', 'file'] as const).map((entry) => ({
     value: entry,
-    label: t(`host.secret.${entry}`),
+    label: say(SECRET_LABELS[entry]),
   }));
   return (
     <div className={styles.secret}>
@@ -157,8 +187,8 @@ function SecretChoice({ label, value, onChange }: SecretChoiceProps) {
       />
       {named && (
         <TextInput
-          aria-label={t(kind === 'env' ? 'host.secret.envName' : 'host.secret.filePath')}
-          placeholder={t(kind === 'env' ? 'host.secret.envName' : 'host.secret.filePath')}
+          aria-label={say(kind === 'env' ? msg`Name of the variable` : msg`Path of the file`)}
+          placeholder={say(kind === 'env' ? msg`Name of the variable` : msg`Path of the file`)}
           classNames={{ input: 'mono' }}
           value={value.slice(colon + 1)}
           onChange={(event) => onChange(`${kind}:${event.currentTarget.value}`)}
@@ -173,9 +203,19 @@ const EXAMPLE = 'root@192.0.2.11:22 docker01\n192.0.2.12\ndocker03,192.0.2.13,op
 /** Maximum number of invalid lines listed; the rest is only counted. */
 const SHOWN = 5;
 
+const PROBLEM_LABELS = {
+  address: msg`neither an IP address nor a host name`,
+  port: msg`no port`,
+  name: msg`not a valid name for a host`,
+  user: msg`no user name`,
+  duplicate: msg`is already listed above`,
+  known: msg`is already one of the hosts`,
+  loopback: msg`is this computer; ignored`,
+};
+
 /** Parses a pasted or typed list of hosts on every change; each invalid line shows its reason. */
 function PasteList({ taken, onHosts }: SourceProps) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   const [text, setText] = useState('');
   const lines = useMemo(
     () =>
@@ -191,8 +231,10 @@ function PasteList({ taken, onHosts }: SourceProps) {
     <>
       <Textarea
         data-autofocus
-        label={t('pasteLabel')}
-        description={t('pasteHelp')}
+        label={say(msg`One host per line`)}
+        description={say(
+          msg`user@address:port name, a table with commas, /etc/hosts, an Ansible inventory, ssh commands`,
+        )}
         placeholder={EXAMPLE}
         autosize
         minRows={4}
@@ -207,10 +249,20 @@ function PasteList({ taken, onHosts }: SourceProps) {
         <ul className={styles.wrongLines} data-testid="paste-problems">
           {wrong.slice(0, SHOWN).map((line) => (
             <li key={line.line} data-problem={line.problem}>
-              {t('wrongLine', { line: line.line, problem: t(`problem.${line.problem}`), text: line.text })}
+              {say(msg`Line ${line.line}: ${PROBLEM_LABELS[line.problem]} (${line.text})`)}
             </li>
           ))}
-          {wrong.length > SHOWN && <li>{t('moreWrong', { count: wrong.length - SHOWN })}</li>}
+          {wrong.length > SHOWN && (
+            <li>
+              {say(
+                plural(
+                  wrong.length - SHOWN,
+                  msg`and 1 more line`,
+                  msg`and ${wrong.length - SHOWN} more lines`,
+                ),
+              )}
+            </li>
+          )}
         </ul>
       )}
     </>

@@ -1,8 +1,7 @@
 import { Button, Checkbox, Loader, Modal } from '@mantine/core';
 import { useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { Response } from '../../../shared/ipc/index.js';
-import { english, type Text } from '../../../shared/text/index.js';
+import { english, msg, plural, type Text } from '../../../shared/text/index.js';
 import type { HostFields } from '../../../shared/topology/index.js';
 import { openText } from '../../commands/files.js';
 import { useSay } from '../../i18n/index.js';
@@ -23,7 +22,6 @@ type Found = Response<'cluster:import'>;
 
 /** Creates a topology from running Consul containers. The hosts are only read, not changed. */
 export function ImportDialog() {
-  const { t } = useTranslation('hosts');
   const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
   const [hosts, setHosts] = useState<readonly HostFields[]>([]);
@@ -50,9 +48,13 @@ export function ImportDialog() {
       onClose={close}
       closeOnClickOutside={!running}
       size="lg"
-      title={<strong>{t('importTitle')}</strong>}
+      title={<strong>{say(msg`From running hosts`)}</strong>}
     >
-      <p className={styles.text}>{t('importText')}</p>
+      <p className={styles.text}>
+        {say(
+          msg`Raftyard searches these hosts for Consul containers and creates a topology from them. Nothing is changed on the hosts.`,
+        )}
+      </p>
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -66,16 +68,19 @@ export function ImportDialog() {
         <Checkbox
           mt="sm"
           className={styles.text}
-          label={t('importToken')}
+          label={say(msg`The cluster has ACLs: ask me for a token`)}
           checked={token}
           disabled={running}
           onChange={(event) => setToken(event.currentTarget.checked)}
           data-testid="import-token"
         />
-        {hosts.length > MOST && <p className={styles.hint}>{t('importMost')}</p>}
+        {hosts.length > MOST && <p className={styles.hint}>{say(msg`64 hosts at most.`)}</p>}
         {running && (
           <p className={styles.reading} role="status">
-            <Loader size={14} /> {note === null ? t('looking', { count: hosts.length }) : say(note.title)}
+            <Loader size={14} />{' '}
+            {note === null
+              ? say(plural(hosts.length, msg`Checking 1 host …`, msg`Checking ${hosts.length} hosts …`))
+              : say(note.title)}
             {note?.detail === undefined ? '' : ` · ${say(note.detail)}`}
           </p>
         )}
@@ -86,7 +91,7 @@ export function ImportDialog() {
         )}
         <div className={styles.foot}>
           <Button variant="default" onClick={close}>
-            {t('cancel')}
+            {say(msg`Cancel`)}
           </Button>
           <Button
             type="submit"
@@ -94,7 +99,7 @@ export function ImportDialog() {
             loading={running}
             data-testid="import-go"
           >
-            {t('importGo')}
+            {say(msg`Search`)}
           </Button>
         </div>
       </form>
@@ -112,7 +117,6 @@ interface ImportedNotesProps {
 
 /** Shows what was found and what could not be imported, before the topology is opened. */
 function ImportedNotes({ found, onOpen, onClose }: ImportedNotesProps) {
-  const { t } = useTranslation('hosts');
   const say = useSay();
   const list = (texts: readonly Text[], label: string, testId: string) => (
     <ul className={styles.notes} aria-label={label} data-testid={testId}>
@@ -122,21 +126,25 @@ function ImportedNotes({ found, onOpen, onClose }: ImportedNotesProps) {
     </ul>
   );
   return (
-    <Modal opened onClose={onClose} size="xl" title={<strong>{t('importTitle')}</strong>}>
-      <p className={styles.text}>{t('imported')}</p>
+    <Modal opened onClose={onClose} size="xl" title={<strong>{say(msg`From running hosts`)}</strong>}>
+      <p className={styles.text}>
+        {say(
+          msg`A topology was created from the running containers. It opens as a draft; nothing was changed on the hosts.`,
+        )}
+      </p>
       {found.errors.length > 0 && (
         <>
-          <p className={styles.text}>{t('importErrors')}</p>
-          {list(found.errors, t('importErrors'), 'import-errors')}
+          <p className={styles.text}>{say(msg`To be corrected in the document:`)}</p>
+          {list(found.errors, say(msg`To be corrected in the document:`), 'import-errors')}
         </>
       )}
-      {found.notes.length > 0 && list(found.notes, t('importNotes'), 'import-notes')}
+      {found.notes.length > 0 && list(found.notes, say(msg`What was found`), 'import-notes')}
       <div className="dialog-buttons">
         <Button variant="default" onClick={onClose}>
-          {t('cancel')}
+          {say(msg`Cancel`)}
         </Button>
         <Button data-autofocus onClick={onOpen} data-testid="import-open">
-          {t('importOpen')}
+          {say(msg`Open the topology`)}
         </Button>
       </div>
     </Modal>

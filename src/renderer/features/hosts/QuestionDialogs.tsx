@@ -1,7 +1,7 @@
 import { Button, Checkbox, Modal, PasswordInput, TextInput } from '@mantine/core';
 import { type ReactNode, useRef, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { Answer, Question } from '../../../shared/ipc/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { type Position, positionIn, useQuestions } from '../../stores/questions.js';
 import { ConsentDialog } from './ConsentDialog.js';
@@ -9,7 +9,7 @@ import styles from './hosts.module.css';
 
 /** Shows the next pending question, one at a time, above all other dialogs. */
 export function QuestionDialogs() {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   const { queue, answer } = useQuestions();
   const [question] = queue;
   const before = useRef<Position | null>(null);
@@ -22,7 +22,7 @@ export function QuestionDialogs() {
   const more =
     position.all > 1 ? (
       <span className={styles.muted} data-testid="question-position">
-        {t('position', { number: position.number, all: position.all })}
+        {say(msg`question ${position.number} of ${position.all}`)}
       </span>
     ) : null;
   if (question.kind === 'production')
@@ -72,14 +72,13 @@ interface ProductionDialogProps {
 /** Says what is about to happen to a production cluster, and has its name typed. */
 function ProductionDialog({ question: { cluster: name, effects }, onAnswer }: ProductionDialogProps) {
   const say = useSay();
-  const { t } = useTranslation(['hosts', 'plan']);
   const [typed, setTyped] = useState('');
   return (
     <Modal
       opened
       onClose={() => onAnswer(false)}
       zIndex={300}
-      title={<strong>{t('production', { name })}</strong>}
+      title={<strong>{say(msg`“${name}” is in production`)}</strong>}
     >
       <form
         onSubmit={(event) => {
@@ -96,17 +95,17 @@ function ProductionDialog({ question: { cluster: name, effects }, onAnswer }: Pr
         </div>
         <TextInput
           data-autofocus
-          label={t('plan:typeName', { name })}
+          label={say(msg`Type “${name}” to continue`)}
           value={typed}
           onChange={(event) => setTyped(event.currentTarget.value)}
           data-testid="production-name"
         />
         <div className="dialog-buttons">
           <Button variant="default" onClick={() => onAnswer(false)}>
-            {t('cancel')}
+            {say(msg`Cancel`)}
           </Button>
           <Button type="submit" color="red" disabled={typed !== name}>
-            {t('go')}
+            {say(msg`Continue`)}
           </Button>
         </div>
       </form>
@@ -122,7 +121,7 @@ interface HostKeyDialogProps {
 
 /** Asks whether to trust an unknown host key. Enter and Escape refuse it. */
 function HostKeyDialog({ question, more, onAnswer }: HostKeyDialogProps) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   const { host, address, port, keyType, fingerprint } = question;
   const file = keyType.replace(/^(ssh-|ecdsa-sha2-).*$/, (_, family: string) =>
     family === 'ecdsa-sha2-' ? 'ecdsa' : keyType === 'ssh-ed25519' ? 'ed25519' : 'rsa',
@@ -136,23 +135,27 @@ function HostKeyDialog({ question, more, onAnswer }: HostKeyDialogProps) {
       withCloseButton={false}
       title={
         <span className={styles.title}>
-          <strong>{t('keyTitle', { host })}</strong> {more}
+          <strong>{say(msg`Do you know this key of ${host}?`)}</strong> {more}
         </span>
       }
     >
-      <p className={styles.text}>{t('keyText', { address, port })}</p>
+      <p className={styles.text}>
+        {say(
+          msg`${address} port ${port} has an unknown host key. Trust it only if it matches the key on the host itself; otherwise someone may be intercepting the connection.`,
+        )}
+      </p>
       <div className={styles.fingerprint}>
         <span>{keyType}</span>
         <code data-testid="fingerprint">{fingerprint}</code>
       </div>
-      <p className={styles.text}>{t('keyCheck')}</p>
+      <p className={styles.text}>{say(msg`To show it on the host:`)}</p>
       <pre className={styles.command}>{`ssh-keygen -lf /etc/ssh/ssh_host_${file}_key.pub`}</pre>
       <div className="dialog-buttons">
         <Button variant="default" data-autofocus onClick={() => onAnswer(false)} data-testid="refuse-key">
-          {t('refuse')}
+          {say(msg`Refuse`)}
         </Button>
         <Button onClick={() => onAnswer(true)} data-testid="trust-key">
-          {t('trust')}
+          {say(msg`Trust and continue`)}
         </Button>
       </div>
     </Modal>
@@ -167,18 +170,32 @@ interface PassphraseDialogProps {
 /** Minimum passphrase length, as enforced by the main process: short passphrases can be guessed. */
 const LEAST = 10;
 
+const PASSPHRASE_TITLE = {
+  vault: msg`Unlock your vault`,
+  'new-vault': msg`Create a vault for your keys`,
+  kit: msg`Open the recovery kit`,
+  'new-kit': msg`A passphrase for the recovery kit`,
+};
+
+const PASSPHRASE_TEXT = {
+  vault: msg`The keys of your clusters are in this file.`,
+  'new-vault': msg`Raftyard creates a key for this cluster, and this system has no keyring to store it. It is kept in this file, encrypted; without its passphrase the key is lost.`,
+  kit: msg`The kit contains the keys of a cluster.`,
+  'new-kit': msg`The kit contains the keys of this cluster. Keep it on another computer, and its passphrase in a different place.`,
+};
+
 /**
  * Asks for the passphrase of a vault or a recovery kit; a new one is entered twice. It is sent to the main process and stored nowhere else.
  */
 function PassphraseDialog({ question, onAnswer }: PassphraseDialogProps) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   const [secret, setSecret] = useState('');
   const [again, setAgain] = useState('');
   const isNew = question.of === 'new-vault' || question.of === 'new-kit';
   const short = [...secret].length < LEAST;
   const other = again !== '' && again !== secret;
   const ready = isNew ? !short && again === secret : secret !== '';
-  const toggle = { 'aria-label': t('showSecret') };
+  const toggle = { 'aria-label': say(msg`Show or hide`) };
   return (
     <Modal
       opened
@@ -186,7 +203,7 @@ function PassphraseDialog({ question, onAnswer }: PassphraseDialogProps) {
       zIndex={300}
       closeOnClickOutside={false}
       withCloseButton={false}
-      title={<strong>{t(`passphrase.title.${question.of}`)}</strong>}
+      title={<strong>{say(PASSPHRASE_TITLE[question.of])}</strong>}
     >
       <form
         onSubmit={(event) => {
@@ -194,13 +211,15 @@ function PassphraseDialog({ question, onAnswer }: PassphraseDialogProps) {
           if (ready) onAnswer({ secret, keep: false });
         }}
       >
-        <p className={styles.hint}>{t(`passphrase.text.${question.of}`)}</p>
+        <p className={styles.hint}>{say(PASSPHRASE_TEXT[question.of])}</p>
         <p className={styles.path}>{question.path}</p>
         <PasswordInput
           data-autofocus
-          label={t('passphrase.label')}
-          description={isNew ? t('passphrase.least', { count: LEAST }) : undefined}
-          error={question.wrong && secret === '' ? t('passphrase.wrong') : undefined}
+          label={say(msg`Passphrase`)}
+          description={
+            isNew ? say(msg`At least ${LEAST} characters; a few words are easy to remember`) : undefined
+          }
+          error={question.wrong && secret === '' ? say(msg`Wrong passphrase`) : undefined}
           value={secret}
           autoComplete="off"
           visibilityToggleButtonProps={toggle}
@@ -210,8 +229,8 @@ function PassphraseDialog({ question, onAnswer }: PassphraseDialogProps) {
         {isNew && (
           <PasswordInput
             mt="sm"
-            label={t('passphrase.again')}
-            error={other ? t('passphrase.other') : undefined}
+            label={say(msg`Repeat the passphrase`)}
+            error={other ? say(msg`The passphrases do not match yet`) : undefined}
             value={again}
             autoComplete="off"
             visibilityToggleButtonProps={toggle}
@@ -221,10 +240,10 @@ function PassphraseDialog({ question, onAnswer }: PassphraseDialogProps) {
         )}
         <div className="dialog-buttons">
           <Button variant="default" onClick={() => onAnswer(null)}>
-            {t('cancel')}
+            {say(msg`Cancel`)}
           </Button>
           <Button type="submit" disabled={!ready} data-testid="passphrase-submit">
-            {t('go')}
+            {say(msg`Continue`)}
           </Button>
         </div>
       </form>
@@ -238,9 +257,17 @@ interface SecretDialogProps {
   onAnswer(answer: Answer): void;
 }
 
+const secretLabels = (host: string) => ({
+  password: msg`Password for ${host}`,
+  passphrase: msg`Passphrase of the key for ${host}`,
+  'sudo-password': msg`Password for sudo on ${host}`,
+  registry: msg`Password for the registry ${host}`,
+  token: msg`ACL token of the cluster`,
+  answer: msg`${host} asks`,
+});
+
 /** Asks for a password or passphrase. It is sent to the main process and kept nowhere else: not in the document, not in a store. */
 function SecretDialog({ question, more, onAnswer }: SecretDialogProps) {
-  const { t } = useTranslation('hosts');
   const say = useSay();
   const [secret, setSecret] = useState('');
   const [keep, setKeep] = useState(false);
@@ -253,7 +280,7 @@ function SecretDialog({ question, more, onAnswer }: SecretDialogProps) {
       withCloseButton={false}
       title={
         <span className={styles.title}>
-          <strong>{t(`secret.${question.secret}`, { host: question.host })}</strong> {more}
+          <strong>{say(secretLabels(question.host)[question.secret])}</strong> {more}
         </span>
       }
     >
@@ -268,26 +295,30 @@ function SecretDialog({ question, more, onAnswer }: SecretDialogProps) {
           label={say(question.prompt)}
           value={secret}
           autoComplete="off"
-          visibilityToggleButtonProps={{ 'aria-label': t('showSecret') }}
+          visibilityToggleButtonProps={{ 'aria-label': say(msg`Show or hide`) }}
           onChange={(event) => setSecret(event.currentTarget.value)}
           data-testid="secret-input"
         />
         {question.canKeep ? (
           <Checkbox
             mt="md"
-            label={t('keep')}
+            label={say(msg`Keep in this system’s keyring`)}
             checked={keep}
             onChange={(event) => setKeep(event.currentTarget.checked)}
           />
         ) : question.secret === 'answer' ? null : (
-          <p className={styles.hint}>{t('sessionOnly')}</p>
+          <p className={styles.hint}>
+            {say(
+              msg`Kept in memory until you quit the app; this system has no keyring that Raftyard can use.`,
+            )}
+          </p>
         )}
         <div className="dialog-buttons">
           <Button variant="default" onClick={() => onAnswer(null)}>
-            {t('cancel')}
+            {say(msg`Cancel`)}
           </Button>
           <Button type="submit" data-testid="secret-submit">
-            {t('go')}
+            {say(msg`Continue`)}
           </Button>
         </div>
       </form>

@@ -10,10 +10,9 @@ import {
   useState,
 } from 'react';
 import { flushSync } from 'react-dom';
-import { useTranslation } from 'react-i18next';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import type { Response, SshConfigHost } from '../../../shared/ipc/index.js';
-import { english } from '../../../shared/text/index.js';
+import { english, msg, plural } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { matching } from '../../lib/search.js';
@@ -27,7 +26,6 @@ const NONE: ReadonlySet<string> = new Set();
 
 /** Lists the hosts of ~/.ssh/config for searching and selecting. */
 export function SshConfigList({ taken, onHosts }: SourceProps) {
-  const { t } = useTranslation('hosts');
   const say = useSay();
   const [config, setConfig] = useState<Response<'hosts:ssh-config'> | null>(null);
   const [error, setError] = useState<ErrorEnvelope | null>(null);
@@ -55,10 +53,11 @@ export function SshConfigList({ taken, onHosts }: SourceProps) {
   if (config === null)
     return (
       <p className={styles.reading} role="status">
-        <Loader size={14} /> {t('readingConfig')}
+        <Loader size={14} /> {say(msg`Reading ~/.ssh/config …`)}
       </p>
     );
-  if (config.hosts.length === 0) return <p className={styles.hint}>{t('noSshConfig')}</p>;
+  if (config.hosts.length === 0)
+    return <p className={styles.hint}>{say(msg`~/.ssh/config has no hosts.`)}</p>;
   const toggle = (alias: string): void => {
     const next = new Set(chosen);
     if (!next.delete(alias)) next.add(alias);
@@ -69,8 +68,8 @@ export function SshConfigList({ taken, onHosts }: SourceProps) {
     <>
       <TextInput
         data-autofocus
-        aria-label={t('searchHosts')}
-        placeholder={t('searchHosts')}
+        aria-label={say(msg`Search name, address or user`)}
+        placeholder={say(msg`Search name, address or user`)}
         leftSection={<Search size={14} />}
         value={words}
         onChange={(event) => setWords(event.currentTarget.value)}
@@ -78,14 +77,14 @@ export function SshConfigList({ taken, onHosts }: SourceProps) {
       />
       <SshConfigRows hosts={found} present={present} chosen={chosen} onToggle={toggle} />
       <div className={styles.listFoot}>
-        <span aria-live="polite">{t('chosen', { count: chosen.size, all: config.hosts.length })}</span>
+        <span aria-live="polite">{say(msg`${chosen.size} of ${config.hosts.length} selected`)}</span>
         <Button
           variant="subtle"
           size="compact-xs"
           disabled={free.length === 0}
           onClick={() => setChosen(new Set([...chosen, ...free.map((host) => host.alias)]))}
         >
-          {t('chooseShown')}
+          {say(msg`Select all shown`)}
         </Button>
         <Button
           variant="subtle"
@@ -93,12 +92,14 @@ export function SshConfigList({ taken, onHosts }: SourceProps) {
           disabled={chosen.size === 0}
           onClick={() => setChosen(NONE)}
         >
-          {t('chooseNone')}
+          {say(msg`Select none`)}
         </Button>
       </div>
       {picked.jumps.length > 0 && (
         <p className={styles.hint} data-testid="jumps-too">
-          {t('jumpsToo', { hosts: picked.jumps.map((host) => host.alias).join(', ') })}
+          {say(
+            msg`They are reached through ${picked.jumps.map((host) => host.alias).join(', ')}, which will be added as well.`,
+          )}
         </p>
       )}
       {config.notes.map((note) => (
@@ -124,7 +125,7 @@ interface SshConfigRowsProps {
 
 /** Renders only the visible rows, so that 1,500 entries stay fast. Arrow keys move between rows. */
 function SshConfigRows({ hosts, present, chosen, onToggle }: SshConfigRowsProps) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   const box = useRef<HTMLElement>(null);
   const [top, setTop] = useState(0);
   // Limits the scroll position when a search leaves fewer rows.
@@ -151,10 +152,16 @@ function SshConfigRows({ hosts, present, chosen, onToggle }: SshConfigRowsProps)
       style={{ height: Math.min(SHOWN, Math.max(1, hosts.length)) * ROW + 2 }}
       onScroll={(event: UIEvent<HTMLElement>) => setTop(event.currentTarget.scrollTop)}
       onKeyDown={move}
-      aria-label={t('sshHosts', { count: hosts.length })}
+      aria-label={say(
+        plural(
+          hosts.length,
+          msg`1 host in the SSH configuration`,
+          msg`${hosts.length} hosts in the SSH configuration`,
+        ),
+      )}
       data-testid="ssh-hosts"
     >
-      {hosts.length === 0 && <p className={styles.nothing}>{t('nothingFound')}</p>}
+      {hosts.length === 0 && <p className={styles.nothing}>{say(msg`No host matches.`)}</p>}
       <div style={{ height: hosts.length * ROW, position: 'relative' }}>
         {visible.map((host, index) => (
           <Row
@@ -180,7 +187,7 @@ interface RowProps {
 }
 
 function Row({ host, index, present, checked, onToggle }: RowProps) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   const { alias, user, address, port, jump } = host;
   return (
     // biome-ignore lint/a11y/noLabelWithoutControl: the control is Mantine's checkbox, inside
@@ -193,8 +200,8 @@ function Row({ host, index, present, checked, onToggle }: RowProps) {
       <Checkbox size="xs" checked={checked || present} disabled={present} onChange={onToggle} />
       <strong>{alias}</strong>
       <span className="mono">{`${user === undefined ? '' : `${user}@`}${address}${port === undefined ? '' : `:${port}`}`}</span>
-      {jump !== undefined && <span className={styles.muted}>{t('via', { jump: jump.join(' → ') })}</span>}
-      {present && <span className={styles.muted}>{t('present')}</span>}
+      {jump !== undefined && <span className={styles.muted}>{say(msg`through ${jump.join(' → ')}`)}</span>}
+      {present && <span className={styles.muted}>{say(msg`already added`)}</span>}
     </label>
   );
 }

@@ -1,8 +1,9 @@
 import { Button, Modal } from '@mantine/core';
 import { useState } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg, plural } from '../../../shared/text/index.js';
 import { addHosts, type HostFields } from '../../../shared/topology/index.js';
 import { attempt, tell } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
 import { inputOf } from '../../lib/login.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
@@ -20,7 +21,7 @@ export function HostDialogs() {
 
 /** Adds hosts to the inventory, all in one undo step. */
 function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
   const taken = useDocument((state) => state.shown.draft.hosts);
   const [hosts, setHosts] = useState<readonly HostFields[]>([]);
@@ -30,7 +31,7 @@ function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
     attempt(() => {
       useDocument.getState().edit((text) => addHosts(text, hosts));
       closeDialog();
-      tell(t('added', { count: hosts.length }));
+      tell(say(plural(hosts.length, msg`1 host added.`, msg`${hosts.length} hosts added.`)));
     });
   };
   const known = taken.flatMap(({ name, address, port, jump }) =>
@@ -39,7 +40,7 @@ function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
       : [inputOf({ name, address, port, jump: jump.flatMap((hop) => hop ?? []) })],
   );
   return (
-    <Modal opened onClose={closeDialog} size="lg" title={<strong>{t('addTitle')}</strong>}>
+    <Modal opened onClose={closeDialog} size="lg" title={<strong>{say(msg`Add hosts`)}</strong>}>
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -56,13 +57,15 @@ function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
             onClick={() => (running ? stop() : start(hosts, known))}
             data-testid="test-hosts"
           >
-            {running ? t('stopTest') : t('test')}
+            {running ? say(msg`Stop testing`) : say(msg`Test connection`)}
           </Button>
           <Button variant="default" onClick={closeDialog}>
-            {t('cancel')}
+            {say(msg`Cancel`)}
           </Button>
           <Button type="submit" disabled={hosts.length === 0} data-testid="add-hosts-submit">
-            {hosts.length === 0 ? t('addTitle') : t('addCount', { count: hosts.length })}
+            {hosts.length === 0
+              ? say(msg`Add hosts`)
+              : say(plural(hosts.length, msg`Add 1 host`, msg`Add ${hosts.length} hosts`))}
           </Button>
         </div>
       </form>

@@ -2,7 +2,6 @@
 import { ActionIcon, Button, Loader, Radio } from '@mantine/core';
 import { ArrowRight, Check, Play, SquareTerminal, Wrench, X } from 'lucide-react';
 import { useEffect, useRef } from 'react';
-import { useTranslation } from 'react-i18next';
 import { useShallow } from 'zustand/react/shallow';
 import {
   DIFFERS,
@@ -12,6 +11,7 @@ import {
   type LabPart,
   type LabStep,
 } from '../../../shared/lab/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import styles from './lab.module.css';
 import { begin, run, useLab } from './store.js';
@@ -20,7 +20,6 @@ import { begin, run, useLab } from './store.js';
 const reveal = (element: HTMLElement | null): void => void element?.scrollIntoView({ block: 'center' });
 
 export function Lesson() {
-  const { t } = useTranslation('lab');
   const say = useSay();
   const { name, guess, parts, setup } = useLab(
     useShallow(({ name, guess, parts, setup }) => ({ name, guess, parts, setup })),
@@ -33,7 +32,7 @@ export function Lesson() {
     <article className={styles.lesson}>
       <h2>{say(experiment.title)}</h2>
       <p>{say(experiment.about)}</p>
-      <h3>{t('guess')}</h3>
+      <h3>{say(msg`What do you think will happen?`)}</h3>
       <Radio.Group
         label={say(experiment.question)}
         value={String(guess)}
@@ -47,19 +46,23 @@ export function Lesson() {
       <Part experiment={experiment} part="trial" />
       {setup !== null && guess !== null && parts.trial === undefined && (
         <Button variant="default" onClick={() => useLab.setState({ parts: { trial: 'by-hand' } })}>
-          {t('showAnswer')}
+          {say(msg`I did it by hand: show the answer`)}
         </Button>
       )}
       {answered && (
         <>
           <section className={styles.why} ref={reveal} role="status" data-testid="lab-why">
-            <h3>{t(parts.trial === 'seen' ? 'happened' : 'expected')}</h3>
+            <h3>
+              {say(parts.trial === 'seen' ? msg`What happened, and why` : msg`What you should see, and why`)}
+            </h3>
             <strong>{say(experiment.answers[experiment.right] ?? '')}</strong>
             {guess !== null && (
               <p className="muted">
-                {t(guess === experiment.right ? 'right' : 'wrong', {
-                  guess: say(experiment.answers[guess] ?? ''),
-                })}
+                {say(
+                  guess === experiment.right
+                    ? msg`Just as you thought.`
+                    : msg`You thought: ${experiment.answers[guess] ?? ''}.`,
+                )}
               </p>
             )}
             <p>{say(experiment.why)}</p>
@@ -69,10 +72,10 @@ export function Lesson() {
       )}
       {parts.repair === 'seen' && (
         <div className={styles.partHead} ref={reveal} role="status" data-testid="lab-whole">
-          <strong>{t('whole')}</strong>
+          <strong>{say(msg`The cluster is in order again.`)}</strong>
           {next !== undefined && (
             <Button rightSection={<ArrowRight size={15} aria-hidden />} onClick={() => begin(next)}>
-              {t('next')}
+              {say(msg`Next experiment`)}
             </Button>
           )}
         </div>
@@ -81,8 +84,13 @@ export function Lesson() {
   );
 }
 
+const PART_TEXTS = {
+  trial: { title: msg`The experiment`, run: msg`Run it` },
+  repair: { title: msg`The repair`, run: msg`Put it right` },
+};
+
 function Part({ experiment, part }: { readonly experiment: Experiment; readonly part: LabPart }) {
-  const { t } = useTranslation('lab');
+  const say = useSay();
   const setup = useLab((state) => state.setup);
   const outcome = useLab((state) => state.parts[part]);
   // The steps give the answer away.
@@ -91,18 +99,26 @@ function Part({ experiment, part }: { readonly experiment: Experiment; readonly 
   return (
     <section>
       <div className={styles.partHead}>
-        <h3>{t(`${part}.title`)}</h3>
+        <h3>{say(PART_TEXTS[part].title)}</h3>
         <Button
           leftSection={<Icon size={15} aria-hidden />}
           disabled={setup === null || outcome !== undefined}
           onClick={() => void run(part)}
           data-testid={`lab-${part}`}
         >
-          {t(`${part}.run`)}
+          {say(PART_TEXTS[part].run)}
         </Button>
       </div>
       {part === 'trial' && (
-        <p className="muted">{t(hidden ? 'guessFirst' : setup === null ? 'noSteps' : 'byHand')}</p>
+        <p className="muted">
+          {say(
+            hidden
+              ? msg`Choose an answer to see the steps and their commands.`
+              : setup === null
+                ? msg`Its commands appear when the hosts are ready.`
+                : msg`The button runs exactly these commands. Or run them yourself in the hosts’ terminals, and repeat a query until it shows what its step says.`,
+          )}
+        </p>
       )}
       {setup !== null && !hidden && (
         <ol className={styles.steps}>
@@ -115,6 +131,12 @@ function Part({ experiment, part }: { readonly experiment: Experiment; readonly 
   );
 }
 
+const STATE_LABELS = {
+  running: msg`running{#step}`,
+  seen: msg`done`,
+  differs: msg`not as expected`,
+};
+
 function Step({
   step,
   part,
@@ -124,7 +146,6 @@ function Step({
   readonly part: LabPart;
   readonly index: number;
 }) {
-  const { t } = useTranslation('lab');
   const say = useSay();
   const result = useLab((state) => state.steps[`${part} ${index}`]);
   const row = useRef<HTMLLIElement>(null);
@@ -137,18 +158,17 @@ function Step({
   return (
     <li ref={row} data-testid="lab-step">
       <span className={styles.mark} data-state={state}>
-        {state && Icon ? <Icon size={13} role="img" aria-label={t(`state.${state}`)} /> : index + 1}
+        {state && Icon ? <Icon size={13} role="img" aria-label={say(STATE_LABELS[state])} /> : index + 1}
       </span>
       <span>
-        {say(says)}{' '}
-        {ms >= 1000 && <span className="muted">{t('seconds', { seconds: Math.round(ms / 1000) })}</span>}
+        {say(says)} {ms >= 1000 && <span className="muted">{say(msg`${Math.round(ms / 1000)} s`)}</span>}
       </span>
       <ActionIcon
         variant="subtle"
         color="gray"
         size="sm"
-        title={t('type', { host })}
-        aria-label={t('type', { host })}
+        title={say(msg`Put this into the terminal of ${host}`)}
+        aria-label={say(msg`Put this into the terminal of ${host}`)}
         onClick={() => useLab.setState({ tab: host, typing: command })}
       >
         <SquareTerminal size={16} />

@@ -2,9 +2,9 @@
 import { Loader, Tabs, useComputedColorScheme } from '@mantine/core';
 import { SquareTerminal } from 'lucide-react';
 import { memo, type ReactNode, useEffect, useMemo, useRef, useState } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../../shared/text/index.js';
 import { readModel } from '../../../shared/topology/index.js';
-import { useTime } from '../../i18n/index.js';
+import { useSay, useTime } from '../../i18n/index.js';
 import { levelOf } from '../../lib/log-lines.js';
 import { EventText, eventLine } from '../../ui/events.js';
 import { Dot, EmptyState, ErrorNote } from '../../ui/parts.js';
@@ -14,7 +14,7 @@ import { TIMELINE, useLab } from './store.js';
 import { HostTerminal } from './Terminal.js';
 
 export function Stage() {
-  const { t } = useTranslation('lab');
+  const say = useSay();
   const setup = useLab((state) => state.setup);
   const error = useLab((state) => state.error);
   const tab = useLab((state) => state.tab);
@@ -27,7 +27,10 @@ export function Stage() {
         {error !== null ? (
           <ErrorNote error={error} />
         ) : setup === null ? (
-          <EmptyState icon={<Loader size={24} />} title={t('settingUp')} />
+          <EmptyState
+            icon={<Loader size={24} />}
+            title={say(msg`Setting the hosts up for this experiment …`)}
+          />
         ) : (
           <Picture text={setup.text} />
         )}
@@ -39,7 +42,7 @@ export function Stage() {
         keepMountedMode="display-none"
       >
         <Tabs.List>
-          <Tabs.Tab value={TIMELINE}>{t('timelineAndLogs')}</Tabs.Tab>
+          <Tabs.Tab value={TIMELINE}>{say(msg`Timeline and logs`)}</Tabs.Tab>
           {hosts.map((host) => (
             <Tabs.Tab key={host} value={host} leftSection={<SquareTerminal size={14} aria-hidden />}>
               {host}
@@ -61,7 +64,7 @@ export function Stage() {
 }
 
 function Picture({ text }: { readonly text: string }) {
-  const { t } = useTranslation('lab');
+  const say = useSay();
   const snapshot = useLab((state) => state.snapshot);
   const dark = useComputedColorScheme() === 'dark';
   const model = useMemo(() => readModel(text), [text]);
@@ -71,7 +74,7 @@ function Picture({ text }: { readonly text: string }) {
   useEffect(() => {
     frame.current?.replaceChildren(new DOMParser().parseFromString(svg, 'image/svg+xml').documentElement);
   }, [svg]);
-  return <figure ref={frame} aria-label={t('picture')} data-testid="lab-picture" />;
+  return <figure ref={frame} aria-label={say(msg`The cluster now`)} data-testid="lab-picture" />;
 }
 
 /** A list that grows at its end, and stays there unless the person scrolls up. */
@@ -94,11 +97,11 @@ function Feed({
 }
 
 function Timeline() {
-  const { t } = useTranslation('lab');
+  const say = useSay();
   const time = useTime();
   const events = useLab((state) => state.events);
   return (
-    <Feed title={t('timeline')} empty={t('noEvents')}>
+    <Feed title={say(msg`Timeline`)} empty={say(msg`Nothing has happened yet.`)}>
       {events.map((event) => (
         <li key={JSON.stringify(event)} className={styles.event}>
           <time dateTime={event.at}>{time(event.at)}</time>
@@ -123,10 +126,10 @@ const Line = memo(function Line({ at, node, text }: Readonly<Record<'at' | 'node
 });
 
 function Logs() {
-  const { t } = useTranslation('lab');
+  const say = useSay();
   const lines = useLab((state) => state.lines);
   return (
-    <Feed title={t('logs')} empty={t('noLines')}>
+    <Feed title={say(msg`What Consul logs`)} empty={say(msg`No agent has logged anything yet.`)}>
       {[...lines]
         .sort((a, b) => a.at.localeCompare(b.at))
         .map(({ number, at, node, text }) => (

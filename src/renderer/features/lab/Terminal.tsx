@@ -3,9 +3,9 @@ import { FitAddon } from '@xterm/addon-fit';
 import { Terminal } from '@xterm/xterm';
 import '@xterm/xterm/css/xterm.css';
 import { useEffect, useRef, useState } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../../shared/text/index.js';
 import { tellError } from '../../commands/notify.js';
-import { i18next } from '../../i18n/index.js';
+import { sayNow, useSay } from '../../i18n/index.js';
 import { call, listen, newTask } from '../../lib/ipc.js';
 import { cssNonce } from '../../ui/theme.js';
 import { useLab } from './store.js';
@@ -34,7 +34,7 @@ function attach(host: string, element: HTMLElement): () => void {
   };
   const ended = (): void => {
     terminal = null;
-    screen.writeln(`\r\n${i18next.t('lab:shellEnded')}`);
+    screen.writeln(`\r\n${sayNow(msg`The shell has ended. Press a key for a new one.`)}`);
   };
   const connect = (): void => {
     terminal = newTask('terminal');
@@ -84,7 +84,7 @@ function attach(host: string, element: HTMLElement): () => void {
 
 /** Starts its shell when its tab is first shown. */
 export function HostTerminal({ host }: { readonly host: string }) {
-  const { t } = useTranslation('lab');
+  const say = useSay();
   const element = useRef<HTMLElement>(null);
   const shown = useLab((state) => state.tab === host);
   const [wanted, setWanted] = useState(false);
@@ -93,5 +93,11 @@ export function HostTerminal({ host }: { readonly host: string }) {
     () => (wanted && element.current !== null ? attach(host, element.current) : undefined),
     [wanted, host],
   );
-  return <section ref={element} aria-label={t('terminal', { host })} data-testid={`terminal-${host}`} />;
+  return (
+    <section
+      ref={element}
+      aria-label={say(msg`Terminal of ${host}. Shift+Tab leaves it.`)}
+      data-testid={`terminal-${host}`}
+    />
+  );
 }

@@ -2,8 +2,8 @@
 import { Button, Select } from '@mantine/core';
 import { ArrowLeft, Check, FlaskConical, RotateCcw } from 'lucide-react';
 import { useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { EXPERIMENTS } from '../../../shared/lab/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
 import { type Task, useTask } from '../../lib/tasks.js';
@@ -18,7 +18,6 @@ import { begin, closeLab, followLab, useLab } from './store.js';
 const back = (): void => useUi.setState({ lab: false });
 
 export default function LabView() {
-  const { t } = useTranslation('lab');
   const say = useSay();
   const visit = useTask('lab');
   const [leaving, setLeaving] = useState(false);
@@ -55,12 +54,12 @@ export default function LabView() {
           onClick={running ? leave : back}
           data-testid="lab-leave"
         >
-          {t(running ? 'leave' : 'back')}
+          {say(running ? msg`Remove hosts and leave` : msg`Back`)}
         </Button>
-        <h1>{t('title')}</h1>
+        <h1>{say(msg`Lab`)}</h1>
         <Select
           className={styles.choice}
-          aria-label={t('experiments')}
+          aria-label={say(msg`Experiments`)}
           value={name}
           allowDeselect={false}
           maxDropdownHeight={480}
@@ -74,7 +73,7 @@ export default function LabView() {
           disabled={!open}
           onClick={() => begin()}
         >
-          {t('again')}
+          {say(msg`Start over`)}
         </Button>
       </header>
       <Contents />
@@ -87,12 +86,11 @@ export default function LabView() {
 }
 
 function Contents() {
-  const { t } = useTranslation('lab');
   const say = useSay();
   const shown = useLab((state) => state.name);
   const done = useLab((state) => state.done);
   return (
-    <nav className={styles.contents} aria-label={t('experiments')}>
+    <nav className={styles.contents} aria-label={say(msg`Experiments`)}>
       {[...EXPERIMENTS].map(([name, { title }], index) => (
         <button
           key={name}
@@ -102,7 +100,7 @@ function Contents() {
           data-testid={`experiment-${name}`}
         >
           <span className={styles.mark} data-state={done.includes(name) ? 'seen' : undefined}>
-            {done.includes(name) ? <Check size={13} role="img" aria-label={t('state.seen')} /> : index}
+            {done.includes(name) ? <Check size={13} role="img" aria-label={say(msg`done`)} /> : index}
           </span>
           {say(title)}
         </button>
@@ -113,7 +111,7 @@ function Contents() {
 
 /** Says what the hosts of the lab are before it starts them. */
 function Entrance({ visit, leaving }: { readonly visit: Task; readonly leaving: boolean }) {
-  const { t } = useTranslation(['lab', 'welcome']);
+  const say = useSay();
   const [consul, setConsul] = useState<readonly string[]>();
   const enter = (task: string): Promise<undefined> => {
     const stop = listen('lab:opened', (opened) => {
@@ -127,21 +125,27 @@ function Entrance({ visit, leaving }: { readonly visit: Task; readonly leaving: 
     });
   };
   return (
-    <EmptyState icon={<FlaskConical size={26} />} title={t('hosts')} text={t('hostsText')}>
+    <EmptyState
+      icon={<FlaskConical size={26} />}
+      title={say(msg`Three hosts to break`)}
+      text={say(
+        msg`Experiments run on practice hosts only: containers on this computer with no route to other machines. They have extensive privileges: root in them can do almost everything that root can do here. They are removed when you leave. The first start builds an image, which takes a few minutes.`,
+      )}
+    >
       <div className={styles.entrance}>
         {visit.running ? (
           <div role="status">
             <TaskProgress
               note={leaving ? null : visit.note}
-              title={t(leaving ? 'removing' : 'welcome:rangeStarting')}
+              title={say(leaving ? msg`Removing the hosts …` : msg`Starting`)}
             />
           </div>
         ) : (
           <>
-            <ConsulChoice consul={consul} otherwise={t('ownConsul')} onChoose={setConsul} />
+            <ConsulChoice consul={consul} otherwise={say(msg`Debian’s 1.8.7`)} onChoose={setConsul} />
             {visit.error !== null && <ErrorNote error={visit.error} />}
             <Button onClick={() => void visit.run(enter)} data-testid="lab-start">
-              {t('start')}
+              {say(msg`Start the hosts`)}
             </Button>
           </>
         )}

@@ -1,8 +1,9 @@
 import { Button, Select, Switch, TextInput } from '@mantine/core';
 import { Eraser, Pause, Play, ScrollText, Search } from 'lucide-react';
 import { memo, useEffect, useRef, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { clusterPresence } from '../../../shared/live/index.js';
+import { msg, plural } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
 import { levelOf, type NumberedLine } from '../../lib/log-lines.js';
 import { matching } from '../../lib/search.js';
 import { useDocument } from '../../stores/document.js';
@@ -15,7 +16,7 @@ import { useLogs } from './useLogs.js';
 
 /** Shows an agent's log live, with pause and search. */
 export function LogsView() {
-  const { t } = useTranslation('logs');
+  const say = useSay();
   const topology = useDocument((state) => state.model.topology);
   const nodes =
     topology?.datacenters.flatMap((dc) => dc.nodes.map((node) => `${dc.name}/${node.name}`)) ?? [];
@@ -26,7 +27,13 @@ export function LogsView() {
   const watched = useLive((state) => state.snapshot !== null && clusterPresence(state) !== 'absent');
   const { lines, paused, held, ended, error, pause, clear, again } = useLogs(watched ? node : null);
   if (node === null)
-    return <EmptyState icon={<ScrollText size={26} />} title={t('none.title')} text={t('none.text')} />;
+    return (
+      <EmptyState
+        icon={<ScrollText size={26} />}
+        title={say(msg`No agent`)}
+        text={say(msg`Logs are shown once the topology is valid and has a node.`)}
+      />
+    );
   if (!watched) return <NotWatching />;
   const [datacenter = '', name = ''] = node.split('/');
   const shown = matching(lines, words, ({ text }) => text);
@@ -34,7 +41,7 @@ export function LogsView() {
     <div className="view">
       <div className={styles.bar}>
         <Select
-          aria-label={t('node')}
+          aria-label={say(msg`Node`)}
           className={styles.node}
           value={node}
           onChange={setChosen}
@@ -42,25 +49,31 @@ export function LogsView() {
           allowDeselect={false}
         />
         <TextInput
-          aria-label={t('search')}
-          placeholder={t('search')}
+          aria-label={say(msg`Search the log`)}
+          placeholder={say(msg`Search the log`)}
           leftSection={<Search size={14} />}
           className={styles.search}
           value={words}
           onChange={(event) => setWords(event.currentTarget.value)}
         />
-        <span className="muted">{words === '' ? '' : t('found', { count: shown.length })}</span>
-        <Switch label={t('wrap')} checked={wrap} onChange={(event) => setWrap(event.currentTarget.checked)} />
+        <span className="muted">
+          {words === '' ? '' : say(plural(shown.length, msg`1 line`, msg`${shown.length} lines`))}
+        </span>
+        <Switch
+          label={say(msg`Wrap`)}
+          checked={wrap}
+          onChange={(event) => setWrap(event.currentTarget.checked)}
+        />
         <Button
           variant="default"
           leftSection={paused ? <Play size={14} /> : <Pause size={14} />}
           onClick={() => pause(!paused)}
           data-testid="pause-logs"
         >
-          {paused ? t('resume', { count: held }) : t('pause')}
+          {paused ? say(msg`Resume · ${held} new`) : say(msg`Pause`)}
         </Button>
         <Button variant="default" leftSection={<Eraser size={14} />} onClick={clear}>
-          {t('clear')}
+          {say(msg`Clear`)}
         </Button>
         <NodeActions datacenter={datacenter} node={name} />
       </div>
@@ -68,16 +81,16 @@ export function LogsView() {
         <div className={styles.error}>
           <ErrorNote error={error}>
             <Button mt="xs" size="compact-sm" variant="default" onClick={again}>
-              {t('again')}
+              {say(msg`Reconnect`)}
             </Button>
           </ErrorNote>
         </div>
       )}
       {ended && error === null && (
         <p className={styles.ended}>
-          {t('ended')}
+          {say(msg`The log has ended: the container was stopped or re-created.`)}
           <Button size="compact-sm" variant="default" onClick={again}>
-            {t('again')}
+            {say(msg`Reconnect`)}
           </Button>
         </p>
       )}
@@ -87,7 +100,13 @@ export function LogsView() {
           words={words}
           wrap={wrap}
           follow={!paused}
-          empty={words !== '' ? t('nothing') : ended ? '' : t('waiting')}
+          empty={
+            words !== ''
+              ? say(msg`No line contains all of these words.`)
+              : ended
+                ? ''
+                : say(msg`Waiting for log lines …`)
+          }
         />
       )}
     </div>
@@ -116,7 +135,7 @@ const NEAR_END_PX = 40;
 
 /** Shows the newest lines and follows the end until the user scrolls up. */
 function LogLines({ lines, words, wrap, follow, empty }: LogLinesProps) {
-  const { t } = useTranslation('logs');
+  const say = useSay();
   const box = useRef<HTMLElement>(null);
   const [atEnd, setAtEnd] = useState(true);
   const last = lines.at(-1)?.number;
@@ -130,7 +149,7 @@ function LogLines({ lines, words, wrap, follow, empty }: LogLinesProps) {
       data-wrap={wrap}
       // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard
       tabIndex={0}
-      aria-label={t('lines')}
+      aria-label={say(msg`Log of the agent`)}
       data-testid="log-lines"
       onScroll={({ currentTarget: { scrollHeight, scrollTop, clientHeight } }) =>
         setAtEnd(scrollHeight - scrollTop - clientHeight < NEAR_END_PX)

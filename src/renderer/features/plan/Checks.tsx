@@ -1,12 +1,12 @@
 import { Button, Tooltip } from '@mantine/core';
 import { Check, CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useMemo, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { CheckName, CheckSeverity, HostCheck } from '../../../shared/plan/checks/index.js';
 import { checksByHosts } from '../../../shared/plan/index.js';
-import { causeOf, english, folded } from '../../../shared/text/index.js';
+import { causeOf, english, folded, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { Alike } from '../../ui/Alike.js';
+import { CHECK_NAMES } from '../../ui/labels.js';
 import styles from './plan.module.css';
 
 const ORDER: readonly CheckSeverity[] = ['blocker', 'warning', 'note', 'ok'];
@@ -19,7 +19,6 @@ const ICON: Readonly<Record<CheckSeverity, typeof Check>> = {
 
 /** Shows the preflight results: a table of hosts × checks, then every finding that needs attention, with its remedy. */
 export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
-  const { t } = useTranslation('plan');
   const say = useSay();
   const [apart, setApart] = useState(false);
   const rows = useMemo(() => checksByHosts(checks, apart), [checks, apart]);
@@ -32,10 +31,10 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
       <table className={styles.matrix} data-testid="checks">
         <thead>
           <tr>
-            <th scope="col">{t('host')}</th>
+            <th scope="col">{say(msg`Host`)}</th>
             {names.map((name) => (
               <th key={name} scope="col">
-                {t(`check.${name}`)}
+                {say(CHECK_NAMES[name])}
               </th>
             ))}
           </tr>
@@ -50,10 +49,10 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
                     ml={6}
                     size="compact-xs"
                     variant="subtle"
-                    title={t('eachHost')}
+                    title={say(msg`Show each host`)}
                     onClick={() => setApart(true)}
                   >
-                    {t('moreHosts', { number: others.length })}
+                    {say(msg`and ${others.length} more`)}
                   </Button>
                 )}
               </th>
@@ -66,10 +65,10 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
       </table>
       {found.length === 0 ? (
         <p className={styles.allGood}>
-          <Check size={16} aria-hidden /> {t('allGood')}
+          <Check size={16} aria-hidden /> {say(msg`No problems on any host.`)}
         </p>
       ) : (
-        <ul className={styles.issues} aria-label={t('findings')}>
+        <ul className={styles.issues} aria-label={say(msg`Findings`)}>
           {folded(found, causeOf).map(([check, ...others]) => {
             const Icon = ICON[check.severity];
             return (
@@ -81,7 +80,7 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
                 <Icon size={16} aria-hidden className={styles.issueIcon} />
                 <div className={styles.issueBody}>
                   <p>
-                    <strong>{`${check.host} · ${t(`check.${check.check}`)}`}</strong> {say(check.message)}
+                    <strong>{`${check.host} · ${say(CHECK_NAMES[check.check])}`}</strong> {say(check.message)}
                   </p>
                   {check.hint !== undefined && <p className="muted">{say(check.hint)}</p>}
                   <Alike others={others} />
@@ -95,8 +94,14 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
   );
 }
 
+const LEVEL_LABELS = {
+  ok: msg`good`,
+  note: msg`note`,
+  warning: msg`warning`,
+  blocker: msg`blocker`,
+};
+
 function Cell({ name, checks }: { readonly name: CheckName; readonly checks: readonly HostCheck[] }) {
-  const { t } = useTranslation('plan');
   const say = useSay();
   const worst = ORDER.find((severity) => checks.some((check) => check.severity === severity));
   if (worst === undefined) return <td className="muted">–</td>;
@@ -109,7 +114,7 @@ function Cell({ name, checks }: { readonly name: CheckName; readonly checks: rea
           className={styles.cell}
           data-severity={worst}
           role="img"
-          aria-label={`${t(`check.${name}`)}: ${t(`level.${worst}`)}. ${words}`}
+          aria-label={`${say(CHECK_NAMES[name])}: ${say(LEVEL_LABELS[worst])}. ${words}`}
         >
           <Icon size={15} strokeWidth={2.2} aria-hidden />
         </span>

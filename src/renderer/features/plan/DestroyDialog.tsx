@@ -1,7 +1,6 @@
 import { Button, Checkbox, Modal, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { useTranslation } from 'react-i18next';
-import { msg, named } from '../../../shared/text/index.js';
+import { msg, named, plural } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { useRun } from '../../stores/run.js';
@@ -10,9 +9,8 @@ import styles from './plan.module.css';
 
 /** Lists what will be lost and requires the cluster's name as confirmation. The plan is shown before anything is destroyed. */
 export function DestroyDialog() {
-  const { t } = useTranslation('plan');
-  const { dialog, closeDialog, show } = useUi();
   const say = useSay();
+  const { dialog, closeDialog, show } = useUi();
   const name = useDocument(documentName);
   const draft = useDocument((state) => state.shown.draft);
   const nodes = draft.datacenters.flatMap((dc) => dc.nodes.map((node) => node.name ?? ''));
@@ -33,7 +31,7 @@ export function DestroyDialog() {
     <Modal
       opened={dialog?.kind === 'destroy'}
       onClose={close}
-      title={<strong>{t('destroyTitle', { name })}</strong>}
+      title={<strong>{say(msg`Destroy ${name}`)}</strong>}
       size="md"
     >
       <form
@@ -42,37 +40,53 @@ export function DestroyDialog() {
           if (typed === name) go();
         }}
       >
-        <p className={styles.dialogText}>{t('destroyLoses')}</p>
+        <p className={styles.dialogText}>{say(msg`This removes what Raftyard created on the hosts:`)}</p>
         <ul className={styles.loses}>
-          <li>{t('loses.containers', { nodes: say(msg`${named(nodes, 12)}`), count: nodes.length })}</li>
-          <li>{keepData ? t('loses.dataKept') : t('loses.data')}</li>
-          <li>{t('loses.files')}</li>
+          <li>
+            {say(
+              plural(
+                nodes.length,
+                msg`the Consul agent ${msg`${named(nodes, 12)}`} and its container`,
+                msg`${nodes.length} Consul agents (${msg`${named(nodes, 12)}`}) and their containers`,
+              ),
+            )}
+          </li>
+          <li>
+            {keepData
+              ? say(msg`the data volumes stay on the hosts`)
+              : say(msg`the data volumes: every key, service and session in Consul is lost`)}
+          </li>
+          <li>{say(msg`start scripts, configuration and the firewall rules that Raftyard added`)}</li>
         </ul>
         <Checkbox
           my="md"
-          label={t('keepData')}
+          label={say(msg`Keep the data volumes`)}
           checked={keepData}
           onChange={(event) => setKeepData(event.currentTarget.checked)}
         />
         <Checkbox
           mb="md"
-          label={t('snapshotFirst')}
+          label={say(msg`Save a snapshot on this computer first`)}
           checked={snapshot}
           onChange={(event) => setSnapshot(event.currentTarget.checked)}
         />
         <TextInput
           data-autofocus
-          label={t('typeName', { name })}
+          label={say(msg`Type “${name}” to continue`)}
           value={typed}
           onChange={(event) => setTyped(event.currentTarget.value)}
         />
-        <p className="muted">{t('destroyNext')}</p>
+        <p className="muted">
+          {say(
+            msg`You will see the plan first. Nothing is removed until you run it, and it is discarded if you leave its page.`,
+          )}
+        </p>
         <div className="dialog-buttons">
           <Button variant="default" onClick={close}>
-            {t('cancel')}
+            {say(msg`Cancel`)}
           </Button>
           <Button type="submit" color="red" disabled={typed !== name} data-testid="plan-destroy">
-            {t('planDestroy')}
+            {say(msg`Plan the removal`)}
           </Button>
         </div>
       </form>

@@ -1,7 +1,6 @@
 import { Button, Checkbox, TextInput } from '@mantine/core';
 import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
 import { causeOf, english, folded, type Message, msg, subjectOf } from '../../../shared/text/index.js';
@@ -38,11 +37,11 @@ const HINTS: Partial<Record<IssueCode, Message>> = {
 
 /** Lists blocking issues, confirmations and notes, most severe first. */
 export function Issues({ issues }: { readonly issues: readonly PlanIssue[] }) {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   if (issues.length === 0) return null;
   const sorted = [...issues].sort((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity));
   return (
-    <ul className={styles.issues} aria-label={t('issues')}>
+    <ul className={styles.issues} aria-label={say(msg`Notes on the plan`)}>
       {folded(sorted, causeOf).map(([issue, ...others]) => (
         <IssueRow key={`${issueKey(issue)}/${english(issue.message)}`} issue={issue} others={others} />
       ))}
@@ -56,8 +55,15 @@ interface IssueProps {
   readonly others: readonly PlanIssue[];
 }
 
+const SEVERITY_LABELS = {
+  blocker: msg`Blocker`,
+  conflict: msg`Conflict`,
+  confirm: msg`Confirmation required`,
+  warning: msg`Warning`,
+  note: msg`Note`,
+};
+
 function IssueRow({ issue, others }: IssueProps) {
-  const { t } = useTranslation('plan');
   const say = useSay();
   const Icon = ICON[issue.severity];
   const hint = HINTS[issue.code] ?? issue.hint;
@@ -67,7 +73,7 @@ function IssueRow({ issue, others }: IssueProps) {
       <div className={styles.issueBody}>
         <p>
           <strong>
-            {t(`severity.${issue.severity}`)}
+            {say(SEVERITY_LABELS[issue.severity])}
             {issue.host === undefined ? '' : ` · ${issue.host}`}
           </strong>{' '}
           {say(issue.message)}
@@ -84,7 +90,7 @@ function IssueRow({ issue, others }: IssueProps) {
 }
 
 function IssueChoice({ issue, others }: IssueProps) {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   const { confirmed, confirm, plan, options, phase, summary } = useRun();
   const busy = phase !== 'idle';
   if (issue.severity === 'confirm') {
@@ -95,7 +101,7 @@ function IssueChoice({ issue, others }: IssueProps) {
           <Checkbox
             mt={6}
             size="xs"
-            label={t('keepData')}
+            label={say(msg`Keep the data volumes`)}
             disabled={busy || summary !== null}
             checked={options.keepData === true}
             onChange={(event) => void plan({ ...options, keepData: event.currentTarget.checked })}
@@ -105,7 +111,11 @@ function IssueChoice({ issue, others }: IssueProps) {
         <Checkbox
           mt={6}
           size="xs"
-          label={others.length === 0 ? t('confirm') : t('confirmAll', { number: keys.length })}
+          label={
+            others.length === 0
+              ? say(msg`I have read this and confirm it`)
+              : say(msg`I have read this and confirm it for all ${keys.length}`)
+          }
           disabled={busy || summary !== null}
           checked={keys.every((key) => confirmed.includes(key))}
           onChange={(event) => {
@@ -124,7 +134,7 @@ function IssueChoice({ issue, others }: IssueProps) {
         disabled={busy}
         onClick={() => void plan({ ...options, adopt: true })}
       >
-        {t('adopt')}
+        {say(msg`Adopt existing containers`)}
       </Button>
     );
   }
@@ -138,7 +148,7 @@ function IssueChoice({ issue, others }: IssueProps) {
         onClick={() => void plan({ ...options, minQuorum: true })}
         data-testid="min-quorum"
       >
-        {t('minQuorum')}
+        {say(msg`Keep MinQuorum at the number of servers`)}
       </Button>
     );
   }
@@ -146,7 +156,7 @@ function IssueChoice({ issue, others }: IssueProps) {
     return (
       <TypedName
         name={documentName(useDocument.getState())}
-        label={t('withoutLeader')}
+        label={say(msg`Plan the re-creation without a leader`)}
         id="without-leader"
         disabled={busy}
         go={(typed) => plan({ ...options, withoutLeader: typed })}
@@ -157,7 +167,7 @@ function IssueChoice({ issue, others }: IssueProps) {
     return (
       <TypedName
         name={name}
-        label={t('gone')}
+        label={say(msg`It is gone for good`)}
         id={`gone-${name}`}
         disabled={busy}
         go={(typed) => plan({ recover: [...(options.recover ?? []), typed] })}
@@ -174,7 +184,7 @@ function IssueChoice({ issue, others }: IssueProps) {
         onClick={() => void plan({ recover: [] })}
         data-testid="wipe-returned"
       >
-        {t('wipeReturned')}
+        {say(msg`Plan to delete its old data`)}
       </Button>
     );
   }
@@ -183,7 +193,7 @@ function IssueChoice({ issue, others }: IssueProps) {
 
 /** Offers to plan again with an image that comes from this computer. */
 export function OtherImageWays() {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   const { plan, options, phase } = useRun();
   const busy = phase !== 'idle';
   const choose = async (): Promise<void> => {
@@ -193,7 +203,7 @@ export function OtherImageWays() {
   return (
     <>
       <Button mt={6} size="compact-xs" variant="default" disabled={busy} onClick={() => void choose()}>
-        {t('chooseArchive')}
+        {say(msg`Load the image from a file …`)}
       </Button>
       <FetchImage disabled={busy} />
     </>
@@ -212,7 +222,7 @@ interface TypedNameProps {
 
 /** Requires a name as confirmation before something is planned that a checkbox is not enough for. */
 function TypedName({ name, label, id, disabled, go }: TypedNameProps) {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   const [typed, setTyped] = useState('');
   return (
     <form
@@ -224,7 +234,7 @@ function TypedName({ name, label, id, disabled, go }: TypedNameProps) {
     >
       <TextInput
         size="xs"
-        label={t('typeName', { name })}
+        label={say(msg`Type “${name}” to continue`)}
         value={typed}
         disabled={disabled}
         onChange={(event) => setTyped(event.currentTarget.value)}
@@ -244,7 +254,7 @@ function TypedName({ name, label, id, disabled, go }: TypedNameProps) {
 
 /** For hosts that cannot reach the registry: the Docker on this computer pulls the image once, and it is copied through SSH. */
 function FetchImage({ disabled }: { readonly disabled: boolean }) {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   const { plan, options, view } = useRun();
   const { running, note, error, run, cancel } = useTask('fetch');
   const fetch = async (): Promise<void> => {
@@ -257,9 +267,9 @@ function FetchImage({ disabled }: { readonly disabled: boolean }) {
   if (running)
     return (
       <div className={styles.fetching} role="status" data-testid="fetching-image">
-        <TaskProgress note={note} title={t('fetching')} />
+        <TaskProgress note={note} title={say(msg`Pulling with Docker on this computer …`)} />
         <Button size="compact-xs" variant="default" onClick={cancel}>
-          {t('cancelFetch')}
+          {say(msg`Cancel`)}
         </Button>
       </div>
     );
@@ -274,7 +284,7 @@ function FetchImage({ disabled }: { readonly disabled: boolean }) {
         onClick={() => void fetch()}
         data-testid="fetch-image"
       >
-        {t('fetchImage')}
+        {say(msg`Pull it on this computer and send it over SSH`)}
       </Button>
       {error !== null && (
         <div className={styles.fetchError}>

@@ -1,5 +1,4 @@
 import { Checkbox } from '@mantine/core';
-import { useTranslation } from 'react-i18next';
 import { msg } from '../../../shared/text/index.js';
 import { useUpgrade } from '../../commands/upgrade.js';
 import { useSay } from '../../i18n/index.js';
@@ -8,7 +7,6 @@ import styles from './plan.module.css';
 
 /** Lets the user drop the snapshot that a plan begins with, or add it again. Either choice makes a new plan. */
 export function SnapshotChoice() {
-  const { t } = useTranslation('plan');
   const say = useSay();
   const run = useRun();
   // An upgrade ends when its plan is replaced.
@@ -19,7 +17,7 @@ export function SnapshotChoice() {
     <div className={styles.snapshotChoice}>
       <Checkbox
         size="xs"
-        label={t('snapshotFirst')}
+        label={say(msg`Save a snapshot on this computer first`)}
         checked={saves}
         // Not disabled while planning, which would take the keyboard focus away.
         aria-disabled={run.phase !== 'idle'}

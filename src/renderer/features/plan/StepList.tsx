@@ -1,29 +1,28 @@
 import { Badge, Progress, UnstyledButton } from '@mantine/core';
 import { Ban, Check, ChevronRight, CircleDashed, Loader, Minus, X } from 'lucide-react';
 import { useMemo, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { useShallow } from 'zustand/react/shallow';
 import { groupsOf, hostsOf, MOST_CASES, type StepCase, type StepGroup } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import type { StepState } from '../../../shared/run/types.js';
-import { durationText, hostsIn } from '../../../shared/text/index.js';
+import { durationText, hostsIn, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useNow } from '../../lib/now.js';
 import { type StepRun, useRun } from '../../stores/run.js';
 import { Dot, ErrorNote, type Tone } from '../../ui/parts.js';
 import styles from './plan.module.css';
-import { type Lane, type LaneState, laneState, lanesOf, progressOf, runsOf } from './steps.js';
+import { type Lane, type LaneState, laneState, lanesOf, progressOf, runsOf, STEP_STATES } from './steps.js';
 
 /** Shows the plan's steps: those that hosts have in common once, and on demand those of one host. */
 export function StepList({ plan }: { readonly plan: Plan }) {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   const lanes = useMemo(() => lanesOf(plan), [plan]);
   const [chosen, choose] = useState<string | null>(null);
   const lane = lanes.find(({ host }) => host === chosen);
   const groups = useMemo(() => groupsOf(lane?.steps ?? plan.steps), [lane, plan]);
   return (
     <div className={styles.lane}>
-      <fieldset className={styles.hosts} aria-label={t('hosts')}>
+      <fieldset className={styles.hosts} aria-label={say(msg`Hosts`)}>
         {lanes.length > 1 && (
           <button
             type="button"
@@ -31,7 +30,7 @@ export function StepList({ plan }: { readonly plan: Plan }) {
             aria-pressed={lane === undefined}
             onClick={() => choose(null)}
           >
-            {t('allHosts')}
+            {say(msg`All hosts`)}
           </button>
         )}
         {lanes.map((one) => (
@@ -64,7 +63,7 @@ interface HostButtonProps {
 
 /** Shows how a host is doing; chooses its steps. */
 function HostButton({ lane, chosen, choose }: HostButtonProps) {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   const state = useRun((run) => laneState(lane.steps, run.steps));
   return (
     <button
@@ -78,7 +77,7 @@ function HostButton({ lane, chosen, choose }: HostButtonProps) {
     >
       <Dot tone={TONE[state]} size={8} />
       {lane.host}
-      <span className="visually-hidden">{t(`state.${state}`)}</span>
+      <span className="visually-hidden">{say(STEP_STATES[state])}</span>
     </button>
   );
 }
@@ -103,9 +102,14 @@ export function StateIcon({ state }: { readonly state: StepState | 'planned' }) 
   );
 }
 
+const RISK_LABELS = {
+  low: msg`low risk`,
+  medium: msg`medium risk`,
+  high: msg`high risk`,
+};
+
 /** Shows a step of one or several hosts: the change, its risk, the equivalent commands and, while it runs, its progress. */
 function StepCard({ group, number }: { readonly group: StepGroup; readonly number: number }) {
-  const { t } = useTranslation('plan');
   const say = useSay();
   const { steps, cases, notes, risk } = group;
   const [first] = steps;
@@ -124,7 +128,7 @@ function StepCard({ group, number }: { readonly group: StepGroup; readonly numbe
       <UnstyledButton className={styles.stepHead} aria-expanded={open} onClick={() => setOpen(!open)}>
         <StateIcon state={state} />
         <span className={styles.stepTitle}>
-          <span className="visually-hidden">{`${number}. ${t(`state.${state}`)}: `}</span>
+          <span className="visually-hidden">{`${number}. ${say(STEP_STATES[state])}: `}</span>
           {title}
         </span>
         <span className={styles.badges}>
@@ -135,12 +139,12 @@ function StepCard({ group, number }: { readonly group: StepGroup; readonly numbe
               variant="light"
               color={risk === 'low' ? 'gray' : risk === 'medium' ? 'orange' : 'red'}
             >
-              {t(`risk.${risk}`)}
+              {say(RISK_LABELS[risk])}
             </Badge>
           )}
           {first.needsRoot && (
             <Badge component="span" size="xs" variant="light" color="gray">
-              {t('needsRoot')}
+              {say(msg`root`)}
             </Badge>
           )}
         </span>
@@ -172,7 +176,6 @@ function StepCard({ group, number }: { readonly group: StepGroup; readonly numbe
 
 /** Shows what changes; if hosts differ, on which ones. */
 function Cases({ cases }: { readonly cases: readonly StepCase[] }) {
-  const { t } = useTranslation('plan');
   const say = useSay();
   return cases.map((one) => {
     if (one.change === null) return null;
@@ -183,11 +186,9 @@ function Cases({ cases }: { readonly cases: readonly StepCase[] }) {
         {cases.length > 1 && <strong>{say(hostsOf(one))} </strong>}
         <span className={styles.before}>{firstLine(before)}</span>
         <span aria-hidden="true"> → </span>
-        <span className="visually-hidden">{t('becomes')}</span>
+        <span className="visually-hidden">{say(msg`becomes`)}</span>
         <span>{firstLine(after)}</span>
-        {lines(after) > 1 && (
-          <span className={styles.before}> {t('moreLines', { count: lines(after) - 1 })}</span>
-        )}
+        {lines(after) > 1 && <span className={styles.before}> {say(msg`+ ${lines(after) - 1} more`)}</span>}
       </p>
     );
   });
@@ -208,7 +209,6 @@ function Time({ runs }: { readonly runs: readonly StepRun[] }) {
 }
 
 function Details({ group, output }: { readonly group: StepGroup; readonly output: string }) {
-  const { t } = useTranslation('plan');
   const say = useSay();
   const { steps, cases } = group;
   const [first] = steps;
@@ -227,25 +227,25 @@ function Details({ group, output }: { readonly group: StepGroup; readonly output
         ))}
       {(long || steps.length === 1) && (
         <>
-          <h4>{`${t('change')}${of}`}</h4>
+          <h4>{`${say(msg`Before and after`)}${of}`}</h4>
           <pre>{`${before}\n→\n${after}`}</pre>
         </>
       )}
       {first.commands.length > 0 && (
         <>
-          <h4>{`${t('standsFor')}${of}`}</h4>
+          <h4>{`${say(msg`Command`)}${of}`}</h4>
           <pre>{first.commands.join('\n')}</pre>
         </>
       )}
       {first.undo !== undefined && (
         <>
-          <h4>{t('undo')}</h4>
+          <h4>{say(msg`Undo{#heading}`)}</h4>
           <p>{say(first.undo)}</p>
         </>
       )}
       {output !== '' && (
         <>
-          <h4>{t('output')}</h4>
+          <h4>{say(msg`Output`)}</h4>
           <pre>{output}</pre>
         </>
       )}

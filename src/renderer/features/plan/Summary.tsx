@@ -1,6 +1,5 @@
 import { Button } from '@mantine/core';
 import { Ban, CircleCheck, TriangleAlert } from 'lucide-react';
-import { useTranslation } from 'react-i18next';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import { causesOf, GOES_ON, hostStates, NOT_BEGUN } from '../../../shared/run/causes.js';
@@ -16,13 +15,27 @@ import { OtherImageWays } from './Issues.js';
 import styles from './plan.module.css';
 import { resultKey } from './steps.js';
 
+const resultLabels = (name: string) => ({
+  created: msg`The cluster is up`,
+  apply: msg`The changes were applied`,
+  unchanged: msg`Nothing needed to change`,
+  destroy: msg`${name} was destroyed`,
+  recovery: msg`The recovery is complete`,
+  upgrade: msg`Consul was upgraded`,
+  images: msg`The images are on the hosts`,
+  'key-rotation': msg`The gossip key was rotated`,
+  'token-reset': msg`The ACL tokens were reset`,
+  partial: msg`Partly done`,
+  failed: msg`Failed{#run}`,
+  cancelled: msg`Cancelled`,
+});
+
 /** Shows the result of a run: time to quorum, where everything runs and, on failure, what failed and how to continue. */
 export function Summary({ summary, view }: { readonly summary: ApplySummary; readonly view: PlanView }) {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   const { plan } = view;
   const destroyed = plan.kind === 'destroy';
   const causes = causesOf(plan.steps, summary.failed);
-  const say = useSay();
   const retry = useRun((run) => run.retry);
   const good = summary.result === 'done';
   const Icon = good ? CircleCheck : summary.result === 'cancelled' ? Ban : TriangleAlert;
@@ -30,10 +43,12 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
     <section className={styles.summary} data-result={summary.result} data-testid="summary" aria-live="polite">
       <Icon size={22} aria-hidden className={styles.summaryIcon} />
       <div className={styles.issueBody}>
-        <h2>{t(`result.${resultKey(view, summary)}`, { name: plan.clusterName })}</h2>
+        <h2>{say(resultLabels(plan.clusterName)[resultKey(view, summary)])}</h2>
         {Object.entries(summary.quorumMs ?? {}).map(([datacenter, ms]) => (
           <p key={datacenter} data-testid="time-to-quorum">
-            {t('quorum', { datacenter, time: durationText(ms), leader: summary.leader?.[datacenter] ?? '–' })}
+            {say(
+              msg`${datacenter}: quorum after ${durationText(ms)}, leader ${summary.leader?.[datacenter] ?? '–'}`,
+            )}
           </p>
         ))}
         <p className="muted">{say(changesIn(summary.changed))}</p>
@@ -60,15 +75,15 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
         <div className={styles.buttons}>
           {good && !destroyed && (
             <>
-              <Button onClick={() => useUi.getState().show('topology')}>{t('watch')}</Button>
+              <Button onClick={() => useUi.getState().show('topology')}>{say(msg`Watch it live`)}</Button>
               <Button variant="default" onClick={() => useUi.getState().show('consul-ui')}>
-                {t('openUi')}
+                {say(msg`Open the Consul UI`)}
               </Button>
             </>
           )}
           {!good && (
             <Button onClick={() => void retry()} data-testid="retry">
-              {isDestructive(view) ? t('planAgain') : t('retryRest')}
+              {isDestructive(view) ? say(msg`Plan again`) : say(msg`Retry the remaining steps`)}
             </Button>
           )}
         </div>
@@ -79,20 +94,27 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
 
 /** Shows the error that stopped the run before its first step, with the matching next action. */
 export function RunError({ error }: { readonly error: ErrorEnvelope }) {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   const run = useRun();
   const text = useDocument((state) => state.text);
-  if (error.code === 'cancelled') return <p className={styles.outdated}>{t('cancelled')}</p>;
+  if (error.code === 'cancelled')
+    return (
+      <p className={styles.outdated}>
+        {say(msg`Cancelled. Completed steps are kept, and a new plan continues from there.`)}
+      </p>
+    );
   return (
     <ErrorNote error={error} testId="run-error">
       <div className={styles.buttons}>
         {error.code === 'lock-held' && canApply(run, text) ? (
           <Button size="compact-sm" color="red" variant="light" onClick={() => void runDisplayedPlan(true)}>
-            {run.view?.operation === 'destroy' ? t('breakLockDestroy') : t('breakLock')}
+            {run.view?.operation === 'destroy'
+              ? say(msg`Remove the lock and destroy`)
+              : say(msg`Remove the lock and apply`)}
           </Button>
         ) : (
           <Button size="compact-sm" variant="default" onClick={() => void run.planAgain()}>
-            {t('planAgain')}
+            {say(msg`Plan again`)}
           </Button>
         )}
       </div>

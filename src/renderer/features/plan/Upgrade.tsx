@@ -1,26 +1,25 @@
 import { Button } from '@mantine/core';
-import { useTranslation } from 'react-i18next';
 import { lastUpgradeText, leftOutText, NO_WAY_BACK, UPGRADE_ORDER } from '../../../shared/plan/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { continueUpgrade, startUpgrade, type Upgrade } from '../../commands/upgrade.js';
 import { useSay } from '../../i18n/index.js';
 import { useRun } from '../../stores/run.js';
 import styles from './plan.module.css';
 import { StateIcon } from './StepList.js';
-import { upgradeParts } from './steps.js';
+import { STEP_STATES, upgradeParts } from './steps.js';
 
 /** Shows the whole way of an upgrade before it begins, and how far it is. */
 export function UpgradeSection({ upgrade }: { readonly upgrade: Upgrade }) {
-  const { t } = useTranslation('plan');
   const say = useSay();
   const busy = useRun((run) => run.phase !== 'idle');
   const { way, done, running } = upgrade;
   const { from, to, stops, last } = way;
   const leftOut = leftOutText(way);
-  if (stops.length === 0) return <p className={styles.allGood}>{t('upgrade.there', { version: to })}</p>;
+  if (stops.length === 0) return <p className={styles.allGood}>{say(msg`The cluster runs Consul ${to}.`)}</p>;
   return (
-    <section aria-label={t('upgrade.title', { from, to })} data-testid="upgrade-way">
+    <section aria-label={say(msg`Upgrade Consul ${from} to ${to}`)} data-testid="upgrade-way">
       <div className={styles.planHead}>
-        <h2 className={styles.heading}>{t('upgrade.title', { from, to })}</h2>
+        <h2 className={styles.heading}>{say(msg`Upgrade Consul ${from} to ${to}`)}</h2>
         <span className={styles.grow} />
         {!running && (
           <Button
@@ -28,7 +27,7 @@ export function UpgradeSection({ upgrade }: { readonly upgrade: Upgrade }) {
             onClick={() => void (done === null ? startUpgrade() : continueUpgrade(upgrade))}
             data-testid="upgrade-start"
           >
-            {done === null ? t('upgrade.start', { version: to }) : t('upgrade.continue')}
+            {done === null ? say(msg`Upgrade to ${to}`) : say(msg`Continue the upgrade`)}
           </Button>
         )}
       </div>
@@ -39,8 +38,8 @@ export function UpgradeSection({ upgrade }: { readonly upgrade: Upgrade }) {
               <div className={styles.stepHead}>
                 <StateIcon state={state} />
                 <span className={styles.stepTitle}>
-                  <span className="visually-hidden">{`${t(`state.${state}`)}: `}</span>
-                  {stop === null ? t('upgrade.images') : `Consul ${stop.version}`}
+                  <span className="visually-hidden">{`${say(STEP_STATES[state])}: `}</span>
+                  {stop === null ? say(msg`Images of all versions on all hosts`) : `Consul ${stop.version}`}
                 </span>
               </div>
               {stop?.changes.map((text) => (
@@ -58,7 +57,9 @@ export function UpgradeSection({ upgrade }: { readonly upgrade: Upgrade }) {
         </ol>
       </div>
       <p className="muted">
-        {say(UPGRADE_ORDER)} {t('upgrade.edits')} {last !== undefined && say(lastUpgradeText(last))}
+        {say(UPGRADE_ORDER)}{' '}
+        {say(msg`Edits of the document that are not applied yet are applied with the first version.`)}{' '}
+        {last !== undefined && say(lastUpgradeText(last))}
       </p>
       {leftOut !== null && <p>{say(leftOut)}</p>}
       <p>{say(NO_WAY_BACK)}</p>

@@ -1,11 +1,10 @@
 import { Button, Progress } from '@mantine/core';
 import { ListChecks } from 'lucide-react';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import { changesOn, isAsWanted, nothingPlanned, outlineOf, stoppers } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { durationText } from '../../../shared/text/index.js';
+import { durationText, msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { actionLabel } from '../../commands/plan-action.js';
 import { useUpgrade } from '../../commands/upgrade.js';
@@ -28,7 +27,7 @@ import { UpgradeSection } from './Upgrade.js';
 
 /** Check hosts → plan → apply on one page; earlier results stay visible during the next phase. */
 export function PlanPage() {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   const run = useRun();
   const valid = useDocument((state) => state.model.topology !== undefined);
   const text = useDocument((state) => state.text);
@@ -52,14 +51,18 @@ export function PlanPage() {
   };
   if (!valid && view === null && checks === null)
     return (
-      <EmptyState icon={<ListChecks size={26} />} title={t('invalid.title')} text={t('invalid.text')}>
+      <EmptyState
+        icon={<ListChecks size={26} />}
+        title={say(msg`The topology has errors`)}
+        text={say(msg`Hosts are checked and planned once the topology is valid.`)}
+      >
         <Button
           onClick={() => {
             useUi.getState().show('topology');
             useUi.getState().openDrawer('problems');
           }}
         >
-          {t('invalid.show')}
+          {say(msg`Show the problems`)}
         </Button>
       </EmptyState>
     );
@@ -69,13 +72,13 @@ export function PlanPage() {
     <div className={styles.page} ref={top} tabIndex={-1}>
       {outdated && phase === 'idle' && (
         <Note>
-          {t('outdated')}
+          {say(msg`The topology has changed since this plan was created.`)}
           <Button
             size="compact-sm"
             disabled={!valid}
             onClick={() => (summary === null ? void run.planAgain() : runCommand('plan'))}
           >
-            {t('planAgain')}
+            {say(msg`Plan again`)}
           </Button>
         </Note>
       )}
@@ -84,7 +87,7 @@ export function PlanPage() {
       {phase !== 'idle' && phase !== 'applying' && <Looking />}
       {summary !== null && view !== null && <Summary summary={summary} view={view} />}
       {view !== null && (
-        <section aria-label={t('plan')}>
+        <section aria-label={say(msg`Plan`)}>
           <PlanHead onDiscard={discard} />
           {summary === null && <Outline view={view} />}
           {summary === null && phase !== 'applying' && <SnapshotChoice />}
@@ -99,8 +102,8 @@ export function PlanPage() {
         </section>
       )}
       {checks !== null && phase !== 'applying' && (
-        <section aria-label={t('checks')}>
-          <h2 className={styles.heading}>{t('checks')}</h2>
+        <section aria-label={say(msg`Host checks`)}>
+          <h2 className={styles.heading}>{say(msg`Host checks`)}</h2>
           <Checks checks={checks} />
         </section>
       )}
@@ -110,13 +113,21 @@ export function PlanPage() {
 
 /** Explains a plan without changes: the cluster is up to date only if no issue blocks the plan. */
 function WithoutChanges({ plan }: { readonly plan: Plan }) {
-  const { t } = useTranslation('plan');
   const say = useSay();
   const inTheWay = stoppers(plan).length;
-  if (isAsWanted(plan)) return <p className={styles.allGood}>{t('nothingToDo')}</p>;
+  if (isAsWanted(plan))
+    return <p className={styles.allGood}>{say(msg`0 changes: the hosts match the topology.`)}</p>;
   return (
     <p className={styles.notGood} data-testid="plan-not-good">
-      {inTheWay > 0 ? t('cannotApply', { count: inTheWay }) : say(nothingPlanned(plan))}
+      {inTheWay > 0
+        ? say(
+            plural(
+              inTheWay,
+              msg`This plan cannot be applied: resolve 1 issue above first.`,
+              msg`This plan cannot be applied: resolve the ${inTheWay} issues above first.`,
+            ),
+          )
+        : say(nothingPlanned(plan))}
     </p>
   );
 }
@@ -144,22 +155,28 @@ const Note = ({ children }: { readonly children: ReactNode }) => (
 );
 
 function Nothing() {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   return (
-    <EmptyState icon={<ListChecks size={26} />} title={t('empty.title')} text={t('empty.text')}>
+    <EmptyState
+      icon={<ListChecks size={26} />}
+      title={say(msg`Nothing is planned yet`)}
+      text={say(
+        msg`A check reads the state of every host and changes nothing. A plan shows each step with its changes and the exact command, before anything runs.`,
+      )}
+    >
       <Button variant="default" onClick={() => runCommand('check-hosts')}>
-        {t('empty.check')}
+        {say(msg`Check hosts`)}
       </Button>
-      <Button onClick={() => runCommand('plan')}>{t('empty.plan')}</Button>
+      <Button onClick={() => runCommand('plan')}>{say(msg`Plan{#verb}`)}</Button>
     </EmptyState>
   );
 }
 
 function Looking() {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   const { cancel, cancelling } = useRun();
   const count = useDocument((state) => state.shown.draft.hosts.length);
-  const words = t('looking', { count });
+  const words = say(plural(count, msg`Checking 1 host …`, msg`Checking ${count} hosts …`));
   return (
     <div className={styles.looking} role="status" data-testid="looking">
       <div className={styles.lookingText}>
@@ -167,19 +184,19 @@ function Looking() {
         <Progress value={100} animated size="xs" aria-label={words} />
       </div>
       <Button variant="default" size="compact-sm" loading={cancelling} onClick={() => void cancel()}>
-        {t('cancel')}
+        {say(msg`Cancel`)}
       </Button>
     </div>
   );
 }
 
 function Rehearse({ plan }: { readonly plan: string }) {
-  const { t } = useTranslation('plan');
+  const say = useSay();
   const [open, setOpen] = useState(false);
   return (
     <>
       <Button variant="default" onClick={() => setOpen(true)}>
-        {t('rehearse')}
+        {say(msg`Rehearse …`)}
       </Button>
       {open && (
         <TwinDialog
@@ -196,8 +213,17 @@ function Rehearse({ plan }: { readonly plan: string }) {
   );
 }
 
+const TITLES = {
+  apply: msg`Plan`,
+  destroy: msg`Destroy plan`,
+  recovery: msg`Recovery plan`,
+  upgrade: msg`Upgrade plan`,
+  images: msg`Image transfer plan`,
+  'key-rotation': msg`Key rotation plan`,
+  'token-reset': msg`Token reset plan`,
+};
+
 function PlanHead({ onDiscard }: { onDiscard(): void }) {
-  const { t } = useTranslation('plan');
   const say = useSay();
   const run = useRun();
   const text = useDocument((state) => state.text);
@@ -209,7 +235,7 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
   const waiting = !applying && run.summary === null;
   return (
     <div className={styles.planHead}>
-      <h2 className={styles.heading}>{t(`title.${view.operation}`)}</h2>
+      <h2 className={styles.heading}>{say(TITLES[view.operation])}</h2>
       <span className="muted" data-testid="plan-counts">
         {say(changesOn(view.plan))}
       </span>
@@ -218,7 +244,7 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
           <Progress
             value={progressOf(view.plan.steps, run.steps) * 100}
             size="sm"
-            aria-label={t('progress')}
+            aria-label={say(msg`Progress of the run`)}
           />
         )}
       </span>
@@ -226,7 +252,9 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
         <span className={styles.time}>{durationText(now - run.startedAt)}</span>
       )}
       {waiting && open > 0 && canApply(run, text) && (
-        <span className="muted">{t('confirmFirst', { count: open })}</span>
+        <span className="muted">
+          {say(plural(open, msg`Confirm 1 warning below`, msg`Confirm ${open} warnings below`))}
+        </span>
       )}
       {waiting && (
         <Button
@@ -235,7 +263,7 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
           onClick={onDiscard}
           data-testid="discard-plan"
         >
-          {t('discard')}
+          {say(msg`Discard`)}
         </Button>
       )}
       {canApply(run, text) && view.rehearsable === true && <Rehearse plan={view.plan.id} />}
@@ -246,7 +274,7 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
           onClick={() => runCommand('apply')}
           data-testid="apply-button"
         >
-          {actionLabel(view, t)}
+          {say(actionLabel(view))}
         </Button>
       )}
     </div>

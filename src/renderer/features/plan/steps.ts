@@ -3,6 +3,7 @@ import type { PlanView } from '../../../shared/ipc/index.js';
 import type { UpgradeWay } from '../../../shared/plan/index.js';
 import type { Plan, Step } from '../../../shared/plan/types.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
+import { msg } from '../../../shared/text/index.js';
 import type { Upgrade } from '../../commands/upgrade.js';
 import type { StepRun } from '../../stores/run.js';
 
@@ -91,3 +92,13 @@ export function upgradeParts({ way, tasks, done, running }: Upgrade): readonly U
     ),
   ];
 }
+
+export const STEP_STATES = {
+  planned: msg`planned`,
+  waiting: msg`waiting`,
+  running: msg`running{#step}`,
+  done: msg`done`,
+  skipped: msg`unchanged`,
+  failed: msg`failed`,
+  cancelled: msg`cancelled`,
+};

@@ -1,8 +1,8 @@
 import { Select } from '@mantine/core';
 import { ArrowRight, Route } from 'lucide-react';
 import { Fragment } from 'react';
-import { useTranslation } from 'react-i18next';
 import { type Hop, hopText, isForwarded, type LiveSnapshot } from '../../../shared/live/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { agentOf, agentsIn, useDatacenter } from './datacenter.js';
 import styles from './services.module.css';
@@ -17,7 +17,7 @@ interface DatacenterBarProps {
 
 /** Selects the datacenter, and the agent that is queried. */
 export function DatacenterBar({ snapshot, all, asks }: DatacenterBarProps) {
-  const { t } = useTranslation('lookup');
+  const say = useSay();
   const { datacenter, agent } = useDatacenter();
   const names = snapshot.datacenters.map(({ name }) => name);
   const several = names.length > 1;
@@ -28,21 +28,21 @@ export function DatacenterBar({ snapshot, all, asks }: DatacenterBarProps) {
       .filter((entry) => entry.datacenter === group)
       .map(({ node, role }) => ({
         value: node,
-        label: role === 'client' ? t('clientNamed', { node }) : node,
+        label: role === 'client' ? say(msg`${node} (client)`) : node,
       })),
   }));
   return (
     <div className={styles.datacenter}>
       {several && (
         <div className={styles.choice}>
-          <span aria-hidden>{t('datacenter')}</span>
+          <span aria-hidden>{say(msg`Datacenter`)}</span>
           <Select
-            aria-label={t('datacenter')}
+            aria-label={say(msg`Datacenter`)}
             size="xs"
             w={150}
             value={datacenter === '' && !all ? (names[0] ?? '') : datacenter}
             onChange={(value) => useDatacenter.setState({ datacenter: value ?? '' })}
-            data={[...(all ? [{ value: '', label: t('allDatacenters') }] : []), ...names]}
+            data={[...(all ? [{ value: '', label: say(msg`All`) }] : []), ...names]}
             allowDeselect={false}
             data-testid="place-datacenter"
           />
@@ -50,9 +50,9 @@ export function DatacenterBar({ snapshot, all, asks }: DatacenterBarProps) {
       )}
       {(asks || (several && datacenter !== '')) && (
         <div className={styles.choice}>
-          <span aria-hidden>{t('askedAgent')}</span>
+          <span aria-hidden>{say(msg`Agent queried`)}</span>
           <Select
-            aria-label={t('askedAgent')}
+            aria-label={say(msg`Agent queried`)}
             size="xs"
             w={150}
             value={asked?.node ?? null}
@@ -69,15 +69,14 @@ export function DatacenterBar({ snapshot, all, asks }: DatacenterBarProps) {
 
 /** Shows the path of a request: from agent to server, to another datacenter, to its leader. */
 export function PathLine({ path, label }: { readonly path: readonly Hop[]; readonly label?: string }) {
-  const { t } = useTranslation('lookup');
   const say = useSay();
   return (
     <p className={styles.path} data-forwarded={isForwarded(path) || undefined} data-testid="path">
       <Route size={14} aria-hidden />
-      <span>{label ?? t('path.asked')}</span>
+      <span>{label ?? say(msg`Asked`)}</span>
       {path.map((hop, index) => (
         <Fragment key={index}>
-          {index > 0 && <ArrowRight size={13} role="img" aria-label={t('path.onwards')} />}
+          {index > 0 && <ArrowRight size={13} role="img" aria-label={say(msg`then`)} />}
           <span className={styles.hop}>{say(hopText(hop))}</span>
         </Fragment>
       ))}

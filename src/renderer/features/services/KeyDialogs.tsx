@@ -1,10 +1,10 @@
 /** The dialog of the key browser: an editor, earlier edits, sessions; and the difference that every change passes. */
 import { Button, Loader, Modal, Table, Textarea, TextInput } from '@mantine/core';
 import { type ReactNode, useCallback, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { cleaned } from '../../../shared/clean.js';
 import type { KvValue } from '../../../shared/ipc/index.js';
-import { useTime } from '../../i18n/index.js';
+import { msg } from '../../../shared/text/index.js';
+import { useSay, useTime } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useAnswer } from '../../lib/tasks.js';
 import { ErrorNote } from '../../ui/parts.js';
@@ -29,8 +29,15 @@ interface KeyDialogsProps extends Place {
   onClose(): void;
 }
 
+const DIALOG_TITLES = {
+  key: msg`Key`,
+  difference: msg`Difference`,
+  edits: msg`Your edits`,
+  sessions: msg`Sessions and locks`,
+};
+
 export function KeyDialogs({ dialog, lock, onClose, ...place }: KeyDialogsProps) {
-  const { t } = useTranslation('kv');
+  const say = useSay();
   const [next, setNext] = useState<Wish | null>(null);
   const wish =
     dialog.kind === 'edit' || dialog.kind === 'edits' || dialog.kind === 'sessions' ? next : dialog;
@@ -51,7 +58,7 @@ export function KeyDialogs({ dialog, lock, onClose, ...place }: KeyDialogsProps)
       closeOnEscape={light}
       title={
         <strong>
-          {t(title)} · {place.datacenter}
+          {say(DIALOG_TITLES[title])} · {place.datacenter}
         </strong>
       }
     >
@@ -82,7 +89,7 @@ function Editor({
   readonly value: KvValue | null;
   onWish(wish: Wish): void;
 }) {
-  const { t } = useTranslation('kv');
+  const say = useSay();
   const [key, setKey] = useState(value?.key ?? prefix);
   const [text, setText] = useState(value?.text ?? '');
   const mono = { styles: { input: { fontFamily: 'var(--ry-mono)' } }, spellCheck: false };
@@ -101,7 +108,7 @@ function Editor({
     >
       <TextInput
         {...mono}
-        label={t('name')}
+        label={say(msg`Name`)}
         readOnly={value !== null}
         data-autofocus={value === null || undefined}
         value={key}
@@ -111,14 +118,14 @@ function Editor({
         {...mono}
         mt="sm"
         rows={14}
-        label={t('value')}
+        label={say(msg`Value`)}
         data-autofocus
         value={text}
         onChange={(event) => setText(event.currentTarget.value)}
       />
       <div className="dialog-buttons">
         <Button type="submit" disabled={key.split('/').some((part) => /^\.{0,2}$/.test(part))}>
-          {t('review')}
+          {say(msg`Show the difference`)}
         </Button>
       </div>
     </form>
@@ -126,24 +133,28 @@ function Editor({
 }
 
 function Edits({ datacenter, onWish }: Place & { onWish(wish: Wish): void }) {
-  const { t } = useTranslation('kv');
+  const say = useSay();
   const time = useTime();
   const { answer = [] } = useAnswer(useCallback(() => call('kv:edits', { datacenter }), [datacenter]));
   return (
     <>
-      <p className="muted">{t('editsText')}</p>
+      <p className="muted">
+        {say(
+          msg`What you write here can be undone until you quit Raftyard. Values are not stored on this computer.`,
+        )}
+      </p>
       <Table
         data={{
           body: answer.map(({ id, at, key, count }) => [
             time(at),
-            count === 1 ? cleaned(key) : t('several', { number: count, key: cleaned(key) }),
+            count === 1 ? cleaned(key) : say(msg`${count} keys: ${cleaned(key)} …`),
             <Button
               key={id}
               size="compact-xs"
               variant="default"
               onClick={() => onWish({ kind: 'undo', edit: id })}
             >
-              {t('undo')}
+              {say(msg`Undo …`)}
             </Button>,
           ]),
         }}
@@ -153,18 +164,19 @@ function Edits({ datacenter, onWish }: Place & { onWish(wish: Wish): void }) {
 }
 
 function Sessions({ datacenter, prefix }: Place) {
-  const { t } = useTranslation('kv');
+  const say = useSay();
   const { answer, error } = useAnswer(
     useCallback(() => call('kv:sessions', { datacenter, prefix }), [datacenter, prefix]),
   );
   if (error !== undefined) return <ErrorNote error={error} />;
   if (answer === undefined) return <Loader size="sm" />;
-  if (answer.length === 0) return <p className="muted">{t('noSessions')}</p>;
+  if (answer.length === 0)
+    return <p className="muted">{say(msg`There is no session, so no key is locked.`)}</p>;
   return (
     <Table
       fz="xs"
       data={{
-        head: [t('name'), t('holder'), 'TTL', t('locks', { prefix }), 'ID'],
+        head: [say(msg`Name`), say(msg`Node`), 'TTL', say(msg`Locks below /${prefix}`), 'ID'],
         body: cleaned(answer).map(({ id, name, node, ttl, locks }) =>
           [name, node, ttl, locks.join(', '), id].map((cell) => cell || '–'),
         ),

@@ -2,11 +2,12 @@
 import { Button, Loader, Pagination } from '@mantine/core';
 import { structuredPatch } from 'diff';
 import { type ReactNode, useCallback, useEffect, useMemo, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { cleaned } from '../../../shared/clean.js';
 import type { Request, Response } from '../../../shared/ipc/index.js';
 import { type KeyChange, type KeyContent, textOfValue } from '../../../shared/live/index.js';
+import { msg, plural } from '../../../shared/text/index.js';
 import { tell } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useAnswer, useTask } from '../../lib/tasks.js';
 import { ErrorNote } from '../../ui/parts.js';
@@ -56,13 +57,13 @@ function Buttons({
   onBack(): void;
   again(): void;
 }) {
-  const { t } = useTranslation('kv');
+  const say = useSay();
   return (
     <div className="dialog-buttons">
       <Button variant="default" autoFocus onClick={onBack}>
-        {t('back')}
+        {say(msg`Back`)}
       </Button>
-      {children || <Button onClick={again}>{t('again')}</Button>}
+      {children || <Button onClick={again}>{say(msg`Compare again`)}</Button>}
     </div>
   );
 }
@@ -75,18 +76,18 @@ function Planned({
   onDone,
   again,
 }: ReviewProps & NonNullable<Response<'kv:plan'>> & { again(): void }) {
-  const { t } = useTranslation('kv');
+  const say = useSay();
   const { run, running, error } = useTask('keys');
   const [page, setPage] = useState(1);
   const count = changes.length;
   const write = async (): Promise<void> => {
     await call('kv:write', { id });
-    tell(t('written', { count }));
+    tell(say(plural(count, msg`The change was written.`, msg`${count} changes were written.`)));
     onDone();
   };
   return (
     <>
-      {count === 0 && <p className="muted">{t('same')}</p>}
+      {count === 0 && <p className="muted">{say(msg`Nothing would change.`)}</p>}
       {changes
         .toSorted((a, b) => Number(b.overtaken) - Number(a.overtaken))
         .slice((page - 1) * PAGE, page * PAGE)
@@ -113,7 +114,7 @@ function Planned({
               loading={running}
               onClick={() => void run(write)}
             >
-              {t('write', { count })}
+              {say(plural(count, msg`Write 1 change`, msg`Write ${count} changes`))}
             </Button>
           ))}
       </Buttons>
@@ -132,10 +133,10 @@ function linesOf({ before, after }: KeyChange): readonly string[] | null {
 }
 
 function Difference({ change }: { readonly change: KeyChange }) {
-  const { t } = useTranslation('kv');
+  const say = useSay();
   const { key, before, after, overtaken } = change;
   const lines = useMemo(() => linesOf(change)?.map((text, number) => ({ text, number })), [change]);
-  const [from, to] = [before, after].map((content) =>
+  const [from = 0, to = 0] = [before, after].map((content) =>
     Math.floor((content?.base64.replace(/=+$/, '').length ?? 0) * 0.75),
   );
   return (
@@ -143,23 +144,27 @@ function Difference({ change }: { readonly change: KeyChange }) {
       <header>
         <strong className="mono">{cleaned(key)}</strong>
         <span className={styles.state}>
-          {t(before === null ? 'created' : after === null ? 'deleted' : 'changed')} ·{' '}
-          {t('sizes', { from, to })}
+          {say(before === null ? msg`new` : after === null ? msg`deleted` : msg`changed`)} ·{' '}
+          {say(msg`${from} → ${to} bytes`)}
           {after !== null &&
             after.flags !== (before?.flags ?? '0') &&
             ` · flags ${before?.flags ?? 0} → ${after.flags}`}
         </span>
       </header>
-      {overtaken && <p className={styles.caution}>{t('overtaken')}</p>}
+      {overtaken && (
+        <p className={styles.caution}>
+          {say(msg`This key is not as you last saw it. The difference is to what it has now.`)}
+        </p>
+      )}
       {before?.session !== undefined && (
-        <p className={styles.caution}>{t('lockedBy', { session: before.session })}</p>
+        <p className={styles.caution}>{say(msg`locked by session ${before.session}`)}</p>
       )}
       <pre className={styles.difference}>
         {lines?.map(({ text, number }) => (
           <div key={number} data-sign={text[0]}>
             {text}
           </div>
-        )) ?? <div className="muted">{t('noLines')}</div>}
+        )) ?? <div className="muted">{say(msg`Not text, or too different to show line by line.`)}</div>}
       </pre>
     </section>
   );

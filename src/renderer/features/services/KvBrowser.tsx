@@ -2,10 +2,11 @@ import { Anchor, Breadcrumbs, Button, Group, Loader, TextInput } from '@mantine/
 import { useDebouncedValue } from '@mantine/hooks';
 import { Copy, Folder, KeyRound } from 'lucide-react';
 import { useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { cleaned } from '../../../shared/clean.js';
 import type { KvValue } from '../../../shared/ipc/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { copyText, tell, tellError } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
 import { AllowChanges, EmptyState, ErrorNote } from '../../ui/parts.js';
 import { PathLine } from './DatacenterBar.js';
@@ -23,7 +24,7 @@ interface KvBrowserProps {
 
 /** Browses Consul's key/value store as folders. Read-only until the user allows changes. */
 export function KvBrowser({ datacenter, through }: KvBrowserProps) {
-  const { t } = useTranslation('kv');
+  const say = useSay();
   const [prefix, setPrefix] = useState('');
   const [key, setKey] = useState<string | null>(null);
   const [typed, setTyped] = useState('');
@@ -43,7 +44,7 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
   const locked = until === null;
   const save = async (): Promise<void> => {
     const path = await call('kv:export', { datacenter, prefix });
-    if (path !== null) tell(t('exported', { path }));
+    if (path !== null) tell(say(msg`Exported to ${path}`));
   };
   const go = (next: string): void => {
     setPrefix(next);
@@ -55,19 +56,19 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
       <Group gap={8} className={styles.bar}>
         <AllowChanges until={until} onAllow={allow} testId="kv-changes" />
         <Button {...SMALL} disabled={locked} onClick={() => setDialog({ kind: 'edit', value: null })}>
-          {t('new')}
+          {say(msg`New key …`)}
         </Button>
         <Button {...SMALL} disabled={locked} onClick={() => setDialog({ kind: 'import' })}>
-          {t('import')}
+          {say(msg`Import …`)}
         </Button>
         <Button {...SMALL} onClick={() => void save().catch(tellError)}>
-          {t('export')}
+          {say(msg`Export folder …`)}
         </Button>
         <Button {...SMALL} ml="auto" onClick={() => setDialog({ kind: 'edits' })}>
-          {t('edits')}
+          {say(msg`Your edits`)}
         </Button>
         <Button {...SMALL} onClick={() => setDialog({ kind: 'sessions' })}>
-          {t('sessions')}
+          {say(msg`Sessions and locks`)}
         </Button>
       </Group>
       {dialog !== null && (
@@ -85,14 +86,14 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
             <TextInput
               type="search"
               size="xs"
-              aria-label={t('search')}
-              placeholder={t('search')}
+              aria-label={say(msg`Search in this folder`)}
+              placeholder={say(msg`Search in this folder`)}
               value={typed}
               onChange={(event) => setTyped(event.currentTarget.value)}
             />
             <Breadcrumbs separator="/" separatorMargin={4} className={styles.crumbs}>
               <Anchor component="button" type="button" onClick={() => go('')}>
-                {t('root')}
+                {say(msg`All keys`)}
               </Anchor>
               {crumbs(prefix).map((crumb) => (
                 <Anchor key={crumb.prefix} component="button" type="button" onClick={() => go(crumb.prefix)}>
@@ -102,7 +103,7 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
             </Breadcrumbs>
           </div>
           {error !== null && <ErrorNote error={error} />}
-          <ul className={styles.list} aria-label={t('keys')} aria-busy={loading}>
+          <ul className={styles.list} aria-label={say(msg`Keys`)} aria-busy={loading}>
             {listing?.keys.map((entry) => {
               const folder = entry.endsWith('/');
               const Icon = folder ? Folder : KeyRound;
@@ -122,15 +123,25 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
                 </li>
               );
             })}
-            {listing?.truncated === true && <li className={styles.note}>{t('truncated')}</li>}
+            {listing?.truncated === true && (
+              <li className={styles.note}>{say(msg`There are more keys than can be shown.`)}</li>
+            )}
             {loading && listing === null && <Loader size="sm" m="md" />}
           </ul>
         </div>
         {key === null || (value === null && !loading && error === null) ? (
           <EmptyState
             icon={<KeyRound size={26} />}
-            title={listing?.keys.length === 0 ? t('empty') : t('choose')}
-            text={listing?.keys.length === 0 ? t(search === '' ? 'emptyText' : 'notFound') : t('chooseText')}
+            title={listing?.keys.length === 0 ? say(msg`No keys here`) : say(msg`Choose a key`)}
+            text={
+              listing?.keys.length === 0
+                ? say(
+                    search === ''
+                      ? msg`This folder of Consul’s key/value store is empty.`
+                      : msg`No key below this folder has that in its name.`,
+                  )
+                : say(msg`Its value is shown here.`)
+            }
           />
         ) : (
           <KvValueView name={key} value={value} locked={locked} open={setDialog} />
@@ -148,38 +159,42 @@ interface ValueProps {
 }
 
 function KvValueView({ name, value, locked, open }: ValueProps) {
-  const { t } = useTranslation('kv');
+  const say = useSay();
   const shown = value === null ? null : (value.text ?? value.base64);
   return (
     <section className={styles.detail} aria-label={name}>
       <h2 className="mono">{name}</h2>
       {value === null || shown === null ? (
-        <p className="muted">{t('loading')}</p>
+        <p className="muted">{say(msg`Reading …`)}</p>
       ) : (
         <>
           <p className="muted">
-            {t('facts', { bytes: value.bytes, index: value.modifyIndex, flags: value.flags })}
-            {value.text === null && ` ${t('binary')}`}
-            {value.truncated && ` ${t('cut')}`}
-            {value.session !== undefined && ` · ${t('lockedBy', { session: value.session })}`}
+            {say(msg`${value.bytes} bytes · index ${value.modifyIndex} · flags ${value.flags}`)}
+            {value.text === null && ` ${say(msg`· not text, shown in base64`)}`}
+            {value.truncated && ` ${say(msg`· truncated`)}`}
+            {value.session !== undefined && ` · ${say(msg`locked by session ${value.session}`)}`}
           </p>
           <Group gap={8}>
-            <Button {...SMALL} leftSection={<Copy size={13} />} onClick={() => copyText(shown, t('copied'))}>
-              {t('copy')}
+            <Button
+              {...SMALL}
+              leftSection={<Copy size={13} />}
+              onClick={() => copyText(shown, say(msg`The value was copied.`))}
+            >
+              {say(msg`Copy`)}
             </Button>
             <Button
               {...SMALL}
               disabled={locked || value.text === null || value.truncated}
               onClick={() => open({ kind: 'edit', value })}
             >
-              {t('edit')}
+              {say(msg`Edit …`)}
             </Button>
             <Button
               {...SMALL}
               disabled={locked}
               onClick={() => open({ kind: 'set', key: name, text: null, seen: value.base64 })}
             >
-              {t('delete')}
+              {say(msg`Delete …`)}
             </Button>
           </Group>
           <pre className={styles.value} data-testid="kv-value">

@@ -1,7 +1,6 @@
 import { ActionIcon, Badge, Button, TextInput, Tooltip } from '@mantine/core';
 import { Check, Copy, SearchCheck, X } from 'lucide-react';
 import { type FormEvent, useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import {
   type ExplainedInstance,
   type LiveSnapshot,
@@ -12,7 +11,7 @@ import {
   placeText,
   reasonsOf,
 } from '../../../shared/live/index.js';
-import { english } from '../../../shared/text/index.js';
+import { english, msg } from '../../../shared/text/index.js';
 import { copyText } from '../../commands/notify.js';
 import { useSay, useTime } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
@@ -27,7 +26,6 @@ let lastName = '';
 
 /** Shows which instances a name resolves to now, and why others are left out. */
 export function LookupPanel({ snapshot }: { readonly snapshot: LiveSnapshot }) {
-  const { t } = useTranslation('lookup');
   const say = useSay();
   const { datacenter, agent } = useDatacenter();
   const asked = agentOf(snapshot, agent)?.node ?? null;
@@ -57,12 +55,12 @@ export function LookupPanel({ snapshot }: { readonly snapshot: LiveSnapshot }) {
     if (found !== null) setResult(found);
   };
   return (
-    <section className={styles.panel} aria-label={t('lookUp')}>
+    <section className={styles.panel} aria-label={say(msg`Look up`)}>
       <form className={styles.form} onSubmit={(event) => void go(event)}>
         <TextInput
           className={styles.name}
-          aria-label={t('name')}
-          placeholder={t('namePlaceholder')}
+          aria-label={say(msg`Name to look up`)}
+          placeholder={say(msg`web · v1.web.service.consul · node2.node.consul`)}
           value={name}
           spellCheck={false}
           autoFocus
@@ -76,22 +74,30 @@ export function LookupPanel({ snapshot }: { readonly snapshot: LiveSnapshot }) {
           disabled={name.trim() === '' || wrong}
           data-testid="lookup-go"
         >
-          {t('go')}
+          {say(msg`Look up`)}
         </Button>
         {running && (
           <Button variant="default" onClick={cancel} data-testid="lookup-cancel">
-            {t('cancel')}
+            {say(msg`Cancel`)}
           </Button>
         )}
       </form>
       <p className={styles.asking} role="status">
         {running &&
-          (asked === null ? t('askingAny', { datacenter: about ?? '' }) : t('askingAgent', { node: asked }))}
+          (asked === null
+            ? say(msg`Querying a server of ${about ?? ''}…`)
+            : say(msg`Querying the agent of ${asked}…`))}
       </p>
       {error !== null ? (
         <ErrorNote error={error} />
       ) : result === null ? (
-        <EmptyState icon={<SearchCheck size={26} />} title={t('emptyTitle')} text={t('emptyText')} />
+        <EmptyState
+          icon={<SearchCheck size={26} />}
+          title={say(msg`Which instances answer now?`)}
+          text={say(
+            msg`Enter a service or a node. Raftyard queries the agent over DNS and HTTP, and shows for every registered instance whether it is in the response, and why not.`,
+          )}
+        />
       ) : (
         <Answer result={result} />
       )}
@@ -104,9 +110,8 @@ export function LookupPanel({ snapshot }: { readonly snapshot: LiveSnapshot }) {
  * lookup.
  */
 function Answer({ result }: { readonly result: LookupResult }) {
-  const { t } = useTranslation('lookup');
-  const time = useTime();
   const say = useSay();
+  const time = useTime();
   const { dns, http, instances, notes } = result;
   const records = dns.replies.flatMap(({ answers }) => answers);
   const statuses = [...new Set(dns.replies.map(({ status }) => status))].join(', ');
@@ -114,7 +119,7 @@ function Answer({ result }: { readonly result: LookupResult }) {
     <div className={styles.answer} data-testid="lookup-answer">
       <h2>
         <span className="mono">{result.name}</span>{' '}
-        <span className="muted">{t('at', { time: time(result.at) })}</span>
+        <span className="muted">{say(msg`at ${time(result.at)}`)}</span>
       </h2>
       <div className={styles.two}>
         <section aria-label="DNS" className={styles.box} data-testid="lookup-dns">
@@ -122,7 +127,7 @@ function Answer({ result }: { readonly result: LookupResult }) {
           <PathLine path={dns.path} />
           {dns.problem !== undefined && <p className={styles.bad}>{say(dns.problem)}</p>}
           {dns.problem === undefined && records.length === 0 && (
-            <p className={styles.none}>{t('noRecord', { status: statuses })}</p>
+            <p className={styles.none}>{say(msg`No record (${statuses})`)}</p>
           )}
           {records.length > 0 && (
             <table className={styles.records}>
@@ -146,7 +151,7 @@ function Answer({ result }: { readonly result: LookupResult }) {
           <PathLine path={http.path} />
           {http.problem !== undefined && <p className={styles.bad}>{say(http.problem)}</p>}
           {http.problem === undefined && http.answers.length === 0 && (
-            <p className={styles.none}>{t('nobody')}</p>
+            <p className={styles.none}>{say(msg`No instance is healthy.`)}</p>
           )}
           <ul className={styles.answers}>
             {http.answers.map((answer) => (
@@ -158,8 +163,8 @@ function Answer({ result }: { readonly result: LookupResult }) {
         </section>
       </div>
       {instances.length > 0 && (
-        <section aria-label={t('registered')}>
-          <h3 className={styles.heading}>{t('registered')}</h3>
+        <section aria-label={say(msg`Registered instances`)}>
+          <h3 className={styles.heading}>{say(msg`Registered instances`)}</h3>
           <ul className={styles.instances}>
             {instances.map((instance) => (
               <Instance key={`${instance.node}/${instance.id}`} instance={instance} />
@@ -172,8 +177,8 @@ function Answer({ result }: { readonly result: LookupResult }) {
           {say(noteText(note))}
         </p>
       ))}
-      <section aria-label={t('byHand')}>
-        <h3 className={styles.heading}>{t('byHandOn', { host: result.asked.host })}</h3>
+      <section aria-label={say(msg`Command for the same query`)}>
+        <h3 className={styles.heading}>{say(msg`Command for the same query, on ${result.asked.host}`)}</h3>
         <ul className={styles.commands}>
           {result.commands.map((command) => (
             <Command key={command} command={command} />
@@ -184,8 +189,13 @@ function Answer({ result }: { readonly result: LookupResult }) {
   );
 }
 
+const LEFT_OUT_LABELS = {
+  both: msg`Excluded:`,
+  dns: msg`Excluded from DNS:`,
+  http: msg`Excluded from HTTP:`,
+};
+
 function Instance({ instance }: { readonly instance: ExplainedInstance }) {
-  const { t } = useTranslation('lookup');
   const say = useSay();
   const { node, id, tags, inDns, inHttp } = instance;
   return (
@@ -206,7 +216,7 @@ function Instance({ instance }: { readonly instance: ExplainedInstance }) {
       </div>
       {reasonsOf(instance).map(({ text, of }) => (
         <p key={english(text)} className={styles.reason}>
-          <span className="muted">{t(`leftOut.${of}`)}</span> {say(text)}
+          <span className="muted">{say(LEFT_OUT_LABELS[of])}</span> {say(text)}
         </p>
       ))}
     </li>
@@ -214,27 +224,27 @@ function Instance({ instance }: { readonly instance: ExplainedInstance }) {
 }
 
 function Mark({ name, is }: { readonly name: string; readonly is: boolean }) {
-  const { t } = useTranslation('lookup');
+  const say = useSay();
   const Icon = is ? Check : X;
   return (
     <span className={styles.mark} data-is={is}>
       <Icon size={14} aria-hidden /> {name}
-      <span className="visually-hidden">{t(is ? 'isIn' : 'isNotIn')}</span>
+      <span className="visually-hidden">{say(is ? msg`answers` : msg`does not answer`)}</span>
     </span>
   );
 }
 
 function Command({ command }: { readonly command: string }) {
-  const { t } = useTranslation('lookup');
+  const say = useSay();
   return (
     <li>
       <code className="mono">{command}</code>
-      <Tooltip label={t('copy')}>
+      <Tooltip label={say(msg`Copy the command`)}>
         <ActionIcon
           variant="subtle"
           size="sm"
-          aria-label={t('copy')}
-          onClick={() => copyText(command, t('copied'))}
+          aria-label={say(msg`Copy the command`)}
+          onClick={() => copyText(command, say(msg`The command was copied.`))}
         >
           <Copy size={13} />
         </ActionIcon>

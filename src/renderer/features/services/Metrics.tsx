@@ -3,7 +3,6 @@
 import { Button, Select, useComputedColorScheme } from '@mantine/core';
 import { useElementSize } from '@mantine/hooks';
 import { useEffect, useMemo, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import UPlot from 'uplot';
 import { tellError } from '../../commands/notify.js';
 import { call } from '../../lib/ipc.js';
@@ -20,8 +19,8 @@ import {
   OF_NODES,
   type Sample,
 } from '../../../shared/live/index.js';
-import { numberText, shortTimeText } from '../../../shared/text/index.js';
-import { useLanguage } from '../../i18n/index.js';
+import { msg, numberText, shortTimeText } from '../../../shared/text/index.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
 import styles from './services.module.css';
 
@@ -51,7 +50,7 @@ interface Line {
 }
 
 export function Metrics({ snapshot }: { readonly snapshot: LiveSnapshot }) {
-  const { t } = useTranslation('metrics');
+  const say = useSay();
   const scraped = useDocument((state) => state.model.topology?.prometheus === true);
   const { showExport, goToField } = useUi.getState();
   return (
@@ -59,22 +58,35 @@ export function Metrics({ snapshot }: { readonly snapshot: LiveSnapshot }) {
       {snapshot.datacenters.map((datacenter) => (
         <Datacenter key={datacenter.name} datacenter={datacenter} />
       ))}
-      <p className="muted">{t('about')}</p>
+      <p className="muted">
+        {say(
+          msg`Read every ten seconds while this window is connected and visible, and kept for an hour. A gap means that nothing was read or reported.`,
+        )}
+      </p>
       <div>
         <Button
           variant="default"
           size="xs"
           onClick={() => (scraped ? showExport('prometheus') : goToField(['prometheus']))}
         >
-          {t(scraped ? 'export' : 'prometheus')}
+          {say(scraped ? msg`Export for Prometheus and Grafana …` : msg`Keep them longer with Prometheus …`)}
         </Button>
       </div>
     </div>
   );
 }
 
+const STATE_LABELS = {
+  elections: msg`new leaders`,
+  alive: msg`alive`,
+  failed: msg`failed{#node}`,
+  passing: msg`passing`,
+  warning: msg`warning`,
+  critical: msg`critical`,
+};
+
 function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: LiveDatacenter }) {
-  const { t } = useTranslation('metrics');
+  const say = useSay();
   const all = useLive((state) => state.samples);
   const [choice, setChoice] = useState(SERVERS);
   const samples = useMemo(() => all.filter(({ datacenter }) => datacenter === name), [all, name]);
@@ -103,10 +115,14 @@ function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: Live
       ...(ofClients ? OF_CLIENTS : OF_NODES).map((chart) => ({ chart, lines })),
       ...OF_DATACENTERS.map((chart) => ({
         chart,
-        lines: STATES[chart].map(([state, colour]) => ({ name: state, label: t(state), colour })),
+        lines: STATES[chart].map(([state, colour]) => ({
+          name: state,
+          label: say(STATE_LABELS[state]),
+          colour,
+        })),
       })),
     ];
-  }, [shown, ofClients, t]);
+  }, [shown, ofClients, say]);
   return (
     <section className={styles.raft} aria-label={name}>
       <div className={styles.chartsHead}>
@@ -116,18 +132,20 @@ function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: Live
           searchable
           limit={50}
           allowDeselect={false}
-          aria-label={t('nodes')}
+          aria-label={say(msg`Nodes in the charts`)}
           value={choice}
           onChange={choose}
           data={[
-            { value: SERVERS, label: t('servers') },
-            ...(clients.length === 0 ? [] : [{ value: CLIENTS, label: t('clients') }]),
+            { value: SERVERS, label: say(msg`All servers`) },
+            ...(clients.length === 0 ? [] : [{ value: CLIENTS, label: say(msg`Clients together`) }]),
             ...servers,
             ...clients,
           ]}
         />
         {choice === CLIENTS && together.length < clients.length && (
-          <span className="muted">{t('some', { shown: together.length, all: clients.length })}</span>
+          <span className="muted">
+            {say(msg`${together.length} of ${clients.length}. Choose another client to sample it too.`)}
+          </span>
         )}
       </div>
       <div className={styles.charts}>
@@ -139,6 +157,41 @@ function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: Live
   );
 }
 
+const CHART_TEXTS = {
+  commitMs: {
+    title: msg`Commit time, ms`,
+    text: msg`How long the leader needs for a write, on average. If it keeps rising, look at the servers’ disks and network.`,
+  },
+  lastContactMs: {
+    title: msg`Last contact, ms`,
+    text: msg`The longest that the leader heard nothing of a follower. Worry above 200 ms: late contact leads to elections.`,
+  },
+  appliedIndex: {
+    title: msg`Applied index`,
+    text: msg`How far each server has applied the Raft log. Worry if one stays behind the others.`,
+  },
+  rpcPerS: {
+    title: msg`RPC requests a second`,
+    text: msg`What a server receives, or a client sends. A sudden rise is often a program that polls in a loop.`,
+  },
+  memoryMiB: {
+    title: msg`Memory, MiB`,
+    text: msg`Consul’s heap, which holds all its data. A sawtooth is normal; worry if its low points keep rising.`,
+  },
+  leaderChanges: {
+    title: msg`Leader changes`,
+    text: msg`One follows each stop of the leader. Any others mean overloaded servers or an unsteady network.`,
+  },
+  members: {
+    title: msg`Members`,
+    text: msg`As LAN gossip sees them. Members that fail and return suggest that UDP port 8301 is blocked.`,
+  },
+  checks: {
+    title: msg`Health checks`,
+    text: msg`Of nodes and services. DNS leaves out an instance with a critical check.`,
+  },
+};
+
 function Figure({
   chart,
   lines,
@@ -148,7 +201,7 @@ function Figure({
   readonly lines: readonly Line[];
   readonly samples: readonly Sample[];
 }) {
-  const { t } = useTranslation('metrics');
+  const say = useSay();
   const language = useLanguage();
   const scheme = useComputedColorScheme();
   const { ref, width } = useElementSize<HTMLDivElement>();
@@ -214,11 +267,11 @@ function Figure({
   }, [place, width, scheme, language, chart, lines, samples]);
   return (
     <figure className={styles.chart} data-testid={`chart-${chart}`}>
-      <strong>{t(`${chart}.title`)}</strong>
+      <strong>{say(CHART_TEXTS[chart].title)}</strong>
       <div ref={ref}>
         <div ref={setPlace} />
       </div>
-      <figcaption className="muted">{t(`${chart}.text`)}</figcaption>
+      <figcaption className="muted">{say(CHART_TEXTS[chart].text)}</figcaption>
     </figure>
   );
 }

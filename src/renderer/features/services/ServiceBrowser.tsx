@@ -1,7 +1,6 @@
 import { Badge, TextInput } from '@mantine/core';
 import { Activity, HeartPulse, Layers, Search } from 'lucide-react';
 import { type ReactNode, useMemo, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import {
   changesWithin,
   checkKey,
@@ -11,7 +10,8 @@ import {
   type LiveSnapshot,
   placeText,
 } from '../../../shared/live/index.js';
-import { useTime } from '../../i18n/index.js';
+import { msg, plural } from '../../../shared/text/index.js';
+import { useSay, useTime } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
 import { Maintenance } from '../../ui/NodeActions.js';
 import { Dot, EmptyState } from '../../ui/parts.js';
@@ -34,9 +34,17 @@ interface ServiceBrowserProps {
   readonly datacenter: string;
 }
 
+const HEALTH_LABELS = {
+  passing: msg`passing`,
+  warning: msg`warning`,
+  critical: msg`critical`,
+  none: msg`no checks`,
+  maintenance: msg`in maintenance`,
+};
+
 /** Lists the services, and the instances and checks of the selected one. */
 export function ServiceBrowser({ snapshot, datacenter }: ServiceBrowserProps) {
-  const { t } = useTranslation('services');
+  const say = useSay();
   const [words, setWords] = useState('');
   const [chosen, setChosen] = useState<string | null>(null);
   const services = useMemo(
@@ -50,14 +58,14 @@ export function ServiceBrowser({ snapshot, datacenter }: ServiceBrowserProps) {
       <div className={styles.side}>
         <div className={styles.filters}>
           <TextInput
-            aria-label={t('search')}
-            placeholder={t('search')}
+            aria-label={say(msg`Search services, tags, nodes`)}
+            placeholder={say(msg`Search services, tags, nodes`)}
             leftSection={<Search size={14} />}
             value={words}
             onChange={(event) => setWords(event.currentTarget.value)}
           />
         </div>
-        <ul className={styles.list} aria-label={t('services')}>
+        <ul className={styles.list} aria-label={say(msg`Services`)}>
           {services.map((entry) => (
             <li key={serviceKey(entry)}>
               <button
@@ -71,8 +79,12 @@ export function ServiceBrowser({ snapshot, datacenter }: ServiceBrowserProps) {
                 <span className={styles.rowName}>{entry.name}</span>
                 <Flaps service={entry} />
                 {many && <span className="muted">{entry.datacenter}</span>}
-                <span className="muted">{t('instances', { count: entry.instances.length })}</span>
-                <span className="visually-hidden">{t(`health.${serviceHealth(entry)}`)}</span>
+                <span className="muted">
+                  {say(
+                    plural(entry.instances.length, msg`1 instance`, msg`${entry.instances.length} instances`),
+                  )}
+                </span>
+                <span className="visually-hidden">{say(HEALTH_LABELS[serviceHealth(entry)])}</span>
               </button>
             </li>
           ))}
@@ -81,8 +93,12 @@ export function ServiceBrowser({ snapshot, datacenter }: ServiceBrowserProps) {
       {service === undefined ? (
         <EmptyState
           icon={<Layers size={26} />}
-          title={t('noServices')}
-          text={words === '' ? t('noServicesText') : t('noMatch')}
+          title={say(msg`No services`)}
+          text={
+            words === ''
+              ? say(msg`No services are registered in Consul yet.`)
+              : say(msg`Nothing matches the search.`)
+          }
         />
       ) : (
         <ServiceDetail service={service} />
@@ -92,7 +108,7 @@ export function ServiceBrowser({ snapshot, datacenter }: ServiceBrowserProps) {
 }
 
 function ServiceDetail({ service }: { readonly service: LiveService }) {
-  const { t } = useTranslation('services');
+  const say = useSay();
   return (
     <section className={styles.detail} aria-label={service.name}>
       <h2>
@@ -106,7 +122,7 @@ function ServiceDetail({ service }: { readonly service: LiveService }) {
           instance={instance}
         />
       ))}
-      {service.instances.length === 0 && <p className="muted">{t('noInstances')}</p>}
+      {service.instances.length === 0 && <p className="muted">{say(msg`No instance is registered.`)}</p>}
     </section>
   );
 }
@@ -124,7 +140,7 @@ const isServersOwn = (service: string, { id, port }: LiveServiceInstance): boole
   service === 'consul' && id === 'consul' && port === SERVER_PORT;
 
 function Instance({ datacenter, service, instance }: InstanceProps) {
-  const { t } = useTranslation('services');
+  const say = useSay();
   const health = worst(instance.checks);
   return (
     <article className={styles.instance}>
@@ -138,7 +154,7 @@ function Instance({ datacenter, service, instance }: InstanceProps) {
             {tag}
           </Badge>
         ))}
-        <span className={styles.state}>{t(`health.${health}`)}</span>
+        <span className={styles.state}>{say(HEALTH_LABELS[health])}</span>
         {!isServersOwn(service, instance) && (
           <Maintenance
             datacenter={datacenter}
@@ -164,12 +180,12 @@ interface CheckRowProps {
 }
 
 function CheckRow({ name, check, children }: CheckRowProps) {
-  const { t } = useTranslation('services');
+  const say = useSay();
   return (
     <div className={styles.check}>
       <Dot tone={TONE[check.status]} size={7} />
       <span>{name}</span>
-      <span className={styles.state}>{t(`health.${check.status}`)}</span>
+      <span className={styles.state}>{say(HEALTH_LABELS[check.status])}</span>
       {check.output !== '' && <pre>{check.output}</pre>}
       {children}
     </div>
@@ -178,20 +194,20 @@ function CheckRow({ name, check, children }: CheckRowProps) {
 
 /** Marks a service whose checks are flapping. */
 function Flaps({ service }: { readonly service: LiveService }) {
-  const { t } = useTranslation('services');
+  const say = useSay();
   const count = useLive((state) => changesOf(service, state.history, Date.parse(state.snapshot?.asOf ?? '')));
   if (count < FLAPS_FROM) return null;
   return (
-    <span className={styles.flaps} title={t('flappingHelp', { count })}>
+    <span className={styles.flaps} title={say(msg`Its checks changed ${count} times in the last hour.`)}>
       <Activity size={13} aria-hidden />
-      {t('flapping')} {count}×
+      {say(msg`flapping`)} {count}×
     </span>
   );
 }
 
 /** Lists when a check changed in the last hour, newest first. */
 function Changes({ of }: { readonly of: string }) {
-  const { t } = useTranslation('services');
+  const say = useSay();
   const time = useTime();
   const history = useLive((state) => state.history.get(of));
   const now = useLive((state) => state.snapshot?.asOf ?? '');
@@ -199,15 +215,19 @@ function Changes({ of }: { readonly of: string }) {
   if (changes.length === 0) return null;
   return (
     <details className={styles.changes} data-testid="check-changes">
-      <summary>{t('changes', { count: changes.length })}</summary>
+      <summary>
+        {say(
+          plural(
+            changes.length,
+            msg`changed once in the last hour`,
+            msg`changed ${changes.length} times in the last hour`,
+          ),
+        )}
+      </summary>
       <ol>
         {changes.map(({ at, from, to }, i) => (
           <li key={`${at}/${changes.length - i}`}>
-            {t('change', {
-              time: time(at),
-              from: t(`health.${from}`),
-              to: t(`health.${to}`),
-            })}
+            {say(msg`${time(at)}: ${HEALTH_LABELS[from]} → ${HEALTH_LABELS[to]}`)}
           </li>
         ))}
       </ol>
@@ -217,11 +237,12 @@ function Changes({ of }: { readonly of: string }) {
 
 /** Lists every node with all its checks, unhealthy nodes first. */
 export function HealthTable({ snapshot }: { readonly snapshot: LiveSnapshot }) {
-  const { t } = useTranslation('lookup');
+  const say = useSay();
   const nodes = nodesByHealth(snapshot);
-  if (nodes.length === 0) return <EmptyState icon={<HeartPulse size={26} />} title={t('noChecks')} />;
+  if (nodes.length === 0)
+    return <EmptyState icon={<HeartPulse size={26} />} title={say(msg`No checks known`)} />;
   return (
-    <section className={styles.scroll} aria-label={t('health')} data-testid="health-table">
+    <section className={styles.scroll} aria-label={say(msg`Health`)} data-testid="health-table">
       {nodes.map((node) => (
         <NodeChecks key={`${node.datacenter}/${node.name}`} node={node} />
       ))}
@@ -230,14 +251,14 @@ export function HealthTable({ snapshot }: { readonly snapshot: LiveSnapshot }) {
 }
 
 function NodeChecks({ node }: { readonly node: NodeHealth }) {
-  const { t } = useTranslation('services');
+  const say = useSay();
   return (
     <article className={styles.instance} data-testid={`health-${node.name}`}>
       <header>
         <Dot tone={TONE[node.health]} />
         <strong>{node.name}</strong>
         <span className="muted">{node.datacenter}</span>
-        <span className={styles.state}>{t(`health.${node.health}`)}</span>
+        <span className={styles.state}>{say(HEALTH_LABELS[node.health])}</span>
         <Maintenance datacenter={node.datacenter} node={node.name} reason={node.maintenance} />
       </header>
       {node.checks.map(({ service, check }) => (

@@ -1,13 +1,12 @@
 import { SegmentedControl } from '@mantine/core';
 import { lazy, Suspense, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import {
   clusterPresence,
   type Hop,
   type LiveDatacenter,
   type LiveSnapshot,
 } from '../../../shared/live/index.js';
-import { msg, numberText } from '../../../shared/text/index.js';
+import { msg, numberText, plural } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
 import { ErrorNote, NotWatching, Stale } from '../../ui/parts.js';
@@ -35,8 +34,6 @@ export function ServicesView() {
 }
 
 function Known({ live }: { readonly live: LiveSnapshot }) {
-  const { t } = useTranslation('services');
-  const words = useTranslation('lookup').t;
   const say = useSay();
   const [tab, setTab] = useState<Tab>('services');
   const { datacenter, agent } = useDatacenter();
@@ -54,17 +51,17 @@ function Known({ live }: { readonly live: LiveSnapshot }) {
       <Stale />
       <div className={styles.bar}>
         <SegmentedControl
-          aria-label={t('what')}
+          aria-label={say(msg`View`)}
           value={tab}
           onChange={(value) => setTab(value as Tab)}
           data={[
-            { value: 'services', label: t('services') },
+            { value: 'services', label: say(msg`Services`) },
             { value: 'containers', label: say(msg`Containers`) },
-            { value: 'health', label: words('health') },
-            { value: 'kv', label: t('kv') },
-            { value: 'raft', label: t('raft') },
-            { value: 'metrics', label: t('metrics') },
-            { value: 'look-up', label: words('lookUp') },
+            { value: 'health', label: say(msg`Health`) },
+            { value: 'kv', label: say(msg`Key/value`) },
+            { value: 'raft', label: say(msg`Raft`) },
+            { value: 'metrics', label: say(msg`Metrics`) },
+            { value: 'look-up', label: say(msg`Look up`) },
           ]}
         />
         {tab !== 'raft' && tab !== 'metrics' && tab !== 'containers' && (
@@ -127,8 +124,19 @@ function RaftTable({ snapshot }: { readonly snapshot: LiveSnapshot }) {
   );
 }
 
+const COLUMN_LABELS = {
+  node: msg`Server`,
+  address: msg`Address`,
+  role: msg`Role`,
+  protocol: msg`Protocol`,
+  contact: msg`Last contact`,
+  log: msg`Log index`,
+  applied: msg`Applied`,
+  id: msg`Node ID`,
+};
+
 function Datacenter({ datacenter }: { readonly datacenter: LiveDatacenter }) {
-  const { t } = useTranslation('services');
+  const say = useSay();
   const { quorum, raft, nodes } = datacenter;
   const language = useLanguage();
   const number = (value: number | undefined): string => numberText(value, language);
@@ -138,17 +146,20 @@ function Datacenter({ datacenter }: { readonly datacenter: LiveDatacenter }) {
         {datacenter.name}{' '}
         <span className="muted">
           {quorum === null
-            ? t('votersUnknown')
-            : t('quorum', {
-                alive: quorum.alive,
-                voters: quorum.voters,
-                needed: quorum.needed,
-                count: quorum.tolerates,
-              })}
+            ? say(msg`This version of Consul does not report voters.`)
+            : say(
+                plural(
+                  quorum.tolerates,
+                  msg`${quorum.alive} of ${quorum.voters} voters alive · ${quorum.needed} needed · tolerates 1 more failure`,
+                  msg`${quorum.alive} of ${quorum.voters} voters alive · ${quorum.needed} needed · tolerates ${quorum.tolerates} more failures`,
+                ),
+              )}
         </span>
       </h2>
       {raft === null ? (
-        <p className="muted">{t('noRaft')}</p>
+        <p className="muted">
+          {say(msg`This version of Consul does not report its Raft configuration (available from 0.7 on).`)}
+        </p>
       ) : (
         <table className={styles.table} data-testid={`raft-${datacenter.name}`}>
           <thead>
@@ -156,7 +167,7 @@ function Datacenter({ datacenter }: { readonly datacenter: LiveDatacenter }) {
               {(['node', 'address', 'role', 'protocol', 'contact', 'log', 'applied', 'id'] as const).map(
                 (column) => (
                   <th key={column} scope="col">
-                    {t(`column.${column}`)}
+                    {say(COLUMN_LABELS[column])}
                   </th>
                 ),
               )}
@@ -169,7 +180,7 @@ function Datacenter({ datacenter }: { readonly datacenter: LiveDatacenter }) {
                 <tr key={server.id}>
                   <th scope="row">{server.node}</th>
                   <td className="mono">{server.address}</td>
-                  <td>{t(server.leader ? 'leader' : server.voter ? 'voter' : 'nonVoter')}</td>
+                  <td>{say(server.leader ? msg`leader` : server.voter ? msg`voter` : msg`does not vote`)}</td>
                   <td>{server.protocol === '' ? '–' : server.protocol}</td>
                   <td>{progress?.lastContactMs === undefined ? '–' : `${progress.lastContactMs} ms`}</td>
                   <td>{number(progress?.lastIndex)}</td>

@@ -1,8 +1,9 @@
 import { Anchor, Button, Kbd, Modal, SegmentedControl, Switch } from '@mantine/core';
 import type { ReactNode } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { LanguageChoice, Settings, ThemeChoice, UpdateState } from '../../../shared/ipc/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { tell, tellError } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useApp } from '../../stores/app.js';
 import { useUi } from '../../stores/ui.js';
@@ -18,62 +19,77 @@ export function SettingsDialogs() {
 
 /** Settings for appearance, language, secrets, logs and updates. Every change takes effect immediately. */
 function SettingsDialog() {
-  const { t } = useTranslation('settings');
+  const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
   const { info } = useApp();
   if (info === null) return null;
   const forget = (): void => {
-    call('hosts:forget-secrets', {}).then(() => tell(t('forgotten')), tellError);
+    call('hosts:forget-secrets', {}).then(
+      () => tell(say(msg`All passwords and passphrases were removed.`)),
+      tellError,
+    );
   };
   return (
-    <Modal opened onClose={closeDialog} title={<strong>{t('title')}</strong>} size="md">
-      <Row label={t('theme')}>
+    <Modal opened onClose={closeDialog} title={<strong>{say(msg`Settings`)}</strong>} size="md">
+      <Row label={say(msg`Appearance`)}>
         <SegmentedControl
-          aria-label={t('theme')}
+          aria-label={say(msg`Appearance`)}
           value={info.settings.theme}
           onChange={(value) => call('app:set-settings', { theme: value as ThemeChoice }).catch(tellError)}
           data={[
-            { value: 'system', label: t('system') },
-            { value: 'light', label: t('light') },
-            { value: 'dark', label: t('dark') },
+            { value: 'system', label: say(msg`System{#setting}`) },
+            { value: 'light', label: say(msg`Light`) },
+            { value: 'dark', label: say(msg`Dark`) },
           ]}
         />
       </Row>
-      <Row label={t('language')}>
+      <Row label={say(msg`Language`)}>
         <SegmentedControl
-          aria-label={t('language')}
+          aria-label={say(msg`Language`)}
           value={info.settings.language}
           onChange={(value) =>
             call('app:set-settings', { language: value as LanguageChoice }).catch(tellError)
           }
           data={[
-            { value: 'system', label: t('system') },
+            { value: 'system', label: say(msg`System{#setting}`) },
             { value: 'en', label: 'English' },
             { value: 'zh', label: '中文' },
           ]}
         />
       </Row>
-      <Row label={t('sshClient')} text={t('sshClientText')}>
+      <Row
+        label={say(msg`SSH client`)}
+        text={say(
+          msg`For hosts whose document names none. This computer’s ssh uses its whole configuration, and remembers host keys itself.`,
+        )}
+      >
         <SegmentedControl
-          aria-label={t('sshClient')}
+          aria-label={say(msg`SSH client`)}
           value={info.settings.sshClient}
           onChange={(value) =>
             call('app:set-settings', { sshClient: value as Settings['sshClient'] }).catch(tellError)
           }
           data={[
-            { value: 'builtin', label: t('sshBuiltin') },
+            { value: 'builtin', label: say(msg`Built-in`) },
             { value: 'openssh', label: 'ssh', disabled: info.platform === 'win32' },
           ]}
         />
       </Row>
-      <Row label={t('secrets')} text={t(info.secrets === 'keyring' ? 'keyring' : 'session')}>
+      <Row
+        label={say(msg`Passwords and passphrases`)}
+        text={say(
+          info.secrets === 'keyring'
+            ? msg`Kept in this system’s keyring if you chose so; never in a topology file.`
+            : msg`This system has no keyring that Raftyard can use: they are forgotten when you quit the app.`,
+        )}
+      >
         <Button variant="default" onClick={forget}>
-          {t('forget')}
+          {say(msg`Forget all`)}
         </Button>
       </Row>
-      <Row label={t('logs')} text={t('logsText')}>
+      <Row label={say(msg`Log files`)} text={say(msg`Without passwords, keys and tokens.`)}>
         <Button variant="default" onClick={() => call('app:reveal-logs').catch(tellError)}>
-          {t('reveal')}
+          {say(msg`Show in folder`)}
         </Button>
       </Row>
       <UpdateRow />
@@ -103,29 +119,31 @@ function Row({ label, text, testid, children }: RowProps) {
 
 /** Shows the installed version, whether an update is available, and the next action. */
 function UpdateRow() {
-  const { t } = useTranslation('settings');
+  const say = useSay();
   const { info } = useApp();
   if (info === null) return null;
   const { update, version, settings } = info;
   const words = {
-    off: () => t('update.off', { version }),
-    checking: () => t('update.checking', { version }),
-    current: () => t('update.current', { version }),
-    available: () => t('update.available', { version: 'version' in update ? update.version : '' }),
+    off: () => say(msg`This is ${version}. This package does not check for updates.`),
+    checking: () => say(msg`This is ${version}. Checking for updates.`),
+    current: () => say(msg`This is ${version}, the latest version.`),
+    available: () => say(msg`${'version' in update ? update.version : ''} is available.`),
     downloading: () =>
-      t('update.downloading', {
-        version: 'version' in update ? update.version : '',
-        percent: 'percent' in update ? update.percent : 0,
-      }),
-    ready: () => t('update.ready', { version: 'version' in update ? update.version : '' }),
-    failed: () => t('update.failed', { reason: 'reason' in update ? update.reason : '' }),
+      say(
+        msg`Downloading ${'version' in update ? update.version : ''}: ${'percent' in update ? update.percent : 0} %`,
+      ),
+    ready: () =>
+      say(
+        msg`${'version' in update ? update.version : ''} was downloaded, and will be installed when you quit Raftyard.`,
+      ),
+    failed: () => say(msg`Could not check for updates: ${'reason' in update ? update.reason : ''}`),
   }[update.kind]();
   return (
-    <Row label={t('updates')} text={words} testid="updates">
+    <Row label={say(msg`Updates`)} text={words} testid="updates">
       <NextStep update={update} />
       {update.kind !== 'off' && (
         <Switch
-          label={t('update.look')}
+          label={say(msg`Check at every start`)}
           checked={settings.lookForUpdates}
           onChange={(event) =>
             call('app:set-settings', { lookForUpdates: event.currentTarget.checked }).catch(tellError)
@@ -137,7 +155,7 @@ function UpdateRow() {
 }
 
 function NextStep({ update }: { readonly update: UpdateState }) {
-  const { t } = useTranslation('settings');
+  const say = useSay();
   const step = (name: 'check' | 'download' | 'install') => () =>
     void call('app:update', name).catch(tellError);
   switch (update.kind) {
@@ -145,14 +163,14 @@ function NextStep({ update }: { readonly update: UpdateState }) {
       return null;
     case 'available':
       return update.self ? (
-        <Button onClick={step('download')}>{t('update.download')}</Button>
+        <Button onClick={step('download')}>{say(msg`Download`)}</Button>
       ) : (
         <Button onClick={() => call('app:open-page', 'releases').catch(tellError)}>
-          {t('update.openPage')}
+          {say(msg`Open the download page`)}
         </Button>
       );
     case 'ready':
-      return <Button onClick={step('install')}>{t('update.restart')}</Button>;
+      return <Button onClick={step('install')}>{say(msg`Restart now`)}</Button>;
     default:
       return (
         <Button
@@ -160,7 +178,7 @@ function NextStep({ update }: { readonly update: UpdateState }) {
           loading={update.kind === 'checking' || update.kind === 'downloading'}
           onClick={step('check')}
         >
-          {t('update.check')}
+          {say(msg`Check now`)}
         </Button>
       );
   }
@@ -188,8 +206,29 @@ const SHORTCUTS = [
   ['export', 'Mod+E'],
 ] as const;
 
+const SHORTCUT_LABELS = {
+  new: msg`New cluster`,
+  open: msg`Open a file`,
+  save: msg`Save`,
+  saveAs: msg`Save as`,
+  undo: msg`Undo`,
+  redo: msg`Redo`,
+  copy: msg`Copy nodes`,
+  paste: msg`Paste nodes`,
+  duplicate: msg`Duplicate`,
+  delete: msg`Delete`,
+  selectAll: msg`Select all`,
+  find: msg`Find a node or host`,
+  fit: msg`Show everything`,
+  rename: msg`Rename`,
+  check: msg`Check hosts`,
+  plan: msg`Plan{#verb}`,
+  apply: msg`Apply the plan`,
+  export: msg`Export`,
+};
+
 function ShortcutsDialog() {
-  const { t } = useTranslation('settings');
+  const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
   const mac = useApp((state) => state.info?.platform === 'darwin');
   const keys = (shortcut: string): string[] =>
@@ -197,11 +236,11 @@ function ShortcutsDialog() {
       .split('+')
       .map((key) => (key === 'Mod' ? (mac ? '⌘' : 'Ctrl') : key === 'Shift' && mac ? '⇧' : key));
   return (
-    <Modal opened onClose={closeDialog} title={<strong>{t('shortcuts')}</strong>} size="lg">
+    <Modal opened onClose={closeDialog} title={<strong>{say(msg`Keyboard shortcuts`)}</strong>} size="lg">
       <dl className={styles.shortcuts}>
         {SHORTCUTS.map(([name, shortcut]) => (
           <div key={name}>
-            <dt>{t(`shortcut.${name}`)}</dt>
+            <dt>{say(SHORTCUT_LABELS[name])}</dt>
             <dd>
               {keys(shortcut).map((key) => (
                 <Kbd key={key} size="xs">
@@ -217,22 +256,22 @@ function ShortcutsDialog() {
 }
 
 function AboutDialog() {
-  const { t } = useTranslation('settings');
+  const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
   const info = useApp((state) => state.info);
   return (
-    <Modal opened onClose={closeDialog} title={<strong>{t('about')}</strong>} size="sm">
+    <Modal opened onClose={closeDialog} title={<strong>{say(msg`About Raftyard`)}</strong>} size="sm">
       <div className={styles.about}>
         <Logo size={52} />
         <strong className={styles.product}>Raftyard {info?.version}</strong>
-        <p className="muted">{t('aboutText')}</p>
-        <p className="muted">{`Electron ${info?.electron ?? ''} · ${t('license')}`}</p>
+        <p className="muted">{say(msg`Draws, deploys and watches Consul clusters on Docker hosts.`)}</p>
+        <p className="muted">{`Electron ${info?.electron ?? ''} · ${say(msg`MIT licence`)}`}</p>
         <Anchor
           component="button"
           type="button"
           onClick={() => call('app:open-page', 'guide').catch(tellError)}
         >
-          {t('guide')}
+          {say(msg`User guide`)}
         </Anchor>
       </div>
     </Modal>

@@ -1,11 +1,12 @@
 import { Menu, TextInput } from '@mantine/core';
 import { Crosshair, Flag, Pencil, Plus, Search, SquareDashed, Trash2 } from 'lucide-react';
 import { type DragEvent, type MouseEvent, memo, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { type HostReach, hostReach } from '../../../shared/live/index.js';
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
+import { msg, plural } from '../../../shared/text/index.js';
 import type { DraftHost } from '../../../shared/topology/index.js';
 import { runCommand } from '../../commands/commands.js';
+import { useSay } from '../../i18n/index.js';
 import { matching } from '../../lib/search.js';
 import { useDocument } from '../../stores/document.js';
 import { useHostChecks } from '../../stores/host-problems.js';
@@ -18,12 +19,26 @@ import { beginDrag, endDrag, PALETTE, type PaletteItem } from './canvas/drag.js'
 import { RoleMark, ShortName } from './canvas/NodeCard.js';
 import styles from './topology.module.css';
 
+const PALETTE_HELP = {
+  bootstrap: msg`The first server in the classic style; takes the flag from the server that has it`,
+  server: msg`Stores the cluster’s state and votes in Raft`,
+  client: msg`Runs beside services and forwards requests to the servers`,
+  datacenter: msg`A network with its own servers and leader`,
+};
+
+const ITEM_LABELS = {
+  bootstrap: msg`Bootstrap`,
+  server: msg`Server`,
+  client: msg`Client`,
+  datacenter: msg`Datacenter`,
+};
+
 /** Lists what can be dragged onto the canvas: roles, and the hosts of the inventory. A click or Enter adds an item too. */
 export function Palette({ hosts }: { readonly hosts: boolean }) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   return (
-    <aside className={styles.palette} aria-label={t('palette')}>
-      <h2>{t('dragToCanvas')}</h2>
+    <aside className={styles.palette} aria-label={say(msg`Palette and hosts`)}>
+      <h2>{say(msg`Drag to canvas`)}</h2>
       {PALETTE.map((item) => (
         <button
           key={item}
@@ -33,11 +48,11 @@ export function Palette({ hosts }: { readonly hosts: boolean }) {
           onDragStart={(event: DragEvent) => beginDrag(event.dataTransfer, { kind: 'palette', item })}
           onDragEnd={endDrag}
           onClick={() => addItem(item)}
-          title={t(`paletteHelp.${item}`)}
+          title={say(PALETTE_HELP[item])}
           data-testid={`palette-${item}`}
         >
           <Mark item={item} />
-          {t(`item.${item}`)}
+          {say(ITEM_LABELS[item])}
         </button>
       ))}
       {hosts && <Inventory />}
@@ -61,7 +76,7 @@ const FILTER_FROM = 13;
 
 /** Lists the hosts of the document: they can be dragged onto the canvas or onto a card, and opened in the inspector. */
 function Inventory() {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const draft = useDocument((state) => state.shown.draft);
   const openDialog = useUi((state) => state.openDialog);
   const [filter, setFilter] = useState('');
@@ -71,12 +86,12 @@ function Inventory() {
   const { shown, more } = visibleHosts(draft.hosts, many ? filter : '');
   return (
     <>
-      <h2>{t('hosts')}</h2>
+      <h2>{say(msg`Hosts`)}</h2>
       {many && (
         <TextInput
           size="xs"
-          aria-label={t('filterHosts')}
-          placeholder={t('filterHosts')}
+          aria-label={say(msg`Filter hosts`)}
+          placeholder={say(msg`Filter hosts`)}
           leftSection={<Search size={13} />}
           value={filter}
           onChange={(event) => setFilter(event.currentTarget.value)}
@@ -92,18 +107,22 @@ function Inventory() {
           onMenu={(x, y) => setMenu({ x, y, index, name: host.name ?? '', free: !used.has(host.name) })}
         />
       ))}
-      {more > 0 && <p className={styles.more}>{t('moreHosts', { count: more })}</p>}
-      {draft.hosts.length === 0 && <p className={styles.more}>{t('noHosts')}</p>}
+      {more > 0 && (
+        <p className={styles.more}>
+          {say(plural(more, msg`1 more host: type to find it`, msg`${more} more hosts: type to find them`))}
+        </p>
+      )}
+      {draft.hosts.length === 0 && <p className={styles.more}>{say(msg`No hosts yet.`)}</p>}
       <div className={styles.hostLinks}>
         <button
           type="button"
           onClick={() => openDialog({ kind: 'add-hosts', tab: 'form' })}
           data-testid="add-host"
         >
-          {t('addHost')}
+          {say(msg`+ Add hosts`)}
         </button>
         <button type="button" onClick={() => openDialog({ kind: 'add-hosts', tab: 'ssh-config' })}>
-          {t('fromSshConfig')}
+          {say(msg`From SSH config`)}
         </button>
       </div>
       {menu !== null && <HostMenu place={menu} onClose={() => setMenu(null)} />}
@@ -128,9 +147,16 @@ function reached(checks: readonly HostCheck[], name: string): HostReach | undefi
 
 const TONE: Readonly<Record<HostReach, Tone>> = { reachable: 'good', unreachable: 'bad', noDocker: 'warn' };
 
+const REACH_LABELS = {
+  reachable: msg`reachable`,
+  unreachable: msg`unreachable`,
+  noDocker: msg`Docker does not answer`,
+  unknownHost: msg`not checked yet`,
+};
+
 /** Renders a host of the inventory; its dot shows how it answers the live view, or else the last check, plan or connection test. */
 const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: HostItemProps) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const name = host.name ?? '';
   const checked = useHostChecks((state) => reached(state.checks, name));
   const reach =
@@ -140,9 +166,13 @@ const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: Hos
   const selected = useUi((state) =>
     state.selection.some((item) => item.kind === 'host' && item.host === index),
   );
-  const state = t(reach ?? 'unknownHost');
-  const address = host.address === undefined || host.address === '' ? t('noAddress') : host.address;
-  const title = t(free ? 'freeHostTitle' : 'hostTitle', { address, state });
+  const state = say(REACH_LABELS[reach ?? 'unknownHost']);
+  const address = host.address === undefined || host.address === '' ? say(msg`no address yet`) : host.address;
+  const title = say(
+    free
+      ? msg`${address} · ${state} · free: drag it onto the canvas or onto a card`
+      : msg`${address} · ${state}`,
+  );
   const openMenu = (event: MouseEvent): void => {
     event.preventDefault();
     onMenu(event.clientX, event.clientY);
@@ -166,10 +196,10 @@ const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: Hos
       <Dot tone={reach === undefined ? 'muted' : TONE[reach]} />
       <ShortName
         className={styles.hostName}
-        name={name === '' ? t('noName') : name}
+        name={name === '' ? say(msg`no name`) : name}
         title={name === '' ? title : `${name} · ${title}`}
       />
-      {free && <span className="visually-hidden">{t('free')}</span>}
+      {free && <span className="visually-hidden">{say(msg`free`)}</span>}
     </button>
   );
 });
@@ -188,9 +218,14 @@ interface HostMenuProps {
   onClose(): void;
 }
 
+const PLACE_AS_LABELS = {
+  server: msg`Put on the canvas as a server`,
+  client: msg`Put on the canvas as a client`,
+};
+
 /** Renders the context menu of a host in the inventory. */
 function HostMenu({ place, onClose }: HostMenuProps) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const { x, y, index, name, free } = place;
   const show = (): void => {
     const ref = nodeOnHost(name);
@@ -206,7 +241,7 @@ function HostMenu({ place, onClose }: HostMenuProps) {
         leftSection={<Pencil size={15} />}
         onClick={() => useUi.getState().goToField(['hosts', index, 'name'])}
       >
-        {t('edit')}
+        {say(msg`Edit`)}
       </Menu.Item>
       {free ? (
         (['server', 'client'] as const).map((role) => (
@@ -215,17 +250,17 @@ function HostMenu({ place, onClose }: HostMenuProps) {
             leftSection={<Plus size={15} />}
             onClick={() => placeHost(name, undefined, role)}
           >
-            {t(`placeAs.${role}`)}
+            {say(PLACE_AS_LABELS[role])}
           </Menu.Item>
         ))
       ) : (
         <Menu.Item leftSection={<Crosshair size={15} />} onClick={show}>
-          {t('showNode')}
+          {say(msg`Show its node`)}
         </Menu.Item>
       )}
       <Menu.Divider />
       <Menu.Item c="var(--ry-bad)" leftSection={<Trash2 size={15} />} onClick={remove}>
-        {t(free ? 'removeHost' : 'removeHostAndNode')}
+        {say(free ? msg`Remove the host` : msg`Remove the host and its node`)}
       </Menu.Item>
     </PointMenu>
   );

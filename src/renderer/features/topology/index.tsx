@@ -2,7 +2,8 @@ import { ActionIcon } from '@mantine/core';
 import { ReactFlowProvider } from '@xyflow/react';
 import { ChevronUp, PanelRight } from 'lucide-react';
 import { useDeferredValue } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
 import { EmptyState, Stale } from '../../ui/parts.js';
@@ -16,7 +17,7 @@ import styles from './topology.module.css';
 
 /** Renders the main screen: palette, canvas, inspector and drawer. */
 export function TopologyView() {
-  const { t } = useTranslation();
+  const say = useSay();
   const { drawerOpen, inspectorOpen, toggleDrawer, toggleInspector } = useUi();
   const empty = useDocument((state) => state.shown.draft.datacenters.length === 0 && !state.model.readable);
   const [height, setHeight] = useDrawerHeight();
@@ -45,7 +46,7 @@ export function TopologyView() {
               onClick={() => toggleDrawer()}
               data-testid="drawer-open"
             >
-              <ChevronUp size={15} aria-hidden /> {t('drawer.show')}
+              <ChevronUp size={15} aria-hidden /> {say(msg`Show panel`)}
             </button>
           )}
         </div>
@@ -54,8 +55,8 @@ export function TopologyView() {
           variant="default"
           size="md"
           className={styles.inspectorToggle}
-          aria-label={t(inspectorOpen ? 'inspector.hide' : 'inspector.show')}
-          title={t(inspectorOpen ? 'inspector.hide' : 'inspector.show')}
+          aria-label={say(inspectorOpen ? msg`Hide details` : msg`Show details`)}
+          title={say(inspectorOpen ? msg`Hide details` : msg`Show details`)}
           aria-expanded={inspectorOpen}
           onClick={toggleInspector}
           data-testid="toggle-inspector"
@@ -68,6 +69,13 @@ export function TopologyView() {
 }
 
 function Unreadable() {
-  const { t } = useTranslation('topology');
-  return <EmptyState title={t('unreadable.title')} text={t('unreadable.text')} />;
+  const say = useSay();
+  return (
+    <EmptyState
+      title={say(msg`This file cannot be displayed`)}
+      text={say(
+        msg`It is not a readable topology. The panel below shows the problems, and YAML shows the text.`,
+      )}
+    />
+  );
 }

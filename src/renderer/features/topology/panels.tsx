@@ -1,6 +1,7 @@
 /** Sizes of the panels around the canvas: the drawer below it, the inspector beside it. */
 import { type KeyboardEvent, type PointerEvent, useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
 import { useUi } from '../../stores/ui.js';
 import styles from './topology.module.css';
 
@@ -58,7 +59,7 @@ export function useDrawerHeight(): [number, (height: number) => void] {
 
 /** Renders the divider between canvas and drawer, movable by pointer or arrow keys. */
 export function Splitter({ height, onHeight }: { readonly height: number; onHeight(height: number): void }) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const move = (event: PointerEvent): void => {
     if (event.currentTarget.hasPointerCapture(event.pointerId)) onHeight(height - event.movementY);
   };
@@ -72,7 +73,7 @@ export function Splitter({ height, onHeight }: { readonly height: number; onHeig
       role="separator"
       tabIndex={0}
       aria-orientation="horizontal"
-      aria-label={t('drawerHeight')}
+      aria-label={say(msg`Height of the panel`)}
       aria-valuenow={height}
       aria-valuemin={SMALLEST}
       aria-valuemax={largest()}

@@ -1,11 +1,12 @@
 import { Button, Modal, TextInput } from '@mantine/core';
 import { useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import type { Response } from '../../../shared/ipc/index.js';
+import { msg } from '../../../shared/text/index.js';
 import { DEFAULT_IMAGE } from '../../../shared/versions/index.js';
 import { openText } from '../../commands/files.js';
 import { tell } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { useUi } from '../../stores/ui.js';
@@ -16,7 +17,7 @@ const baseName = (path: string): string => path.replace(/^.*[\\/]/s, '');
 
 /** Starts three practice hosts on this computer, after explaining what they are. */
 export function RangeDialog() {
-  const { t } = useTranslation('welcome');
+  const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
   const [status, setStatus] = useState<Response<'range:status'> | null>(null);
   const [unknown, setUnknown] = useState<ErrorEnvelope | null>(null);
@@ -48,7 +49,7 @@ export function RangeDialog() {
   };
   const chosen = [...(consul ?? []).map(baseName), ...images].join(', ');
   const kept = consul === null ? status?.consul : null;
-  const consulName = chosen || (kept ?? t('rangeOwnConsul'));
+  const consulName = chosen || (kept ?? say(msg`the default of the range`));
   const ownAgain = (): void => {
     setConsul([]);
     setTyped('');
@@ -60,7 +61,7 @@ export function RangeDialog() {
     });
     if (gone === null) return;
     closeDialog();
-    tell(t('rangeGone'));
+    tell(say(msg`The practice hosts were removed.`));
   };
   const close = running ? cancel : closeDialog;
   const isUp = status?.up === true;
@@ -71,27 +72,39 @@ export function RangeDialog() {
       closeOnClickOutside={!running}
       closeOnEscape={!running}
       withCloseButton={!running}
-      title={<strong>{t('range')}</strong>}
+      title={<strong>{say(msg`Try on this computer …`)}</strong>}
       size="md"
     >
-      <p className={styles.dialogText}>{t('rangeAbout')}</p>
-      <p className={styles.warning}>{t('rangeRisk')}</p>
-      <p className={styles.dialogText}>{t('rangeConsulAbout')}</p>
+      <p className={styles.dialogText}>
+        {say(
+          msg`Raftyard starts three small Linux hosts as containers on this computer, each with its own systemd, sshd, firewalld and Docker Engine. They behave like real hosts. The first start builds an image, which takes a few minutes.`,
+        )}
+      </p>
+      <p className={styles.warning}>
+        {say(
+          msg`The containers have extensive privileges: nearly all capabilities and no confinement. Use them for practice only, and remove them afterwards.`,
+        )}
+      </p>
+      <p className={styles.dialogText}>
+        {say(
+          msg`Practise with the Consul that you use: a Linux binary, an archive from docker save, or an image that this computer pulls. The new topology uses the first one.`,
+        )}
+      </p>
       <div className={styles.rangeConsul}>
-        <span data-testid="range-consul">{t('rangeConsul', { name: consulName })}</span>
+        <span data-testid="range-consul">{say(msg`Consul: ${consulName}`)}</span>
         <Button size="compact-xs" variant="default" disabled={running} onClick={() => void choose()}>
-          {t('rangeChooseConsul')}
+          {say(msg`From files …`)}
         </Button>
         {(chosen !== '' || kept != null) && (
           <Button size="compact-xs" variant="subtle" disabled={running} onClick={ownAgain}>
-            {t('rangeNoConsul')}
+            {say(msg`Default of the range`)}
           </Button>
         )}
       </div>
       <TextInput
         mb="sm"
         size="xs"
-        label={t('rangeConsulImage')}
+        label={say(msg`Images from a registry`)}
         placeholder={DEFAULT_IMAGE}
         value={typed}
         disabled={running}
@@ -100,21 +113,21 @@ export function RangeDialog() {
       />
       {running && (
         <div className={styles.progress} role="status">
-          <TaskProgress note={note} title={t('rangeStarting')} />
+          <TaskProgress note={note} title={say(msg`Starting`)} />
         </div>
       )}
       {error !== null && <ErrorNote error={error} />}
       <div className="dialog-buttons">
         {isUp && !running && (
           <Button variant="subtle" color="red" className="first-button" onClick={() => void down()}>
-            {t('rangeDown')}
+            {say(msg`Remove them`)}
           </Button>
         )}
         <Button variant="default" onClick={close}>
-          {t('cancel')}
+          {say(msg`Cancel`)}
         </Button>
         <Button loading={running} onClick={() => void up()} data-testid="range-up">
-          {isUp ? t('rangeOpen') : t('rangeStart')}
+          {isUp ? say(msg`Open its cluster`) : say(msg`Start the practice hosts`)}
         </Button>
       </div>
     </Modal>

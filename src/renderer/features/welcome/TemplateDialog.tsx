@@ -1,6 +1,6 @@
 import { Button, Modal, SimpleGrid, Switch, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../../shared/text/index.js';
 import {
   canBeSecure,
   fromTemplate,
@@ -9,14 +9,17 @@ import {
   type TemplateName,
 } from '../../../shared/topology/index.js';
 import { isSshAddress } from '../../../shared/values/index.js';
+import { firstWith } from '../../../shared/versions/index.js';
 import { openText } from '../../commands/files.js';
+import { useSay } from '../../i18n/index.js';
 import { useUi } from '../../stores/ui.js';
 import { TemplatePicture } from './TemplatePicture.js';
+import { TEMPLATE_TEXTS } from './templates.js';
 import styles from './welcome.module.css';
 
 /** Creates a cluster from a template, a name and the host addresses known so far. */
 export function TemplateDialog({ initial }: { readonly initial: TemplateName | undefined }) {
-  const { t } = useTranslation('welcome');
+  const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
   const [template, setTemplate] = useState<TemplateName>(initial ?? 'three');
   const [name, setName] = useState('');
@@ -30,7 +33,7 @@ export function TemplateDialog({ initial }: { readonly initial: TemplateName | u
     closeDialog();
     openText(
       fromTemplate(template, {
-        name: name.trim() || t('defaultName'),
+        name: name.trim() || say(msg`my cluster`),
         addresses,
         user: user.trim(),
         secure,
@@ -48,14 +51,14 @@ export function TemplateDialog({ initial }: { readonly initial: TemplateName | u
     );
   };
   return (
-    <Modal opened onClose={closeDialog} title={<strong>{t('newTitle')}</strong>} size="lg">
+    <Modal opened onClose={closeDialog} title={<strong>{say(msg`New cluster`)}</strong>} size="lg">
       <form
         onSubmit={(event) => {
           event.preventDefault();
           if (!addresses.some(wrong)) create();
         }}
       >
-        <div className={styles.choices} role="radiogroup" aria-label={t('shape')}>
+        <div className={styles.choices} role="radiogroup" aria-label={say(msg`Shape`)}>
           {TEMPLATES.map((choice) => (
             <label key={choice} className={styles.choice} data-checked={choice === template}>
               <input
@@ -66,38 +69,38 @@ export function TemplateDialog({ initial }: { readonly initial: TemplateName | u
                 onChange={() => setTemplate(choice)}
               />
               <TemplatePicture template={choice} />
-              <span>{t(`template.${choice}.title`)}</span>
+              <span>{say(TEMPLATE_TEXTS[choice].title)}</span>
             </label>
           ))}
         </div>
-        <p className="muted">{t(`template.${template}.text`)}</p>
+        <p className="muted">{say(TEMPLATE_TEXTS[template].text)}</p>
         <SimpleGrid cols={2} mt="md">
           <TextInput
             data-autofocus
-            label={t('name')}
-            placeholder={t('defaultName')}
+            label={say(msg`Name of the cluster`)}
+            placeholder={say(msg`my cluster`)}
             value={name}
             onChange={(event) => setName(event.currentTarget.value)}
           />
           <TextInput
-            label={t('user')}
+            label={say(msg`SSH user`)}
             value={user}
             onChange={(event) => setUser(event.currentTarget.value)}
           />
         </SimpleGrid>
         <fieldset className={styles.addresses}>
-          <legend>{t('addresses')}</legend>
+          <legend>{say(msg`Addresses of the hosts`)}</legend>
           <SimpleGrid cols={3} spacing="xs">
             {Array.from({ length: count }, (_, i) => i).map((i) => {
               const value = addresses[i] ?? '';
               return (
                 <TextInput
                   key={i}
-                  aria-label={t('address', { number: i + 1 })}
+                  aria-label={say(msg`Address of host ${i + 1}`)}
                   placeholder={`docker${String(i + 1).padStart(2, '0')}`}
                   classNames={{ input: 'mono' }}
                   value={value}
-                  error={wrong(value) ? t('badAddress') : undefined}
+                  error={wrong(value) ? say(msg`Invalid address`) : undefined}
                   onChange={(event) => setFrom(i, event.currentTarget.value)}
                   onPaste={(event) => {
                     const pasted = event.clipboardData.getData('text');
@@ -109,12 +112,18 @@ export function TemplateDialog({ initial }: { readonly initial: TemplateName | u
               );
             })}
           </SimpleGrid>
-          <p className="muted">{t('addressesHint')}</p>
+          <p className="muted">{say(msg`Can be entered later. A pasted list fills all fields.`)}</p>
         </fieldset>
         <Switch
           mt="md"
-          label={t('secure')}
-          description={t(possible ? (secure ? 'secureOn' : 'secureOff') : 'secureNever')}
+          label={say(msg`Secure`)}
+          description={say(
+            possible
+              ? secure
+                ? msg`Traffic is encrypted, servers prove their identity, and every request needs a token. Keys are created on this computer and kept in your keyring or vault. Requires Consul ${firstWith('feature', 'secure.acl')}.`
+                : msg`Nothing is encrypted and everything is allowed. You can turn it on later, while the cluster runs.`
+              : msg`Not available in the tutorial’s classic style: nothing is encrypted and everything is allowed.`,
+          )}
           disabled={!possible}
           checked={possible && secure}
           onChange={(event) => setSecure(event.currentTarget.checked)}
@@ -122,10 +131,10 @@ export function TemplateDialog({ initial }: { readonly initial: TemplateName | u
         />
         <div className="dialog-buttons">
           <Button variant="default" onClick={closeDialog}>
-            {t('cancel')}
+            {say(msg`Cancel`)}
           </Button>
           <Button type="submit" data-testid="create">
-            {t('create')}
+            {say(msg`Create`)}
           </Button>
         </div>
       </form>

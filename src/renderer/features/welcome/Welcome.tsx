@@ -1,23 +1,23 @@
 import { ActionIcon, Button } from '@mantine/core';
 import { FlaskConical, FolderOpen, Import, Laptop, LifeBuoy, Settings } from 'lucide-react';
 import { type ReactNode, useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { Recoverable } from '../../../shared/ipc/index.js';
-import { dateTimeText } from '../../../shared/text/index.js';
+import { dateTimeText, msg } from '../../../shared/text/index.js';
 import { TEMPLATES } from '../../../shared/topology/index.js';
 import { openFile, show } from '../../commands/files.js';
 import { tellError } from '../../commands/notify.js';
-import { useLanguage } from '../../i18n/index.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useUi } from '../../stores/ui.js';
 import { Logo } from '../../ui/parts.js';
 import { TemplatePicture } from './TemplatePicture.js';
+import { TEMPLATE_TEXTS } from './templates.js';
 import styles from './welcome.module.css';
 import { Yard } from './Yard.js';
 
 /** Renders the start screen: create, open or try a cluster. */
 export function Welcome() {
-  const { t } = useTranslation(['welcome', 'lab']);
+  const say = useSay();
   const { openDialog } = useUi();
   return (
     <main className={styles.page}>
@@ -26,14 +26,16 @@ export function Welcome() {
           <Logo size={44} />
           <div>
             <h1 className={styles.title}>Raftyard</h1>
-            <p className={styles.lead}>{t('lead')}</p>
+            <p className={styles.lead}>
+              {say(msg`Draw a Consul cluster, deploy it to your Docker hosts, and watch it live.`)}
+            </p>
           </div>
           <ActionIcon
             variant="subtle"
             color="gray"
             size="lg"
             className={styles.settings}
-            aria-label={t('settings')}
+            aria-label={say(msg`Settings`)}
             data-testid="open-settings"
             onClick={() => openDialog({ kind: 'settings' })}
           >
@@ -44,7 +46,7 @@ export function Welcome() {
         <Yard />
         <section aria-labelledby="new-cluster">
           <h2 id="new-cluster" className={styles.section}>
-            {t('new')}
+            {say(msg`New cluster`)}
           </h2>
           <div className={styles.templates}>
             {TEMPLATES.map((template) => (
@@ -56,42 +58,42 @@ export function Welcome() {
                 onClick={() => openDialog({ kind: 'templates', template })}
               >
                 <TemplatePicture template={template} />
-                <strong>{t(`template.${template}.title`)}</strong>
-                <span className="muted">{t(`template.${template}.text`)}</span>
+                <strong>{say(TEMPLATE_TEXTS[template].title)}</strong>
+                <span className="muted">{say(TEMPLATE_TEXTS[template].text)}</span>
               </button>
             ))}
           </div>
         </section>
         <section aria-labelledby="existing">
           <h2 id="existing" className={styles.section}>
-            {t('existing')}
+            {say(msg`Continue with`)}
           </h2>
           <div className={styles.starts}>
             <Start
               icon={<FolderOpen size={18} />}
-              title={t('open')}
-              text={t('openText')}
+              title={say(msg`Open a file …`)}
+              text={say(msg`A .raftyard or .yaml topology`)}
               onClick={() => void openFile()}
               testid="open"
             />
             <Start
               icon={<Import size={18} />}
-              title={t('import')}
-              text={t('importText')}
+              title={say(msg`From running hosts …`)}
+              text={say(msg`Adopt running Consul containers`)}
               onClick={() => openDialog({ kind: 'import' })}
               testid="import"
             />
             <Start
               icon={<Laptop size={18} />}
-              title={t('range')}
-              text={t('rangeText')}
+              title={say(msg`Try on this computer …`)}
+              text={say(msg`Three disposable practice hosts`)}
               onClick={() => openDialog({ kind: 'range' })}
               testid="range"
             />
             <Start
               icon={<FlaskConical size={18} />}
-              title={t('lab:enter')}
-              text={t('lab:enterText')}
+              title={say(msg`Learn in the lab`)}
+              text={say(msg`Break a real cluster on purpose`)}
               onClick={() => useUi.setState({ lab: true })}
               testid="lab"
             />
@@ -131,7 +133,7 @@ function Start({ icon, title, text, testid, onClick }: StartProps) {
 
 /** Lists unsaved drafts of a session that ended unexpectedly. */
 export function Recovery() {
-  const { t } = useTranslation('welcome');
+  const say = useSay();
   const language = useLanguage();
   const [drafts, setDrafts] = useState<readonly Recoverable[]>([]);
   useEffect(() => {
@@ -150,16 +152,15 @@ export function Recovery() {
     <div key={draft.key} className={styles.recovery} role="status" data-testid="recovery">
       <LifeBuoy size={18} aria-hidden />
       <p>
-        {t('recovered', {
-          name: draft.name,
-          time: dateTimeText(draft.savedAt, language),
-        })}
+        {say(
+          msg`“${draft.name}” was not saved when Raftyard quit. Draft from ${dateTimeText(draft.savedAt, language)}.`,
+        )}
       </p>
       <Button size="compact-sm" onClick={() => void take(draft.key, false)}>
-        {t('recover')}
+        {say(msg`Open the draft`)}
       </Button>
       <Button size="compact-sm" variant="default" onClick={() => void take(draft.key, true)}>
-        {t('discard')}
+        {say(msg`Discard`)}
       </Button>
     </div>
   ));

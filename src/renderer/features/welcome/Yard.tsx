@@ -1,9 +1,8 @@
 /** Every cluster that this computer knows, each with its state if it is watched. */
 import { Button, CloseButton, Switch } from '@mantine/core';
 import { Fragment, useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { type KnownCluster, stateOf } from '../../../shared/live/index.js';
-import { ago, dateText } from '../../../shared/text/index.js';
+import { ago, dateText, msg, serversIn } from '../../../shared/text/index.js';
 import { labelKind } from '../../../shared/values/index.js';
 import { openFile } from '../../commands/files.js';
 import { tell, tellError } from '../../commands/notify.js';
@@ -17,7 +16,7 @@ import styles from './welcome.module.css';
 const LATEST = 4;
 
 export function Yard() {
-  const { t } = useTranslation('yard');
+  const say = useSay();
   const [all, setAll] = useState<readonly KnownCluster[]>([]);
   useEffect(() => {
     call('yard:list').then(setAll, tellError);
@@ -29,7 +28,7 @@ export function Yard() {
   return (
     <section aria-labelledby="yard">
       <h2 id="yard" className={styles.section}>
-        {t('title')}
+        {say(msg`Your clusters`)}
       </h2>
       <ul className={styles.yard}>
         {shown.map((cluster) => (
@@ -38,7 +37,7 @@ export function Yard() {
       </ul>
       {shown.length < all.length && (
         <Button mt={8} size="compact-sm" variant="subtle" onClick={() => setWhole(true)}>
-          {t('more', { number: all.length - shown.length })}
+          {say(msg`${all.length - shown.length} more`)}
         </Button>
       )}
     </section>
@@ -46,14 +45,18 @@ export function Yard() {
 }
 
 function Card({ cluster }: { readonly cluster: KnownCluster }) {
-  const { t } = useTranslation('yard');
   const say = useSay();
   const { path, name, label, watch, glance, error } = cluster;
   const { tone, text } = stateOf(cluster);
   const [finding, ...more] = error === null ? (glance?.findings ?? []) : [error];
   const setWatch = async (on: boolean): Promise<void> => {
     await call('yard:watch', { path, on });
-    if (on) tell(t('watched', { name }));
+    if (on)
+      tell(
+        say(
+          msg`${name} is watched in the background, also when the window is closed, until you quit Raftyard.`,
+        ),
+      );
   };
   return (
     <li className={styles.cluster} data-label={label && labelKind(label)} data-testid="known-cluster">
@@ -79,7 +82,7 @@ function Card({ cluster }: { readonly cluster: KnownCluster }) {
       {finding !== undefined && (
         <p className={styles.finding} data-tone={tone}>
           {say(finding)}
-          {more.length > 0 && ` · ${t('more', { number: more.length })}`}
+          {more.length > 0 && ` · ${say(msg`${more.length} more`)}`}
         </p>
       )}
       <div className={styles.line}>
@@ -88,14 +91,14 @@ function Card({ cluster }: { readonly cluster: KnownCluster }) {
         </span>
         <Switch
           size="xs"
-          label={t('watch')}
+          label={say(msg`Watch`)}
           checked={watch !== 'off'}
           onChange={(event) => void setWatch(event.currentTarget.checked).catch(tellError)}
         />
         <CloseButton
           size="sm"
-          aria-label={t('forget', { name })}
-          title={t('forget', { name })}
+          aria-label={say(msg`Remove ${name} from this list`)}
+          title={say(msg`Remove ${name} from this list`)}
           onClick={() =>
             void call('document:forget-recent', { path })
               .then(() => setWatch(false))
@@ -109,33 +112,30 @@ function Card({ cluster }: { readonly cluster: KnownCluster }) {
 
 /** Shows what the agents say; without them, what the document does. */
 function Facts({ cluster: { glance, datacenters } }: { readonly cluster: KnownCluster }) {
-  const { t } = useTranslation('yard');
+  const say = useSay();
   const language = useLanguage();
   const facts =
     glance === null
       ? ([
-          ['datacenters', datacenters.length],
-          ['servers', datacenters.flatMap(({ servers }) => servers).length],
-          ['clients', datacenters.reduce((sum, { clients }) => sum + clients, 0)],
+          [msg`Datacenters`, datacenters.length],
+          [msg`Servers`, datacenters.flatMap(({ servers }) => servers).length],
+          [msg`Clients`, datacenters.reduce((sum, { clients }) => sum + clients, 0)],
         ] as const)
       : ([
-          ['leader', glance.leaders.join(', ') || null],
-          ['version', glance.versions.join(', ') || null],
-          ['tolerates', glance.tolerates === null ? null : t('spare', { count: glance.tolerates })],
+          [msg`Leader`, glance.leaders.join(', ') || null],
+          [msg`Consul`, glance.versions.join(', ') || null],
+          [msg`Can lose`, glance.tolerates === null ? null : say(serversIn(glance.tolerates))],
           [
-            'certificates',
-            glance.certificateEnds &&
-              t('until', {
-                date: dateText(glance.certificateEnds, language),
-              }),
+            msg`Certificates`,
+            glance.certificateEnds && say(msg`until ${dateText(glance.certificateEnds, language)}`),
           ],
-          ['snapshot', glance.savedAt && ago(glance.savedAt, Date.now(), language)],
+          [msg`Last snapshot`, glance.savedAt && ago(glance.savedAt, Date.now(), language)],
         ] as const);
   return (
     <dl className={styles.facts}>
       {facts.map(([what, value]) => (
-        <Fragment key={what}>
-          <dt className="muted">{t(what)}</dt>
+        <Fragment key={what.template}>
+          <dt className="muted">{say(what)}</dt>
           <dd>{value ?? '–'}</dd>
         </Fragment>
       ))}

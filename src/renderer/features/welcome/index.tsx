@@ -1,7 +1,8 @@
 import { Button, Modal } from '@mantine/core';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../../shared/text/index.js';
 import { withNewId } from '../../../shared/topology/index.js';
 import { saveFile } from '../../commands/files.js';
+import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { documentName, isDirty, useDocument } from '../../stores/document.js';
 import { useRun } from '../../stores/run.js';
@@ -25,7 +26,7 @@ export function WelcomeDialogs() {
 
 /** Asks what a copy of a known file is: the same cluster in two files, or the start of a new one. */
 function CopyDialog({ original }: { readonly original: string }) {
-  const { t } = useTranslation('welcome');
+  const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
   const edit = useDocument((state) => state.edit);
   const renew = (): void => {
@@ -33,14 +34,18 @@ function CopyDialog({ original }: { readonly original: string }) {
     closeDialog();
   };
   return (
-    <Modal opened onClose={closeDialog} title={<strong>{t('copyTitle')}</strong>} size="md">
-      <p className={styles.dialogText}>{t('copyText', { original })}</p>
+    <Modal opened onClose={closeDialog} title={<strong>{say(msg`A copy of a topology`)}</strong>} size="md">
+      <p className={styles.dialogText}>
+        {say(
+          msg`This file has the same cluster ID as ${original}, so both describe the same cluster: applying one changes what the other describes.`,
+        )}
+      </p>
       <div className="dialog-buttons">
         <Button variant="default" onClick={closeDialog}>
-          {t('copySame')}
+          {say(msg`It is the same cluster`)}
         </Button>
         <Button data-autofocus onClick={renew} data-testid="new-id">
-          {t('copyOther')}
+          {say(msg`Make it another cluster`)}
         </Button>
       </div>
     </Modal>
@@ -49,7 +54,7 @@ function CopyDialog({ original }: { readonly original: string }) {
 
 /** Asks before unsaved changes are discarded or a run is interrupted. */
 function UnsavedDialog({ next }: { readonly next: () => void }) {
-  const { t } = useTranslation('welcome');
+  const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
   const name = useDocument(documentName);
   const dirty = useDocument(isDirty);
@@ -69,21 +74,27 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
     <Modal
       opened
       onClose={stay}
-      title={<strong>{dirty ? t('unsavedTitle', { name }) : t('runningTitle')}</strong>}
+      title={<strong>{dirty ? say(msg`Save “${name}”?`) : say(msg`A run is in progress`)}</strong>}
       size="md"
     >
-      {dirty && <p className={styles.dialogText}>{t('unsavedText')}</p>}
-      {running && <p className={styles.dialogText}>{t('runningText')}</p>}
+      {dirty && <p className={styles.dialogText}>{say(msg`Unsaved changes will be lost.`)}</p>}
+      {running && (
+        <p className={styles.dialogText}>
+          {say(
+            msg`Raftyard is still changing hosts. If you cancel, the current steps are completed and kept, and a new plan continues from there.`,
+          )}
+        </p>
+      )}
       <div className="dialog-buttons">
         <Button variant="subtle" color="red" className="first-button" onClick={go} data-testid="discard">
-          {dirty ? t('discardChanges') : t('leaveRunning')}
+          {dirty ? say(msg`Do not save`) : say(msg`Cancel it and close`)}
         </Button>
         <Button variant="default" onClick={stay}>
-          {t('stay')}
+          {say(msg`Keep open`)}
         </Button>
         {dirty && (
           <Button data-autofocus onClick={() => void save()} data-testid="save-and-go">
-            {t('save')}
+            {say(msg`Save`)}
           </Button>
         )}
       </div>

@@ -1,4 +1,4 @@
-/** Every message of src/shared and src/main in Chinese, by its English template. */
+/** Every message in Chinese, by its English template. */
 
 import { agentConfig } from './agent-config.js';
 import { applications } from './applications.js';
@@ -40,6 +40,7 @@ import { storage } from './storage.js';
 import { tokens } from './tokens.js';
 import type { Sentences } from './types.js';
 import { upgrade } from './upgrade.js';
+import { windowTexts } from './window/index.js';
 
 export const zh: Sentences = [
   ...document,
@@ -81,4 +82,5 @@ export const zh: Sentences = [
   ...containerLabels,
   ...daily,
   ...applicationsWindow,
+  ...windowTexts,
 ];

@@ -21,7 +21,7 @@ async function startWith(event: string, payload: object) {
   // The start subscribes to the stores for good, so it gets its own.
   vi.resetModules();
   const { startApp } = await import('../../../../src/renderer/app/start.js');
-  const { i18next } = await import('../../../../src/renderer/i18n/index.js');
+  const { onLanguageChange } = await import('../../../../src/renderer/i18n/index.js');
   const { useApp } = await import('../../../../src/renderer/stores/app.js');
   const { useDocument } = await import('../../../../src/renderer/stores/document.js');
   vi.useFakeTimers();
@@ -34,8 +34,7 @@ async function startWith(event: string, payload: object) {
     },
   });
   const send = () => listeners.get(event)?.(payload);
-  i18next.on('languageChanged', send);
-  await startApp().finally(() => i18next.off('languageChanged', send));
+  await startApp().finally(onLanguageChange(send));
   return { update: useApp.getState().info?.update, path: useDocument.getState().path };
 }
 

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { findings as en } from '../../../../src/renderer/i18n/en/findings.js';
-import { findings as zh } from '../../../../src/renderer/i18n/zh/findings.js';
-import { eventLine } from '../../../../src/renderer/ui/events.js';
+import { eventLine, eventMessage } from '../../../../src/renderer/ui/events.js';
 import type { LiveEvent, LiveEventKind } from '../../../../src/shared/live/index.js';
+import { strong } from '../../../../src/shared/text/index.js';
 
 const event = (kind: LiveEventKind, more: Partial<LiveEvent> = {}): LiveEvent => ({
   at: '2026-01-01T12:00:00Z',
@@ -35,12 +34,10 @@ describe('events in words', () => {
     expect(eventLine(event('check-passing')).key).toBe('check-passing');
   });
 
-  it('have the same places to fill in both languages', () => {
-    const places = (text: string): string[] => (text.match(/\{\{\w+\}\}|<b>/g) ?? []).sort();
-    for (const part of ['event', 'milestone', 'drawer'] as const)
-      for (const [key, text] of Object.entries(en[part]))
-        expect(places((zh[part] as Record<string, string>)[key] ?? ''), `${part}.${key}`).toEqual(
-          places(text),
-        );
+  it('emphasise their subject', () => {
+    const { values } = eventMessage(
+      event('check-critical', { service: 'web', node: 'node1', check: 'http' }),
+    );
+    expect(values).toEqual(expect.arrayContaining([strong('web'), 'node1', 'http']));
   });
 });

@@ -23,8 +23,9 @@ import {
   Wand2,
 } from 'lucide-react';
 import { type DragEvent, type KeyboardEvent, type MouseEvent, memo, useMemo, useState } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg, plural } from '../../../../shared/text/index.js';
 import { runCommand } from '../../../commands/commands.js';
+import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import styles from '../topology.module.css';
@@ -63,7 +64,7 @@ type Pointer = MouseEvent | globalThis.MouseEvent | TouchEvent;
 
 /** Renders the cluster as an editable diagram. */
 export function Canvas() {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const graph = useGraph();
   const { nodes, onNodesChange } = useFlowNodes(graph.nodes);
   const edges = useMemo(() => [...graph.edges], [graph.edges]);
@@ -110,7 +111,7 @@ export function Canvas() {
   return (
     <section
       className={styles.canvas}
-      aria-label={t('canvas')}
+      aria-label={say(msg`Topology`)}
       onDrop={onDrop}
       onDragOver={onDragOver}
       onDragLeave={() => setTarget(null)}
@@ -188,17 +189,30 @@ const TOOLS = [
   ['auto-layout', Wand2],
 ] as const;
 
+const TOOL_LABELS = {
+  find: msg`Find a node or host`,
+  'zoom-in': msg`Zoom in`,
+  'zoom-out': msg`Zoom out`,
+  'zoom-fit': msg`Show everything`,
+  'auto-layout': msg`Arrange automatically`,
+};
+
 /** Buttons for zoom, arrange and find; the menu and the keyboard run the same commands. */
 function CanvasControls() {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   return (
-    <div className={styles.controls} role="toolbar" aria-orientation="vertical" aria-label={t('tools')}>
+    <div
+      className={styles.controls}
+      role="toolbar"
+      aria-orientation="vertical"
+      aria-label={say(msg`Canvas tools`)}
+    >
       {TOOLS.map(([command, Icon]) => (
-        <Tooltip key={command} label={t(`tool.${command}`)} position="right">
+        <Tooltip key={command} label={say(TOOL_LABELS[command])} position="right">
           <ActionIcon
             variant="subtle"
             color="gray"
-            aria-label={t(`tool.${command}`)}
+            aria-label={say(TOOL_LABELS[command])}
             onClick={() => runCommand(command)}
             data-testid={`tool-${command}`}
           >
@@ -212,7 +226,7 @@ function CanvasControls() {
 
 /** Renders a datacenter; its outline also represents the gossip pool. */
 function Area({ id, data, selected, positionAbsoluteX, positionAbsoluteY }: NodeProps<AreaNode>) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const toggle = useCanvas((state) => state.toggle);
   const target = useCanvas((state) => state.target === id);
   const hidden = data.hiddenClients > 0;
@@ -226,13 +240,13 @@ function Area({ id, data, selected, positionAbsoluteX, positionAbsoluteY }: Node
       data-testid={`datacenter-${data.name}`}
     >
       <div className={styles.areaHead}>
-        <strong title={data.name}>{data.name === '' ? t('noName') : data.name}</strong>
+        <strong title={data.name}>{data.name === '' ? say(msg`no name`) : data.name}</strong>
         {data.leaderless ? (
           <span className={styles.leaderless}>
-            <TriangleAlert size={14} aria-hidden /> {t('leaderless')}
+            <TriangleAlert size={14} aria-hidden /> {say(msg`no leader, writes have stopped`)}
           </span>
         ) : (
-          <span className={styles.areaSummary}>{areaSummary(data, t).join(' · ')}</span>
+          <span className={styles.areaSummary}>{areaSummary(data, say).join(' · ')}</span>
         )}
         {data.collapsible && (
           <button
@@ -245,13 +259,21 @@ function Area({ id, data, selected, positionAbsoluteX, positionAbsoluteY }: Node
             data-testid={`collapse-${data.name}`}
           >
             <Chevron size={14} aria-hidden />
-            {hidden ? t('showClients', { count: data.hiddenClients }) : t('hideClients')}
+            {hidden
+              ? say(plural(data.hiddenClients, msg`show 1 client`, msg`show ${data.hiddenClients} clients`))
+              : say(msg`hide clients`)}
           </button>
         )}
       </div>
       <Painting area={id} x={positionAbsoluteX} y={positionAbsoluteY} />
-      {data.servers + data.clients === 0 && <p className={styles.areaEmpty}>{t('dropHere')}</p>}
-      {data.pooled && <p className={styles.areaNote}>{t('pooled', { count: data.servers })}</p>}
+      {data.servers + data.clients === 0 && (
+        <p className={styles.areaEmpty}>{say(msg`Drop a server or a host here.`)}</p>
+      )}
+      {data.pooled && (
+        <p className={styles.areaNote}>
+          {say(msg`LAN gossip between all ${data.servers} servers: the outline is their pool`)}
+        </p>
+      )}
     </div>
   );
 }

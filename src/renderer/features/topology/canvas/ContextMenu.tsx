@@ -13,9 +13,10 @@ import {
   Wand2,
 } from 'lucide-react';
 import { type ReactNode, useEffect, useRef } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { Position } from '../../../../shared/ipc/index.js';
+import { msg, plural } from '../../../../shared/text/index.js';
 import { runCommand } from '../../../commands/commands.js';
+import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import styles from '../topology.module.css';
@@ -59,28 +60,34 @@ export function ContextMenu({ place, onClose }: ContextMenuProps) {
 }
 
 function AreaItems({ index }: { readonly index: number }) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   return (
     <>
       <Menu.Item
         leftSection={<Pencil size={15} />}
         onClick={() => useUi.getState().goToField(['datacenters', index, 'name'])}
       >
-        {t('edit')}
+        {say(msg`Edit`)}
       </Menu.Item>
       <Menu.Divider />
     </>
   );
 }
 
+const ADD_LABELS = {
+  server: msg`Add a server`,
+  client: msg`Add a client`,
+  datacenter: msg`Add a datacenter`,
+};
+
 function AddItems({ at }: { readonly at: Position }) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const canPaste = useCanvas((state) => state.clipboard.length > 0);
   return (
     <>
       {(['server', 'client', 'datacenter'] as const).map((item) => (
         <Menu.Item key={item} leftSection={<Plus size={15} />} onClick={() => addItem(item, at)}>
-          {t(`add.${item}`)}
+          {say(ADD_LABELS[item])}
         </Menu.Item>
       ))}
       <Menu.Item
@@ -88,25 +95,25 @@ function AddItems({ at }: { readonly at: Position }) {
         disabled={!canPaste}
         onClick={() => runCommand('paste')}
       >
-        {t('paste')}
+        {say(msg`Paste`)}
       </Menu.Item>
     </>
   );
 }
 
 function CanvasItems() {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   return (
     <>
       <Menu.Divider />
       <Menu.Item leftSection={<Copy size={15} />} onClick={() => runCommand('select-all')}>
-        {t('selectAll')}
+        {say(msg`Select all nodes`)}
       </Menu.Item>
       <Menu.Item leftSection={<Wand2 size={15} />} onClick={() => runCommand('auto-layout')}>
-        {t('tool.auto-layout')}
+        {say(msg`Arrange automatically`)}
       </Menu.Item>
       <Menu.Item leftSection={<Maximize size={15} />} onClick={() => runCommand('zoom-fit')}>
-        {t('tool.zoom-fit')}
+        {say(msg`Show everything`)}
       </Menu.Item>
     </>
   );
@@ -114,13 +121,15 @@ function CanvasItems() {
 
 /** Removes the whole selection, which can include more than the item under the pointer. */
 function RemoveItem({ kind }: { readonly kind: 'card' | 'area' }) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const selection = useUi((state) => state.selection);
   const nodes = selection.filter((item) => item.kind === 'node').length;
   const words =
     selection.length > nodes
-      ? t(selection.length === 1 || kind === 'area' ? 'removeDatacenter' : 'removeSelected')
-      : t('removeNodes', { count: nodes });
+      ? say(
+          selection.length === 1 || kind === 'area' ? msg`Remove the datacenter` : msg`Remove the selection`,
+        )
+      : say(plural(nodes, msg`Remove the node`, msg`Remove ${nodes} nodes`));
   return (
     <>
       <Menu.Divider />
@@ -133,7 +142,7 @@ function RemoveItem({ kind }: { readonly kind: 'card' | 'area' }) {
 
 /** Actions for a node; where it makes sense, they apply to all selected nodes. */
 function CardItems({ data }: { readonly data: CardData }) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const datacenters = useDocument((state) => state.shown.draft.datacenters);
   const { datacenter, node } = data.ref;
   return (
@@ -142,11 +151,11 @@ function CardItems({ data }: { readonly data: CardData }) {
         leftSection={<Pencil size={15} />}
         onClick={() => useUi.getState().goToField(['datacenters', datacenter, 'nodes', node, 'name'])}
       >
-        {t('edit')}
+        {say(msg`Edit`)}
       </Menu.Item>
       {data.role === 'server' && data.flag !== 'chosen' && (
         <Menu.Item leftSection={<Flag size={15} />} onClick={() => makeBootstrap(data.ref)}>
-          {t('makeBootstrap')}
+          {say(msg`Make this the bootstrap server`)}
         </Menu.Item>
       )}
       {datacenters.map((other, index) =>
@@ -156,19 +165,19 @@ function CardItems({ data }: { readonly data: CardData }) {
             leftSection={<ArrowRightLeft size={15} />}
             onClick={() => moveTo(nodeRefs(useUi.getState().selection), index)}
           >
-            {t('moveTo', { datacenter: other.name ?? '' })}
+            {say(msg`Move to ${other.name ?? ''}`)}
           </Menu.Item>
         ),
       )}
       <Menu.Divider />
       <Menu.Item leftSection={<Copy size={15} />} onClick={() => runCommand('copy')}>
-        {t('copy')}
+        {say(msg`Copy`)}
       </Menu.Item>
       <Menu.Item leftSection={<CopyPlus size={15} />} onClick={() => runCommand('duplicate')}>
-        {t('duplicate')}
+        {say(msg`Duplicate`)}
       </Menu.Item>
       <Menu.Item leftSection={<ScrollText size={15} />} onClick={() => useUi.getState().show('logs')}>
-        {t('showLog')}
+        {say(msg`Show its log`)}
       </Menu.Item>
     </>
   );

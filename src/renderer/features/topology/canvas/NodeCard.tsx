@@ -9,7 +9,8 @@ import {
   TriangleAlert,
 } from 'lucide-react';
 import { type DragEvent, memo, useLayoutEffect, useRef } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../../../shared/text/index.js';
+import { useSay } from '../../../i18n/index.js';
 import { Dot } from '../../../ui/parts.js';
 import styles from './card.module.css';
 import { servicesWords, splitName, statusLine } from './card-text.js';
@@ -22,10 +23,10 @@ import { useCanvas } from './state.js';
 /** Renders a node. The card is the same while editing, applying and watching; only its last line changes. */
 export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
   const { id, data, selected } = props;
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const target = useCanvas((state) => state.target === id);
-  const { tone, key, values } = statusLine(data);
-  const words = t(`status.${key}`, values);
+  const { tone, text } = statusLine(data);
+  const words = say(text);
   const known = !data.stale && data.live !== null;
   return (
     <div
@@ -56,7 +57,7 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
             <RoleMark role={data.role} />
             <div className={styles.cardTitle}>
               <strong className={styles.cardName}>
-                <ShortName name={data.name === '' ? t('noName') : data.name} />
+                <ShortName name={data.name === '' ? say(msg`no name`) : data.name} />
               </strong>
               <div className={styles.marks}>
                 {data.errors > 0 && <Problem />}
@@ -71,7 +72,7 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
                 )}
               </div>
               <span className={`mono ${styles.cardAddress}`} title={data.address}>
-                {data.address === '' ? t('noAddress') : data.address}
+                {data.address === '' ? say(msg`no address yet`) : data.address}
               </span>
             </div>
           </div>
@@ -97,8 +98,8 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
 });
 
 function Problem() {
-  const { t } = useTranslation('topology');
-  return <CircleAlert size={16} className={styles.problem} role="img" aria-label={t('hasProblems')} />;
+  const say = useSay();
+  return <CircleAlert size={16} className={styles.problem} role="img" aria-label={say(msg`has problems`)} />;
 }
 
 interface ShortNameProps {
@@ -155,7 +156,7 @@ export function RoleMark({ role }: { readonly role: CardData['role'] }) {
  * options.
  */
 function BootstrapFlag({ data }: { readonly data: CardData }) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const chosen = data.flag === 'chosen';
   const start = (event: DragEvent): void =>
     beginDrag(event.dataTransfer, { kind: 'flag', ref: { ...data.ref } });
@@ -167,14 +168,22 @@ function BootstrapFlag({ data }: { readonly data: CardData }) {
       draggable={chosen}
       onDragStart={chosen ? start : undefined}
       onDragEnd={endDrag}
-      title={t(chosen ? 'flagChosen' : 'flagSame')}
+      title={say(
+        chosen
+          ? msg`Bootstrap server. Drag the flag onto another server to change it.`
+          : msg`Has the same -bootstrap-expect as all servers in the robust style`,
+      )}
       data-testid={chosen ? `flag-${data.name}` : undefined}
     >
       <Flag
         size={17}
         fill={chosen ? 'currentColor' : 'none'}
         role="img"
-        aria-label={t(chosen ? 'bootstrapServer' : 'flagSame')}
+        aria-label={say(
+          chosen
+            ? msg`bootstrap server`
+            : msg`Has the same -bootstrap-expect as all servers in the robust style`,
+        )}
       />
     </span>
   );
@@ -190,7 +199,7 @@ export const forgetCrowns = (): void => last.clear();
 
 /** Renders the leader mark. It moves from the old to the new leader, so that the change is visible. */
 function Crown({ datacenter, x, y }: { readonly datacenter: number } & Point) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const ref = useRef<HTMLSpanElement>(null);
   const place = useRef<Point>({ x, y });
   place.current = { x, y };
@@ -209,7 +218,7 @@ function Crown({ datacenter, x, y }: { readonly datacenter: number } & Point) {
   }, [datacenter]);
   return (
     <span ref={ref} className={styles.crown}>
-      <CrownIcon size={17} fill="currentColor" role="img" aria-label={t('leader')} />
+      <CrownIcon size={17} fill="currentColor" role="img" aria-label={say(msg`leader`)} />
     </span>
   );
 }
@@ -218,10 +227,10 @@ const ICONS = { none: Layers, passing: CircleCheck, warning: TriangleAlert, crit
 
 /** Shows the number of services on a node, and their health by shape and colour. */
 function ServicesMark({ data }: { readonly data: CardData }) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const health = data.stale ? null : data.servicesHealth;
   const Icon = ICONS[health ?? 'none'];
-  const words = servicesWords(data, t);
+  const words = servicesWords(data, say);
   return (
     <span
       className={styles.services}

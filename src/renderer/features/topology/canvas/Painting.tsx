@@ -10,8 +10,9 @@ import {
   useRef,
   useState,
 } from 'react';
-import { useTranslation } from 'react-i18next';
 import { shallow } from 'zustand/shallow';
+import { msg } from '../../../../shared/text/index.js';
+import { useSay } from '../../../i18n/index.js';
 import styles from '../topology.module.css';
 import { FAR, TILE, type Tile, tilesOf } from './detail.js';
 import type { CardNode } from './flow.js';
@@ -23,12 +24,16 @@ export const PaintedCards = createContext<ReadonlyMap<string, readonly CardNode[
 
 /** Renders the painted cards of the area at a canvas position, if it has any. */
 export function Painting({ area, ...at }: { readonly area: string } & Point) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const cards = useContext(PaintedCards).get(area);
   if (cards === undefined) return null;
   return (
     <>
-      <p className="visually-hidden">{t('crowdHelp')}</p>
+      <p className="visually-hidden">
+        {say(
+          msg`This datacenter has too many nodes to list here. Tab goes from each node to the next, and Find goes to one by its name.`,
+        )}
+      </p>
       <Tiles cards={cards} {...at} />
     </>
   );

@@ -2,8 +2,9 @@ import { CloseButton, TextInput } from '@mantine/core';
 import { useReactFlow } from '@xyflow/react';
 import { Search as SearchIcon } from 'lucide-react';
 import { type KeyboardEvent, useState } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../../../shared/text/index.js';
 import type { Draft, NodeRef } from '../../../../shared/topology/index.js';
+import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import styles from '../topology.module.css';
@@ -18,7 +19,7 @@ export function Search() {
 const optionId = (index: number): string => `found-${index}`;
 
 function SearchBox() {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const draft = useDocument((state) => state.shown.draft);
   const flow = useReactFlow();
   const [words, setWords] = useState('');
@@ -51,10 +52,10 @@ function SearchBox() {
         aria-expanded={found.length > 0}
         aria-controls="found"
         aria-activedescendant={found.length > 0 ? optionId(active) : undefined}
-        aria-label={t('searchLabel')}
-        placeholder={t('searchLabel')}
+        aria-label={say(msg`Node, host or address`)}
+        placeholder={say(msg`Node, host or address`)}
         leftSection={<SearchIcon size={15} />}
-        rightSection={<CloseButton size="sm" aria-label={t('closeSearch')} onClick={close} />}
+        rightSection={<CloseButton size="sm" aria-label={say(msg`Close the search`)} onClick={close} />}
         value={words}
         onChange={(event) => {
           setWords(event.currentTarget.value);
@@ -63,7 +64,7 @@ function SearchBox() {
         onKeyDown={onKeyDown}
       />
       {words.trim() !== '' && (
-        <div className={styles.found} id="found" role="listbox" aria-label={t('found')}>
+        <div className={styles.found} id="found" role="listbox" aria-label={say(msg`Found`)}>
           {found.map((item, index) => (
             <button
               key={`${item.kind}/${item.kind === 'host' ? item.host : `${item.ref.datacenter}/${item.ref.node}`}`}
@@ -75,11 +76,13 @@ function SearchBox() {
               onClick={() => go(item)}
             >
               <strong>{item.name}</strong>
-              {item.kind === 'host' && <span>{t('freeHost')}</span>}
+              {item.kind === 'host' && <span>{say(msg`free host`)}</span>}
               <span className="mono">{item.address}</span>
             </button>
           ))}
-          {found.length === 0 && <p className={styles.nothing}>{t('notFound')}</p>}
+          {found.length === 0 && (
+            <p className={styles.nothing}>{say(msg`No matching node, host or address.`)}</p>
+          )}
         </div>
       )}
     </search>

@@ -1,150 +1,213 @@
 /** Texts on cards and datacenters, and their screen reader labels. Pure. */
 
-import type { TFunction } from 'i18next';
 import type { LiveNode, Presence } from '../../../../shared/live/index.js';
 import type { StepKind } from '../../../../shared/plan/types.js';
+import { type Message, msg, plural, serversIn } from '../../../../shared/text/index.js';
 import { quorumOf } from '../../../../shared/values/index.js';
+import type { Say } from '../../../i18n/index.js';
 import type { Tone } from '../../../ui/parts.js';
 import type { Names } from './flow.js';
 import type { AreaData, CardData } from './graph.js';
 
-type T = TFunction<'topology'>;
-
 interface StatusLine {
   readonly tone: Tone;
-  readonly key:
-    | `doing.${StepKind}`
-    | 'doing.pulling'
-    | 'stepFailed'
-    | 'checkFailed'
-    | 'ghost'
-    | 'unseen'
-    | 'absent'
-    | 'silent'
-    | 'voter'
-    | 'nonVoter'
-    | 'alive'
-    | 'client'
-    | 'critical'
-    | 'maintenance'
-    | 'maintenanceWhy'
-    | 'failed'
-    | 'left'
-    | 'leaving'
-    | 'unreachable'
-    | 'stopped'
-    | 'missing';
-  readonly values: {
-    readonly version: string;
-    readonly percent: number;
-    readonly count: number;
-    readonly reason: string;
-  };
+  readonly text: Message;
+  /** Set if Consul has reported nothing about the node. */
+  readonly key?: keyof typeof NO_STATUS;
 }
+
+const STEP_PROGRESS: Record<StepKind, Message> = {
+  directory: msg`creating its folder…`,
+  file: msg`writing files…`,
+  'firewall-open': msg`opening ports…`,
+  'firewall-disable': msg`stopping the firewall…`,
+  'firewall-enable': msg`starting the firewall…`,
+  'firewall-close': msg`closing ports…`,
+  'docker-chains': msg`repairing Docker’s firewall chains…`,
+  'image-pull': msg`pulling the image…`,
+  'image-load': msg`loading the image…`,
+  'volume-create': msg`creating the data volume…`,
+  'volume-remove': msg`removing the data volume…`,
+  'server-rename': msg`restarting under another name…`,
+  'data-copy': msg`copying its data…`,
+  'secret-file': msg`writing its secrets…`,
+  'acl-bootstrap': msg`creating the management token…`,
+  'acl-tokens': msg`creating tokens…`,
+  'acl-token-remove': msg`deleting tokens…`,
+  'application-env': msg`writing an application’s env file…`,
+  'application-deregister': msg`deregistering an application’s services…`,
+  'application-revoke': msg`revoking an application’s token…`,
+  leave: msg`leaving the cluster…`,
+  'agent-token': msg`getting its token…`,
+  'node-register': msg`repairing the catalog…`,
+  'config-validate': msg`validating its configuration…`,
+  'registrar-run': msg`starting its registrar…`,
+  'registrar-remove': msg`removing its registrar…`,
+  rejoin: msg`allowing it to start after a long downtime…`,
+  autopilot: msg`setting autopilot…`,
+  'agent-reload': msg`reloading its configuration…`,
+  services: msg`registering its services…`,
+  'container-restart': msg`restarting container…`,
+  keyring: msg`changing the gossip key…`,
+  'secret-promote': msg`storing the new gossip key…`,
+  'container-run': msg`starting container…`,
+  'container-start': msg`starting container…`,
+  'container-stop': msg`stopping container…`,
+  'raft-peers': msg`writing its new list of servers…`,
+  'raft-index': msg`checking its data…`,
+  'container-replace': msg`re-creating container…`,
+  'container-remove': msg`removing container…`,
+  join: msg`joining the others…`,
+  quorum: msg`waiting for quorum…`,
+  members: msg`waiting for agents…`,
+  federation: msg`joining the other datacenters…`,
+  'network-check': msg`testing ports to the others…`,
+  'engine-dns': msg`restarting Docker…`,
+  'engine-dns-undo': msg`restarting Docker…`,
+  'host-resolver': msg`changing its DNS settings…`,
+  snapshot: msg`saving a snapshot…`,
+  'snapshot-timer': msg`changing its daily snapshots…`,
+  'api-guard': msg`changing the drop rule for its API…`,
+  'api-check': msg`checking its API for containers…`,
+  'dns-check': msg`querying Consul’s DNS…`,
+  adopt: msg`adopting its container…`,
+  record: msg`recording the current state…`,
+  'file-remove': msg`removing files…`,
+};
+
+const NO_STATUS = {
+  unseen: msg`not looked at yet`,
+  absent: msg`not running`,
+  silent: msg`no answer yet`,
+  stopped: msg`container stopped`,
+};
 
 /** Returns the status of a node of which Consul has said nothing; `unseen` only if nobody has asked. */
 export function untoldLine(
   presence: Presence,
   live: Pick<LiveNode, 'container'> | null,
-): { readonly tone: Tone; readonly key: 'absent' | 'unseen' | 'stopped' | 'silent' } {
-  if (presence === 'absent') return { tone: 'muted', key: 'absent' };
-  if (live === null) return { tone: 'muted', key: 'unseen' };
-  return live.container === 'exited' ? { tone: 'bad', key: 'stopped' } : { tone: 'muted', key: 'silent' };
+): Required<StatusLine> {
+  const line = (tone: Tone, key: keyof typeof NO_STATUS) => ({ tone, key, text: NO_STATUS[key] });
+  if (presence === 'absent') return line('muted', 'absent');
+  if (live === null) return line('muted', 'unseen');
+  return live.container === 'exited' ? line('bad', 'stopped') : line('muted', 'silent');
 }
 
-/** Returns the last line of a card, the node's status, as a translation key and its values. */
+/** Returns the last line of a card, the node's status. */
 export function statusLine({ live, doing, role, ghost, presence, checkFailed }: CardData): StatusLine {
-  const values = {
-    version: live?.version ?? '',
-    percent: doing?.percent ?? 0,
-    count: live?.critical ?? 0,
-    reason: live?.maintenance ?? '',
-  };
-  const line = (tone: Tone, key: StatusLine['key']): StatusLine => ({ tone, key, values });
+  const line = (tone: Tone, text: Message): StatusLine => ({ tone, text });
   if (doing?.state === 'running')
     return doing.kind === 'image-pull' && doing.percent !== null
-      ? line('accent', 'doing.pulling')
-      : line('accent', `doing.${doing.kind}`);
+      ? line('accent', msg`pulling the image… ${doing.percent} %`)
+      : line('accent', STEP_PROGRESS[doing.kind]);
   const gone = live === null || live.status !== 'alive';
-  if (doing?.state === 'failed' && gone) return line('bad', 'stepFailed');
-  if (checkFailed === true && (live === null || live.status === 'none')) return line('bad', 'checkFailed');
-  if (presence === 'absent' || live === null || live.status === 'none')
-    return { ...untoldLine(presence, live), values };
+  if (doing?.state === 'failed' && gone) return line('bad', msg`a step failed, see the plan`);
+  if (checkFailed === true && (live === null || live.status === 'none'))
+    return line('bad', msg`host check failed`);
+  if (presence === 'absent' || live === null || live.status === 'none') return untoldLine(presence, live);
+  const { critical, maintenance } = live;
+  const version = live.version ?? '';
   switch (live.status) {
     case 'alive':
-      if (ghost) return line('warn', 'ghost');
-      if (live.maintenance !== undefined)
-        return line('warn', live.maintenance === '' ? 'maintenance' : 'maintenanceWhy');
-      if (live.critical > 0) return line('warn', 'critical');
-      if (role === 'client') return line('good', 'client');
-      if (live.voter === null) return line('good', 'alive');
-      return live.voter ? line('good', 'voter') : line('warn', 'nonVoter');
+      if (ghost) return line('warn', msg`not in this topology`);
+      if (maintenance !== undefined)
+        return line('warn', maintenance === '' ? msg`in maintenance` : msg`in maintenance: ${maintenance}`);
+      if (critical > 0)
+        return line(
+          'warn',
+          plural(critical, msg`1 check critical · ${version}`, msg`${critical} checks critical · ${version}`),
+        );
+      if (role === 'client') return line('good', msg`client · ${version}`);
+      if (live.voter === null) return line('good', msg`alive · ${version}`);
+      return live.voter
+        ? line('good', msg`voter · ${version}`)
+        : line('warn', msg`does not vote · ${version}`);
     case 'failed':
-      return line('bad', live.container === 'exited' ? 'stopped' : 'failed');
+      return line('bad', live.container === 'exited' ? msg`container stopped` : msg`failed{#node}`);
     case 'left':
-      return line('muted', 'left');
+      return line('muted', msg`left the cluster`);
     case 'leaving':
-      return line('warn', 'leaving');
+      return line('warn', msg`leaving`);
     case 'unreachable':
-      return line('warn', 'unreachable');
+      return line('warn', msg`host does not answer`);
     case 'missing':
-      return live.container === 'exited' ? line('bad', 'stopped') : line('muted', 'missing');
+      return live.container === 'exited'
+        ? line('bad', msg`container stopped`)
+        : line('muted', msg`not a member`);
   }
 }
 
 /** Returns the summary of a datacenter: `3 servers`, `1 client`, `tolerates 1 failure`. */
-export function areaSummary(data: AreaData, t: T): string[] {
+export function areaSummary(data: AreaData, say: Say): string[] {
   const { servers, clients } = data;
   return [
-    servers > 0 ? t('servers', { count: servers }) : t('noServers'),
-    ...(clients > 0 ? [t('clients', { count: clients })] : []),
-    ...(servers > 0 ? [outlook(data, t)] : []),
+    servers > 0 ? say(serversIn(servers)) : say(msg`no server yet`),
+    ...(clients > 0 ? [say(plural(clients, msg`1 client`, msg`${clients} clients`))] : []),
+    ...(servers > 0 ? [outlook(data, say)] : []),
   ];
 }
 
 /** Describes the effect of the next failure, based on the voters that are alive or, if unknown, on the document. */
-function outlook({ servers, quorum }: AreaData, t: T): string {
+function outlook({ servers, quorum }: AreaData, say: Say): string {
   if (quorum === null || quorum.voters === 0 || quorum.alive === quorum.voters) {
     const spare = quorum === null || quorum.voters === 0 ? quorumOf(servers).tolerates : quorum.tolerates;
-    return spare === 0 ? t('noRedundancy') : t('tolerates', { count: spare });
+    return spare === 0
+      ? say(msg`no redundancy`)
+      : say(plural(spare, msg`tolerates 1 failure`, msg`tolerates ${spare} failures`));
   }
   const { alive, voters, needed, tolerates } = quorum;
-  if (alive < needed) return t('quorumLost', { alive, voters });
-  return tolerates === 0 ? t('oneMore', { alive, voters }) : t('votersAlive', { alive, voters });
+  if (alive < needed) return say(msg`${alive} of ${voters} voters alive, writes have stopped`);
+  return tolerates === 0
+    ? say(msg`${alive} of ${voters} voters alive, losing one more stops writes`)
+    : say(msg`${alive} of ${voters} voters alive`);
 }
 
 /** Returns the screen reader labels of cards and areas. */
-export function spokenNames(t: T): Names {
+export function spokenNames(say: Say): Names {
   return {
-    card: (data) => cardName(data, t),
-    area: (data) => t('datacenterNamed', { name: data.name, summary: areaSummary(data, t).join(', ') }),
+    card: (data) => cardName(data, say),
+    area: (data) => say(msg`Datacenter ${data.name}: ${areaSummary(data, say).join(', ')}`),
   };
 }
 
+const CHECK_LABELS = {
+  none: msg`no checks`,
+  passing: msg`all checks passing`,
+  warning: msg`a check warns`,
+  critical: msg`a check is critical`,
+};
+
 /** Returns e.g. `3 services, worst check critical`; without the health if there is no live data. */
-export function servicesWords({ services, servicesHealth, stale }: CardData, t: T): string {
-  const count = t('servicesCount', { count: services });
-  return servicesHealth === null || stale
-    ? count
-    : t('servicesState', { services: count, state: t(`checks.${servicesHealth}`) });
+export function servicesWords({ services, servicesHealth, stale }: CardData, say: Say): string {
+  const count = say(plural(services, msg`1 service`, msg`${services} services`));
+  return servicesHealth === null || stale ? count : say(msg`${count}, ${CHECK_LABELS[servicesHealth]}`);
 }
 
-function cardName(data: CardData, t: T): string {
+const STATE_LABELS = {
+  alive: msg`alive`,
+  failed: msg`failed{#node}`,
+  left: msg`left the cluster`,
+  leaving: msg`leaving`,
+  unreachable: msg`host does not answer`,
+  missing: msg`not a member`,
+};
+
+function cardName(data: CardData, say: Say): string {
   const { live, doing } = data;
   const line = statusLine(data);
   const parts = [
-    data.name === '' ? t('noName') : data.name,
-    t(data.role === 'client' ? 'client' : 'server'),
-    ...(data.flag === 'chosen' ? [t('bootstrapServer')] : []),
-    ...(live?.leader === true && !data.stale ? [t('leader')] : []),
-    ...(doing !== null ? [t(`status.${line.key}`, line.values)] : []),
-    ...(live === null || live.status === 'none' ? [] : [t(`state.${live.status}`)]),
-    ...(live?.maintenance === undefined || doing !== null ? [] : [t(`status.${line.key}`, line.values)]),
-    ...(data.ghost ? [t('status.ghost')] : []),
-    ...(data.services > 0 ? [servicesWords(data, t)] : []),
+    data.name === '' ? say(msg`no name`) : data.name,
+    say(data.role === 'client' ? msg`client` : msg`server`),
+    ...(data.flag === 'chosen' ? [say(msg`bootstrap server`)] : []),
+    ...(live?.leader === true && !data.stale ? [say(msg`leader`)] : []),
+    ...(doing !== null ? [say(line.text)] : []),
+    ...(live === null || live.status === 'none' ? [] : [say(STATE_LABELS[live.status])]),
+    ...(live?.maintenance === undefined || doing !== null ? [] : [say(line.text)]),
+    ...(data.ghost ? [say(msg`not in this topology`)] : []),
+    ...(data.services > 0 ? [servicesWords(data, say)] : []),
     ...(data.serviceNames === '' ? [] : [data.serviceNames]),
-    ...(data.errors > 0 ? [t('hasProblems')] : []),
-    data.address === '' ? t('noAddress') : data.address,
+    ...(data.errors > 0 ? [say(msg`has problems`)] : []),
+    data.address === '' ? say(msg`no address yet`) : data.address,
   ];
   return parts.join(', ');
 }

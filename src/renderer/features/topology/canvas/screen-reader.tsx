@@ -1,12 +1,12 @@
 /** Screen reader support of the canvas: announcements of changes, and instructions for keyboard navigation. */
 
 import type { AriaLabelConfig } from '@xyflow/react';
-import type { TFunction } from 'i18next';
 import { useEffect, useMemo, useRef, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { LiveEvent, LiveEventKind } from '../../../../shared/live/index.js';
+import { type Message, msg } from '../../../../shared/text/index.js';
+import { useSay } from '../../../i18n/index.js';
 import { useLive } from '../../../stores/live.js';
-import { eventLine } from '../../../ui/events.js';
+import { eventMessage } from '../../../ui/events.js';
 
 interface Sentence {
   readonly id: string;
@@ -15,7 +15,7 @@ interface Sentence {
 
 /** Announces changes on the canvas to screen readers while it is mounted. */
 export function Announcer() {
-  const { t } = useTranslation(['topology', 'findings']);
+  const say = useSay();
   const events = useLive((state) => state.events);
   const seen = useRef(events[0]);
   const [said, setSaid] = useState<readonly Sentence[]>([]);
@@ -23,8 +23,8 @@ export function Announcer() {
     const fresh = newSince(events, seen.current);
     seen.current = events[0];
     if (fresh.length > 0)
-      setSaid(fresh.map((event, i) => ({ id: `${event.at}/${i}`, words: sentence(event, t) })));
-  }, [events, t]);
+      setSaid(fresh.map((event, i) => ({ id: `${event.at}/${i}`, words: say(sentence(event)) })));
+  }, [events, say]);
   return (
     <div role="status" aria-live="polite" className="visually-hidden" data-testid="announcer">
       {said.map(({ id, words }) => (
@@ -34,11 +34,10 @@ export function Announcer() {
   );
 }
 
-function sentence(event: LiveEvent, t: TFunction<['topology', 'findings']>): string {
-  const { at: _at, kind, ...values } = event;
+function sentence(event: LiveEvent): Message {
+  const { kind, from = '', to = '' } = event;
   // Avoids the arrow of the visual text.
-  if (kind === 'leader-moved') return t('leaderMoved', { from: event.from, to: event.to });
-  return t(`findings:event.${eventLine(event).key}`, values).replace(/<\/?b>/g, '');
+  return kind === 'leader-moved' ? msg`Leader moved from ${from} to ${to}` : eventMessage(event);
 }
 
 /** Events that are visible on the canvas; the drawer lists all of them. */
@@ -77,17 +76,28 @@ const DIRECTIONS = ['up', 'down', 'left', 'right'] as const;
 type Direction = (typeof DIRECTIONS)[number];
 const isDirection = (word: string): word is Direction => DIRECTIONS.some((direction) => direction === word);
 
+const MOVED_LABELS = {
+  up: msg`Moved up.`,
+  down: msg`Moved down.`,
+  left: msg`Moved left.`,
+  right: msg`Moved right.`,
+};
+
 /** Returns React Flow's own screen reader texts in the user's language. */
 export function useAriaLabels(): Partial<AriaLabelConfig> {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   return useMemo(
     () => ({
-      'node.a11yDescription.default': t('cardHelp'),
-      'node.a11yDescription.keyboardDisabled': t('cardHelp'),
+      'node.a11yDescription.default': say(
+        msg`Arrow keys move the card, Delete removes it, F2 or Enter edits it, the menu key shows more actions.`,
+      ),
+      'node.a11yDescription.keyboardDisabled': say(
+        msg`Arrow keys move the card, Delete removes it, F2 or Enter edits it, the menu key shows more actions.`,
+      ),
       'node.a11yDescription.ariaLiveMessage': ({ direction }) =>
-        isDirection(direction) ? t(`moved.${direction}`) : '',
-      'minimap.ariaLabel': t('minimap'),
+        isDirection(direction) ? say(MOVED_LABELS[direction]) : '',
+      'minimap.ariaLabel': say(msg`Overview`),
     }),
-    [t],
+    [say],
   );
 }

@@ -2,8 +2,8 @@
 import { useReactFlow, useStore, useStoreApi } from '@xyflow/react';
 import { type FocusEvent, type MouseEvent, useEffect, useMemo, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
-import { useTranslation } from 'react-i18next';
 import { groupBy } from '../../../../shared/group-by.js';
+import { useSay } from '../../../i18n/index.js';
 import { useUi } from '../../../stores/ui.js';
 import { spokenNames } from './card-text.js';
 import { cardsIn, elementsOf, FAR, isCrowded, paintedIds } from './detail.js';
@@ -74,7 +74,7 @@ function useFrameSelection(nodes: readonly FlowNode[]): void {
 
 /** Returns the nodes for React Flow, the cards to paint by area, and the handlers for the element around both. */
 export function useDetail(nodes: readonly FlowNode[], edges: readonly LinkEdge[]) {
-  const { t } = useTranslation('topology');
+  const say = useSay();
   const flow = useReactFlow();
   const crowded = isCrowded(nodes);
   const [pointed, setPointed] = useState<string | null>(null);
@@ -86,8 +86,8 @@ export function useDetail(nodes: readonly FlowNode[], edges: readonly LinkEdge[]
   const ids = useMemo(() => paintedIds(nodes, edges, near), [nodes, edges, near]);
   const kept = useKept(
     useMemo(
-      () => elementsOf(nodes, ids, { pointed, focused, target, far }, spokenNames(t)),
-      [nodes, ids, pointed, focused, target, far, t],
+      () => elementsOf(nodes, ids, { pointed, focused, target, far }, spokenNames(say)),
+      [nodes, ids, pointed, focused, target, far, say],
     ),
   );
   const elements = useMemo(() => [...kept], [kept]);

@@ -1,9 +1,8 @@
 import { Button } from '@mantine/core';
 import { useCallback, useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { RecordedRun } from '../../../../shared/run/history.js';
 import { endOf, operationOf, type History as Runs, unreadNote } from '../../../../shared/run/history.js';
-import { changesIn, dateTimeText, durationText } from '../../../../shared/text/index.js';
+import { changesIn, dateTimeText, durationText, msg } from '../../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
 import { useTask } from '../../../lib/tasks.js';
@@ -15,19 +14,21 @@ import styles from './drawer.module.css';
 
 /** Lists who changed the cluster, latest first. Asks hosts only while the user has the cluster watched. */
 export function History() {
-  const { t } = useTranslation('findings');
+  const say = useSay();
   const watching = useLive((state) => state.watching);
   const document = useDocument((state) => state.key);
   if (watching) return <Recorded key={document} />;
   return (
-    <EmptyState title={t('history.unread')} text={t('history.about')}>
+    <EmptyState
+      title={say(msg`The history is on the hosts`)}
+      text={say(msg`It says who changed the cluster, when, and how that ended.`)}
+    >
       <Connect size="compact-sm" variant="default" />
     </EmptyState>
   );
 }
 
 function Recorded() {
-  const { t } = useTranslation('findings');
   const say = useSay();
   const { error, run, cancel } = useTask('history');
   const [found, setFound] = useState<Runs | null>(null);
@@ -44,17 +45,20 @@ function Recorded() {
     return (
       <ErrorNote error={error}>
         <Button size="compact-xs" variant="default" onClick={read}>
-          {t('history.again')}
+          {say(msg`Try again`)}
         </Button>
       </ErrorNote>
     );
-  if (found === null) return <p className={styles.waiting}>{t('history.reading')}</p>;
+  if (found === null) return <p className={styles.waiting}>{say(msg`Asking the hosts…`)}</p>;
   const all = [...found.runs, ...(found.rehearsals ?? [])].sort((a, b) => b.at.localeCompare(a.at));
   return (
     <>
       {found.unread.length > 0 && <p className={styles.waiting}>{say(unreadNote(found))}</p>}
       {all.length === 0 ? (
-        <EmptyState title={t('history.none')} text={t('history.about')} />
+        <EmptyState
+          title={say(msg`Nothing is recorded yet`)}
+          text={say(msg`It says who changed the cluster, when, and how that ended.`)}
+        />
       ) : (
         <ol className={styles.list} data-testid="history">
           {all.map((one) =>
@@ -75,8 +79,25 @@ function Recorded() {
 
 const TONES = { done: 'good', partial: 'warn', failed: 'bad', cancelled: 'muted' } as const;
 
+const HISTORY_OPERATION_LABELS = {
+  apply: msg`Apply`,
+  destroy: msg`Destroy`,
+  recovery: msg`Recovery`,
+  upgrade: msg`Upgrade`,
+  images: msg`Image transfer`,
+  'key-rotation': msg`Key rotation`,
+  'token-reset': msg`Token reset`,
+  restore: msg`Restore`,
+  start: msg`Start`,
+  stop: msg`Stop`,
+  restart: msg`Restart`,
+  maintenance: msg`Maintenance`,
+  token: msg`Management token`,
+  consul: msg`Consul command`,
+  deregister: msg`Instance removal`,
+};
+
 function Row({ past }: { readonly past: RecordedRun }) {
-  const { t } = useTranslation('findings');
   const say = useSay();
   const { at, who, plan, image, what, titles = what, end } = past;
   const facts = [
@@ -88,14 +109,14 @@ function Row({ past }: { readonly past: RecordedRun }) {
           durationText(Date.parse(end.at) - Date.parse(at)),
         ]),
     who,
-    ...(plan === '' ? [] : [t('history.plan', { id: plan.slice(0, 8) }), image]),
+    ...(plan === '' ? [] : [say(msg`plan ${plan.slice(0, 8)}`), image]),
   ];
   return (
     <li className={styles.event}>
       <When at={at} />
       <Dot tone={end === undefined ? 'warn' : TONES[end.result]} />
       <span className={styles.problemText}>
-        <strong>{t(`history.operation.${operationOf(past)}`)}</strong> {titles.map(say).join(' · ')}
+        <strong>{say(HISTORY_OPERATION_LABELS[operationOf(past)])}</strong> {titles.map(say).join(' · ')}
         <span className={styles.cause}>{facts.join(' · ')}</span>
       </span>
     </li>

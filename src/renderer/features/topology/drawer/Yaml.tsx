@@ -13,7 +13,7 @@ import {
   lineNumbers,
 } from '@codemirror/view';
 import { useEffect, useMemo, useRef } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
@@ -73,12 +73,12 @@ function makeView(parent: HTMLElement, words: Compartment): EditorView {
 
 /** Edits the document as text, in sync with all other editors of it. */
 export default function Yaml() {
-  const { t } = useTranslation('findings');
+  const say = useSay();
   const host = useRef<HTMLDivElement>(null);
   const editor = useRef<EditorView | null>(null);
   const words = useRef(new Compartment());
   const phrases = usePhrases();
-  const label = t('drawer.editor');
+  const label = say(msg`The topology as YAML`);
 
   useEffect(() => {
     if (host.current === null) return;
@@ -151,30 +151,30 @@ function useTarget(editor: { readonly current: EditorView | null }): void {
 
 /** Returns the translations of the editor's built-in phrases, by their English text. */
 function usePhrases(): Record<string, string> {
-  const { t } = useTranslation('findings');
+  const say = useSay();
   return useMemo(
     () => ({
-      Find: t('editor.find'),
-      Replace: t('editor.replace'),
-      next: t('editor.next'),
-      previous: t('editor.previous'),
-      all: t('editor.all'),
-      'match case': t('editor.matchCase'),
-      'by word': t('editor.byWord'),
-      regexp: t('editor.regexp'),
-      replace: t('editor.replaceOne'),
-      'replace all': t('editor.replaceAll'),
-      close: t('editor.close'),
-      'current match': t('editor.currentMatch'),
-      'on line': t('editor.onLine'),
-      'replaced match on line $': t('editor.replacedOne'),
-      'replaced $ matches': t('editor.replacedMany'),
-      'Go to line': t('editor.goToLine'),
-      go: t('editor.go'),
-      Diagnostics: t('editor.diagnostics'),
-      'No diagnostics': t('editor.noDiagnostics'),
-      'Selection deleted': t('editor.selectionDeleted'),
+      Find: say(msg`Find`),
+      Replace: say(msg`Replace`),
+      next: say(msg`next`),
+      previous: say(msg`previous`),
+      all: say(msg`all`),
+      'match case': say(msg`match case`),
+      'by word': say(msg`by word`),
+      regexp: say(msg`regular expression`),
+      replace: say(msg`replace`),
+      'replace all': say(msg`replace all`),
+      close: say(msg`close`),
+      'current match': say(msg`current match`),
+      'on line': say(msg`on line`),
+      'replaced match on line $': say(msg`replaced match on line $`),
+      'replaced $ matches': say(msg`replaced $ matches`),
+      'Go to line': say(msg`Go to line`),
+      go: say(msg`go`),
+      Diagnostics: say(msg`Problems`),
+      'No diagnostics': say(msg`No problems`),
+      'Selection deleted': say(msg`Selection deleted`),
     }),
-    [t],
+    [say],
   );
 }

@@ -2,26 +2,42 @@
 import { create } from 'zustand';
 import type { LiveEvent } from '../../../../shared/live/index.js';
 import type { StepKind } from '../../../../shared/plan/types.js';
-import type { en } from '../../../i18n/en/index.js';
+import { type Message, msg, plural, strong } from '../../../../shared/text/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { type RunState, useRun } from '../../../stores/run.js';
 import type { Tone } from '../../../ui/parts.js';
 
-type Keys = keyof (typeof en)['findings']['milestone'];
-/** Translation keys without plural suffixes. */
-type MilestoneKey = Keys extends infer K
-  ? K extends `${infer Stem}_one` | `${infer Stem}_other`
-    ? Stem
-    : K
-  : never;
+const milestoneMessages = ({ count = 0, datacenter = '', seconds = '', leader = '' }: MilestoneValues) => ({
+  'apply-started': plural(count, msg`Apply started · 1 change`, msg`Apply started · ${count} changes`),
+  'destroy-started': msg`Destroy started`,
+  firewall: plural(count, msg`Ports opened on 1 host`, msg`Ports opened on ${count} hosts`),
+  containers: plural(count, msg`1 container started`, msg`${count} containers started`),
+  quorum: msg`Quorum in ${strong(datacenter)} after ${seconds} s · leader ${leader}`,
+  'quorum-plain': msg`Quorum in ${strong(datacenter)} after ${seconds} s`,
+  done: msg`Apply finished`,
+  destroyed: msg`The cluster was destroyed`,
+  partial: msg`Apply finished partly`,
+  failed: msg`Apply failed`,
+  cancelled: msg`Cancelled`,
+});
+
+interface MilestoneValues {
+  readonly count?: number;
+  readonly datacenter?: string;
+  readonly seconds?: string;
+  readonly leader?: string;
+}
 
 export interface Milestone {
   /** ISO 8601 */
   readonly at: string;
-  readonly key: MilestoneKey;
+  readonly key: keyof ReturnType<typeof milestoneMessages>;
   readonly tone: Tone;
-  readonly values: Readonly<Record<string, string | number>>;
+  readonly values: MilestoneValues;
 }
+
+/** Returns the message that describes a milestone. */
+export const milestoneMessage = ({ key, values }: Milestone): Message => milestoneMessages(values)[key];
 
 type Seen = Pick<RunState, 'phase' | 'view' | 'steps' | 'summary'>;
 

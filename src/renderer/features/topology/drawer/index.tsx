@@ -1,7 +1,6 @@
 import { ActionIcon, Tabs } from '@mantine/core';
 import { ChevronDown, CircleAlert, FileText, LifeBuoy, ListChecks, Radio, TriangleAlert } from 'lucide-react';
 import { lazy, Suspense } from 'react';
-import { Trans, useTranslation } from 'react-i18next';
 import type { LiveProblem } from '../../../../shared/live/index.js';
 import type { HostCheck } from '../../../../shared/plan/checks/index.js';
 import { causeOf, english, folded, msg } from '../../../../shared/text/index.js';
@@ -14,10 +13,11 @@ import { useLive } from '../../../stores/live.js';
 import { useRun } from '../../../stores/run.js';
 import { type DrawerTab, useUi } from '../../../stores/ui.js';
 import { Alike } from '../../../ui/Alike.js';
-import { EventText, eventLine } from '../../../ui/events.js';
+import { EventText, eventLine, RichText } from '../../../ui/events.js';
+import { CHECK_NAMES } from '../../../ui/labels.js';
 import { Connect, Dot, EmptyState } from '../../../ui/parts.js';
 import styles from './drawer.module.css';
-import { entriesOf, type Milestone, useMilestones } from './events.js';
+import { entriesOf, milestoneMessage, useMilestones } from './events.js';
 import { History } from './History.js';
 import { inOrder, nodeNamed, pathWords } from './problems.js';
 
@@ -29,8 +29,7 @@ const isTab = (value: string | null): value is DrawerTab =>
 
 /** Renders the drawer below the canvas: problems, events, history, and the document as text. */
 export function Drawer() {
-  const { t } = useTranslation('findings');
-  const { t: common } = useTranslation();
+  const say = useSay();
   const { drawer, openDrawer, toggleDrawer } = useUi();
   const problems = useDocument((state) => state.model.findings.length);
   const live = useLive((state) => state.snapshot?.problems.length ?? 0);
@@ -42,18 +41,18 @@ export function Drawer() {
       keepMounted={false}
       classNames={{ root: styles.tabs, list: styles.tabList, tab: styles.tab, panel: styles.panel }}
     >
-      <Tabs.List aria-label={t('drawer.tabs')}>
+      <Tabs.List aria-label={say(msg`Problems, events, history and YAML`)}>
         <Tabs.Tab value="problems" data-testid="tab-problems">
-          {t('drawer.problems', { number: problems + live + failed })}
+          {say(msg`Problems ${problems + live + failed}`)}
         </Tabs.Tab>
         <Tabs.Tab value="events" data-testid="tab-events">
-          {common('drawer.events')}
+          {say(msg`Events`)}
         </Tabs.Tab>
         <Tabs.Tab value="history" data-testid="tab-history">
-          {t('history.title')}
+          {say(msg`History`)}
         </Tabs.Tab>
         <Tabs.Tab value="yaml" data-testid="tab-yaml">
-          {common('drawer.yaml')}
+          {say(msg`YAML`)}
         </Tabs.Tab>
       </Tabs.List>
       <ActionIcon
@@ -61,8 +60,8 @@ export function Drawer() {
         color="gray"
         size="md"
         className={styles.collapse}
-        aria-label={common('drawer.hide')}
-        title={common('drawer.hide')}
+        aria-label={say(msg`Hide panel`)}
+        title={say(msg`Hide panel`)}
         onClick={() => toggleDrawer()}
       >
         <ChevronDown size={16} />
@@ -77,7 +76,7 @@ export function Drawer() {
         <History />
       </Tabs.Panel>
       <Tabs.Panel value="yaml">
-        <Suspense fallback={<p className={styles.waiting}>{t('drawer.editorLoading')}</p>}>
+        <Suspense fallback={<p className={styles.waiting}>{say(msg`Loading the editor …`)}</p>}>
           <Yaml />
         </Suspense>
       </Tabs.Panel>
@@ -87,12 +86,17 @@ export function Drawer() {
 
 /** Lists errors and risks: live ones from Consul, failed host checks, and findings in the document. */
 function Problems() {
-  const { t } = useTranslation('findings');
+  const say = useSay();
   const findings = useDocument((state) => state.model.findings);
   const live = useLive((state) => state.snapshot?.problems);
   const failed = useFailedChecks();
   if (findings.length + failed.length === 0 && (live === undefined || live.length === 0))
-    return <EmptyState title={t('drawer.noProblems')} text={t('drawer.noProblemsText')} />;
+    return (
+      <EmptyState
+        title={say(msg`No problems`)}
+        text={say(msg`The topology is valid, and no other problem is known.`)}
+      />
+    );
   return (
     <ul className={styles.list} data-testid="problems">
       {folded(live ?? [], causeOf).map(([problem, ...others]) => (
@@ -115,8 +119,12 @@ function Problems() {
   );
 }
 
+const SEVERITY_LABELS = {
+  error: msg`Error`,
+  warning: msg`Warning`,
+};
+
 function FindingRow({ finding }: { readonly finding: Finding }) {
-  const { t } = useTranslation('findings');
   const say = useSay();
   const draft = useDocument((state) => state.model.draft);
   const { goToField, goToText } = useUi();
@@ -130,15 +138,20 @@ function FindingRow({ finding }: { readonly finding: Finding }) {
         type="button"
         className={styles.problemMain}
         onClick={() => (path.length === 0 ? toText() : goToField(path))}
-        title={t('drawer.goTo')}
+        title={say(msg`Go to this place`)}
       >
-        <Icon size={15} className={styles.problemIcon} aria-label={t(`severity.${severity}`)} role="img" />
+        <Icon
+          size={15}
+          className={styles.problemIcon}
+          aria-label={say(SEVERITY_LABELS[severity])}
+          role="img"
+        />
         <span className={styles.problemText}>{say(finding.message)}</span>
         {place !== '' && <span className={styles.place}>{place}</span>}
       </button>
       {line !== undefined && (
-        <button type="button" className={styles.toYaml} onClick={toText} title={t('drawer.showYaml')}>
-          <FileText size={13} aria-hidden /> {t('drawer.line', { line })}
+        <button type="button" className={styles.toYaml} onClick={toText} title={say(msg`Show in YAML`)}>
+          <FileText size={13} aria-hidden /> {say(msg`line ${line}`)}
         </button>
       )}
     </li>
@@ -147,7 +160,6 @@ function FindingRow({ finding }: { readonly finding: Finding }) {
 
 /** Shows a failed host check; leads to the host's form. */
 function CheckRow({ check, others }: { readonly check: HostCheck; readonly others: readonly HostCheck[] }) {
-  const { t } = useTranslation(['findings', 'plan']);
   const say = useSay();
   const { host, message, hint } = check;
   const index = useDocument((state) => state.shown.draft.hosts.findIndex(({ name }) => name === host));
@@ -157,14 +169,14 @@ function CheckRow({ check, others }: { readonly check: HostCheck; readonly other
         type="button"
         className={styles.problemMain}
         onClick={() => useUi.getState().goToField(['hosts', index])}
-        title={t('drawer.goTo')}
+        title={say(msg`Go to this place`)}
       >
-        <CircleAlert size={15} className={styles.problemIcon} aria-label={t('severity.error')} role="img" />
+        <CircleAlert size={15} className={styles.problemIcon} aria-label={say(msg`Error`)} role="img" />
         <span className={styles.problemText}>
           {say(message)}
           {hint === undefined ? null : <span className={styles.cause}>{say(hint)}</span>}
         </span>
-        <span className={styles.place}>{`${host} · ${t(`plan:check.${check.check}`)}`}</span>
+        <span className={styles.place}>{`${host} · ${say(CHECK_NAMES[check.check])}`}</span>
       </button>
       <Alike others={others} />
     </li>
@@ -178,11 +190,10 @@ function LiveRow({
   readonly problem: LiveProblem;
   readonly others: readonly LiveProblem[];
 }) {
-  const { t } = useTranslation('findings');
+  const say = useSay();
   const draft = useDocument((state) => state.shown.draft);
   const select = useUi((state) => state.select);
   const target = nodeNamed(draft, problem);
-  const say = useSay();
   const { code, severity, message } = problem;
   // The button next to this problem replaces its hint, which names a command.
   const hint = code === 'registrar-down' ? undefined : problem.hint;
@@ -194,12 +205,12 @@ function LiveRow({
         disabled={target === null}
         onClick={() => target !== null && select([target])}
       >
-        <Radio size={15} className={styles.problemIcon} aria-label={t('severity.live')} role="img" />
+        <Radio size={15} className={styles.problemIcon} aria-label={say(msg`Live`)} role="img" />
         <span className={styles.problemText}>
           {say(message)}
           {hint === undefined ? null : <span className={styles.cause}>{say(hint)}</span>}
         </span>
-        <span className={styles.place}>{t('severity.live')}</span>
+        <span className={styles.place}>{say(msg`Live`)}</span>
       </button>
       {(code === 'quorum-lost' || code === 'returned') && <Recover />}
       {code === 'registrar-down' && (
@@ -219,7 +230,7 @@ function LiveRow({
 
 /** Plans the recovery of what is left, or without what has returned; the plan asks for each missing server. */
 function Recover() {
-  const { t } = useTranslation('findings');
+  const say = useSay();
   const { phase, plan } = useRun();
   const show = useUi((state) => state.show);
   return (
@@ -233,14 +244,14 @@ function Recover() {
       }}
       data-testid="recover"
     >
-      <LifeBuoy size={13} aria-hidden /> {t('drawer.recover')}
+      <LifeBuoy size={13} aria-hidden /> {say(msg`Recover …`)}
     </button>
   );
 }
 
 /** Lists events, newest first. */
 function Events() {
-  const { t } = useTranslation('findings');
+  const say = useSay();
   const timeOf = useTime();
   const events = useLive((state) => state.events);
   const watching = useLive((state) => state.watching);
@@ -248,12 +259,19 @@ function Events() {
   const entries = entriesOf(events, milestones);
   if (entries.length === 0)
     return (
-      <EmptyState title={t('drawer.noEvents')} text={t(watching ? 'drawer.waiting' : 'drawer.noEventsText')}>
+      <EmptyState
+        title={say(msg`Nothing has happened yet`)}
+        text={say(
+          watching
+            ? msg`Watching. Changes are listed here as they happen.`
+            : msg`Elections, failures and runs are listed here while the cluster is watched.`,
+        )}
+      >
         {!watching && <Connect size="compact-sm" variant="default" />}
       </EmptyState>
     );
   return (
-    <ol className={styles.list} aria-label={t('drawer.newest')} data-testid="events">
+    <ol className={styles.list} aria-label={say(msg`Newest first`)} data-testid="events">
       {entries.map((entry) => {
         const line = entry.event === undefined ? entry.milestone : eventLine(entry.event);
         return (
@@ -264,7 +282,7 @@ function Events() {
             <Dot tone={line.tone} />
             <span>
               {entry.event === undefined ? (
-                <MilestoneText milestone={entry.milestone} />
+                <RichText message={milestoneMessage(entry.milestone)} />
               ) : (
                 <EventText event={entry.event} />
               )}
@@ -273,20 +291,5 @@ function Events() {
         );
       })}
     </ol>
-  );
-}
-
-const components = { b: <strong /> };
-
-function MilestoneText({ milestone: { key, values } }: { readonly milestone: Milestone }) {
-  const { t } = useTranslation('findings');
-  return (
-    <Trans
-      t={t}
-      i18nKey={`milestone.${key}`}
-      values={values}
-      {...(typeof values['count'] === 'number' ? { count: values['count'] } : {})}
-      components={components}
-    />
   );
 }

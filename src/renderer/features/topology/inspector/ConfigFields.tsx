@@ -1,7 +1,7 @@
 /** Fields for Consul's own configuration, and for the size of the agents' logs. */
 import { Textarea } from '@mantine/core';
 import { useState } from 'react';
-import { CONFIG_KEYS, DEFAULT_LOG_LIMIT } from '../../../../shared/features/agent-config/document.js';
+import { CONFIG_KEYS } from '../../../../shared/features/agent-config/document.js';
 import { configText, setConfig } from '../../../../shared/features/agent-config/document-edits.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import { type DocumentPath, valueAt } from '../../../../shared/topology/index.js';
@@ -9,10 +9,10 @@ import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { rename } from './edit.js';
 import { findingsFor } from './fields.js';
-import { TextField, useWritten } from './inputs.js';
+import { useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { Field } from './Panel.js';
-import { ScriptChecksField } from './Services.js';
+import { SettingField } from './SettingField.js';
 
 interface ConfigFieldProps {
   readonly path: DocumentPath;
@@ -75,7 +75,6 @@ const FIELDS: Readonly<Record<(typeof CONFIG_KEYS)[number], Omit<ConfigFieldProp
 
 /** Edits the configuration of the cluster and of each role, and the log limit. */
 export function ClusterConfigFields() {
-  const say = useSay();
   const commands = useDocument(
     ({ shown }) =>
       (shown.draft.scriptChecks && CONFIG_KEYS.some((key) => shown.value[key] !== undefined)) ||
@@ -88,17 +87,8 @@ export function ClusterConfigFields() {
       {CONFIG_KEYS.map((key) => (
         <ConfigField key={key} path={[key]} {...FIELDS[key]} />
       ))}
-      {commands && <ScriptChecksField />}
-      <TextField
-        path={['logLimit']}
-        label={say(msg`Log size limit`)}
-        help={say(
-          msg`Disk space for each agent’s log, such as ${DEFAULT_LOG_LIMIT}. Changing it re-creates the agents’ containers.`,
-        )}
-        mono
-        optional
-        placeholder={say(msg`As set in Docker`)}
-      />
+      {commands && <SettingField path={['scriptChecks']} />}
+      <SettingField path={['logLimit']} />
     </>
   );
 }

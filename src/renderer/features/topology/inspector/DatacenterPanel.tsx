@@ -1,9 +1,10 @@
 import { Button } from '@mantine/core';
 import { Trash2 } from 'lucide-react';
-import { useTranslation } from 'react-i18next';
 import { quorumAfterLosing } from '../../../../shared/live/index.js';
+import { msg, plural, serversIn } from '../../../../shared/text/index.js';
 import { type DocumentPath, setField } from '../../../../shared/topology/index.js';
 import { runCommand } from '../../../commands/commands.js';
+import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useLive } from '../../../stores/live.js';
 import { rename } from './edit.js';
@@ -14,7 +15,7 @@ import { Glossary, Panel, useNotes } from './Panel.js';
 
 /** Shows a datacenter: its nodes and its fault tolerance. */
 export function DatacenterPanel({ index }: { readonly index: number }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const datacenter = useDocument((state) => state.shown.draft.datacenters[index]);
   if (datacenter === undefined) return null;
   const namePath: DocumentPath = [...datacenter.path, 'name'];
@@ -23,23 +24,25 @@ export function DatacenterPanel({ index }: { readonly index: number }) {
   const name = datacenter.name ?? '';
   return (
     <Panel
-      title={t('kind.datacenter', { name: name === '' ? t('kind.unnamed') : name })}
+      title={say(msg`${name === '' ? say(msg`without a name`) : name} · datacenter`)}
       path={datacenter.path}
       fields={[namePath, nodes]}
     >
       <TextField
         path={namePath}
-        label={t('name')}
+        label={say(msg`Name`)}
         term="datacenter"
-        help={t('datacenter.nameHelp')}
+        help={say(
+          msg`Lower-case letters, digits, - and _. Running agents keep the old name until they are re-created.`,
+        )}
         commit={(value) => rename(namePath, (text) => setField(text, namePath, value))}
       />
       <div>
         <div className={styles.labelRow}>
-          <span className={styles.label}>{t('datacenter.members')}</span>
+          <span className={styles.label}>{say(msg`Members`)}</span>
         </div>
-        {t('datacenter.servers', { count: count('server') })} ·{' '}
-        {t('datacenter.clients', { count: count('client') })}
+        {say(serversIn(count('server')))} ·{' '}
+        {say(plural(count('client'), msg`1 client`, msg`${count('client')} clients`))}
       </div>
       <Tolerance servers={count('server')} path={nodes} />
       <Now name={name} />
@@ -50,26 +53,40 @@ export function DatacenterPanel({ index }: { readonly index: number }) {
           leftSection={<Trash2 size={14} />}
           onClick={() => runCommand('delete')}
         >
-          {t('datacenter.remove')}
+          {say(msg`Remove the datacenter`)}
         </Button>
       </div>
     </Panel>
   );
 }
 
+const FAULT_TOLERANCE = {
+  none: msg`No server yet: without one, there is no state and no leader.`,
+  one: msg`Losing this server stops the cluster. Three servers tolerate one failure.`,
+  two: msg`Losing 1 server stops writes. A second server adds a copy, but no fault tolerance; three tolerate one failure.`,
+};
+
 /** Explains the effect of losing servers, with the findings about their number. */
 function Tolerance({ servers, path }: { readonly servers: number; readonly path: DocumentPath }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const { kind, count, next } = toleranceOf(servers);
   // Findings about a single node are shown with that node.
   const { description, error } = useNotes(path, { itself: true });
   return (
     <div className={styles.field} data-field={fieldKey(path)} data-testid="tolerance">
       <div className={styles.labelRow}>
-        <span className={styles.label}>{t('datacenter.tolerance')}</span>
+        <span className={styles.label}>{say(msg`When servers fail`)}</span>
         <Glossary term="quorum" />
       </div>
-      {kind === 'more' ? t('datacenter.tolerates.more', { count, next }) : t(`datacenter.tolerates.${kind}`)}
+      {kind === 'more'
+        ? say(
+            plural(
+              count,
+              msg`Writes continue after 1 failure; ${next} stop them.`,
+              msg`Writes continue after ${count} failures; ${next} stop them.`,
+            ),
+          )
+        : say(FAULT_TOLERANCE[kind])}
       {description !== null && <div className={styles.description}>{description}</div>}
       {error !== null && <div className={styles.error}>{error}</div>}
     </div>
@@ -78,18 +95,18 @@ function Tolerance({ servers, path }: { readonly servers: number; readonly path:
 
 /** Shows the current state of the voters while the cluster is watched. */
 function Now({ name }: { readonly name: string }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const snapshot = useLive((state) => state.snapshot);
   const now = snapshot === null ? null : quorumAfterLosing(snapshot, name, 0);
   if (now === null) return null;
   return (
     <div>
       <div className={styles.labelRow}>
-        <span className={styles.label}>{t('datacenter.now')}</span>
+        <span className={styles.label}>{say(msg`Now`)}</span>
         <Glossary term="voter" />
       </div>
       <span className={now.writes === 'stopped' ? styles.bad : undefined}>
-        {t('datacenter.alive', { alive: now.alive, voters: now.voters, needed: now.needed })}
+        {say(msg`${now.alive} of ${now.voters} voters alive, ${now.needed} needed for writes.`)}
       </span>
     </div>
   );

@@ -1,10 +1,11 @@
 import { Button } from '@mantine/core';
 import { Trash2 } from 'lucide-react';
 import { useState } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg, plural } from '../../../../shared/text/index.js';
 import { type DocumentPath, renameHost } from '../../../../shared/topology/index.js';
 import { isIpAddress } from '../../../../shared/values/index.js';
 import { runCommand } from '../../../commands/commands.js';
+import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { rename, write } from './edit.js';
 import { FailedChecks } from './FailedChecks.js';
@@ -28,7 +29,7 @@ const SSH = [
 ];
 
 export function HostPanel({ index }: { readonly index: number }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const draft = useDocument((state) => state.shown.draft);
   const host = draft.hosts[index];
   const own = (field: string): DocumentPath => ['hosts', index, field];
@@ -48,21 +49,30 @@ export function HostPanel({ index }: { readonly index: number }) {
   const usual = written.identity === undefined && written.password === undefined;
   return (
     <Panel
-      title={t('kind.host', { name: name === '' ? t('kind.unnamed') : name })}
+      title={say(msg`${name === '' ? say(msg`without a name`) : name} · host`)}
       path={host.path}
       fields={[...['name', 'address', 'advertise', 'advertiseWan'].map(own), ...SSH.map(ssh)]}
     >
       <p className={styles.note}>
-        {node === undefined ? t('host.free') : t('host.runs', { node: node.name ?? '' })}
+        {node === undefined ? say(msg`No node runs here yet.`) : say(msg`Runs ${node.name ?? ''}`)}
       </p>
       <FailedChecks host={name} />
       <HostName index={index} />
-      <TextField path={own('address')} label={t('host.address')} help={t('host.addressHelp')} mono />
+      <TextField
+        path={own('address')}
+        label={say(msg`Address`)}
+        help={say(msg`Address for SSH: an IP address or a DNS name.`)}
+        mono
+      />
       <TextField
         path={own('advertise')}
-        label={t('host.advertise')}
+        label={say(msg`Advertise address`)}
         term="advertise"
-        help={t(address === '' || isIpAddress(address) ? 'host.advertiseHelp' : 'host.advertiseNeeded')}
+        help={say(
+          address === '' || isIpAddress(address)
+            ? msg`If empty, Consul advertises the address above.`
+            : msg`Required, because the address is a name.`,
+        )}
         mono
         optional
         placeholder={isIpAddress(address) ? address : undefined}
@@ -70,31 +80,39 @@ export function HostPanel({ index }: { readonly index: number }) {
       {(draft.datacenters.length > 1 || host.advertiseWan !== undefined) && (
         <TextField
           path={own('advertiseWan')}
-          label={t('host.advertiseWan')}
-          help={t('host.advertiseWanHelp')}
+          label={say(msg`WAN address`)}
+          help={say(
+            msg`Address at which servers of other datacenters reach this host, if it differs. Responses to other datacenters contain it too.`,
+          )}
           mono
           optional
           placeholder={host.advertise ?? (isIpAddress(address) ? address : undefined)}
         />
       )}
-      <h3 className={styles.section}>{t('host.ssh')}</h3>
+      <h3 className={styles.section}>{say(msg`SSH`)}</h3>
       <ClientField path={ssh('client')} />
       <div className={styles.pair}>
-        <TextField path={ssh('user')} label={t('host.user')} optional placeholder="root" />
-        <NumberField path={ssh('port')} label={t('host.port')} min={1} max={65_535} fallback={22} />
+        <TextField path={ssh('user')} label={say(msg`User`)} optional placeholder="root" />
+        <NumberField path={ssh('port')} label={say(msg`Port`)} min={1} max={65_535} fallback={22} />
       </div>
       <Identity path={ssh('identity')} />
       <SwitchField
         path={ssh('agent')}
-        label={t('host.agent')}
-        help={t('host.agentHelp')}
+        label={say(msg`Use the SSH agent`)}
+        help={say(msg`Uses the keys in the SSH agent of this computer.`)}
         checked={typeof written.agent === 'boolean' ? written.agent : usual}
         onSwitch={(on) => write(ssh('agent'), on === usual ? undefined : on)}
       />
-      <SecretField path={ssh('passphrase')} label={t('host.passphrase')} />
-      <SecretField path={ssh('password')} label={t('host.password')} />
-      <SecretField path={ssh('sudoPassword')} label={t('host.sudoPassword')} help={t('host.sudoHelp')} />
-      <p className={styles.note}>{t('host.secret.help')}</p>
+      <SecretField path={ssh('passphrase')} label={say(msg`Passphrase of the key`)} />
+      <SecretField path={ssh('password')} label={say(msg`Password`)} />
+      <SecretField
+        path={ssh('sudoPassword')}
+        label={say(msg`sudo password`)}
+        help={say(msg`Only if the user is not root and sudo requires it.`)}
+      />
+      <p className={styles.note}>
+        {say(msg`The document contains only the place of the secret, never the secret itself.`)}
+      </p>
       <JumpField path={ssh('jump')} host={name} />
       <HostKeys path={ssh('hostKeys')} />
       <TestConnection key={index} index={index} />
@@ -105,7 +123,7 @@ export function HostPanel({ index }: { readonly index: number }) {
           leftSection={<Trash2 size={14} />}
           onClick={() => runCommand('delete')}
         >
-          {t('host.remove')}
+          {say(msg`Remove the host`)}
         </Button>
       </div>
     </Panel>
@@ -117,18 +135,17 @@ export function HostPanel({ index }: { readonly index: number }) {
  * both hosts would be merged.
  */
 function HostName({ index }: { readonly index: number }) {
-  const { t } = useTranslation('inspector');
-  const { t: hostsText } = useTranslation('hosts');
+  const say = useSay();
   const hosts = useDocument((state) => state.shown.draft.hosts);
   const [taken, setTaken] = useState(false);
   const others = hosts.filter((_, i) => i !== index).map((host) => host.name);
   return (
     <TextField
       path={['hosts', index, 'name']}
-      label={t('name')}
-      help={t('host.nameHelp')}
+      label={say(msg`Name`)}
+      help={say(msg`The name by which this document refers to it.`)}
       onLeave={() => setTaken(false)}
-      problem={taken ? hostsText('nameTaken') : undefined}
+      problem={taken ? say(msg`A host with this name already exists.`) : undefined}
       commit={(next) => {
         const free = isFreeName(next, others);
         setTaken(!free && next !== '');
@@ -139,17 +156,27 @@ function HostName({ index }: { readonly index: number }) {
 }
 
 function HostKeys({ path }: { readonly path: DocumentPath }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const count = asList(useWritten(path)).length;
   return (
     <div className={styles.field} data-field={fieldKey(path)}>
       <div className={styles.labelRow}>
-        <span className={styles.label}>{t('host.keys')}</span>
+        <span className={styles.label}>{say(msg`Pinned host keys`)}</span>
       </div>
-      <div className={styles.note}>{t('host.keysCount', { count })}</div>
+      <div className={styles.note}>
+        {say(
+          count === 0
+            ? msg`None: the fingerprint is shown at the first connection.`
+            : plural(
+                count,
+                msg`1 key in the document; any other is refused.`,
+                msg`${count} keys in the document; any other is refused.`,
+              ),
+        )}
+      </div>
       {count > 0 && (
         <button type="button" className={styles.link} onClick={() => write(path, undefined)}>
-          {t('host.keysForget')}
+          {say(msg`Remove them{#keys}`)}
         </button>
       )}
     </div>

@@ -1,7 +1,7 @@
 import { Autocomplete } from '@mantine/core';
 import { useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { imageFamily } from '../../../../shared/consul/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useDraft, write } from './edit.js';
@@ -16,11 +16,21 @@ const MIRROR = ['pull', 'mirror'];
 const USER = ['pull', 'user'];
 
 /** Heading of the known images, shown below or instead of the registry's list. */
-const HEADING = { none: 'known', asking: 'knownAsking', failed: 'knownFailed', listed: 'others' } as const;
+const HEADING = {
+  none: msg`Known to Raftyard`,
+  asking: msg`Known to Raftyard; querying the registry …`,
+  failed: msg`Known to Raftyard; no list from the registry`,
+  listed: msg`Other images`,
+};
+
+const RELEASE_MARK_LABELS = {
+  fault: msg`has a known fault`,
+  ended: msg`no longer supported`,
+  untried: msg`not tested with Raftyard`,
+};
 
 /** Renders an image in the list, with notes on its Consul release. */
 function Offer({ image }: { readonly image: string }) {
-  const { t } = useTranslation('inspector');
   const say = useSay();
   const marks = releaseNotes(image, imageFamily(image).version);
   return (
@@ -28,17 +38,34 @@ function Offer({ image }: { readonly image: string }) {
       <span className={styles.offered}>{image}</span>
       {marks.map(({ mark, reason }) => (
         <span key={`${mark}${reason}`} className={mark === 'untried' ? styles.offerNote : styles.mark}>
-          {t(`cluster.releaseMark.${mark}`)}
-          {reason !== undefined && t('cluster.registry.because', { reason: say(reason) })}
+          {say(RELEASE_MARK_LABELS[mark])}
+          {reason !== undefined && say(msg`: ${reason}`)}
         </span>
       ))}
     </span>
   );
 }
 
+const familyWithoutVersion = (dataDir: string) => ({
+  hashicorp: msg`HashiCorp’s image; the tag does not contain the version. Data in ${dataDir}.`,
+  progrium: msg`The tutorial’s image family: an old Consul. Data in ${dataDir}.`,
+  plain: msg`Another image: its entrypoint must be the consul binary. Data in ${dataDir}.`,
+});
+
+const imageFamilyLabels = (version: string, dataDir: string) => ({
+  hashicorp: msg`HashiCorp’s image, Consul ${version}. Data in ${dataDir}.`,
+  progrium: msg`The tutorial’s image from 2015, Consul ${version}: it does not report voters and round-trip times. Data in ${dataDir}.`,
+  plain: msg`Another image, Consul ${version}: its entrypoint must be the consul binary. Data in ${dataDir}.`,
+});
+
+const releaseLabels = (reason: string) => ({
+  fault: msg`This version has a known fault: ${reason}.`,
+  ended: msg`It is no longer supported and receives no fixes.`,
+  untried: msg`Raftyard was not tested with it, and knows it from its documentation only.`,
+});
+
 /** Edits the Docker image, with notes on its image family and Consul release. The registry is queried when the list opens. */
 export function ImageField() {
-  const { t } = useTranslation('inspector');
   const say = useSay();
   const image = asText(useWritten(PATH));
   const place = placeOf(image, asText(useWritten(MIRROR)), asText(useWritten(USER)));
@@ -53,10 +80,10 @@ export function ImageField() {
   const { family, version, dataDir } = imageFamily(image);
   const kind =
     version === undefined
-      ? t(`cluster.imageFamily.${family}Any`, { dataDir })
-      : t(`cluster.imageFamily.${family}`, { version, dataDir });
+      ? say(familyWithoutVersion(dataDir)[family])
+      : say(imageFamilyLabels(version, dataDir)[family]);
   const notes = releaseNotes(image, version).map(({ mark, reason }) =>
-    t(`cluster.release.${mark}`, { reason: reason === undefined ? '' : say(reason) }),
+    say(releaseLabels(reason === undefined ? '' : say(reason))[mark]),
   );
   const found = versions?.state === 'listed' ? versions : undefined;
   const { listed, known } = offersOf(image, found?.versions, typing ? draft.value : '');
@@ -64,22 +91,18 @@ export function ImageField() {
     {
       group:
         found?.host == null
-          ? t('cluster.registry.has', { registry: found?.registry })
-          : t('cluster.registry.hasThrough', { registry: found.registry, host: found.host }),
+          ? say(msg`Available at ${found?.registry ?? ''}`)
+          : say(msg`Available at ${found.registry}, queried through ${found.host}`),
       items: [...listed],
     },
     {
       // The dropdown covers the line below the field, so its heading repeats the state.
-      group: t(`cluster.registry.${HEADING[versions?.state ?? 'none']}`),
+      group: say(HEADING[versions?.state ?? 'none']),
       items: [...known],
     },
   ].filter(({ items }) => items.length > 0);
   return (
-    <Field
-      path={PATH}
-      label={t('cluster.image')}
-      help={image === '' ? undefined : [kind, ...notes].join(' ')}
-    >
+    <Field path={PATH} label={say(msg`Image`)} help={image === '' ? undefined : [kind, ...notes].join(' ')}>
       {(props) => (
         <>
           <Autocomplete
@@ -122,26 +145,30 @@ function RegistryLine({
   readonly onThorough: () => void;
   readonly onCancel: () => void;
 }) {
-  const { t } = useTranslation('inspector');
   const say = useSay();
   if (versions?.state === 'asking')
     return (
       <div className={styles.description} role="status" data-testid="registry-line">
-        <span>{t('cluster.registry.asking')}</span>
+        <span>{say(msg`Querying the registry …`)}</span>
         <button type="button" className={styles.link} onClick={onCancel}>
-          {t('cluster.registry.cancel')}
+          {say(msg`Cancel`)}
         </button>
       </div>
     );
   if (versions?.state !== 'failed') return null;
   const { code, message, hint, retryable } = versions.error;
-  const again = code === 'secrets-needed' ? 'password' : retryable ? 'hosts' : 'again';
+  const again =
+    code === 'secrets-needed'
+      ? msg`Enter the password`
+      : retryable
+        ? msg`Try again, also through a host`
+        : msg`Try again`;
   return (
     <div className={styles.description} role="status" data-testid="registry-line">
-      <span>{t('cluster.registry.table', { reason: say(message) })}</span>
+      <span>{say(msg`This is Raftyard’s built-in list: ${message}.`)}</span>
       {hint !== undefined && <span>{say(hint)}</span>}
       <button type="button" className={styles.link} onClick={onThorough} data-testid="registry-again">
-        {t(`cluster.registry.${again}`)}
+        {say(again)}
       </button>
     </div>
   );

@@ -1,10 +1,11 @@
 import { Button } from '@mantine/core';
 import { Pin, PinOff } from 'lucide-react';
-import { useTranslation } from 'react-i18next';
 import { registrarImage } from '../../../../shared/features/registrar/image.js';
 import { setRegistrarImage } from '../../../../shared/features/registrar/image-edit.js';
+import { msg } from '../../../../shared/text/index.js';
 import { setField, writtenAt } from '../../../../shared/topology/index.js';
 import { withoutDigest } from '../../../../shared/values/index.js';
+import { useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
 import { useTask } from '../../../lib/tasks.js';
 import { useDocument } from '../../../stores/document.js';
@@ -42,12 +43,18 @@ function writeUser(user: string, password: unknown): void {
 
 /** Pins all hosts to the digest that the image tag refers to now, or removes the pin. */
 function PinButton() {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const image = asText(useWritten(IMAGE));
   const readable = useDocument((state) => state.model.topology !== undefined);
   const { running, error, run, cancel } = useTask('pin');
   const plain = withoutDigest(image);
-  const setting = useSetting(t('cluster.pull.pin'), t('cluster.pull.pinHelp'), t('cluster.pull.unpin'));
+  const setting = useSetting(
+    say(msg`Pin the image`),
+    say(
+      msg`Asks the registry, through a host, for the current digest of the tag, and makes every host use exactly that image.`,
+    ),
+    say(msg`Remove the digest`),
+  );
   const pin = async (): Promise<void> => {
     const registrar = currentRegistrar();
     const pinned = await run((task) => call('cluster:pin', { task, text: useDocument.getState().text }));
@@ -70,16 +77,18 @@ function PinButton() {
           onClick={unpin}
           data-testid="unpin-image"
         >
-          {t('cluster.pull.unpin')}
+          {say(msg`Remove the digest`)}
         </Button>
-        <div className={styles.description}>{t('cluster.pull.pinned')}</div>
+        <div className={styles.description}>
+          {say(msg`Pinned: every host runs exactly the image with this digest.`)}
+        </div>
       </div>
     );
   return (
     <div className={styles.field} {...setting}>
       {running ? (
         <Button variant="default" size="xs" fullWidth onClick={cancel} data-testid="cancel-pin">
-          {t('cluster.pull.asking')}
+          {say(msg`Querying … click to cancel`)}
         </Button>
       ) : (
         <Button
@@ -91,10 +100,14 @@ function PinButton() {
           onClick={() => void pin()}
           data-testid="pin-image"
         >
-          {t('cluster.pull.pin')}
+          {say(msg`Pin the image`)}
         </Button>
       )}
-      <div className={styles.description}>{t('cluster.pull.pinHelp')}</div>
+      <div className={styles.description}>
+        {say(
+          msg`Asks the registry, through a host, for the current digest of the tag, and makes every host use exactly that image.`,
+        )}
+      </div>
       {error !== null && <ErrorNote error={error} />}
     </div>
   );
@@ -102,7 +115,7 @@ function PinButton() {
 
 /** Configures where the hosts pull the image from, as which user, and whether it is pinned to a digest. */
 export function ImageSource() {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const user = asText(useWritten(USER));
   const password = useWritten(PASSWORD);
   return (
@@ -110,25 +123,27 @@ export function ImageSource() {
       <PinButton />
       <TextField
         path={['pull', 'mirror']}
-        label={t('cluster.pull.mirror')}
-        help={t('cluster.pull.mirrorHelp')}
-        placeholder={t('cluster.pull.mirrorNone')}
+        label={say(msg`Mirror or private registry`)}
+        help={say(
+          msg`Hosts pull the same path from there. Written without https://, with a port or folder if it has one.`,
+        )}
+        placeholder={say(msg`the image’s own registry`)}
         mono
         optional
       />
       <TextField
         path={USER}
-        label={t('cluster.pull.user')}
-        help={t('cluster.pull.userHelp')}
-        placeholder={t('cluster.pull.userNone')}
+        label={say(msg`Registry user`)}
+        help={say(msg`For a registry that requires a login. The login is not stored on the hosts.`)}
+        placeholder={say(msg`none`)}
         optional
         commit={(next) => writeUser(next, password)}
       />
       {(user !== '' || password !== undefined) && (
         <SecretField
           path={PASSWORD}
-          label={t('cluster.pull.password')}
-          help={t('cluster.pull.passwordHelp')}
+          label={say(msg`Registry password`)}
+          help={say(msg`The document contains only a reference to it.`)}
           examples={{ env: 'REGISTRY_PASSWORD', file: '~/.secrets/registry' }}
         />
       )}

@@ -1,7 +1,6 @@
-import { useTranslation } from 'react-i18next';
 import { type LiveNode, type LiveSecurity, nodePresence } from '../../../../shared/live/index.js';
-import { dateText, numberText } from '../../../../shared/text/index.js';
-import { useLanguage } from '../../../i18n/index.js';
+import { dateText, type Message, msg, numberText } from '../../../../shared/text/index.js';
+import { useLanguage, useSay } from '../../../i18n/index.js';
 import { useLive } from '../../../stores/live.js';
 import { NodeActions } from '../../../ui/NodeActions.js';
 import { Connect, Dot, type Tone } from '../../../ui/parts.js';
@@ -19,9 +18,33 @@ const TONE: Readonly<Record<LiveNode['status'], Tone>> = {
   none: 'muted',
 };
 
+const STATUS_LABELS = {
+  alive: msg`alive`,
+  failed: msg`failed{#node}`,
+  left: msg`left the cluster`,
+  leaving: msg`leaving`,
+  unreachable: msg`does not answer`,
+  missing: msg`not a member`,
+};
+
+const CONTAINER_LABELS = {
+  running: msg`running`,
+  exited: msg`stopped`,
+  missing: msg`missing`,
+  restarting: msg`restarting`,
+  paused: msg`paused`,
+};
+
+const ENCRYPTED_LABELS = {
+  both: msg`gossip and RPC encrypted`,
+  gossip: msg`gossip encrypted`,
+  tls: msg`RPC encrypted`,
+  none: msg`unencrypted`,
+};
+
 /** Shows the current state of a node from Consul and Docker, and the actions for its container. */
 export function LiveFacts({ datacenter, node }: { readonly datacenter: string; readonly node: string }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const language = useLanguage();
   const live = useLive();
   const found = live.snapshot?.datacenters
@@ -35,43 +58,43 @@ export function LiveFacts({ datacenter, node }: { readonly datacenter: string; r
     raft?.lastContactMs === undefined
       ? null
       : found.leader
-        ? t('live.itself')
-        : t('live.ms', { ms: number(raft.lastContactMs) });
+        ? say(msg`is the leader`)
+        : say(msg`${number(raft.lastContactMs)} ms`);
   return (
     <>
       <h3 className={styles.section}>
-        {t('node.live')}
+        {say(msg`Live`)}
         <Glossary term={found.role === 'server' ? 'raft' : 'lan-gossip'} />
       </h3>
       <dl className={styles.facts} data-testid="live-facts">
-        <dt>{t('live.status')}</dt>
+        <dt>{say(msg`Status`)}</dt>
         <dd>
-          <Dot tone={TONE[found.status]} size={8} /> {t(`live.statuses.${found.status}`)}
+          <Dot tone={TONE[found.status]} size={8} /> {say(STATUS_LABELS[found.status])}
         </dd>
-        {found.role === 'server' && <Fact label={t('live.voter')} value={t(voteWord(found))} />}
-        {found.version !== '' && <Fact label={t('live.version')} value={found.version} />}
+        {found.role === 'server' && <Fact label={say(msg`Voter`)} value={say(voteWord(found))} />}
+        {found.version !== '' && <Fact label={say(msg`Consul`)} value={found.version} />}
         {found.container !== null && (
-          <Fact label={t('live.container')} value={t(`live.containers.${found.container}`)} />
+          <Fact label={say(msg`Container`)} value={say(CONTAINER_LABELS[found.container])} />
         )}
         {found.maintenance !== undefined && (
           <Fact
-            label={t('live.maintenance')}
-            value={found.maintenance === '' ? t('live.noReason') : found.maintenance}
+            label={say(msg`Maintenance`)}
+            value={found.maintenance === '' ? say(msg`no reason given`) : found.maintenance}
           />
         )}
         {found.checks.critical > 0 && (
-          <Fact label={t('live.checks')} value={t('live.critical', { count: found.checks.critical })} />
+          <Fact label={say(msg`Checks`)} value={say(msg`${found.checks.critical} critical`)} />
         )}
         {security !== undefined && (
-          <Fact label={t('live.traffic')} value={t(`live.encrypted.${trafficWord(security)}`)} />
+          <Fact label={say(msg`Traffic`)} value={say(ENCRYPTED_LABELS[trafficWord(security)])} />
         )}
         {security?.certificateEnds !== undefined && (
-          <Fact label={t('live.certificate')} value={dateText(security.certificateEnds, language)} />
+          <Fact label={say(msg`Certificate until`)} value={dateText(security.certificateEnds, language)} />
         )}
-        {contact !== null && <Fact label={t('live.contact')} value={contact} />}
-        {raft?.lastIndex !== undefined && <Fact label={t('live.log')} value={number(raft.lastIndex)} />}
+        {contact !== null && <Fact label={say(msg`Last contact with the leader`)} value={contact} />}
+        {raft?.lastIndex !== undefined && <Fact label={say(msg`Raft log`)} value={number(raft.lastIndex)} />}
         {raft?.appliedIndex !== undefined && (
-          <Fact label={t('live.applied')} value={number(raft.appliedIndex)} />
+          <Fact label={say(msg`Applied`)} value={number(raft.appliedIndex)} />
         )}
       </dl>
       <NodeActions datacenter={datacenter} node={node} />
@@ -81,17 +104,16 @@ export function LiveFacts({ datacenter, node }: { readonly datacenter: string; r
 
 /** Says of a node that is not known to run what its card says. */
 function NotThere({ node }: { readonly node: LiveNode | undefined }) {
-  const { t } = useTranslation('inspector');
-  const words = useTranslation('topology').t;
+  const say = useSay();
   const live = useLive();
-  const { tone, key } = untoldLine(nodePresence(live, node), node ?? null);
+  const { tone, key, text } = untoldLine(nodePresence(live, node), node ?? null);
   return (
     <>
-      <h3 className={styles.section}>{t('node.live')}</h3>
+      <h3 className={styles.section}>{say(msg`Live`)}</h3>
       <dl className={styles.facts} data-testid="live-facts">
-        <dt>{t('live.status')}</dt>
+        <dt>{say(msg`Status`)}</dt>
         <dd>
-          <Dot tone={tone} size={8} /> {words(`status.${key}`)}
+          <Dot tone={tone} size={8} /> {say(text)}
         </dd>
       </dl>
       {key !== 'absent' && !live.watching && <Connect size="compact-sm" variant="default" />}
@@ -99,9 +121,9 @@ function NotThere({ node }: { readonly node: LiveNode | undefined }) {
   );
 }
 
-function voteWord({ leader, voter }: LiveNode) {
-  if (voter === null) return 'live.unknown';
-  return leader ? 'live.isLeader' : voter ? 'live.votes' : 'live.votesNot';
+function voteWord({ leader, voter }: LiveNode): Message {
+  if (voter === null) return msg`unknown`;
+  return leader ? msg`leader, votes` : voter ? msg`votes` : msg`does not vote`;
 }
 
 function trafficWord({ gossip, tls }: LiveSecurity) {

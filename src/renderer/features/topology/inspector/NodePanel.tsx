@@ -1,7 +1,6 @@
 import { ActionIcon, Button } from '@mantine/core';
 import { Copy, Trash2 } from 'lucide-react';
 import { useMemo } from 'react';
-import { useTranslation } from 'react-i18next';
 import { type DesiredNode, desiredNodes } from '../../../../shared/desired/index.js';
 import { commandLine } from '../../../../shared/shell/index.js';
 import { msg } from '../../../../shared/text/index.js';
@@ -18,6 +17,7 @@ import {
 import { isIpAddress } from '../../../../shared/values/index.js';
 import { runCommand } from '../../../commands/commands.js';
 import { copyText } from '../../../commands/notify.js';
+import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { ConfigField } from './ConfigFields.js';
@@ -40,16 +40,27 @@ const FIELDS = [
   'services',
 ] as const;
 
+const kindLabels = (name: string) => ({
+  server: msg`${name} · server`,
+  client: msg`${name} · client`,
+  unclear: msg`${name} · unknown role`,
+});
+
+const BOOTSTRAP_HELP = {
+  robust: msg`The first server in the classic style. In the robust style, every server gets the same flags, so any boot order works.`,
+  classic: msg`The only server with -bootstrap-expect; the others join it. A new cluster cannot form while it is down.`,
+};
+
 /** Shows one agent: its host, role, start options and current state. */
 export function NodePanel({ at }: { readonly at: NodeRef }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const draft = useDocument((state) => state.shown.draft);
   const datacenter = draft.datacenters[at.datacenter];
   const node = datacenter?.nodes[at.node];
   const configured = useWritten([...(node?.path ?? []), 'config']) !== undefined;
   if (datacenter === undefined || node === undefined) return null;
   const path = (field: (typeof FIELDS)[number]): DocumentPath => [...node.path, field];
-  const name = node.name === undefined || node.name === '' ? t('kind.unnamed') : node.name;
+  const name = node.name === undefined || node.name === '' ? say(msg`without a name`) : node.name;
   const style = draft.bootstrap === 'classic' ? 'classic' : 'robust';
   // The bootstrap flag can only be moved to another server, not removed, unless several servers have it.
   const keeps =
@@ -57,31 +68,33 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
     node.role === 'server' &&
     !datacenter.nodes.some((other) => other !== node && other.role === 'server' && other.bootstrap);
   return (
-    <Panel title={t(`kind.${node.role}`, { name })} path={node.path} fields={FIELDS.map(path)}>
+    <Panel title={say(kindLabels(name)[node.role])} path={node.path} fields={FIELDS.map(path)}>
       <TextField
         path={path('name')}
-        label={t('name')}
+        label={say(msg`Name`)}
         term="agent"
         commit={(next) => rename(path('name'), (text) => renameNode(text, at, next))}
       />
       <HostOfNode at={at} host={node.host ?? ''} path={path('host')} />
       <ChoiceField
         path={path('role')}
-        label={t('role')}
+        label={say(msg`Role`)}
         term={node.role === 'client' ? 'client' : 'server'}
         value={node.role}
         data={[
-          { value: 'server', label: t('roles.server') },
-          { value: 'client', label: t('roles.client') },
+          { value: 'server', label: say(msg`Server — keeps state, votes in Raft`) },
+          { value: 'client', label: say(msg`Client — passes requests on`) },
         ]}
         onChoose={(role) => change((text) => setRole(text, [at], role === 'client' ? 'client' : 'server'))}
       />
       <SwitchField
         path={path('bootstrap')}
-        label={t('node.bootstrap')}
+        label={say(msg`Bootstrap server`)}
         term="bootstrap-expect"
-        help={t(node.role === 'client' ? 'node.bootstrapClient' : `node.bootstrapHelp.${style}`)}
-        hint={keeps ? t('node.bootstrapKeep') : undefined}
+        help={say(
+          node.role === 'client' ? msg`Only servers take part in the first election.` : BOOTSTRAP_HELP[style],
+        )}
+        hint={keeps ? say(msg`To change this, make another server the bootstrap server.`) : undefined}
         checked={node.bootstrap}
         disabled={keeps || (node.role !== 'server' && !node.bootstrap)}
         onSwitch={(on) =>
@@ -90,13 +103,17 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
       />
       <TextField
         path={path('container')}
-        label={t('node.container')}
-        help={t('node.containerHelp')}
+        label={say(msg`Container name`)}
+        help={say(msg`As shown by docker ps. A new name re-creates the container.`)}
         mono
         optional
         placeholder={node.container}
       />
-      <LinesField path={path('agentOptions')} label={t('node.options')} help={t('node.optionsHelp')} />
+      <LinesField
+        path={path('agentOptions')}
+        label={say(msg`Extra agent options`)}
+        help={say(msg`One per line, such as -log-level=debug.`)}
+      />
       {(style === 'robust' || configured) && (
         <ConfigField
           path={path('config')}
@@ -114,7 +131,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
           leftSection={<Copy size={14} />}
           onClick={() => runCommand('duplicate')}
         >
-          {t('node.duplicate')}
+          {say(msg`Duplicate`)}
         </Button>
         <Button
           variant="default"
@@ -122,7 +139,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
           leftSection={<Trash2 size={14} />}
           onClick={() => runCommand('delete')}
         >
-          {t('node.remove')}
+          {say(msg`Remove the node`)}
         </Button>
       </div>
     </Panel>
@@ -140,7 +157,7 @@ const MOST_LISTED = 100;
 
 /** Edits where a node runs: the host, its SSH address, and the address that Consul advertises. */
 function HostOfNode({ at, host, path }: HostOfNodeProps) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const { draft, value } = useDocument((state) => state.shown);
   const select = useUi((state) => state.select);
   const index = draft.hosts.findIndex((entry) => entry.name === host);
@@ -155,7 +172,7 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
     const address = entry.address ?? '';
     const label =
       other !== undefined
-        ? t('node.hostUsed', { host: entry.name, node: other })
+        ? say(msg`${entry.name} · runs ${other}`)
         : address === ''
           ? entry.name
           : `${entry.name} · ${user}@${address}`;
@@ -167,23 +184,23 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
     <>
       <ChoiceField
         path={path}
-        label={t('node.host')}
+        label={say(msg`Host`)}
         value={host}
         data={
           // A duplicate host name is reported as a finding; the select requires unique values.
           [
             ...new Map(choices.map((choice) => [choice.value, choice])).values(),
-            ...(unknown ? [{ value: host, label: t('node.hostUnknown', { host }) }] : []),
+            ...(unknown ? [{ value: host, label: say(msg`${host} · not in the list of hosts`) }] : []),
           ]
         }
         onChoose={(next) => change((text) => assignHost(text, at, next))}
       />
       {index >= 0 && (
         <>
-          <TextField path={['hosts', index, 'address']} label={t('node.address')} mono />
+          <TextField path={['hosts', index, 'address']} label={say(msg`Address`)} mono />
           <TextField
             path={['hosts', index, 'advertise']}
-            label={t('node.advertise')}
+            label={say(msg`Advertise address`)}
             term="advertise"
             mono
             optional
@@ -194,7 +211,7 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
             className={styles.link}
             onClick={() => select([{ kind: 'host', host: index }])}
           >
-            {t('node.openHost', { host })}
+            {say(msg`SSH settings of ${host}`)}
           </button>
         </>
       )}
@@ -218,14 +235,14 @@ function desiredOf(
 
 /** Shows the exact agent command of a node, from the same source as the plan. */
 function Command({ datacenter, node }: { readonly datacenter: string; readonly node: string }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const topology = useDocument((state) => state.model.topology);
   const desired = useMemo(() => desiredOf(topology, datacenter, node), [topology, datacenter, node]);
   return (
     <div>
       <div className={styles.commandRow}>
         <span className={styles.labelRow} style={{ margin: 0 }}>
-          <span className={styles.label}>{t('node.startsWith')}</span>
+          <span className={styles.label}>{say(msg`Command`)}</span>
           <Glossary term="retry-join" />
         </span>
         {desired !== undefined && (
@@ -233,16 +250,18 @@ function Command({ datacenter, node }: { readonly datacenter: string; readonly n
             variant="subtle"
             color="gray"
             size="sm"
-            aria-label={t('node.copyCommand')}
-            title={t('node.copyCommand')}
-            onClick={() => copyText(commandLine(desired.container.command), t('node.copied'))}
+            aria-label={say(msg`Copy the command`)}
+            title={say(msg`Copy the command`)}
+            onClick={() =>
+              copyText(commandLine(desired.container.command), say(msg`The command was copied.`))
+            }
           >
             <Copy size={14} />
           </ActionIcon>
         )}
       </div>
       {desired === undefined ? (
-        <p className={styles.note}>{t('node.startsWithInvalid')}</p>
+        <p className={styles.note}>{say(msg`Shown once the topology has no errors.`)}</p>
       ) : (
         <pre className={styles.command} data-testid="agent-command">
           {commandLines(desired.container.command).join('\n')}

@@ -1,13 +1,13 @@
 import { ActionIcon, Button, Popover } from '@mantine/core';
 import { CircleHelp } from 'lucide-react';
 import { type ReactNode, useId } from 'react';
-import { useTranslation } from 'react-i18next';
+import { msg } from '../../../../shared/text/index.js';
 import type { DocumentPath } from '../../../../shared/topology/index.js';
-import type { en } from '../../../i18n/en/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { fieldKey, findingsFor, otherFindings } from './fields.js';
+import { GLOSSARY } from './glossary.js';
 import styles from './inspector.module.css';
 import { BackToDefault, useSetting } from './Section.js';
 
@@ -54,12 +54,12 @@ function Others({ path, fields }: { readonly path: DocumentPath; readonly fields
 }
 
 function Unreadable() {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   return (
     <div className={styles.unreadable} role="status" data-testid="unreadable">
-      {t('unreadable')}
+      {say(msg`The YAML cannot be read. Once you correct it, the fields return.`)}
       <Button variant="default" size="compact-xs" onClick={() => useUi.getState().openDrawer('yaml')}>
-        {t('showYaml')}
+        {say(msg`Show in YAML`)}
       </Button>
     </div>
   );
@@ -169,12 +169,12 @@ export function Field({
   );
 }
 
-type Term = Exclude<keyof (typeof en)['glossary'], 'explain' | 'here'>;
+type Term = keyof typeof GLOSSARY;
 
 /** Renders the question mark next to a label, which explains a Consul term and its use here. */
 export function Glossary({ term }: { readonly term: Term }) {
-  const { t } = useTranslation('glossary');
-  const title = t(`${term}.title`);
+  const say = useSay();
+  const title = say(GLOSSARY[term].title);
   return (
     <Popover position="left-start" withArrow shadow="md" radius={10} trapFocus returnFocus>
       <Popover.Target>
@@ -183,7 +183,7 @@ export function Glossary({ term }: { readonly term: Term }) {
           variant="transparent"
           size={18}
           className={styles.explain}
-          aria-label={t('explain', { term: title })}
+          aria-label={say(msg`What does “${title}” mean?`)}
           data-testid={`explain-${term}`}
         >
           <CircleHelp size={14} aria-hidden />
@@ -194,8 +194,8 @@ export function Glossary({ term }: { readonly term: Term }) {
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: see above */}
         <div tabIndex={0} data-autofocus style={{ outline: 'none' }}>
           <strong>{title}</strong>
-          <p>{t(`${term}.text`)}</p>
-          <p className={styles.here}>{t(`${term}.here`)}</p>
+          <p>{say(GLOSSARY[term].text)}</p>
+          <p className={styles.here}>{say(GLOSSARY[term].here)}</p>
         </div>
       </Popover.Dropdown>
     </Popover>

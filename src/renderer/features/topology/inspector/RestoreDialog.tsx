@@ -1,12 +1,12 @@
 import { Button, Modal, TextInput } from '@mantine/core';
 import { useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import {
   type PlannedRestore,
   type Restored,
   restoredWords,
   restoreWords,
 } from '../../../../shared/snapshots/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
 import { useTask } from '../../../lib/tasks.js';
@@ -22,7 +22,6 @@ interface RestoreDialogProps {
 
 /** Shows what a restore replaces, requires the cluster's name, and reports what Consul has afterwards. */
 export function RestoreDialog({ name, onClose }: RestoreDialogProps) {
-  const { t } = useTranslation('inspector');
   const say = useSay();
   const [{ text, model }] = useState(useDocument.getState);
   const cluster = model.topology;
@@ -47,7 +46,7 @@ export function RestoreDialog({ name, onClose }: RestoreDialogProps) {
       opened
       onClose={running ? cancel : onClose}
       closeOnClickOutside={false}
-      title={<strong>{t('snapshots.restoreTitle', { name: cluster.name })}</strong>}
+      title={<strong>{say(msg`Restore a snapshot into ${cluster.name}`)}</strong>}
       size="lg"
     >
       {restored !== null && planned !== null ? (
@@ -59,7 +58,7 @@ export function RestoreDialog({ name, onClose }: RestoreDialogProps) {
           ))}
           <div className="dialog-buttons">
             <Button autoFocus onClick={onClose}>
-              {t('snapshots.close')}
+              {say(msg`Close`)}
             </Button>
           </div>
         </div>
@@ -82,14 +81,14 @@ export function RestoreDialog({ name, onClose }: RestoreDialogProps) {
           ))}
           {running && (
             <div role="status">
-              <TaskProgress note={note} title={t('snapshots.checking')} />
+              <TaskProgress note={note} title={say(msg`Verifying the snapshot`)} />
             </div>
           )}
           {error !== null && (
             <ErrorNote error={error}>
               {error.code === 'lock-held' && (
                 <Button size="compact-xs" color="red" disabled={!ready} onClick={() => void restore(true)}>
-                  {t('snapshots.breakLock')}
+                  {say(msg`Remove the lock and restore`)}
                 </Button>
               )}
             </ErrorNote>
@@ -97,18 +96,20 @@ export function RestoreDialog({ name, onClose }: RestoreDialogProps) {
           <TextInput
             data-autofocus
             mt="sm"
-            label={t('snapshots.typeName', { name: cluster.name })}
-            description={t('snapshots.restoreHelp')}
+            label={say(msg`Type “${cluster.name}” to continue`)}
+            description={say(
+              msg`Writes fail for a moment. Once Consul receives the snapshot, the restore cannot be cancelled.`,
+            )}
             value={typed}
             disabled={running && planned !== null}
             onChange={(event) => setTyped(event.currentTarget.value)}
           />
           <div className="dialog-buttons">
             <Button variant="default" onClick={running ? cancel : onClose}>
-              {t('snapshots.cancel')}
+              {say(msg`Cancel`)}
             </Button>
             <Button type="submit" color="red" disabled={!ready} data-testid="restore-snapshot">
-              {t('snapshots.restore')}
+              {say(msg`Restore`)}
             </Button>
           </div>
         </form>

@@ -1,7 +1,6 @@
 import { TextInput } from '@mantine/core';
 import { ChevronRight, CircleAlert, Search, Undo2 } from 'lucide-react';
 import { createContext, type ReactNode, useContext } from 'react';
-import { useTranslation } from 'react-i18next';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import type { DocumentPath } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
@@ -33,12 +32,12 @@ interface SettingsProps {
 
 /** Renders sections of settings with a search over all of them. */
 export function Settings({ words, onSearch, children }: SettingsProps) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   return (
     <>
       <TextInput
-        aria-label={t('settings.search')}
-        placeholder={t('settings.search')}
+        aria-label={say(msg`Search the settings`)}
+        placeholder={say(msg`Search the settings`)}
         leftSection={<Search size={14} />}
         value={words}
         onChange={(event) => onSearch(event.currentTarget.value)}
@@ -46,15 +45,24 @@ export function Settings({ words, onSearch, children }: SettingsProps) {
       />
       <div className={styles.sections} data-searching={words.trim() !== ''}>
         <Sought.Provider value={words}>{children}</Sought.Provider>
-        <p className={styles.noSetting}>{t('settings.none')}</p>
+        <p className={styles.noSetting}>{say(msg`No setting has these words.`)}</p>
       </div>
     </>
   );
 }
 
-const TITLES = { containers: msg`Containers`, config: msg`Configuration` } as const satisfies Partial<
-  Record<SectionName, Message>
->;
+const TITLES: Record<SectionName, Message> = {
+  containers: msg`Containers`,
+  config: msg`Configuration`,
+  image: msg`Image`,
+  start: msg`Start`,
+  network: msg`Network`,
+  security: msg`Security`,
+  dns: msg`DNS`,
+  data: msg`Data`,
+  autopilot: msg`Autopilot`,
+  upkeep: msg`Upkeep`,
+};
 
 interface SectionProps {
   readonly name: SectionName;
@@ -65,7 +73,6 @@ interface SectionProps {
 
 /** Renders settings that belong together; closed, they are one line. A search opens every section that has what is sought. */
 export function Section({ name, summary, children }: SectionProps) {
-  const { t } = useTranslation('inspector');
   const say = useSay();
   const searching = useSearching();
   const { sections, openSection } = useUi();
@@ -87,11 +94,9 @@ export function Section({ name, summary, children }: SectionProps) {
     >
       <summary className={styles.groupHead}>
         <ChevronRight size={14} aria-hidden className={styles.groupChevron} />
-        <span className={styles.groupTitle}>
-          {name === 'containers' || name === 'config' ? say(TITLES[name]) : t(`settings.${name}`)}
-        </span>
+        <span className={styles.groupTitle}>{say(TITLES[name])}</span>
         {wrong && (
-          <CircleAlert size={14} className={styles.bad} role="img" aria-label={t('settings.wrong')} />
+          <CircleAlert size={14} className={styles.bad} role="img" aria-label={say(msg`has errors`)} />
         )}
         {!open && (
           <span className={styles.groupLine} data-changed={changed}>
@@ -112,12 +117,12 @@ export function BackToDefault({
   readonly path: DocumentPath;
   readonly onDefault?: () => void;
 }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const changed = useDocument((state) => isChanged(state.shown.value, path));
   if (!changed) return null;
   return (
     <button type="button" className={styles.back} onClick={onDefault}>
-      <Undo2 size={12} aria-hidden /> {t('settings.back')}
+      <Undo2 size={12} aria-hidden /> {say(msg`Back to default`)}
     </button>
   );
 }

@@ -1,34 +1,55 @@
 import { Button, Collapse } from '@mantine/core';
 import { ChevronDown, ChevronRight, FileKey, KeyRound, LifeBuoy, RefreshCw } from 'lucide-react';
 import { useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { PlanOptionsInput } from '../../../../shared/ipc/index.js';
-import { dateText } from '../../../../shared/text/index.js';
-import {
-  DEFAULT_CERTIFICATE_LIFETIME,
-  SECURE_PARTS,
-  type SecurePart,
-} from '../../../../shared/topology/index.js';
+import { dateText, msg, plural } from '../../../../shared/text/index.js';
+import { SECURE_PARTS, type SecurePart } from '../../../../shared/topology/index.js';
 import { tell, tellError } from '../../../commands/notify.js';
-import { useLanguage } from '../../../i18n/index.js';
+import { useLanguage, useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
 import { useDocument } from '../../../stores/document.js';
 import { useRun } from '../../../stores/run.js';
 import { useUi } from '../../../stores/ui.js';
 import { write } from './edit.js';
-import { SwitchField, TextField, useWritten } from './inputs.js';
+import { SwitchField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { useSearching } from './Section.js';
+import { SettingField } from './SettingField.js';
 
 const PATH = ['secure'] as const;
-const LIFETIME = ['certificateLifetime'] as const;
 const TERMS = { gossip: 'gossip-encryption', tls: 'tls', acl: 'acl' } as const;
+
+const SECURE_HELP = {
+  on: msg`Traffic between agents is encrypted, servers prove their identity, and every request needs a token. Keys and tokens are created on this computer and kept in your keyring or vault.`,
+  part: msg`Only some parts are on; see below what remains open.`,
+  off: msg`Nothing is encrypted and everything is allowed: anyone in the same network can read the cluster’s traffic, and join. Suitable for experiments only.`,
+};
+
+const PART_LABELS = {
+  acl: msg`Access control (ACLs)`,
+  tls: msg`TLS between agents`,
+  gossip: msg`Encrypted gossip`,
+};
+
+const PART_HELP = {
+  acl: {
+    on: msg`Every request needs a token; only DNS answers everyone. Raftyard creates the tokens and uses the least privileged one for each request. A running cluster starts to deny requests after three rounds of restarts; programs that use Consul need tokens from then on.`,
+    off: msg`Anyone who can reach port 8500, including every program on the hosts, can read and change everything.`,
+  },
+  tls: {
+    on: msg`Servers prove their identity with certificates from the cluster’s own CA, and issue certificates to clients; HTTPS on 8501. Needs a little processor time; on a running cluster it takes three rounds of restarts.`,
+    off: msg`Requests from agents to servers, including keys and values, cross the network unencrypted; anyone who can reach port 8300 is accepted as an agent.`,
+  },
+  gossip: {
+    on: msg`Agents encrypt gossip with a key that only this cluster has. The cost is not noticeable; on a running cluster it takes three rounds of restarts, one server at a time.`,
+    off: msg`Anyone who can reach port 8301 can list nodes and services, and join.`,
+  },
+};
 
 /** Configures the cluster's security: one switch for everything, one for each part, and actions for the keys. */
 export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const written = useWritten(PATH);
-  const lifetime = useWritten(LIFETIME);
   const on = (part: SecurePart): boolean =>
     typeof written === 'object' && written !== null && (written as Record<string, unknown>)[part] === true;
   const count = SECURE_PARTS.filter(on).length;
@@ -42,11 +63,15 @@ export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }
     <>
       <SwitchField
         path={PATH}
-        label={t('cluster.secure')}
+        label={say(msg`Secure`)}
         checked={all}
         disabled={count === 0 && classic}
-        help={t(`cluster.secureHelp.${state}`)}
-        hint={classic ? t('cluster.secureHelp.classic') : undefined}
+        help={say(SECURE_HELP[state])}
+        hint={
+          classic
+            ? say(msg`Not available in the classic style, which has no configuration file for keys.`)
+            : undefined
+        }
         onSwitch={(checked) =>
           write(PATH, checked ? Object.fromEntries(SECURE_PARTS.map((part) => [part, true])) : undefined)
         }
@@ -61,7 +86,7 @@ export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }
           onClick={() => setOpen(!open)}
           data-testid="secure-parts"
         >
-          {t('cluster.secureParts')}
+          {say(msg`Individual parts`)}
         </Button>
         <Collapse expanded={shown}>
           <div className={styles.partList}>
@@ -69,34 +94,25 @@ export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }
               <SwitchField
                 key={part}
                 path={[...PATH, part]}
-                label={t(`cluster.${part}`)}
+                label={say(PART_LABELS[part])}
                 term={TERMS[part]}
                 checked={on(part)}
                 disabled={!on(part) && classic}
-                help={t(`cluster.${part}Help.${on(part) ? 'on' : 'off'}`)}
+                help={say(PART_HELP[part][on(part) ? 'on' : 'off'])}
                 onSwitch={(checked) => write([...PATH, part], checked ? true : undefined)}
               />
             ))}
           </div>
         </Collapse>
       </div>
-      {(on('tls') || lifetime !== undefined) && (
-        <TextField
-          path={LIFETIME}
-          label={t('cluster.certificateLifetime')}
-          help={t('cluster.certificateLifetimeHelp')}
-          mono
-          optional
-          placeholder={DEFAULT_CERTIFICATE_LIFETIME}
-        />
-      )}
+      <SettingField path={['certificateLifetime']} />
       {count > 0 && <KeyActions on={on} />}
     </>
   );
 }
 
 function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const language = useLanguage();
   const { phase, plan } = useRun();
   const busy = phase !== 'idle';
@@ -108,21 +124,18 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
   const ca = (): void => {
     call('secrets:ca', { text: useDocument.getState().text }).then((done) => {
       if (done !== null)
-        tell(
-          t('cluster.caTaken', {
-            date: dateText(done.ends, language),
-          }),
-        );
+        tell(say(msg`The cluster uses this CA, which is valid until ${dateText(done.ends, language)}.`));
     }, tellError);
   };
   const kit = (): void => {
     call('secrets:kit', { text: useDocument.getState().text }).then((made) => {
-      if (made !== null) tell(t('cluster.kitSaved', { path: made.path }));
+      if (made !== null) tell(say(msg`The recovery kit was saved to ${made.path}`));
     }, tellError);
   };
   const restore = (): void => {
     call('secrets:restore', { text: useDocument.getState().text }).then((done) => {
-      if (done !== null) tell(t('cluster.kitRestored', { count: done.secrets }));
+      if (done !== null)
+        tell(say(plural(done.secrets, msg`1 key restored`, msg`${done.secrets} keys restored`)));
     }, tellError);
   };
   return (
@@ -136,7 +149,7 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
           onClick={() => planWith({ rotate: true })}
           data-testid="rotate-key"
         >
-          {t('cluster.rotate')}
+          {say(msg`Change the key…`)}
         </Button>
       )}
       {on('tls') && (
@@ -146,10 +159,12 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
           leftSection={<FileKey size={13} />}
           disabled={!valid}
           onClick={ca}
-          title={t('cluster.caHelp')}
+          title={say(
+            msg`Issues certificates from your own CA. Only before the cluster is applied with TLS for the first time.`,
+          )}
           data-testid="own-ca"
         >
-          {t('cluster.ca')}
+          {say(msg`Own CA…`)}
         </Button>
       )}
       {on('acl') && (
@@ -159,10 +174,10 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
           leftSection={<RefreshCw size={13} />}
           disabled={busy || !valid}
           onClick={() => planWith({ resetAcl: true })}
-          title={t('cluster.resetAclHelp')}
+          title={say(msg`If a token was lost or exposed: replaces every token that Raftyard created.`)}
           data-testid="reset-acl"
         >
-          {t('cluster.resetAcl')}
+          {say(msg`Reset tokens…`)}
         </Button>
       )}
       <Button
@@ -173,10 +188,10 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
         onClick={kit}
         data-testid="save-kit"
       >
-        {t('cluster.kit')}
+        {say(msg`Recovery kit…`)}
       </Button>
       <Button variant="subtle" size="compact-xs" onClick={restore} data-testid="restore-kit">
-        {t('cluster.restore')}
+        {say(msg`Restore…{#kit}`)}
       </Button>
     </div>
   );

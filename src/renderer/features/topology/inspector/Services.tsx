@@ -1,7 +1,6 @@
 import { ActionIcon, Button } from '@mantine/core';
 import { ClipboardPaste, Plus, X } from 'lucide-react';
 import { useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { msg } from '../../../../shared/text/index.js';
 import {
   ALL_CHECK_KINDS,
@@ -21,10 +20,11 @@ import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { change, write } from './edit.js';
 import { findingsFor } from './fields.js';
-import { ChoiceField, LinesField, MetaField, SwitchField, TextField, useWritten } from './inputs.js';
+import { ChoiceField, LinesField, MetaField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { OtherKeys } from './OtherKeys.js';
 import { PasteServices } from './PasteServices.js';
+import { SettingField } from './SettingField.js';
 
 interface ServicesFieldsProps {
   readonly at: NodeRef;
@@ -56,7 +56,6 @@ const MORE = ['id', 'address', 'tags', 'meta'];
 
 /** Edits the services that the node's agent registers, and their health checks. */
 export function ServicesFields({ at, services }: ServicesFieldsProps) {
-  const { t } = useTranslation('inspector');
   const say = useSay();
   const [pasting, setPasting] = useState(false);
   const config = ['datacenters', at.datacenter, 'nodes', at.node, 'config'];
@@ -69,9 +68,13 @@ export function ServicesFields({ at, services }: ServicesFieldsProps) {
     checks.some((check) => /^(docker|script)$/.test(kindOf(check))),
   );
   return (
-    <section className={styles.fields} aria-label={t('services.title')} data-testid="services-section">
-      <h3 className={styles.section}>{t('services.title')}</h3>
-      {services.length === 0 && <p className={styles.note}>{t('services.none')}</p>}
+    <section className={styles.fields} aria-label={say(msg`Services`)} data-testid="services-section">
+      <h3 className={styles.section}>{say(msg`Services`)}</h3>
+      {services.length === 0 && (
+        <p className={styles.note}>
+          {say(msg`None yet. Register the services that run beside the agent, so that others can find them.`)}
+        </p>
+      )}
       {services.map((service, index) => (
         <ServiceFields
           // Services are identified by their index, because their names change while typing.
@@ -80,14 +83,14 @@ export function ServicesFields({ at, services }: ServicesFieldsProps) {
           onRemove={() => change((text) => removeService(text, at, index))}
         />
       ))}
-      {(commands || inConfig) && <ScriptChecksField />}
+      {(commands || inConfig) && <SettingField path={['scriptChecks']} />}
       <Button
         variant="default"
         size="xs"
         leftSection={<Plus size={14} />}
         onClick={() => change((text) => addService(text, at))}
       >
-        {t('services.add')}
+        {say(msg`Add a service`)}
       </Button>
       <Button
         variant="default"
@@ -103,21 +106,6 @@ export function ServicesFields({ at, services }: ServicesFieldsProps) {
   );
 }
 
-/** Allows checks and watches that run commands, in the whole cluster. */
-export function ScriptChecksField() {
-  const { t } = useTranslation('inspector');
-  const consent = useDocument((state) => state.shown.draft.scriptChecks);
-  return (
-    <SwitchField
-      path={['scriptChecks']}
-      label={t('services.consent')}
-      help={t('services.consentHelp')}
-      checked={consent}
-      onSwitch={(on) => write(['scriptChecks'], on ? true : undefined)}
-    />
-  );
-}
-
 function ServiceFields({
   service,
   onRemove,
@@ -125,9 +113,9 @@ function ServiceFields({
   readonly service: DraftService;
   readonly onRemove: () => void;
 }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const { path, name, checks } = service;
-  const shown = name === undefined || name === '' ? t('services.unnamed') : name;
+  const shown = name === undefined || name === '' ? say(msg`(no name)`) : name;
   const written = useWritten(path);
   const [open, setOpen] = useState(() => MORE.some((field) => writtenAt(written, [field]) !== undefined));
   return (
@@ -138,38 +126,50 @@ function ServiceFields({
         variant="subtle"
         color="gray"
         size="sm"
-        aria-label={t('services.remove', { name: shown })}
-        title={t('services.remove', { name: shown })}
+        aria-label={say(msg`Remove the service ${shown}`)}
+        title={say(msg`Remove the service ${shown}`)}
         onClick={onRemove}
       >
         <X size={14} />
       </ActionIcon>
-      <TextField path={[...path, 'name']} label={t('services.name')} help={t('services.nameHelp')} />
-      <PortField path={[...path, 'port']} label={t('services.port')} />
+      <TextField
+        path={[...path, 'name']}
+        label={say(msg`Name`)}
+        help={say(
+          msg`Others find it as NAME.service.consul. Changes are applied by a reload; nothing is restarted.`,
+        )}
+      />
+      <PortField path={[...path, 'port']} label={say(msg`Port`)} />
       <details open={open} onToggle={(event) => setOpen(event.currentTarget.open)}>
-        <summary className={styles.label}>{t('services.more')}</summary>
+        <summary className={styles.label}>{say(msg`Id, address, tags, meta`)}</summary>
         <div className={styles.fields}>
           <TextField
             path={[...path, 'id']}
-            label={t('services.id')}
-            help={t('services.idHelp')}
+            label={say(msg`Id`)}
+            help={say(msg`Unique on the node. Needed if a service runs here more than once.`)}
             placeholder={name}
             mono
             optional
           />
           <TextField
             path={[...path, 'address']}
-            label={t('services.address')}
-            help={t('services.addressHelp')}
+            label={say(msg`Address`)}
+            help={say(msg`The address on which it listens, if it is not the node’s.`)}
             mono
             optional
           />
-          <LinesField path={[...path, 'tags']} label={t('services.tags')} help={t('services.tagsHelp')} />
-          <MetaField path={[...path, 'meta']} label={t('services.meta')} help={t('services.metaHelp')} />
+          <LinesField path={[...path, 'tags']} label={say(msg`Tags`)} help={say(msg`One per line.`)} />
+          <MetaField
+            path={[...path, 'meta']}
+            label={say(msg`Meta`)}
+            help={say(msg`One per line, such as version=1.`)}
+          />
         </div>
       </details>
       <OtherKeys of={service} shown={['name', 'port', 'checks', 'check', ...MORE]} />
-      {checks.length === 0 && <p className={styles.note}>{t('services.noChecks')}</p>}
+      {checks.length === 0 && (
+        <p className={styles.note}>{say(msg`Without a check, it is healthy as long as the node is.`)}</p>
+      )}
       {checks.map((check, index) => (
         <CheckFields key={check.path.join('.')} check={check} service={path} index={index} />
       ))}
@@ -179,7 +179,7 @@ function ServiceFields({
         leftSection={<Plus size={13} />}
         onClick={() => change((text) => addCheck(text, path))}
       >
-        {t('services.addCheck')}
+        {say(msg`Add a check`)}
       </Button>
     </fieldset>
   );
@@ -191,8 +191,29 @@ interface CheckFieldsProps {
   readonly index: number;
 }
 
+const KIND_LABELS = {
+  http: msg`HTTP request`,
+  tcp: msg`TCP connection`,
+  ttl: msg`Report from the service (TTL)`,
+  docker: msg`Command in a container`,
+  script: msg`Command in Consul’s container`,
+};
+
+const TARGET_LABELS = {
+  http: msg`URL`,
+  tcp: msg`Address and port`,
+  ttl: msg`Time to live`,
+  docker: msg`Container`,
+};
+
+const TARGET_HELP = {
+  http: msg`Sent by the agent: 127.0.0.1 is the host. 2xx is passing, 429 a warning, anything else critical.`,
+  tcp: msg`Passing while it accepts connections.`,
+  ttl: msg`The service must report at least this often, over the agent’s HTTP API.`,
+  docker: msg`Name or id of a container on this host.`,
+};
+
 function CheckFields({ check, service, index }: CheckFieldsProps) {
-  const { t } = useTranslation('inspector');
   const say = useSay();
   const { path, keys } = check;
   const kind = kindOf(check);
@@ -205,7 +226,7 @@ function CheckFields({ check, service, index }: CheckFieldsProps) {
       : spelled(kind, kind === 'docker' ? 'docker_container_id' : kind === 'script' ? 'args' : kind);
   const command = spelled('command', 'args');
   const timed = kind !== 'ttl' && kind !== 'alias';
-  const title = t('services.check', { number: index + 1 });
+  const title = say(msg`Check ${index + 1}`);
   return (
     <fieldset className={styles.check} data-testid={`check-fields-${index}`}>
       <legend className={styles.cardTitle}>{title}</legend>
@@ -214,8 +235,8 @@ function CheckFields({ check, service, index }: CheckFieldsProps) {
         variant="subtle"
         color="gray"
         size="sm"
-        aria-label={t('services.removeCheck')}
-        title={t('services.removeCheck')}
+        aria-label={say(msg`Remove this check`)}
+        title={say(msg`Remove this check`)}
         onClick={() => change((text) => removeCheck(text, service, index))}
       >
         <X size={14} />
@@ -223,40 +244,44 @@ function CheckFields({ check, service, index }: CheckFieldsProps) {
       <ChoiceField
         path={path}
         itself
-        label={t('services.kind')}
+        label={say(msg`Kind`)}
         value={kind}
         data={ALL_CHECK_KINDS.map((value) => ({
           value,
-          label: hasTarget(value) ? say(TARGETS[value][0]) : t(`services.kinds.${value}`),
+          label: hasTarget(value) ? say(TARGETS[value][0]) : say(KIND_LABELS[value]),
         }))}
         onChoose={(next) => change((text) => setCheckKind(text, service, index, next as AnyCheckKind))}
       />
       {kind === 'script' ? (
-        <LinesField path={[...path, target]} label={t('services.script')} help={t('services.scriptHelp')} />
+        <LinesField
+          path={[...path, target]}
+          label={say(msg`Command`)}
+          help={say(msg`Run inside Consul’s container; one argument per line.`)}
+        />
       ) : hasTarget(kind) ? (
         <TextField path={[...path, target]} label={say(TARGETS[kind][1])} help={say(TARGETS[kind][2])} mono />
       ) : (
         <TextField
           path={[...path, target]}
-          label={t(`services.${kind}`)}
-          help={t(`services.${kind}Help`)}
+          label={say(TARGET_LABELS[kind])}
+          help={say(TARGET_HELP[kind])}
           mono
         />
       )}
       {kind === 'docker' && (
         <LinesField
           path={[...path, command]}
-          label={t('services.command')}
-          help={t('services.commandHelp')}
+          label={say(msg`Command`)}
+          help={say(msg`One argument per line. Exit code 0 is passing, 1 a warning, anything else critical.`)}
         />
       )}
       {timed && (
         <div className={styles.pair}>
-          <TextField path={[...path, 'interval']} label={t('services.interval')} mono />
+          <TextField path={[...path, 'interval']} label={say(msg`Every`)} mono />
           <TextField
             path={[...path, 'timeout']}
-            label={t('services.timeout')}
-            placeholder={t('services.timeoutDefault')}
+            label={say(msg`Timeout`)}
+            placeholder={say(msg`Consul’s default`)}
             mono
             optional
           />

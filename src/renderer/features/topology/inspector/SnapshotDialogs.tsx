@@ -2,10 +2,10 @@
 
 import { Button, Modal, PasswordInput, SimpleGrid, Table, TextInput } from '@mantine/core';
 import { type ChangeEvent, useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { drillVerdict, type SnapshotContent } from '../../../../shared/snapshots/index.js';
 import { msg, sizeText } from '../../../../shared/text/index.js';
 import { tell } from '../../../commands/notify.js';
+import { useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
 import { type Task, useTask } from '../../../lib/tasks.js';
 import { useDocument } from '../../../stores/document.js';
@@ -20,7 +20,7 @@ function Outcome({ task: { running, note, error }, title }: { readonly task: Tas
 
 /** Verifies a snapshot, shows what it contains, and deletes it after a second click. */
 export function SnapshotDialog({ name, onClose }: { readonly name: string; onClose(): void }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const [{ text }] = useState(useDocument.getState);
   const work = useTask('snapshot');
   const { run, running, cancel } = work;
@@ -35,17 +35,17 @@ export function SnapshotDialog({ name, onClose }: { readonly name: string; onClo
   };
   return (
     <Modal opened onClose={close} title={<strong>{name}</strong>}>
-      <Outcome task={work} title={t(deleting ? 'snapshots.deleting' : 'snapshots.checking')} />
+      <Outcome task={work} title={say(deleting ? msg`Deleting the snapshot` : msg`Verifying the snapshot`)} />
       {content !== null && (
         <>
           <p className={styles.restoreText}>
-            {t('snapshots.good', { index: content.index, size: sizeText(content.stateSize) })}
+            {say(msg`The checksums match. Index ${content.index}, ${sizeText(content.stateSize)} of state.`)}
           </p>
           <Table
             fz="xs"
             verticalSpacing={3}
             data={{
-              head: [t('snapshots.type'), t('snapshots.records')],
+              head: [say(msg`Type`), say(msg`Records`)],
               body: Object.entries(content.records ?? {}).sort(([, a], [, b]) => b - a),
             }}
           />
@@ -63,19 +63,26 @@ export function SnapshotDialog({ name, onClose }: { readonly name: string; onClo
             setDeleting(true);
           }}
         >
-          {t(deleting ? 'snapshots.deleteForGood' : 'snapshots.delete')}
+          {say(deleting ? msg`Delete permanently` : msg`Delete…`)}
         </Button>
         <Button variant="default" data-autofocus onClick={close}>
-          {t('snapshots.close')}
+          {say(msg`Close`)}
         </Button>
       </div>
     </Modal>
   );
 }
 
+const BUCKET_LABELS = {
+  url: msg`Address of the bucket`,
+  region: msg`Region (optional)`,
+  accessKeyId: msg`Access key ID`,
+  secretAccessKey: msg`Secret access key`,
+};
+
 /** Lists the copies in a bucket, downloads them, and uploads the latest snapshot. The access key is forgotten with the dialog. */
 export function BucketDialog({ latest, onClose }: { readonly latest: string | undefined; onClose(): void }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const [{ text }] = useState(useDocument.getState);
   const work = useTask('bucket');
   const [form, setForm] = useState({ url: '', accessKeyId: '', secretAccessKey: '', region: '' });
@@ -84,7 +91,7 @@ export function BucketDialog({ latest, onClose }: { readonly latest: string | un
   const bucket = region === '' ? needed : form;
   const ready = !work.running && !Object.values(needed).includes('');
   const field = (key: keyof typeof form) => ({
-    label: t(`bucket.${key}`),
+    label: say(BUCKET_LABELS[key]),
     value: form[key],
     disabled: work.running,
     onChange: ({ currentTarget }: ChangeEvent<HTMLInputElement>) => {
@@ -96,15 +103,17 @@ export function BucketDialog({ latest, onClose }: { readonly latest: string | un
     setNames(await call('snapshots:in-bucket', { task, text, bucket }));
   const upload = async (task: string): Promise<void> => {
     tell(
-      t('snapshots.saved', {
-        path: await call('snapshots:upload', { task, text, name: latest ?? '', bucket }),
-      }),
+      say(
+        msg`The snapshot was saved to ${await call('snapshots:upload', { task, text, name: latest ?? '', bucket })}`,
+      ),
     );
     await list(task);
   };
   const download = (name: string) => async (task: string) =>
     tell(
-      t('snapshots.saved', { path: (await call('snapshots:download', { task, text, name, bucket })).path }),
+      say(
+        msg`The snapshot was saved to ${(await call('snapshots:download', { task, text, name, bucket })).path}`,
+      ),
     );
   const close = work.running ? work.cancel : onClose;
   return (
@@ -113,7 +122,7 @@ export function BucketDialog({ latest, onClose }: { readonly latest: string | un
       size="lg"
       onClose={close}
       closeOnClickOutside={false}
-      title={<strong>{t('bucket.title')}</strong>}
+      title={<strong>{say(msg`Copies in S3-compatible storage`)}</strong>}
     >
       <form
         onSubmit={(event) => {
@@ -121,15 +130,21 @@ export function BucketDialog({ latest, onClose }: { readonly latest: string | un
           void work.run(list);
         }}
       >
-        <p className={styles.restoreText}>{t('bucket.help')}</p>
+        <p className={styles.restoreText}>
+          {say(
+            msg`Copies are encrypted for the cluster’s recovery kit. Raftyard does not keep the access key.`,
+          )}
+        </p>
         <SimpleGrid cols={2} spacing="sm" mb="sm">
           <TextInput {...field('url')} data-autofocus placeholder="https://s3.example.com/backups" />
           <TextInput {...field('region')} />
           <TextInput {...field('accessKeyId')} />
           <PasswordInput {...field('secretAccessKey')} />
         </SimpleGrid>
-        <Outcome task={work} title={t('bucket.working')} />
-        {names?.length === 0 && <p className={styles.restoreText}>{t('bucket.none')}</p>}
+        <Outcome task={work} title={say(msg`Waiting for the storage`)} />
+        {names?.length === 0 && (
+          <p className={styles.restoreText}>{say(msg`The bucket has no snapshot of this cluster.`)}</p>
+        )}
         <ul className={styles.snapshotList}>
           {names?.toReversed().map((name) => (
             <li key={name}>
@@ -140,20 +155,20 @@ export function BucketDialog({ latest, onClose }: { readonly latest: string | un
                 disabled={!ready}
                 onClick={() => void work.run(download(name))}
               >
-                {t('snapshots.download')}
+                {say(msg`Download`)}
               </Button>
             </li>
           ))}
         </ul>
         <div className="dialog-buttons">
           <Button variant="default" onClick={close}>
-            {t(work.running ? 'snapshots.cancel' : 'snapshots.close')}
+            {say(work.running ? msg`Cancel` : msg`Close`)}
           </Button>
           <Button type="submit" variant="default" disabled={!ready}>
-            {t('bucket.list')}
+            {say(msg`Show copies`)}
           </Button>
           <Button disabled={!ready || latest === undefined} onClick={() => void work.run(upload)}>
-            {t('bucket.upload')}
+            {say(msg`Upload the latest snapshot`)}
           </Button>
         </div>
       </form>

@@ -1,13 +1,12 @@
 import { Button, Collapse } from '@mantine/core';
 import { ChevronDown, ChevronRight, Save } from 'lucide-react';
 import { useCallback, useEffect, useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import { savesDaily } from '../../../../shared/desired/index.js';
 import type { Response } from '../../../../shared/ipc/index.js';
 import { isTooOld, type StoredSnapshot } from '../../../../shared/snapshots/index.js';
-import { ago, dateTimeText, sizeText } from '../../../../shared/text/index.js';
+import { ago, dateTimeText, msg, plural, sizeText } from '../../../../shared/text/index.js';
 import { tell, tellError } from '../../../commands/notify.js';
-import { useLanguage } from '../../../i18n/index.js';
+import { useLanguage, useSay } from '../../../i18n/index.js';
 import { call, newTask } from '../../../lib/ipc.js';
 import { useNow } from '../../../lib/now.js';
 import { useDocument } from '../../../stores/document.js';
@@ -47,7 +46,7 @@ function useSnapshots(cluster: string | undefined, runs: boolean): [Found, () =>
 
 /** Shows the age of the last snapshot, lists all, and saves a new one. Only for a cluster that runs, or that has snapshots. */
 export function Snapshots() {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const language = useLanguage();
   const cluster = useDocument((state) => state.model.topology?.id);
   const daily = useDocument(({ model }) => model.topology !== undefined && savesDaily(model.topology));
@@ -60,13 +59,13 @@ export function Snapshots() {
   >(null);
   const now = useNow(true, MINUTE_MS, Date.now);
   const [latest] = all;
-  const setting = useSetting(t('snapshots.title'));
+  const setting = useSetting(say(msg`Snapshots`));
   if (!runs && latest === undefined) return null;
   const keep = async (keeping: (task: string, text: string) => Promise<StoredSnapshot>): Promise<void> => {
     setBusy(true);
     try {
       const saved = await keeping(newTask('snapshot'), useDocument.getState().text);
-      tell(t('snapshots.saved', { path: saved.path }));
+      tell(say(msg`The snapshot was saved to ${saved.path}`));
       await read();
     } catch (error) {
       tellError(error);
@@ -81,13 +80,17 @@ export function Snapshots() {
   const old = complete && (latest === undefined || (daily && isTooOld(latest.takenAt, now)));
   return (
     <div data-testid="snapshots" {...setting}>
-      <div className={styles.label}>{t('snapshots.title')}</div>
+      <div className={styles.label}>{say(msg`Snapshots`)}</div>
       <div className={styles.description} data-testid="snapshot-age">
         {latest !== undefined
-          ? t('snapshots.latest', { ago: ago(latest.takenAt, now, language) })
-          : complete && t('snapshots.none')}
-        {old && <span className={styles.warning}>{t('snapshots.old')}</span>}
-        {unread.length > 0 && <span>{t('snapshots.unread', { hosts: unread.join(', ') })}</span>}
+          ? say(msg`Last saved ${ago(latest.takenAt, now, language)}.`)
+          : complete && say(msg`There is no snapshot of Consul’s state.`)}
+        {old && (
+          <span className={styles.warning}>
+            {say(msg`Save a new one: without it, lost data cannot be restored.`)}
+          </span>
+        )}
+        {unread.length > 0 && <span>{say(msg`Not asked for snapshots: ${unread.join(', ')}.`)}</span>}
       </div>
       <div className={styles.snapshotActions}>
         <Button
@@ -99,7 +102,7 @@ export function Snapshots() {
           onClick={() => void keep((task, text) => call('snapshots:save', { task, text }))}
           data-testid="save-snapshot"
         >
-          {t('snapshots.save')}
+          {say(msg`Save now`)}
         </Button>
         <Button
           variant="default"
@@ -107,7 +110,7 @@ export function Snapshots() {
           onClick={() => setDialog({ kind: 'bucket' })}
           data-testid="bucket"
         >
-          {t('bucket.open')}
+          {say(msg`S3…`)}
         </Button>
         {latest !== undefined && (
           <Button
@@ -118,7 +121,7 @@ export function Snapshots() {
             onClick={() => setOpen(!open)}
             data-testid="list-snapshots"
           >
-            {t('snapshots.all', { count: all.length })}
+            {say(plural(all.length, msg`1 snapshot`, msg`${all.length} snapshots`))}
           </Button>
         )}
       </div>
@@ -128,9 +131,9 @@ export function Snapshots() {
             <li key={name} title={path}>
               {dateTimeText(takenAt, language)}
               {' · '}
-              {host ?? t('snapshots.here')}
+              {host ?? say(msg`this computer`)}
               <span className={styles.snapshotFacts}>
-                {t('snapshots.facts', { datacenter, index, size: sizeText(size) })}
+                {say(msg`${datacenter} · index ${index} · ${sizeText(size)}`)}
                 {consul !== '' && ` · Consul ${consul}`}
               </span>
               <div className={styles.snapshotRow}>
@@ -141,7 +144,7 @@ export function Snapshots() {
                   onClick={() => setDialog({ kind: 'restore', name })}
                   data-testid="restore"
                 >
-                  {t('snapshots.restoreThis')}
+                  {say(msg`Restore…`)}
                 </Button>
                 <Button
                   variant="subtle"
@@ -149,10 +152,10 @@ export function Snapshots() {
                   onClick={() => setDialog({ kind: 'inspect', name })}
                   data-testid="inspect-snapshot"
                 >
-                  {t('snapshots.inspect')}
+                  {say(msg`Details…`)}
                 </Button>
                 <Button variant="subtle" size="compact-xs" onClick={() => setDialog({ kind: 'drill', name })}>
-                  {t('snapshots.drill')}
+                  {say(msg`Drill…`)}
                 </Button>
                 {host !== undefined && (
                   <Button
@@ -163,7 +166,7 @@ export function Snapshots() {
                       void keep((task, text) => call('snapshots:download', { task, text, name }))
                     }
                   >
-                    {t('snapshots.download')}
+                    {say(msg`Download`)}
                   </Button>
                 )}
               </div>

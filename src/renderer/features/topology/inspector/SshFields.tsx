@@ -3,10 +3,11 @@
 import { Button, MultiSelect, Select, TextInput } from '@mantine/core';
 import { CircleCheck, PlugZap } from 'lucide-react';
 import { useState } from 'react';
-import { useTranslation } from 'react-i18next';
 import type { HostTest } from '../../../../shared/ipc/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import type { DocumentPath } from '../../../../shared/topology/index.js';
 import { writtenAt } from '../../../../shared/topology/index.js';
+import { useSay } from '../../../i18n/index.js';
 import { testFacts, testHost } from '../../../lib/login.js';
 import { useDocument } from '../../../stores/document.js';
 import { noteHostTest } from '../../../stores/host-problems.js';
@@ -31,9 +32,16 @@ interface SecretFieldProps extends FieldProps {
 
 const EXAMPLES = { env: 'SSH_PASSWORD', file: '~/.secrets/ssh' };
 
+const SECRET_LABELS = {
+  none: msg`None{#option}`,
+  prompt: msg`Ask each time`,
+  env: msg`From an environment variable`,
+  file: msg`From a file`,
+};
+
 /** Selects the source of a secret; there is no field for the secret itself. */
 export function SecretField({ examples = EXAMPLES, ...field }: SecretFieldProps) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const { kind, target } = parseReference(useWritten(field.path));
   const [chosen, setChosen] = useState(false);
   const draft = useDraft(
@@ -51,9 +59,9 @@ export function SecretField({ examples = EXAMPLES, ...field }: SecretFieldProps)
             description={named ? null : description}
             error={named ? null : error}
             value={kind === 'unclear' ? null : kind}
-            placeholder={t('host.secret.unclear')}
+            placeholder={say(msg`Invalid reference; choose one`)}
             allowDeselect={false}
-            data={REFERENCE_KINDS.map((value) => ({ value, label: t(`host.secret.${value}`) }))}
+            data={REFERENCE_KINDS.map((value) => ({ value, label: say(SECRET_LABELS[value]) }))}
             onChange={(next) => {
               if (!isReferenceKind(next) || next === kind) return;
               setChosen(true);
@@ -71,7 +79,7 @@ export function SecretField({ examples = EXAMPLES, ...field }: SecretFieldProps)
               // After selecting the source, the user types its name next.
               autoFocus={chosen}
               className={styles.mono}
-              aria-label={t(kind === 'env' ? 'host.secret.envName' : 'host.secret.filePath')}
+              aria-label={say(kind === 'env' ? msg`Name of the variable` : msg`Path of the file`)}
               placeholder={examples[kind]}
               spellCheck={false}
               autoComplete="off"
@@ -83,20 +91,32 @@ export function SecretField({ examples = EXAMPLES, ...field }: SecretFieldProps)
   );
 }
 
+const CLIENT_LABELS = {
+  usual: msg`As in the settings`,
+  builtin: msg`Built-in`,
+  openssh: msg`This computer’s ssh`,
+};
+
 /** Selects the SSH client that connects to the host. */
 export function ClientField({ path }: { readonly path: DocumentPath }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const written = useWritten(path);
   const value = written === undefined ? 'usual' : String(written);
   return (
     <ChoiceField
       path={path}
-      label={t('host.client')}
-      help={value === 'openssh' ? t('host.clientHelp') : undefined}
+      label={say(msg`Client{#ssh}`)}
+      help={
+        value === 'openssh'
+          ? say(
+              msg`Uses everything in ~/.ssh/config, as in a terminal. Whoever opens the document is asked first.`,
+            )
+          : undefined
+      }
       value={value}
       data={(['usual', 'builtin', 'openssh'] as const).map((one) => ({
         value: one,
-        label: t(`host.clients.${one}`),
+        label: say(CLIENT_LABELS[one]),
       }))}
       onChoose={(next) => write(path, next === 'usual' ? undefined : next)}
     />
@@ -105,12 +125,12 @@ export function ClientField({ path }: { readonly path: DocumentPath }) {
 
 /** Edits the path of the private key: typed, or selected with a file picker. */
 export function Identity({ path }: { readonly path: DocumentPath }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   return (
     <TextField
       path={path}
-      label={t('host.identity')}
-      help={t('host.identityHelp')}
+      label={say(msg`Private key`)}
+      help={say(msg`A path on this computer. The key itself is never written to the document.`)}
       mono
       optional
       placeholder="~/.ssh/id_ed25519"
@@ -121,7 +141,7 @@ export function Identity({ path }: { readonly path: DocumentPath }) {
 
 /** Edits the jump hosts of a host, first hop first. */
 export function JumpField({ path, host }: { readonly path: DocumentPath; readonly host: string }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const hosts = useDocument((state) => state.shown.draft.hosts);
   // A duplicate hop is reported as a finding; the input requires unique values.
   const jump = [...new Set(asList(useWritten(path)))];
@@ -129,7 +149,11 @@ export function JumpField({ path, host }: { readonly path: DocumentPath; readonl
     name === undefined || name === '' || name === host ? [] : [name],
   );
   return (
-    <Field path={path} label={t('host.jump')} help={t(jump.length === 0 ? 'host.jumpNone' : 'host.jumpHelp')}>
+    <Field
+      path={path}
+      label={say(msg`Jump hosts`)}
+      help={say(jump.length === 0 ? msg`Connected directly.` : msg`In order, starting with the first hop.`)}
+    >
       {(props) => (
         <MultiSelect
           {...props}
@@ -137,7 +161,7 @@ export function JumpField({ path, host }: { readonly path: DocumentPath; readonl
           data={[...new Set([...names, ...jump])]}
           value={jump}
           onChange={(next) => write(path, next.length === 0 ? undefined : next)}
-          placeholder={jump.length === 0 ? t('host.jumpAdd') : ''}
+          placeholder={jump.length === 0 ? say(msg`Add a jump host`) : ''}
           maxValues={8}
           // Searchable only for longer lists, because the search input takes a line of its own.
           searchable={names.length > 10}
@@ -150,7 +174,7 @@ export function JumpField({ path, host }: { readonly path: DocumentPath; readonl
 
 /** Tests the login to a host with the document's settings; the result is shown below the button. */
 export function TestConnection({ index }: { readonly index: number }) {
-  const { t } = useTranslation('hosts');
+  const say = useSay();
   const [result, setResult] = useState<HostTest | null>(null);
   const [testing, setTesting] = useState(false);
   const written = useDocument((state) => writtenAt(state.shown.value, ['hosts']));
@@ -181,7 +205,7 @@ export function TestConnection({ index }: { readonly index: number }) {
         onClick={() => void run()}
         data-testid="test-connection"
       >
-        {t('test')}
+        {say(msg`Test connection`)}
       </Button>
       {result?.error !== undefined && (
         <div className={styles.testFailed}>
@@ -196,7 +220,7 @@ export function TestConnection({ index }: { readonly index: number }) {
                   setResult(null);
                 }}
               >
-                {t('useOpenSsh')}
+                {say(msg`Use this computer’s ssh`)}
               </Button>
             )}
           </ErrorNote>
@@ -204,7 +228,8 @@ export function TestConnection({ index }: { readonly index: number }) {
       )}
       {result !== null && result.error === undefined && (
         <p className={styles.testPassed} role="status" data-testid="host-test-ok">
-          <CircleCheck size={16} aria-hidden /> {t('testOk')} {testFacts(result, t('noDocker'))}
+          <CircleCheck size={16} aria-hidden /> {say(msg`Works:`)}{' '}
+          {testFacts(result, say(msg`Docker cannot be used`))}
         </p>
       )}
     </div>

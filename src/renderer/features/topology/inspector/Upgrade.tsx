@@ -1,8 +1,9 @@
 import { Select } from '@mantine/core';
-import { useTranslation } from 'react-i18next';
 import { clusterPresence } from '../../../../shared/live/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import { offeredImages } from '../../../../shared/versions/index.js';
 import { showUpgrade } from '../../../commands/upgrade.js';
+import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { hasAgents, useLive } from '../../../stores/live.js';
 import { useRun } from '../../../stores/run.js';
@@ -12,21 +13,21 @@ import { useSetting } from './Section.js';
 
 /** Offers a running cluster another Consul; the plan page shows the way there. */
 export function Upgrade() {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const valid = useDocument((state) => state.model.topology !== undefined);
   const busy = useRun((state) => state.phase !== 'idle');
   const runs = useLive(hasAgents);
-  const setting = useSetting(t('upgrade.title'));
+  const setting = useSetting(say(msg`Upgrade Consul`));
   const unseen = useLive((live) => !live.watching && clusterPresence(live) !== 'absent');
   if (!valid || (!runs && !unseen)) return null;
   return (
     <div data-testid="upgrade" {...setting}>
-      <div className={styles.label}>{t('upgrade.title')}</div>
+      <div className={styles.label}>{say(msg`Upgrade Consul`)}</div>
       {!runs && <Connect size="compact-xs" variant="default" />}
       {runs && (
         <Select
-          aria-label={t('upgrade.title')}
-          placeholder={t('upgrade.choose')}
+          aria-label={say(msg`Upgrade Consul`)}
+          placeholder={say(msg`Choose a version to see the way`)}
           data={offeredImages().map((offered) => offered.version)}
           value={null}
           onChange={(version) => {

@@ -1,9 +1,10 @@
 import { Button } from '@mantine/core';
 import { Copy, Trash2 } from 'lucide-react';
 import { type RefObject, useEffect, useRef } from 'react';
-import { useTranslation } from 'react-i18next';
+import { hostsIn, msg, plural } from '../../../../shared/text/index.js';
 import { type NodeRef, type Role, setRole } from '../../../../shared/topology/index.js';
 import { runCommand } from '../../../commands/commands.js';
+import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import { keptSelection } from '../canvas/state.js';
@@ -75,36 +76,38 @@ function useFocusField(panel: RefObject<HTMLElement | null>): void {
 
 /** Shows the actions for several selected items. */
 function SeveralPanel({ selection }: { readonly selection: readonly Selected[] }) {
-  const { t } = useTranslation('inspector');
+  const say = useSay();
   const nodes = selection.flatMap((item): NodeRef[] =>
     item.kind === 'node' ? [{ datacenter: item.datacenter, node: item.node }] : [],
   );
   const count = (kind: Selected['kind']): number => selection.filter((item) => item.kind === kind).length;
   const counts = [
-    ...(nodes.length === 0 ? [] : [t('several.nodes', { count: nodes.length })]),
-    ...(count('datacenter') === 0 ? [] : [t('several.datacenters', { count: count('datacenter') })]),
-    ...(count('host') === 0 ? [] : [t('cluster.hosts', { count: count('host') })]),
+    ...(nodes.length === 0 ? [] : [say(plural(nodes.length, msg`1 node`, msg`${nodes.length} nodes`))]),
+    ...(count('datacenter') === 0
+      ? []
+      : [say(plural(count('datacenter'), msg`1 datacenter`, msg`${count('datacenter')} datacenters`))]),
+    ...(count('host') === 0 ? [] : [say(hostsIn(count('host')))]),
   ];
   const makeAll = (role: Role): void => change((text) => setRole(text, nodes, role));
   return (
-    <Panel title={t('several.title', { count: selection.length })}>
+    <Panel title={say(msg`${selection.length} selected`)}>
       <p style={{ margin: 0 }}>{counts.join(' · ')}</p>
-      <p className={styles.note}>{t('several.text')}</p>
+      <p className={styles.note}>{say(msg`Changes here apply to all of them, in one undo step.`)}</p>
       {nodes.length > 0 && (
         <>
           <Button variant="default" onClick={() => makeAll('server')}>
-            {t('several.makeServers')}
+            {say(msg`Make them servers`)}
           </Button>
           <Button variant="default" onClick={() => makeAll('client')}>
-            {t('several.makeClients')}
+            {say(msg`Make them clients`)}
           </Button>
           <Button variant="default" leftSection={<Copy size={14} />} onClick={() => runCommand('duplicate')}>
-            {t('several.duplicate')}
+            {say(msg`Duplicate`)}
           </Button>
         </>
       )}
       <Button variant="default" leftSection={<Trash2 size={14} />} onClick={() => runCommand('delete')}>
-        {t('several.remove')}
+        {say(msg`Remove`)}
       </Button>
     </Panel>
   );

@@ -1,9 +1,9 @@
 /** Renders the canvas as one self-contained SVG with the same positions, cards and links. Pure. */
-import type { TFunction } from 'i18next';
 import type { Layout } from '../../../../shared/ipc/index.js';
 import type { LiveSnapshot } from '../../../../shared/live/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import type { DocumentModel } from '../../../../shared/topology/index.js';
-import { i18next } from '../../../i18n/index.js';
+import { type Say, sayNow } from '../../../i18n/index.js';
 import { arrange, type PlacedArea } from '../canvas/arrange.js';
 import { areaSummary, statusLine } from '../canvas/card-text.js';
 import { arc, type Box, straight } from '../canvas/geometry.js';
@@ -26,8 +26,7 @@ import {
 
 interface PictureOptions {
   readonly dark: boolean;
-  /** Translations of the `topology` namespace, in the language of the picture. */
-  readonly t: TFunction<'topology'>;
+  readonly say: Say;
 }
 
 interface Brush extends PictureOptions {
@@ -37,11 +36,10 @@ interface Brush extends PictureOptions {
 
 const MARGIN = 32;
 
-function card(data: CardData, { width, height }: Size, { c, t }: Brush): string {
-  const { tone, key, values } = statusLine(data);
+function card(data: CardData, { width, height }: Size, { c, say }: Brush): string {
+  const { tone, key, text: status } = statusLine(data);
   // A picture without live data shows what each node is.
-  const words =
-    key === 'unseen' ? t(data.role === 'client' ? 'client' : 'server') : t(`status.${key}`, values);
+  const words = key === 'unseen' ? say(data.role === 'client' ? msg`client` : msg`server`) : say(status);
   const toneColour = { good: c.good, warn: c.warn, bad: c.bad, muted: c.link, accent: c.accent }[tone];
   const dot = data.stale ? c.link : toneColour;
   const gone = !data.stale && (data.live?.status === 'failed' || data.live?.status === 'left');
@@ -59,8 +57,8 @@ ${text(27, height / 2 + 4, data.name, { size: 12, fill: c.text, width: width - 3
   const marks = (leader ? 24 : 0) + (data.flag === null ? 0 : 22);
   return `<rect width="${width}" height="${height}" rx="12" fill="${fill}" ${border} stroke-width="1.5"/>
 ${roleMark(12, 14, c, data.role === 'client')}
-${text(50, 26, data.name === '' ? t('noName') : data.name, { size: 13.5, weight: 650, fill: gone ? c.muted : c.text, width: width - 62 - marks, name: true })}
-${text(50, 43, data.address === '' ? t('noAddress') : data.address, { size: 11.5, mono: true, fill: c.muted, width: width - 60 })}
+${text(50, 26, data.name === '' ? say(msg`no name`) : data.name, { size: 13.5, weight: 650, fill: gone ? c.muted : c.text, width: width - 62 - marks, name: true })}
+${text(50, 43, data.address === '' ? say(msg`no address yet`) : data.address, { size: 11.5, mono: true, fill: c.muted, width: width - 60 })}
 ${data.flag === null ? '' : flag(width - 24 - (leader ? 24 : 0), 10, c, data.flag === 'chosen')}
 ${leader ? crown(width - 27, 10, c) : ''}
 <path d="M 12 ${height - 29} H ${width - 12}" stroke="${c.line}"/>
@@ -68,13 +66,15 @@ ${leader ? crown(width - 27, 10, c) : ''}
 ${text(29, height - 10.5, words, { size: 12, fill: tone === 'bad' ? c.bad : c.muted, width: width - 42 })}`;
 }
 
-function outline(area: PlacedArea, height: number, { c, t, view }: Brush): string {
+function outline(area: PlacedArea, height: number, { c, say, view }: Brush): string {
   const data = areaDataOf(area, view);
-  const words = data.leaderless ? t('leaderless') : areaSummary(data, t).join(' · ');
+  const words = data.leaderless
+    ? say(msg`no leader, writes have stopped`)
+    : areaSummary(data, say).join(' · ');
   const border = data.pooled ? `stroke="${c.link}" stroke-width="2"` : `stroke="${c.line}"`;
   return `<rect width="${area.width}" height="${height}" rx="18" fill="${c.area}" ${border}/>
 <text x="18" y="28" font-size="13.5" font-weight="650" fill="${c.text}">${xml(data.name)}<tspan dx="10" font-size="12" font-weight="400" fill="${data.leaderless ? c.bad : c.muted}">${xml(words)}</tspan></text>
-${data.pooled ? text(18, height - 8, t('pooled', { count: data.servers }), { size: 11.5, fill: c.muted, width: area.width - 36 }) : ''}`;
+${data.pooled ? text(18, height - 8, say(msg`LAN gossip between all ${data.servers} servers: the outline is their pool`), { size: 11.5, fill: c.muted, width: area.width - 36 }) : ''}`;
 }
 
 function line(link: Link, boxes: ReadonlyMap<string, Box>, { c }: Brush): { path: string; label: string } {
@@ -160,5 +160,5 @@ export function pictureOf(
   snapshot: LiveSnapshot | null,
   dark: boolean,
 ): string {
-  return topologySvg(model, layout, snapshot, { dark, t: i18next.getFixedT(null, 'topology') });
+  return topologySvg(model, layout, snapshot, { dark, say: sayNow });
 }

@@ -1,0 +1,25 @@
+/** Names and descriptions of the cluster templates. */
+import { msg } from '../../../shared/text/index.js';
+
+export const TEMPLATE_TEXTS = {
+  one: { title: msg`One server`, text: msg`For learning and development. No redundancy.` },
+  three: { title: msg`Three servers`, text: msg`The usual cluster. Tolerates the loss of one server.` },
+  tutorial: {
+    title: msg`As in the tutorial`,
+    text: msg`Three servers, classic flags: one bootstrap server, the others join it.`,
+  },
+  five: { title: msg`Five servers`, text: msg`Tolerates the loss of two servers.` },
+  clients: {
+    title: msg`Servers and clients`,
+    text: msg`Three servers, and two clients beside your services.`,
+  },
+  services: {
+    title: msg`Services and names`,
+    text: msg`Two clients, each with a web service on port 80 and its check; containers find it through DNS.`,
+  },
+  'two-datacenters': { title: msg`Two datacenters`, text: msg`Three servers in each, for WAN federation.` },
+  'three-datacenters': {
+    title: msg`Three datacenters`,
+    text: msg`Three servers in each; each one keeps working when another is disconnected.`,
+  },
+};
