@@ -106,7 +106,7 @@ it.runIf(more.MORE)(
     await services.tab('Services');
     await page.getByTestId('service-web').waitFor({ state: 'detached' });
     await main.show('Topology');
-    await page.getByTestId('plan-registrar').click({ timeout: 90_000 });
+    await page.getByTestId('problem-registrar-down').getByTestId('hint-apply').click({ timeout: 90_000 });
     await page.getByTestId('looking').waitFor({ state: 'detached', timeout: 60_000 });
     expect(await plan.apply()).toBe('done');
   },

@@ -21,7 +21,7 @@ it.runIf(more.MORE)('a lost quorum is recovered from the problems panel', async 
     const problem = page.getByTestId('problem-quorum-lost');
     await page.getByTestId('tab-problems').click();
     await problem.getByText('Missing: node2, node3').waitFor({ timeout: 90_000 });
-    await problem.getByTestId('recover').click();
+    await problem.getByTestId('hint-recover').click();
     for (const name of ['node2', 'node3']) {
       const gone = page.getByTestId(`gone-${name}`);
       await gone.waitFor({ timeout: 60_000 });

@@ -159,7 +159,7 @@ async function fail(ui, shoot, hosts, topology) {
       .filter({ hasText: /failed|故障/ })
       .waitFor();
   await shoot('quorum-lost');
-  await ui.part('recover').click();
+  await ui.part('hint-recover').click();
   await ui.part('gone-node2').waitFor();
   await shoot('recover');
 }

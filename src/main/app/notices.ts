@@ -1,7 +1,7 @@
 /** Decides what notifications say, and when: one for each cluster at a time, with everything that has changed meanwhile. */
 import { cleaned } from '../../shared/clean.js';
 import { type Alert, type KnownCluster, keyOf, type LiveProblem } from '../../shared/live/index.js';
-import { format, type Language, msg, type Text } from '../../shared/text/index.js';
+import { format, type Language, msg, type Text, withoutCommands } from '../../shared/text/index.js';
 
 const GAP_MS = 20_000;
 const MUTE_MS = 60 * 60_000;
@@ -56,7 +56,8 @@ export class Notices {
   }
 
   #flush(): void {
-    const say = (text: Text): string => cleaned(format(text, this.language())).slice(0, MOST_CHARACTERS);
+    const say = (text: Text): string =>
+      cleaned(format(withoutCommands(text), this.language())).slice(0, MOST_CHARACTERS);
     for (const [path, { name, alert }] of this.#waiting) {
       if (this.muted || this.#resting.has(path)) continue;
       this.#waiting.delete(path);

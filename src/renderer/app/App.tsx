@@ -7,6 +7,7 @@ import { useSay } from '../i18n/index.js';
 import { useApp } from '../stores/app.js';
 import { useDocument } from '../stores/document.js';
 import { useUi } from '../stores/ui.js';
+import { HintButtons } from '../ui/HintButtons.js';
 import { ERROR_TITLES } from '../ui/labels.js';
 import styles from './App.module.css';
 import { useWorkspace } from './start.js';
@@ -58,6 +59,7 @@ function Toasts() {
         >
           {text ?? say(error?.message ?? '')}
           {error?.hint !== undefined && ` ${say(error.hint)}`}
+          {error !== undefined && <HintButtons of={error} />}
         </Notification>
       ))}
     </div>

@@ -1,5 +1,5 @@
 /** Command registry shared by the menu, the shortcuts and the buttons. */
-import type { MenuCommand } from '../../shared/ipc/index.js';
+import type { MenuCommand, PlanOptionsInput } from '../../shared/ipc/index.js';
 import { onLanguageChange, sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { isDirty, useDocument } from '../stores/document.js';
@@ -23,6 +23,12 @@ export function registerCommand(command: MenuCommand, handler: Handler): () => v
 const hasDocument = (): boolean => useDocument.getState().key !== null;
 const ui = () => useUi.getState();
 
+/** Opens the plan page and plans; without options, an ordinary apply. */
+export function showPlan(options?: PlanOptionsInput): void {
+  ui().show('plan');
+  void useRun.getState().plan(options);
+}
+
 const builtIn: Partial<Record<MenuCommand, Handler>> = {
   new: () => ui().openDialog({ kind: 'templates' }),
   open: () => void openFile(),
@@ -35,10 +41,7 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
     ui().show('plan');
     void useRun.getState().check();
   },
-  plan: () => {
-    ui().show('plan');
-    void useRun.getState().plan();
-  },
+  plan: () => showPlan(),
   apply: () => void runDisplayedPlan(),
   destroy: () => ui().openDialog({ kind: 'destroy' }),
   export: () => ui().show('export'),

@@ -1,7 +1,14 @@
 /** The language of the window, which can change at run time. */
 import { useCallback } from 'react';
 import { create } from 'zustand';
-import { format, type Language, loadLanguage, type Text, timeText } from '../../shared/text/index.js';
+import {
+  format,
+  type Language,
+  loadLanguage,
+  type Text,
+  timeText,
+  withoutCommands,
+} from '../../shared/text/index.js';
 
 /** Renders a message in the language of the window. */
 export type Say = (text: Text) => string;
@@ -24,11 +31,14 @@ export const useLanguage = (): Language => useStore(({ language }) => language);
 /** Returns a function that renders messages. The component renders again when the language changes. */
 export function useSay(): Say {
   const language = useLanguage();
-  return useCallback((text) => format(text, language), [language]);
+  return useCallback((text) => format(withoutCommands(text), language), [language]);
 }
 
+/** Returns the language of the window outside of a component. */
+export const languageNow = (): Language => useStore.getState().language;
+
 /** Renders a message outside of a component. */
-export const sayNow: Say = (text) => format(text, useStore.getState().language);
+export const sayNow: Say = (text) => format(withoutCommands(text), languageNow());
 
 /** Returns a function that formats a timestamp as the time of day. */
 export function useTime(): (at: string) => string {

@@ -15,6 +15,7 @@ import { call } from '../lib/ipc.js';
 import type { Task } from '../lib/tasks.js';
 import { useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
+import { HintButtons } from './HintButtons.js';
 import { ERROR_TITLES } from './labels.js';
 import styles from './parts.module.css';
 
@@ -98,6 +99,7 @@ export function ErrorNote({
         </strong>
         <p>{say(error.message)}</p>
         {error.hint !== undefined && <p className={styles.errorHint}>{say(error.hint)}</p>}
+        <HintButtons of={error} />
         {children}
       </div>
     </div>

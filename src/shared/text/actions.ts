@@ -64,12 +64,15 @@ export function actionsOf(text: MessageValue): HintAction[] {
   return [...new Set(values.flatMap(actionsOf))];
 }
 
-/** Returns a text without the commands of its actions, except those for which `keep` returns true. */
-export function withoutCommands(text: Text, keep: (name: HintAction) => boolean): Text {
+/** The window cannot do these, so it shows their commands too. */
+const COMMAND_LINE_ONLY: ReadonlySet<HintAction> = new Set(['replace-kit']);
+
+/** Returns a text as the window shows it: without the commands of its actions. */
+export function withoutCommands(text: Text): Text {
   const strip = (value: MessageValue): MessageValue => {
-    if (isAction(value)) return keep(value.action) ? value : '';
+    if (isAction(value)) return COMMAND_LINE_ONLY.has(value.action) ? value : '';
     if (isList(value)) return value.map(strip);
-    return isMessage(value) ? withoutCommands(value, keep) : value;
+    return isMessage(value) ? withoutCommands(value) : value;
   };
   return isMessage(text) ? { ...text, values: text.values.map(strip) } : text;
 }

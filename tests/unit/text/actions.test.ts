@@ -34,8 +34,14 @@ describe('a hint with actions', () => {
   });
 
   it('is a complete sentence without the commands that the window replaces', () => {
-    expect(english(withoutCommands(hint, (name) => name === 'acl-reset'))).toBe(
-      'Restore the recovery kit of this cluster, or create new tokens (raftyard acl-reset).',
+    expect(english(withoutCommands(hint))).toBe(
+      'Restore the recovery kit of this cluster, or create new tokens.',
+    );
+  });
+
+  it('keeps the command of an action that the window does not have', () => {
+    expect(english(withoutCommands(msg`${suggest('replace-kit')}${suggest('apply')}`))).toBe(
+      ' (raftyard secrets restore --force KIT)',
     );
   });
 });

@@ -3,13 +3,14 @@ import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { causeOf, english, folded, type Message, msg, subjectOf } from '../../../shared/text/index.js';
+import { causeOf, english, folded, type HintAction, msg, subjectOf } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { issueKey, useRun } from '../../stores/run.js';
 import { Alike } from '../../ui/Alike.js';
+import { HintButtons } from '../../ui/HintButtons.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import styles from './plan.module.css';
 
@@ -30,9 +31,10 @@ const ADOPTABLE: ReadonlySet<IssueCode> = new Set<IssueCode>([
 /** Issues that can be resolved with an image file from this computer. */
 const LOADABLE: ReadonlySet<IssueCode> = new Set<IssueCode>(['schema-1-image', 'image-unavailable']);
 
-/** Hints that name a place in the window, instead of the plan's own, which name a command. */
-const HINTS: Partial<Record<IssueCode, Message>> = {
-  'token-overlap': msg`Re-create its containers with the new env file, then end the overlap on the Access page.`,
+/** Suggested actions that {@link IssueChoice} offers itself. */
+const OFFERED_BY_CHOICE: Partial<Record<IssueCode, readonly HintAction[]>> = {
+  'foreign-container': ['adopt'],
+  returned: ['recover'],
 };
 
 /** Lists blocking issues, confirmations and notes, most severe first. */
@@ -66,7 +68,7 @@ const SEVERITY_LABELS = {
 function IssueRow({ issue, others }: IssueProps) {
   const say = useSay();
   const Icon = ICON[issue.severity];
-  const hint = HINTS[issue.code] ?? issue.hint;
+  const { hint } = issue;
   return (
     <li className={styles.issue} data-severity={issue.severity} data-testid={`issue-${issue.code}`}>
       <Icon size={16} aria-hidden className={styles.issueIcon} />
@@ -84,6 +86,7 @@ function IssueRow({ issue, others }: IssueProps) {
           <p>{say(msg`${[issue, ...others].map(subjectOf)}`)}</p>
         )}
         <IssueChoice issue={issue} others={others} />
+        <HintButtons of={issue} except={OFFERED_BY_CHOICE[issue.code] ?? []} />
       </div>
     </li>
   );
@@ -135,20 +138,6 @@ function IssueChoice({ issue, others }: IssueProps) {
         onClick={() => void plan({ ...options, adopt: true })}
       >
         {say(msg`Adopt existing containers`)}
-      </Button>
-    );
-  }
-  if (issue.code === 'min-quorum') {
-    return (
-      <Button
-        mt={6}
-        size="compact-xs"
-        variant="default"
-        disabled={busy}
-        onClick={() => void plan({ ...options, minQuorum: true })}
-        data-testid="min-quorum"
-      >
-        {say(msg`Keep MinQuorum at the number of servers`)}
       </Button>
     );
   }

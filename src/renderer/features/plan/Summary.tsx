@@ -10,6 +10,7 @@ import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { canApply, isDestructive, useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
+import { HintButtons } from '../../ui/HintButtons.js';
 import { ErrorNote } from '../../ui/parts.js';
 import { OtherImageWays } from './Issues.js';
 import styles from './plan.module.css';
@@ -64,7 +65,10 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
         ))}
         {causes.length > 0 && <p>{say(GOES_ON)}</p>}
         {summary.notes?.map((note) => (
-          <p key={say(note)}>{say(note)}</p>
+          <div key={say(note)}>
+            <p>{say(note)}</p>
+            <HintButtons of={{ message: note }} except={['apply']} />
+          </div>
         ))}
         {!good &&
           hostStates(plan.steps, summary.hosts).map(({ hosts, text }) => (

@@ -234,8 +234,4 @@ export const applicationsWindow: Sentences = [
     'Choose at least one host: these examples need the env file there.',
     '请至少选择一台主机：以下示例需要主机上的 env 文件。',
   ],
-  [
-    'Re-create its containers with the new env file, then end the overlap on the Access page.',
-    '请用新的 env 文件重新创建它的容器，然后在“访问”页面结束过渡期。',
-  ],
 ];

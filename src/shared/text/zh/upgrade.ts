@@ -122,4 +122,8 @@ export const upgrade: Sentences = [
     'There is no way back: an earlier Consul may not read the data. Only a snapshot, restored into a new cluster, leads there.',
     '升级后无法退回：更早的 Consul 可能无法读取数据。只能把快照恢复到新集群中。',
   ],
+  [
+    '{0} was edited during the upgrade. The next plan includes these edits.',
+    '{0} 在升级期间被修改，接下来的计划将包含这些修改。',
+  ],
 ];

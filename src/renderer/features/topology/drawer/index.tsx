@@ -1,19 +1,18 @@
 import { ActionIcon, Tabs } from '@mantine/core';
-import { ChevronDown, CircleAlert, FileText, LifeBuoy, ListChecks, Radio, TriangleAlert } from 'lucide-react';
+import { ChevronDown, CircleAlert, FileText, Radio, TriangleAlert } from 'lucide-react';
 import { lazy, Suspense } from 'react';
 import type { LiveProblem } from '../../../../shared/live/index.js';
 import type { HostCheck } from '../../../../shared/plan/checks/index.js';
 import { causeOf, english, folded, msg } from '../../../../shared/text/index.js';
 import type { Finding } from '../../../../shared/topology/index.js';
-import { runCommand } from '../../../commands/commands.js';
 import { useSay, useTime } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useFailedChecks } from '../../../stores/host-problems.js';
 import { useLive } from '../../../stores/live.js';
-import { useRun } from '../../../stores/run.js';
 import { type DrawerTab, useUi } from '../../../stores/ui.js';
 import { Alike } from '../../../ui/Alike.js';
 import { EventText, eventLine, RichText } from '../../../ui/events.js';
+import { HintButtons } from '../../../ui/HintButtons.js';
 import { CHECK_NAMES } from '../../../ui/labels.js';
 import { Connect, Dot, EmptyState } from '../../../ui/parts.js';
 import styles from './drawer.module.css';
@@ -194,9 +193,7 @@ function LiveRow({
   const draft = useDocument((state) => state.shown.draft);
   const select = useUi((state) => state.select);
   const target = nodeNamed(draft, problem);
-  const { code, severity, message } = problem;
-  // The button next to this problem replaces its hint, which names a command.
-  const hint = code === 'registrar-down' ? undefined : problem.hint;
+  const { code, severity, message, hint } = problem;
   return (
     <li className={styles.problem} data-severity={severity} data-testid={`problem-${code}`}>
       <button
@@ -212,40 +209,9 @@ function LiveRow({
         </span>
         <span className={styles.place}>{say(msg`Live`)}</span>
       </button>
-      {(code === 'quorum-lost' || code === 'returned') && <Recover />}
-      {code === 'registrar-down' && (
-        <button
-          type="button"
-          className={styles.toYaml}
-          onClick={() => runCommand('plan')}
-          data-testid="plan-registrar"
-        >
-          <ListChecks size={13} aria-hidden /> {say(msg`Plan to start it`)}
-        </button>
-      )}
+      <HintButtons of={problem} />
       <Alike others={others} />
     </li>
-  );
-}
-
-/** Plans the recovery of what is left, or without what has returned; the plan asks for each missing server. */
-function Recover() {
-  const say = useSay();
-  const { phase, plan } = useRun();
-  const show = useUi((state) => state.show);
-  return (
-    <button
-      type="button"
-      className={styles.toYaml}
-      disabled={phase !== 'idle'}
-      onClick={() => {
-        show('plan');
-        void plan({ recover: [] });
-      }}
-      data-testid="recover"
-    >
-      <LifeBuoy size={13} aria-hidden /> {say(msg`Recover …`)}
-    </button>
   );
 }
 

@@ -1,15 +1,13 @@
 import { Button, Collapse } from '@mantine/core';
 import { ChevronDown, ChevronRight, FileKey, KeyRound, LifeBuoy, RefreshCw } from 'lucide-react';
 import { useState } from 'react';
-import type { PlanOptionsInput } from '../../../../shared/ipc/index.js';
-import { dateText, msg, plural } from '../../../../shared/text/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import { SECURE_PARTS, type SecurePart } from '../../../../shared/topology/index.js';
-import { tell, tellError } from '../../../commands/notify.js';
-import { useLanguage, useSay } from '../../../i18n/index.js';
-import { call } from '../../../lib/ipc.js';
+import { showPlan } from '../../../commands/commands.js';
+import { importCa, restoreKit, saveKit } from '../../../commands/keys.js';
+import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useRun } from '../../../stores/run.js';
-import { useUi } from '../../../stores/ui.js';
 import { write } from './edit.js';
 import { SwitchField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
@@ -113,31 +111,8 @@ export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }
 
 function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
   const say = useSay();
-  const language = useLanguage();
-  const { phase, plan } = useRun();
-  const busy = phase !== 'idle';
+  const busy = useRun((state) => state.phase !== 'idle');
   const valid = useDocument((state) => state.model.topology !== undefined);
-  const planWith = (options: PlanOptionsInput): void => {
-    useUi.getState().show('plan');
-    void plan(options);
-  };
-  const ca = (): void => {
-    call('secrets:ca', { text: useDocument.getState().text }).then((done) => {
-      if (done !== null)
-        tell(say(msg`The cluster uses this CA, which is valid until ${dateText(done.ends, language)}.`));
-    }, tellError);
-  };
-  const kit = (): void => {
-    call('secrets:kit', { text: useDocument.getState().text }).then((made) => {
-      if (made !== null) tell(say(msg`The recovery kit was saved to ${made.path}`));
-    }, tellError);
-  };
-  const restore = (): void => {
-    call('secrets:restore', { text: useDocument.getState().text }).then((done) => {
-      if (done !== null)
-        tell(say(plural(done.secrets, msg`1 key restored`, msg`${done.secrets} keys restored`)));
-    }, tellError);
-  };
   return (
     <div className={styles.keyActions}>
       {on('gossip') && (
@@ -146,7 +121,7 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
           size="compact-xs"
           leftSection={<KeyRound size={13} />}
           disabled={busy || !valid}
-          onClick={() => planWith({ rotate: true })}
+          onClick={() => showPlan({ rotate: true })}
           data-testid="rotate-key"
         >
           {say(msg`Change the key…`)}
@@ -158,7 +133,7 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
           size="compact-xs"
           leftSection={<FileKey size={13} />}
           disabled={!valid}
-          onClick={ca}
+          onClick={importCa}
           title={say(
             msg`Issues certificates from your own CA. Only before the cluster is applied with TLS for the first time.`,
           )}
@@ -173,7 +148,7 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
           size="compact-xs"
           leftSection={<RefreshCw size={13} />}
           disabled={busy || !valid}
-          onClick={() => planWith({ resetAcl: true })}
+          onClick={() => showPlan({ resetAcl: true })}
           title={say(msg`If a token was lost or exposed: replaces every token that Raftyard created.`)}
           data-testid="reset-acl"
         >
@@ -185,12 +160,12 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
         size="compact-xs"
         leftSection={<LifeBuoy size={13} />}
         disabled={!valid}
-        onClick={kit}
+        onClick={saveKit}
         data-testid="save-kit"
       >
         {say(msg`Recovery kit…`)}
       </Button>
-      <Button variant="subtle" size="compact-xs" onClick={restore} data-testid="restore-kit">
+      <Button variant="subtle" size="compact-xs" onClick={restoreKit} data-testid="restore-kit">
         {say(msg`Restore…{#kit}`)}
       </Button>
     </div>

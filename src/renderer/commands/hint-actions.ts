@@ -1,0 +1,75 @@
+/** What the actions of hints do in the window. A button opens a plan or a page; it never changes a cluster by itself. */
+import { type HintAction, type Message, msg } from '../../shared/text/index.js';
+import { useRun } from '../stores/run.js';
+import { useUi } from '../stores/ui.js';
+import { showPlan } from './commands.js';
+import { importCa, restoreKit, saveKit } from './keys.js';
+
+export interface HintButton {
+  readonly label: Message;
+  run(): void;
+}
+
+function showSettings(section: string): void {
+  const ui = useUi.getState();
+  ui.openSection(section, true);
+  ui.goToField([]);
+}
+
+const plan = { label: msg`Show the plan`, run: () => showPlan() };
+const snapshots = { label: msg`Show snapshots`, run: () => showSettings('data') };
+const applications = { label: msg`Show applications`, run: () => useUi.getState().show('access') };
+
+/** null: the view that shows the hint has its own control for it, or the app prompts when it needs to. */
+export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
+  'accept-host-keys': null,
+  'acl-reset': { label: msg`Reset tokens…`, run: () => showPlan({ resetAcl: true }) },
+  adopt: { label: msg`Plan the adoption`, run: () => showPlan({ adopt: true }) },
+  'allow-secret-references': null,
+  'app-env': applications,
+  'app-finish': applications,
+  'app-rotate': applications,
+  apply: plan,
+  'break-lock': null,
+  'drill-consul': null,
+  'fetch-image': null,
+  gone: null,
+  'image-archive': null,
+  import: { label: msg`Import the cluster…`, run: () => useUi.getState().openDialog({ kind: 'import' }) },
+  'import-ca': { label: msg`Own CA…`, run: importCa },
+  'keep-data': null,
+  maintenance: { label: msg`Show the nodes`, run: () => useUi.getState().show('topology') },
+  'make-kit': { label: msg`Save a recovery kit…`, run: saveKit },
+  'min-quorum': {
+    label: msg`Keep MinQuorum at the number of servers`,
+    run: () => showPlan({ ...useRun.getState().options, minQuorum: true }),
+  },
+  'no-snapshot': {
+    label: msg`Plan without a snapshot`,
+    run: () => {
+      useUi.getState().show('plan');
+      void useRun.getState().chooseSnapshot(false);
+    },
+  },
+  openssh: null,
+  pin: { label: msg`Show the image`, run: () => useUi.getState().goToField(['image']) },
+  plan,
+  'range-up': null,
+  recover: { label: msg`Recover …`, run: () => showPlan({ recover: [] }) },
+  'rehearsal-consul': null,
+  'replace-kit': null,
+  'restore-kit': { label: msg`Import a recovery kit…`, run: restoreKit },
+  rotate: { label: msg`Change the key…`, run: () => showPlan({ rotate: true }) },
+  'snapshot-list': snapshots,
+  'snapshot-restore': snapshots,
+  'snapshot-restore-other': null,
+  status: {
+    label: msg`Show problems`,
+    run: () => {
+      useUi.getState().show('topology');
+      useUi.getState().openDrawer('problems');
+    },
+  },
+  upgrade: { label: msg`Show upgrades`, run: () => showSettings('upkeep') },
+  vault: null,
+};
