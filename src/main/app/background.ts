@@ -2,11 +2,10 @@
 import { networkInterfaces } from 'node:os';
 import { app, Menu, type NativeImage, Notification, nativeImage, powerMonitor, Tray } from 'electron';
 import { type KnownCluster, stateOf } from '../../shared/live/index.js';
-import { format } from '../../shared/text/index.js';
+import { format, type Language, msg, type Text } from '../../shared/text/index.js';
 import { Yard, type YardDeps } from '../features/watch/ipc-cluster-list.js';
 import type { Outbox } from '../ipc/gateway.js';
 import { type Notice, Notices } from './notices.js';
-import type { Texts } from './texts.js';
 import { ICON } from './window.js';
 
 /** Neither a change of the network nor one of a document has an event that every system sends. */
@@ -17,7 +16,7 @@ const RED_BGRA = [38, 38, 220, 255];
 
 interface BackgroundDeps extends Omit<YardDeps, 'onChange' | 'onAlert'> {
   readonly outbox: Outbox;
-  readonly texts: () => Texts;
+  readonly language: () => Language;
   /** Brings the window to the front, with the problems of a document if one is given. */
   readonly open: (path?: string) => void;
 }
@@ -37,15 +36,18 @@ function trayIcon(trouble: boolean): NativeImage {
 }
 
 /** Returns a function that shows the watched clusters in the tray; there is no icon while none is watched. */
-function trayOf({ texts, open }: BackgroundDeps, notices: Notices): (all: readonly KnownCluster[]) => void {
+function trayOf(
+  { language, open }: BackgroundDeps,
+  notices: Notices,
+): (all: readonly KnownCluster[]) => void {
   let tray: Tray | undefined;
   let shown = '';
   return (all) => {
     const watched = all.filter(({ watch }) => watch !== 'off');
-    const words = texts();
+    const say = (text: Text): string => format(text, language());
     const rows = watched.map((one) => ({
       id: one.path,
-      label: `${one.name}: ${format(stateOf(one).text, words.language)}`,
+      label: `${one.name}: ${format(stateOf(one).text, language())}`,
       click: () => open(one.path),
     }));
     // A menu that is replaced closes under the pointer.
@@ -63,19 +65,19 @@ function trayOf({ texts, open }: BackgroundDeps, notices: Notices): (all: readon
     tray.setToolTip(rows.map(({ label }) => label).join('\n'));
     tray.setContextMenu(
       Menu.buildFromTemplate([
-        { label: words.showWindow, click: () => open() },
+        { label: say(msg`Show Raftyard`), click: () => open() },
         { type: 'separator' },
         ...rows,
         { type: 'separator' },
         {
-          label: words.mute,
+          label: say(msg`Pause Notifications for an Hour`),
           type: 'checkbox',
           checked: notices.muted,
           click: ({ checked }) => {
             notices.muted = checked;
           },
         },
-        { label: words.quitApp, click: () => app.quit() },
+        { label: say(msg`Quit Raftyard`), click: () => app.quit() },
       ]),
     );
   };
@@ -98,7 +100,7 @@ export function setupBackground(deps: BackgroundDeps): Yard {
     latest.set(path, notification);
     notification.show();
   };
-  const notices = new Notices(notify, () => deps.texts().language);
+  const notices = new Notices(notify, () => deps.language());
   const showInTray = trayOf(deps, notices);
   const yard = new Yard({
     ...deps,

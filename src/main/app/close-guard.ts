@@ -1,6 +1,6 @@
 /** Asks before closing a window that has unsaved changes or running tasks. */
 import { type BrowserWindow, dialog } from 'electron';
-import type { Texts } from './texts.js';
+import { formatAll, type Language, msg } from '../../shared/text/index.js';
 
 /** A page that does not respond within this time is considered stuck. */
 const ANSWER_MS = 5000;
@@ -15,7 +15,7 @@ export function guardClosing(
   deps: {
     readonly mustAsk: () => boolean;
     readonly ask: () => void;
-    readonly texts: () => Texts;
+    readonly language: () => Language;
     readonly closing: () => void;
   },
 ): CloseGuard {
@@ -28,7 +28,14 @@ export function guardClosing(
     window.close();
   };
   const silent = async (): Promise<void> => {
-    const { closeAnyway, stay, silent: message } = deps.texts();
+    const { closeAnyway, stay, message } = formatAll(
+      {
+        closeAnyway: msg`Close Anyway`,
+        stay: msg`Stay`,
+        message: msg`The window does not answer. Changes that are not saved are kept as a draft.`,
+      },
+      deps.language(),
+    );
     const { response } = await dialog.showMessageBox(window, {
       type: 'warning',
       message,

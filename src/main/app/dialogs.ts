@@ -1,14 +1,15 @@
 /** Native dialogs of the window. */
 import { type BrowserWindow, dialog } from 'electron';
+import { format, type Language, msg, type Text } from '../../shared/text/index.js';
 import type { Dialogs } from '../ipc/dialogs.js';
-import type { Texts } from './texts.js';
 
-export function systemDialogs(window: () => BrowserWindow, texts: () => Texts): Dialogs {
+export function systemDialogs(window: () => BrowserWindow, language: () => Language): Dialogs {
+  const say = (text: Text): string => format(text, language());
   const first = async (options: Electron.OpenDialogOptions): Promise<string | null> => {
     const { canceled, filePaths } = await dialog.showOpenDialog(window(), options);
     return canceled ? null : (filePaths[0] ?? null);
   };
-  const topologies = () => ({ name: texts().topologies, extensions: ['raftyard', 'yaml', 'yml'] });
+  const topologies = () => ({ name: say(msg`Topologies`), extensions: ['raftyard', 'yaml', 'yml'] });
   const save = async (options: Electron.SaveDialogOptions): Promise<string | null> => {
     const { canceled, filePath } = await dialog.showSaveDialog(window(), options);
     return canceled || filePath === '' ? null : filePath;
@@ -19,10 +20,10 @@ export function systemDialogs(window: () => BrowserWindow, texts: () => Texts): 
     openArchive: () =>
       first({
         properties: ['openFile'],
-        filters: [{ name: texts().archives, extensions: ['tar', 'tar.gz', 'tgz'] }],
+        filters: [{ name: say(msg`Docker image archives`), extensions: ['tar', 'tar.gz', 'tgz'] }],
       }),
     openKit: () =>
-      first({ properties: ['openFile'], filters: [{ name: texts().kits, extensions: ['json'] }] }),
+      first({ properties: ['openFile'], filters: [{ name: say(msg`Recovery kits`), extensions: ['json'] }] }),
     openConsul: async () => {
       // Linux programs have no file extension to filter by.
       const { canceled, filePaths } = await dialog.showOpenDialog(window(), {
@@ -33,9 +34,9 @@ export function systemDialogs(window: () => BrowserWindow, texts: () => Texts): 
     openCa: async () => {
       const { canceled, filePaths } = await dialog.showOpenDialog(window(), {
         properties: ['openFile', 'multiSelections', 'showHiddenFiles'],
-        title: texts().chooseCa,
-        message: texts().chooseCa,
-        filters: [{ name: texts().certificates, extensions: ['pem', 'crt', 'cer', 'key'] }],
+        title: say(msg`The CA’s certificate and its key, together`),
+        message: say(msg`The CA’s certificate and its key, together`),
+        filters: [{ name: say(msg`Certificates and keys`), extensions: ['pem', 'crt', 'cer', 'key'] }],
       });
       return canceled || filePaths.length === 0 ? null : filePaths;
     },

@@ -1,18 +1,18 @@
 /** The main window: events to its page, the open document, and the work that ends with the page. */
 import type { BrowserWindow } from 'electron';
 import { type EventName, type Events, type OpenedDocument, PREFIX } from '../../shared/ipc/index.js';
+import type { Language } from '../../shared/text/index.js';
 import { drawable, type Outbox } from '../ipc/gateway.js';
 import { isTopologyFile } from '../store/topology-file.js';
 import type { StartArguments } from './arguments.js';
 import { type CloseGuard, guardClosing } from './close-guard.js';
 import { write } from './log.js';
-import type { Texts } from './texts.js';
 import { openWindow } from './window.js';
 import type { WindowStateStore } from './window-state.js';
 
 interface MainWindowDeps {
   readonly states: WindowStateStore;
-  readonly texts: () => Texts;
+  readonly language: () => Language;
   /** Start arguments, used by the first page. */
   readonly start: StartArguments;
   /** Reads a document opened by the operating system, a second instance or the menu. */
@@ -74,7 +74,7 @@ export class MainWindow implements Outbox {
     this.#guard = guardClosing(opened, {
       mustAsk: () => this.#pageReady && (this.#dirty || work.running()),
       ask: () => this.send('app:close-requested', { running: work.running() }),
-      texts: this.#deps.texts,
+      language: this.#deps.language,
       closing: () => this.#endPage(),
     });
     opened.webContents.on('did-start-loading', () => this.#endPage());

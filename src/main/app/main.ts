@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { app, ipcMain, Menu, nativeTheme, protocol, session, shell } from 'electron';
-import { loadLanguage } from '../../shared/text/index.js';
+import { type Language, loadLanguage, resolveLanguage } from '../../shared/text/index.js';
 import { clusterListHandlers } from '../features/watch/ipc-background.js';
 import type { Yard } from '../features/watch/ipc-cluster-list.js';
 import { documentHandlers, openDocument } from '../ipc/documents.js';
@@ -26,7 +26,6 @@ import { CONSUL_SCHEME, ORIGIN, SCHEME, servePage } from './page.js';
 import { Redactor } from './redact.js';
 import { KeyringSecrets } from './secrets.js';
 import { setupSecurity } from './security.js';
-import { textsFor } from './texts.js';
 import { Updates, updateWay } from './updates.js';
 import { WindowStateStore } from './window-state.js';
 
@@ -58,28 +57,26 @@ function revealLogs(): void {
 
 function setupSettings() {
   const settings = new SettingsStore(folder);
-  const texts = () => textsFor(settings.current.language, app.getLocale());
+  const language = () => resolveLanguage(settings.current.language, app.getLocale());
   const applySettings = (): Promise<void> => {
     nativeTheme.themeSource = settings.current.theme;
-    return loadLanguage(texts().language);
+    return loadLanguage(language());
   };
-  return { settings, texts, applySettings };
+  return { settings, language, applySettings };
 }
 
-type Texts = ReturnType<typeof setupSettings>['texts'];
-
 /** Creates the window and the menu, and the file stores that both use. */
-function setupWindow(texts: Texts) {
+function setupWindow(language: () => Language) {
   const recent = new RecentStore(folder);
   const layouts = new LayoutStore(folder);
   const window = new MainWindow({
     states: new WindowStateStore(folder),
-    texts,
+    language,
     start: parseArguments(process.argv, app.isPackaged, process.cwd()),
     read: (path) => openDocument({ recent, layouts, onRecent: () => menu.renew() }, path),
   });
   const menu = new AppMenu({
-    texts,
+    language,
     recent: () => recent.files,
     command: (command) => window.send('menu:command', { command }),
     openRecent: (path) => window.show(path),
@@ -146,17 +143,17 @@ async function tidy(): Promise<void> {
 
 function start(): void {
   session.defaultSession.protocol.handle(SCHEME, servePage);
-  const { settings, texts, applySettings } = setupSettings();
+  const { settings, language, applySettings } = setupSettings();
   const applied = applySettings();
-  const { window, menu, recent, layouts } = setupWindow(texts);
+  const { window, menu, recent, layouts } = setupWindow(language);
   const secrets = new KeyringSecrets(folder);
   const questions = new Questions(window, secrets, learn);
   const updates = setupUpdates(window);
-  const dialogs = systemDialogs(() => window.current, texts);
+  const dialogs = systemDialogs(() => window.current, language);
   let hidden = false;
   const operations = new OnDemand(async () => {
     const { setupOperations } = await import('./operations.js');
-    const loaded = setupOperations({ folder, window, settings, questions, dialogs, texts, learn });
+    const loaded = setupOperations({ folder, window, settings, questions, dialogs, language, learn });
     // An unlocked vault may have the token that a watch lacks.
     loaded.cluster.secrets.onNews(() => yard.restart());
     loaded.live.setHidden(hidden);
@@ -169,7 +166,7 @@ function start(): void {
     prompts: questions.unattended,
     recent: () => recent.files.map(({ path }) => path),
     outbox: window,
-    texts,
+    language,
     open: (path) => {
       openWindow();
       window.focus();
@@ -223,8 +220,11 @@ function start(): void {
     close: async () => await operations.current?.cluster.connections.close(),
   });
   setupSystem(window, openWindow, isLeaving, () => yard.watches);
-  // The tray may have been drawn before its language was there.
-  if (yard.watches) void applied.then(() => yard.refresh());
+  // The menu and the tray are first drawn before the catalogue has loaded.
+  void applied.then(() => {
+    if (language() !== 'en') menu.renew();
+    return yard.watches ? yard.refresh() : undefined;
+  });
   void tidy();
   if (settings.current.lookForUpdates) void updates.check();
 }

@@ -1,7 +1,7 @@
 /** The application menu, following each platform's conventions; the window executes its commands. */
 import { Menu, type MenuItemConstructorOptions } from 'electron';
 import type { MenuCommand, RecentFile } from '../../shared/ipc/index.js';
-import type { Texts } from './texts.js';
+import { format, type Language, msg, type Text } from '../../shared/text/index.js';
 
 interface MenuState {
   readonly document: boolean;
@@ -13,7 +13,7 @@ interface MenuState {
 }
 
 interface MenuDeps {
-  readonly texts: () => Texts;
+  readonly language: () => Language;
   readonly recent: () => readonly RecentFile[];
   readonly command: (command: MenuCommand) => void;
   readonly openRecent: (path: string) => void;
@@ -54,7 +54,7 @@ export class AppMenu {
 }
 
 function buildMenu(state: MenuState, deps: MenuDeps): Menu {
-  const texts = deps.texts();
+  const say = (text: Text): string => format(text, deps.language());
   const recent = deps.recent();
   const mac = process.platform === 'darwin';
   const item = (command: MenuCommand, label: string, accelerator?: string, enabled = true): Item => ({
@@ -67,16 +67,16 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
   const separator: Item = { type: 'separator' };
   const recentItems: Item[] =
     recent.length === 0
-      ? [{ label: texts.noRecent, enabled: false }]
+      ? [{ label: say(msg`No Recent Files`), enabled: false }]
       : [
           ...recent
             .slice(0, 10)
             .map((file): Item => ({ label: file.path, click: () => deps.openRecent(file.path) })),
           separator,
-          { label: texts.clearRecent, click: deps.clearRecent },
+          { label: say(msg`Clear List`), click: deps.clearRecent },
         ];
-  const settings = item('view-settings', texts.settings, 'CmdOrCtrl+,');
-  const about = item('about', texts.about);
+  const settings = item('view-settings', say(msg`Settings …`), 'CmdOrCtrl+,');
+  const about = item('about', say(msg`About Raftyard`));
   const appMenu: Item = {
     label: 'Raftyard',
     submenu: [
@@ -87,7 +87,7 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
       { role: 'hide' },
       { role: 'hideOthers' },
       separator,
-      { role: 'quit', label: texts.quitApp },
+      { role: 'quit', label: say(msg`Quit Raftyard`) },
     ],
   };
   // Edit accelerators are shown but not registered, so that text fields handle them.
@@ -95,76 +95,81 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
   return Menu.buildFromTemplate([
     ...(mac ? [appMenu] : []),
     {
-      label: texts.file,
+      label: say(msg`File`),
       submenu: [
-        item('new', texts.new, 'CmdOrCtrl+N'),
-        item('open', texts.open, 'CmdOrCtrl+O'),
-        { label: texts.recent, submenu: recentItems },
+        item('new', say(msg`New Cluster …`), 'CmdOrCtrl+N'),
+        item('open', say(msg`Open …`), 'CmdOrCtrl+O'),
+        { label: say(msg`Open Recent`), submenu: recentItems },
         separator,
-        item('save', texts.save, 'CmdOrCtrl+S'),
-        item('save-as', texts.saveAs, 'CmdOrCtrl+Shift+S'),
+        item('save', say(msg`Save`), 'CmdOrCtrl+S'),
+        item('save-as', say(msg`Save As …`), 'CmdOrCtrl+Shift+S'),
         separator,
-        item('close-document', texts.closeDocument, 'CmdOrCtrl+W'),
-        ...(mac ? [] : [separator, settings, separator, { role: 'quit' as const, label: texts.quit }]),
+        item('close-document', say(msg`Close Cluster`), 'CmdOrCtrl+W'),
+        ...(mac ? [] : [separator, settings, separator, { role: 'quit' as const, label: say(msg`Quit`) }]),
       ],
     },
     {
-      label: texts.edit,
+      label: say(msg`Edit`),
       submenu: [
-        shown(item('undo', texts.undo, 'CmdOrCtrl+Z', state.canUndo)),
-        shown(item('redo', texts.redo, mac ? 'Cmd+Shift+Z' : 'CmdOrCtrl+Shift+Z', state.canRedo)),
+        shown(item('undo', say(msg`Undo`), 'CmdOrCtrl+Z', state.canUndo)),
+        shown(item('redo', say(msg`Redo`), mac ? 'Cmd+Shift+Z' : 'CmdOrCtrl+Shift+Z', state.canRedo)),
         separator,
-        { role: 'cut', label: texts.cut },
-        { role: 'copy', label: texts.copy },
-        { role: 'paste', label: texts.paste },
-        shown(item('duplicate', texts.duplicate, 'CmdOrCtrl+D', state.selection)),
-        shown(item('delete', texts.delete, 'Delete', state.selection)),
-        { role: 'selectAll', label: texts.selectAll },
+        { role: 'cut', label: say(msg`Cut`) },
+        { role: 'copy', label: say(msg`Copy`) },
+        { role: 'paste', label: say(msg`Paste`) },
+        shown(item('duplicate', say(msg`Duplicate`), 'CmdOrCtrl+D', state.selection)),
+        shown(item('delete', say(msg`Delete`), 'Delete', state.selection)),
+        { role: 'selectAll', label: say(msg`Select All`) },
         separator,
-        shown(item('find', texts.find, 'CmdOrCtrl+F')),
+        shown(item('find', say(msg`Find …`), 'CmdOrCtrl+F')),
       ],
     },
     {
-      label: texts.view,
+      label: say(msg`View`),
       submenu: [
-        item('view-topology', texts.topology, 'CmdOrCtrl+1'),
-        item('view-plan', texts.plan, 'CmdOrCtrl+2'),
-        item('view-services', texts.services, 'CmdOrCtrl+3'),
-        item('view-consul-ui', texts.consulUi, 'CmdOrCtrl+4'),
-        item('view-logs', texts.logs, 'CmdOrCtrl+5'),
-        item('view-export', texts.exportView, 'CmdOrCtrl+6'),
-        item('view-access', texts.access, 'CmdOrCtrl+7'),
+        item('view-topology', say(msg`Topology`), 'CmdOrCtrl+1'),
+        item('view-plan', say(msg`Plan`), 'CmdOrCtrl+2'),
+        item('view-services', say(msg`Services`), 'CmdOrCtrl+3'),
+        item('view-consul-ui', say(msg`Consul UI`), 'CmdOrCtrl+4'),
+        item('view-logs', say(msg`Logs`), 'CmdOrCtrl+5'),
+        item('view-export', say(msg`Export`), 'CmdOrCtrl+6'),
+        item('view-access', say(msg`Access`), 'CmdOrCtrl+7'),
         separator,
-        item('toggle-problems', texts.problems, 'CmdOrCtrl+Shift+M'),
-        item('toggle-yaml', texts.yaml, 'CmdOrCtrl+Shift+Y'),
+        item('toggle-problems', say(msg`Problems`), 'CmdOrCtrl+Shift+M'),
+        item('toggle-yaml', say(msg`YAML`), 'CmdOrCtrl+Shift+Y'),
         separator,
-        item('zoom-in', texts.zoomIn, 'CmdOrCtrl+='),
-        item('zoom-out', texts.zoomOut, 'CmdOrCtrl+-'),
-        item('zoom-fit', texts.zoomFit, 'CmdOrCtrl+0'),
-        item('auto-layout', texts.autoLayout, 'CmdOrCtrl+Shift+L'),
+        item('zoom-in', say(msg`Zoom In`), 'CmdOrCtrl+='),
+        item('zoom-out', say(msg`Zoom Out`), 'CmdOrCtrl+-'),
+        item('zoom-fit', say(msg`Show Everything`), 'CmdOrCtrl+0'),
+        item('auto-layout', say(msg`Arrange Automatically`), 'CmdOrCtrl+Shift+L'),
         separator,
-        { role: 'togglefullscreen', label: texts.fullScreen },
+        { role: 'togglefullscreen', label: say(msg`Full Screen`) },
       ],
     },
     {
-      label: texts.cluster,
+      label: say(msg`Cluster`),
       submenu: [
-        item('check-hosts', texts.checkHosts, 'CmdOrCtrl+Shift+K'),
-        item('plan', texts.makePlan, 'CmdOrCtrl+Shift+P'),
-        item('apply', state.apply ?? texts.apply, 'CmdOrCtrl+Return', state.apply !== undefined),
+        item('check-hosts', say(msg`Check Hosts`), 'CmdOrCtrl+Shift+K'),
+        item('plan', say(msg`Plan{#verb}`), 'CmdOrCtrl+Shift+P'),
+        item(
+          'apply',
+          state.apply ?? say(msg`Run the displayed plan`),
+          'CmdOrCtrl+Return',
+          state.apply !== undefined,
+        ),
         separator,
-        item('export', texts.export, 'CmdOrCtrl+E'),
+        item('export', say(msg`Export …`), 'CmdOrCtrl+E'),
         separator,
-        item('destroy', texts.destroy),
+        item('destroy', say(msg`Destroy …`)),
       ],
     },
     {
-      label: texts.help,
+      label: say(msg`Help`),
       role: 'help',
       submenu: [
-        { label: texts.guide, click: deps.openGuide },
-        item('shortcuts', texts.shortcuts, 'CmdOrCtrl+/'),
-        { label: texts.revealLogs, click: deps.revealLogs },
+        { label: say(msg`User Guide`), click: deps.openGuide },
+        item('shortcuts', say(msg`Keyboard Shortcuts`), 'CmdOrCtrl+/'),
+        { label: say(msg`Show Log Files`), click: deps.revealLogs },
         ...(mac ? [] : [separator, about]),
       ],
     },

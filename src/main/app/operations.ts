@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { safeStorage } from 'electron';
+import type { Language } from '../../shared/text/index.js';
 import { ClusterOperations } from '../cluster/index.js';
 import { applicationHandlers } from '../features/applications/ipc.js';
 import { dailyHandlers } from '../features/daily/ipc.js';
@@ -33,7 +34,6 @@ import { setWebClient } from '../store/web.js';
 import { ConsulUi, consulUiHandlers } from './consul-ui/index.js';
 import type { MainWindow } from './main-window.js';
 import { hasKeyring } from './secrets.js';
-import type { Texts } from './texts.js';
 import { systemWebClient } from './web-client.js';
 
 interface OperationsDeps {
@@ -42,7 +42,7 @@ interface OperationsDeps {
   readonly settings: SettingsStore;
   readonly questions: Questions;
   readonly dialogs: Dialogs;
-  readonly texts: () => Texts;
+  readonly language: () => Language;
   /** Receives every secret, so that logs can redact it. */
   readonly learn: (secret: string) => void;
 }
@@ -54,7 +54,7 @@ export function setupOperations({
   settings,
   questions,
   dialogs,
-  texts,
+  language,
   learn,
 }: OperationsDeps) {
   setWebClient(systemWebClient);
@@ -73,7 +73,7 @@ export function setupOperations({
   const tasks = new Tasks(window);
   const live = new LiveSession(cluster, window);
   const logs = new LogStreams(cluster, window, live.watched);
-  const consulUi = new ConsulUi({ window: () => window.current, cluster, outbox: window, texts });
+  const consulUi = new ConsulUi({ window: () => window.current, cluster, outbox: window, language });
   const handlers = {
     ...taskHandlers(tasks),
     ...hostHandlers(cluster, tasks, questions, dialogs),

@@ -5,7 +5,7 @@ import { type BrowserWindow, type Session, session, shell, WebContentsView } fro
 import { READ_TOKEN, WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { toEnvelope } from '../../../shared/errors.js';
 import type { Bounds, ConsulUiState } from '../../../shared/ipc/index.js';
-import { format, type Text } from '../../../shared/text/index.js';
+import { format, type Language, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations, ClusterSecrets } from '../../cluster/index.js';
 import { forHolders } from '../../cluster/secrets/tokens.js';
@@ -16,7 +16,6 @@ import { topologyOf } from '../../ipc/topology-of.js';
 import { write } from '../log.js';
 import { CONSUL_SCHEME } from '../page.js';
 import { denyPermissions } from '../security.js';
-import type { Texts } from '../texts.js';
 import { errorPage } from './error-page.js';
 import { answerHeaders, hasBody, judge, pageHost } from './request.js';
 import { type Server, ServerPool, serversOf } from './servers.js';
@@ -29,7 +28,7 @@ export interface ConsulUiDeps {
   readonly window: () => BrowserWindow;
   readonly cluster: ClusterOperations;
   readonly outbox: Outbox;
-  readonly texts: () => Texts;
+  readonly language: () => Language;
 }
 
 /** Tokens for the UI's requests, set when the secret store is open; the page never sees them. */
@@ -229,13 +228,13 @@ export class ConsulUi {
       const { code, message: text } = toEnvelope(error);
       if (code === 'cancelled') return new Response(null, { status: 499 });
       const document = (request.headers.get('accept') ?? '').includes('text/html');
-      if (document) return errorPage(this.#deps.texts().language, text);
+      if (document) return errorPage(this.#deps.language(), text);
       return new Response(this.#say(text), { status: 503 });
     }
   }
 
   #say(text: Text): string {
-    return format(text, this.#deps.texts().language);
+    return format(text, this.#deps.language());
   }
 
   #answeredBy(server: Server): void {
