@@ -14,11 +14,12 @@ const NO_ANSWERS = [
   'bash: line 1: curl: command not found',
 ];
 
-describe.each([...EXPERIMENTS])('%s', (_name, { steps, about, answers, right }) => {
+describe.each([...EXPERIMENTS])('%s', (_name, { steps, answers, right }) => {
   const all = Object.values(steps([agent(2), agent(1), agent(3)], 'hashicorp/consul:1.8.7')).flat();
 
-  it('is told in three sentences, and has a right answer', () => {
-    expect(about.template.split('. ')).toHaveLength(3);
+  it('offers a choice of distinct answers, one of them right', () => {
+    expect(answers.length).toBeGreaterThan(1);
+    expect(new Set(answers.map(String)).size).toBe(answers.length);
     expect(answers[right]).toBeDefined();
   });
 

@@ -1,6 +1,7 @@
 /** Dependencies passed to every step executor. */
 
 import { setMaxListeners } from 'node:events';
+import type PQueue from 'p-queue';
 import type { PastRun } from '../../../shared/plan/facts.js';
 import type { Step, StepAction, StepKind } from '../../../shared/plan/types.js';
 import type { Text } from '../../../shared/text/index.js';
@@ -117,8 +118,8 @@ export interface ApplyClock {
   quorum: Map<string, { readonly at: number; readonly leader: string }>;
   /** Previous versions of the files that an agent restart replaces, by node and path. */
   readonly former: Map<string, Map<string, FormerFile>>;
-  /** The latest server restart by datacenter; the next one starts when it has finished. */
-  readonly turns: Map<string, Promise<unknown>>;
+  /** Queues of server restarts by datacenter, each running one at a time. */
+  readonly turns: Map<string, PQueue>;
   /** Paths of the snapshots that were saved, by step ID. */
   readonly snapshots?: Map<string, string>;
   /** Interval of an agent's retry-join, in milliseconds. */

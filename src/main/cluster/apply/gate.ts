@@ -1,5 +1,6 @@
 /** Checks around every agent restart in a running cluster: whether quorum holds without it, and whether it has recovered. */
 
+import PQueue from 'p-queue';
 import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
@@ -295,13 +296,9 @@ export async function oneServerAtATime<T>(
   datacenter: string,
   work: () => Promise<T>,
 ): Promise<T> {
-  const before = apply.turns.get(datacenter);
-  const own = (async () => {
-    await before?.catch(() => undefined);
-    return await work();
-  })();
-  apply.turns.set(datacenter, own);
-  return await own;
+  const queue = apply.turns.get(datacenter) ?? new PQueue({ concurrency: 1 });
+  apply.turns.set(datacenter, queue);
+  return await queue.add(work);
 }
 
 /** {@link oneServerAtATime} for a node of the document; clients do not wait for each other. */

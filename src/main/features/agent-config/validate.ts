@@ -1,6 +1,5 @@
 /** Runs the target image's `consul validate` on an agent's future configuration, in a temporary container. */
 import type Docker from 'dockerode';
-import { pack } from 'tar-stream';
 import { imageFamily, parseAgentCommand } from '../../../shared/consul/index.js';
 import { settingsOf } from '../../../shared/consul/option-keys.js';
 import { baseName, parent } from '../../../shared/desired/index.js';
@@ -13,6 +12,7 @@ import { pollInStep, type StepContext } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
 import { logOf } from '../../cluster/sessions/last-log-lines.js';
 import { dockerError } from '../../host/docker/errors.js';
+import { tarOf } from '../../host/docker/tar.js';
 
 const ROOT = '/raftyard-validate';
 /** In the order in which an agent reads them. */
@@ -60,17 +60,8 @@ async function ownersFiles(
   return found;
 }
 
-async function archiveOf(files: Files): Promise<Buffer> {
-  const archive = pack();
-  for (const directory of ['', ...DIRECTORIES])
-    archive.entry({ name: `${ROOT.slice(1)}/${directory}`, type: 'directory', mode: 0o755 });
-  for (const [path, content] of files)
-    archive.entry({ name: `${ROOT.slice(1)}/${path}`, mode: 0o644 }, content);
-  archive.finalize();
-  const parts: Buffer[] = [];
-  for await (const part of archive) parts.push(part as Buffer);
-  return Buffer.concat(parts);
-}
+/** Returns a path below {@link ROOT} as an archive names it. */
+const inArchive = (path: string): string => `${ROOT.slice(1)}/${path}`;
 
 function containerOptions({ image, version }: ValidateAction, name: string): Docker.ContainerCreateOptions {
   const family = imageFamily(image, version);
@@ -99,7 +90,8 @@ async function run(action: ValidateAction, files: Files, context: StepContext) {
   await remove();
   try {
     const container = await docker.createContainer(containerOptions(action, name));
-    await container.putArchive(await archiveOf(files), { path: '/' });
+    const entries = [...files].map(([path, content]) => [inArchive(path), content] as const);
+    await container.putArchive(await tarOf(entries, ['', ...DIRECTORIES].map(inArchive)), { path: '/' });
     await container.start();
     const { State } = await pollInStep(
       context,

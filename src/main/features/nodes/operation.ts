@@ -1,6 +1,7 @@
 /** Starts, stops and restarts a node's container at the user's request. */
 
 import type Docker from 'dockerode';
+import type PQueue from 'p-queue';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -48,10 +49,10 @@ const FAILED: Readonly<Record<ContainerOperation, (name: string) => Message>> = 
 };
 
 /** Stops and restarts of servers begun here, by cluster and datacenter: each is checked when the one before has ended. */
-const turns = new Map<string, Map<string, Promise<unknown>>>();
+const turns = new Map<string, Map<string, PQueue>>();
 
-function turnsOf({ id }: Topology): Map<string, Promise<unknown>> {
-  const known = turns.get(id) ?? new Map<string, Promise<unknown>>();
+function turnsOf({ id }: Topology): Map<string, PQueue> {
+  const known = turns.get(id) ?? new Map<string, PQueue>();
   turns.set(id, known);
   return known;
 }
