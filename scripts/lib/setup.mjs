@@ -90,7 +90,6 @@ async function build() {
     'tsconfig.build.json',
     'tsconfig.renderer.json',
     'vite.config.ts',
-    'vite.help.config.ts',
     'vite.main.config.ts',
     'vite.preload.config.ts',
     'vite.registrar.config.ts',

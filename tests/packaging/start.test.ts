@@ -38,11 +38,3 @@ test('the command line loads Chinese when it is asked for', () => {
 test('the version is the same without the parser as with it', () => {
   expect(raftyard('--version')).toBe(raftyard('-V'));
 });
-
-test.each(['C', 'zh_CN.UTF-8'])('the help is the same without the parser as with it, in %s', (locale) => {
-  const help = (...args: string[]): string =>
-    String(execFileSync(process.execPath, args, { env: { ...process.env, LC_ALL: locale } }));
-  const prepared = "console.log(require('./dist/main/help/index.cjs').preparedHelp(process.env, 99))";
-  expect(help('-e', prepared)).toBe(help('bin/raftyard.js', 'help'));
-  expect(help('bin/raftyard.js', '--help')).toBe(help('bin/raftyard.js', 'help'));
-});

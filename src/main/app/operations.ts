@@ -6,8 +6,12 @@ import type { Language } from '../../shared/text/index.js';
 import { ClusterOperations } from '../cluster/index.js';
 import { applicationHandlers } from '../features/applications/ipc.js';
 import { dailyHandlers } from '../features/daily/ipc.js';
+import { deployHandlers } from '../features/deploy/ipc.js';
 import { driftHandlers } from '../features/drift/ipc.js';
 import { exportHandlers } from '../features/export/ipc.js';
+import { historyHandlers } from '../features/history/ipc.js';
+import { imageHandlers } from '../features/images/ipc.js';
+import { importHandlers } from '../features/import/ipc.js';
 import { keyHandlers } from '../features/kv/ipc.js';
 import { LabSession } from '../features/lab/ipc.js';
 import { lookupHandlers } from '../features/lookup/ipc.js';
@@ -16,13 +20,15 @@ import { nodeHandlers } from '../features/nodes/ipc.js';
 import { LogStreams } from '../features/nodes/ipc-logs.js';
 import { rangeHandlers } from '../features/range/ipc.js';
 import { registrarHandlers } from '../features/registrar/ipc.js';
+import { rehearsalHandlers } from '../features/rehearsal/ipc.js';
 import { secretHandlers } from '../features/secrets/ipc.js';
 import { snapshotHandlers } from '../features/snapshots/ipc.js';
 import { statusHandlers } from '../features/status/ipc.js';
+import { upgradeHandlers } from '../features/upgrade/ipc.js';
 import { LiveSession } from '../features/watch/ipc.js';
 import { watchUnattended } from '../features/watch/operations.js';
-import { clusterHandlers } from '../ipc/cluster.js';
 import type { Dialogs } from '../ipc/dialogs.js';
+import { HeldPlans } from '../ipc/held-plans.js';
 import { hostHandlers } from '../ipc/hosts.js';
 import type { Questions } from '../ipc/questions.js';
 import { Tasks, taskHandlers } from '../ipc/tasks.js';
@@ -71,13 +77,19 @@ export function setupOperations({
     },
   });
   const tasks = new Tasks(window);
+  const plans = new HeldPlans();
   const live = new LiveSession(cluster, window);
   const logs = new LogStreams(cluster, window, live.watched);
   const consulUi = new ConsulUi({ window: () => window.current, cluster, outbox: window, language });
   const handlers = {
     ...taskHandlers(tasks),
     ...hostHandlers(cluster, tasks, questions, dialogs),
-    ...clusterHandlers(cluster, tasks, dialogs),
+    ...deployHandlers(cluster, tasks, plans),
+    ...rehearsalHandlers(cluster, tasks, plans),
+    ...imageHandlers(cluster, tasks, plans, dialogs),
+    ...upgradeHandlers(cluster, tasks),
+    ...historyHandlers(cluster, tasks),
+    ...importHandlers(cluster, tasks),
     ...secretHandlers(cluster, dialogs),
     ...snapshotHandlers(cluster, tasks),
     ...applicationHandlers(cluster, tasks),

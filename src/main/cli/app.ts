@@ -1,5 +1,6 @@
 /** Runs a single command: its output, prompts and cancellation. */
 import { setMaxListeners } from 'node:events';
+import PQueue from 'p-queue';
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import { hostsIn, type Language, type Message, msg, type Text } from '../../shared/text/index.js';
 import type { SshClientName } from '../../shared/topology/types.js';
@@ -39,7 +40,7 @@ export class App {
   /** What has begun is completed: Ctrl-C does not cancel it. */
   completing = false;
   readonly #abort = new AbortController();
-  #questions: Promise<unknown> = Promise.resolve();
+  readonly #questions = new PQueue({ concurrency: 1 });
   #cluster: Promise<ClusterOperations> | undefined;
 
   constructor(
@@ -133,7 +134,7 @@ export class App {
 
   /** Runs prompts one after the other, since hosts are connected in parallel. */
   #one<T>(ask: () => Promise<T>): Promise<T> {
-    const turn = this.#questions.then(async () => {
+    return this.#questions.add(async () => {
       this.signal.throwIfAborted();
       try {
         return await this.err.aside(ask);
@@ -143,8 +144,6 @@ export class App {
         throw error;
       }
     });
-    this.#questions = turn.catch(() => undefined);
-    return turn;
   }
 
   get prompts(): ConnectorPrompts {

@@ -37,7 +37,8 @@ export function helpIn(style: Style): HelpConfiguration {
     showGlobalOptions: true,
     displayWidth: width,
     boxWrap: (text, columns) => (columns < LEAST_COLUMNS ? text : wrap(text, columns)),
-    styleTitle: (title) => say(TITLES[title] ?? title),
+    // Any other title is the message template of a command group.
+    styleTitle: (title) => say(TITLES[title] ?? `${inWords(title)}:`),
     styleUsage: inPlace,
     styleSubcommandTerm: inPlace,
     commandDescription: (command) => inWords(command.description()),

@@ -169,7 +169,7 @@ describe('history', () => {
     const runs = [{ ...run, image: topology.image, what: ['Re-create server node1'] }];
     const services = cluster({ history: async () => ({ runs, unread: ['docker03'] }) });
     const ran = await raftyard(['history', document], fakeIo(), services);
-    expect(ran.stdout).toMatch(/^2026-12-23 01:02 UTC +ann@laptop +apply +abcdef01 +no end recorded/);
+    expect(ran.stdout).toMatch(/^Dec 2[23], 2026, \d\d:\d2 +ann@laptop +apply +abcdef01 +no end recorded/);
     expect([ran.code, ran.stderr]).toEqual([0, expect.stringContaining('docker03')]);
     const json = await raftyard(['history', document, '--json'], fakeIo(), services);
     expect(JSON.parse(json.stdout)).toEqual({ runs, unread: ['docker03'] });

@@ -22,6 +22,29 @@ describe('completion', () => {
   });
 });
 
+it.each(['en', 'zh'])(
+  'lists every command in a group, in the help and the manual page: %s',
+  async (language) => {
+    const { stdout: help } = await raftyard(['--lang', language, '--help']);
+    const { stdout: page } = await raftyard(['--lang', language, 'man']);
+    // The first title is that of the options.
+    const [, ...groups] = [...help.matchAll(/^(\S.*):\n {2}(\S+)/gm)];
+    expect(groups.map(([, , first]) => first)).toEqual([
+      'validate',
+      'status',
+      'consul',
+      'snapshot',
+      'app',
+      'fetch-image',
+      'lab',
+      'doctor',
+    ]);
+    for (const [, title = '', first = ''] of groups)
+      expect(page).toContain(`.SH "${title.toUpperCase()}"\n.SS "raftyard ${first.replace('-', '\\-')} `);
+    expect(groups.map(([, title = '']) => /^[a-z ]+$/i.test(title))).not.toContain(language !== 'en');
+  },
+);
+
 describe('the manual page', () => {
   it('has nested commands with their options, in the language of the help', async () => {
     expect((await raftyard(['man'])).stdout).toMatch(

@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import type { ReachableFacts } from '../../../src/shared/plan/facts.js';
@@ -48,6 +48,18 @@ describe('upgrade', () => {
     const again = await raftyard(['upgrade', file, '--to', '1.12.9', '--yes'], fakeIo(), services);
     expect([again.code, done]).toEqual([0, []]);
     expect(again.stdout).toContain('already');
+  });
+
+  it('reports edits made during the upgrade once, and keeps them in the document', async () => {
+    const io = fakeIo({ tty: true });
+    const ask = async (question: string): Promise<string> => {
+      if (question.includes('1.10.12')) appendFileSync(file, 'raftMultiplier: 3\n');
+      return 'y';
+    };
+    const ran = await raftyard(['upgrade', file, '--to', '1.12.9'], { ...io, ask }, cluster());
+    expect(ran.code).toBe(0);
+    expect(ran.stderr.match(/was edited during the upgrade/g)).toHaveLength(1);
+    expect(readFileSync(file, 'utf8')).toMatch(/consul:1\.12\.9.*raftMultiplier: 3/s);
   });
 
   it('ends at the first stop that fails, with the document there', async () => {

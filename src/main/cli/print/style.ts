@@ -1,4 +1,6 @@
 /** Language, colours and columns of the command line's output. */
+
+import stringWidth from 'string-width';
 import { formatAll, type Language, type Message, type Said, type Text } from '../../../shared/text/index.js';
 import type { Io, Output } from '../io.js';
 import { cleaned } from './clean.js';
@@ -14,6 +16,7 @@ export interface Style {
   (colour: Colour, text: Text): string;
   /** Returns any data with its messages translated, and without characters that a terminal would interpret. */
   readonly say: <T>(value: T) => Said<T>;
+  readonly language: Language;
 }
 
 /** Returns the style for a language, with or without colours. */
@@ -23,7 +26,7 @@ export function styleIn(language: Language, colours: boolean): Style {
     const words = typeof text === 'string' ? text : say(text);
     return colours && words !== '' ? `\x1b[${CODES[colour]}m${words}\x1b[0m` : words;
   };
-  return Object.assign(paint, { say });
+  return Object.assign(paint, { say, language });
 }
 
 /**
@@ -34,20 +37,10 @@ export function styleFor(output: Output, env: Io['env'], language: Language, wan
   return styleIn(language, output.isTTY && !refused);
 }
 
-const WIDE =
-  /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]|\p{Extended_Pictographic}/u;
-/** Combining marks, joiners and variation selectors. */
-const NARROW = /\p{Mn}|\p{Me}|\p{Cf}/u;
-
 const ASCII = /^[ -~]*$/;
 
 /** Returns the number of columns of a text without escape sequences. */
-export function width(text: string): number {
-  if (ASCII.test(text)) return text.length;
-  let columns = 0;
-  for (const character of text) columns += NARROW.test(character) ? 0 : WIDE.test(character) ? 2 : 1;
-  return columns;
-}
+export const width = (text: string): number => (ASCII.test(text) ? text.length : stringWidth(text));
 
 /** Truncates a text to a number of columns, with an ellipsis if something was removed. */
 export function cut(text: string, columns: number): string {

@@ -1,8 +1,8 @@
 /** What the `app` commands do and print. */
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
-import { changeCluster, type ExecuteOptions } from '../../cli/commands/execute.js';
 import { loadTopology } from '../../cli/documents.js';
+import { changeCluster, type ExecuteOptions } from '../../cli/execute.js';
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import { checkApplication } from './check.js';

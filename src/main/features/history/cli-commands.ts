@@ -1,13 +1,11 @@
 import { endOf, operationOf, unreadNote } from '../../../shared/run/history.js';
 import { verdictOf } from '../../../shared/run/rehearsal.js';
-import { changesIn, msg, type Text } from '../../../shared/text/index.js';
+import { changesIn, dateTimeText, msg, type Text } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import { table } from '../../cli/print/style.js';
 import { readHistory } from './operations.js';
-
-const timeOf = (at: string): string => `${at.slice(0, 10)} ${at.slice(11, 16)} UTC`;
 
 /** `raftyard history FILE`: who changed the cluster, when, by which plan, and how that ended. Changes nothing. */
 export async function history(app: App, file: string): Promise<number> {
@@ -21,7 +19,7 @@ export async function history(app: App, file: string): Promise<number> {
       const { at, who, plan, image, what, titles = what, end } = run;
       const changed: Text = end === undefined || plan === '' ? '' : changesIn(end.changed);
       return [
-        timeOf(at),
+        dateTimeText(at, app.language),
         who,
         operationOf(run),
         plan.slice(0, 8),
@@ -35,7 +33,9 @@ export async function history(app: App, file: string): Promise<number> {
   }
   if (!app.json)
     for (const one of rehearsals ?? [])
-      app.out.line([timeOf(one.at), one.plan.slice(0, 8), verdictOf(one)].map(say).join('  '));
+      app.out.line(
+        [dateTimeText(one.at, app.language), one.plan.slice(0, 8), verdictOf(one)].map(say).join('  '),
+      );
   if (unread.length > 0) app.note(unreadNote({ runs, unread }));
   return EXIT.good;
 }

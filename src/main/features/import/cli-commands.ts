@@ -4,8 +4,8 @@ import { isSecretReference } from '../../../shared/values/index.js';
 import type { App } from '../../cli/app.js';
 import { writeNew } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
-import { parseHosts } from '../../cli/hosts.js';
 import { clean } from '../../cli/print/clean.js';
+import { parseHosts } from './cli-hosts.js';
 import { importDocument } from './operations.js';
 
 export interface ImportCommandOptions {

@@ -1,7 +1,7 @@
 import { hostsIn, msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
-import { declined } from '../../cli/commands/execute.js';
 import { writeNew } from '../../cli/documents.js';
+import { declined } from '../../cli/execute.js';
 import { EXIT } from '../../cli/exit.js';
 import { noteOf } from '../../cli/print/progress.js';
 import { type Style, table } from '../../cli/print/style.js';

@@ -1,4 +1,4 @@
-/** `raftyard range` and `raftyard lab`: practice hosts. */
+/** `raftyard range`: practice hosts. */
 
 import { type Command, Option } from 'commander';
 import { msg } from '../../../shared/text/index.js';
@@ -12,31 +12,14 @@ import {
   whole,
   YES,
 } from '../../cli/program/options.js';
-import type { LabOptions } from '../lab/cli-commands.js';
 import type { RangeOptions, RangeTopologyCommandOptions, RangeUpCommandOptions } from './cli-commands.js';
 
 const NAME = () => new Option('--name <name>', msg`name of the range`.template).default('default');
-
-function addLabCommand(program: Command, act: Act): void {
-  program
-    .command('lab')
-    .description(msg`learn Consul by breaking a cluster on practice hosts`.template)
-    .argument('[experiments...]', msg`names of experiments; none: list them`.template)
-    .option('--by-hand', msg`show the commands and how to log in, instead of running them`.template)
-    .option(...CONSUL)
-    .option(...CONSUL_IMAGE)
-    .option(...YES)
-    .option(...JSON_LINES)
-    .action((names: string[], options: LabOptions) =>
-      act(options, async (app) => (await import('../lab/cli-commands.js')).lab(app, names, options)),
-    );
-}
 
 /** Adds the commands to the program. */
 export function addRangeCommands(program: Command, act: Act): void {
   const choice = (flags: string, about: string, ...values: string[]): Option =>
     new Option(flags, about).choices(values);
-  addLabCommand(program, act);
   const range = program
     .command('range')
     .description(msg`practice hosts: disposable containers on this computer`.template);

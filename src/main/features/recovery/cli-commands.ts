@@ -3,8 +3,8 @@ import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { App } from '../../cli/app.js';
-import { changeCluster, declined, type ExecuteOptions } from '../../cli/commands/execute.js';
 import { loadTopology } from '../../cli/documents.js';
+import { changeCluster, declined, type ExecuteOptions } from '../../cli/execute.js';
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
 

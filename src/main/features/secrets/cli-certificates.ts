@@ -1,6 +1,6 @@
 /** Certificate commands: use of the user's own CA, and folders to copy to hosts that Raftyard cannot reach. */
 import { desiredNodes } from '../../../shared/desired/index.js';
-import { filesIn, msg } from '../../../shared/text/index.js';
+import { dateText, filesIn, msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
@@ -30,7 +30,7 @@ export async function importOwnCa(app: App, file: string, options: CaOptions): P
   if (app.json) app.result<'secrets ca'>({ ca: options.cert, ends });
   else
     app.out.line(
-      msg`${topology.name} uses this CA, which is valid until ${ends.slice(0, 10)}. Its key is in the vault.`,
+      msg`${topology.name} uses this CA, which is valid until ${dateText(ends, app.language)}. Its key is in the vault.`,
     );
   return EXIT.good;
 }

@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
-import { changeCluster, type ExecuteOptions } from '../../cli/commands/execute.js';
 import { loadTopology } from '../../cli/documents.js';
+import { changeCluster, type ExecuteOptions } from '../../cli/execute.js';
 import type { VaultOptions } from '../../cli/vault.js';
 
 /** `raftyard rotate FILE`: replaces the gossip key without a restart. */

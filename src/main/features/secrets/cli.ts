@@ -1,7 +1,7 @@
-/** Commands for the keys of clusters, and for autopilot’s MinQuorum. */
+/** Commands for the keys of clusters. */
 import type { Command } from 'commander';
 import { type Message, msg } from '../../../shared/text/index.js';
-import type { ExecuteOptions } from '../../cli/commands/execute.js';
+import type { ExecuteOptions } from '../../cli/execute.js';
 import {
   type Act,
   BREAK_LOCK,
@@ -42,11 +42,6 @@ export function addSecretCommands(program: Command, act: Act): void {
     'acl-reset',
     msg`create new tokens if the management token is lost`,
     async () => (await import('./cli-acl-reset.js')).resetAcl,
-  );
-  change(
-    'min-quorum',
-    msg`set autopilot’s MinQuorum to the number of servers, now and in every later apply`,
-    async () => (await import('../../cli/commands/min-quorum.js')).minQuorum,
   );
   const secrets = program
     .command('secrets')

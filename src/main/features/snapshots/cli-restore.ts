@@ -4,8 +4,8 @@ import { type PlannedRestore, restoredWords, restoreWords } from '../../../share
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { App } from '../../cli/app.js';
-import { declined } from '../../cli/commands/execute.js';
 import { loadTopology } from '../../cli/documents.js';
+import { declined } from '../../cli/execute.js';
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import * as snapshots from './operations.js';

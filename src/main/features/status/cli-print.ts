@@ -1,7 +1,7 @@
 /** Formats the status of a cluster as a table. Consul's own terms (server, voter, leader, alive) are not translated. */
 
 import type { LiveProblem } from '../../../shared/live/index.js';
-import { causeOf, folded, msg, type Text } from '../../../shared/text/index.js';
+import { causeOf, dateText, folded, msg, type Text } from '../../../shared/text/index.js';
 import { alikeLines } from '../../cli/print/plan.js';
 import { type Style, table } from '../../cli/print/style.js';
 import type { ClusterStatus, NodeStatus } from '../../cluster/types.js';
@@ -13,14 +13,14 @@ function voter(node: NodeStatus): string {
   return node.voter === null ? 'voter?' : node.voter ? 'voter' : 'no voter';
 }
 
-/** Returns the encryption of a node's traffic: `gossip+TLS encrypted until 2027-11-23`, `clear`. */
-function security({ security: has }: NodeStatus): Text {
+/** Returns the encryption of a node's traffic: `gossip+TLS encrypted until Nov 23, 2027`, `clear`. */
+function security({ security: has }: NodeStatus, { language }: Style): Text {
   if (has === undefined) return '';
   const parts = [...(has.gossip ? ['gossip'] : []), ...(has.tls ? ['TLS'] : [])].join('+');
   if (parts === '') return msg`unencrypted`;
   return has.certificateEnds === undefined
     ? msg`${parts} encrypted`
-    : msg`${parts} encrypted until ${has.certificateEnds.slice(0, 10)}`;
+    : msg`${parts} encrypted until ${dateText(has.certificateEnds, language)}`;
 }
 
 /** Returns the maintenance state: `in maintenance: disk change` */
@@ -54,7 +54,7 @@ export function statusLines(raw: ClusterStatus, style: Style): string[] {
       voter(node),
       node.leader ? 'leader' : '',
       node.version,
-      say(security(node)),
+      say(security(node, style)),
       say(pause(node)),
     ]);
     table(rows).forEach((row, index) => {

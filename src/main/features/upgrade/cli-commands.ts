@@ -3,8 +3,8 @@
 import { runUpgrade, type UpgradeUi } from '../../../shared/run/upgrade.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
-import { declined, type ExecuteOptions, RESULT_CODES, runChange } from '../../cli/commands/execute.js';
 import { loadTopology, parseTopology, readText } from '../../cli/documents.js';
+import { declined, type ExecuteOptions, RESULT_CODES, runChange } from '../../cli/execute.js';
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import { writeTopologyFile } from '../../store/topology-file.js';

@@ -1,6 +1,7 @@
 /** `raftyard watch FILE…` */
 import { spawn } from 'node:child_process';
 import { once, setMaxListeners } from 'node:events';
+import PQueue from 'p-queue';
 import { toEnvelope } from '../../../shared/errors.js';
 import { type Alert, hasError } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
@@ -80,14 +81,14 @@ export async function watch(
   const over = new AbortController();
   const signal = AbortSignal.any([app.signal, over.signal]);
   setMaxListeners(0, signal);
-  let commands = Promise.resolve();
+  const commands = new PQueue({ concurrency: 1 });
   const tell = (change: Change): void => {
     const [first, ...more] = linesOf(change, app.style);
     if (app.json) app.event(change);
     else
       for (const line of [`${app.style('dim', `${change.at.slice(0, 19)}Z`)} ${first}`, ...more])
         app.out.line(line);
-    if (onChange !== undefined) commands = commands.then(() => runCommand(app, onChange, change));
+    if (onChange !== undefined) void commands.add(() => runCommand(app, onChange, change));
     if (untilProblem === true && hasError(change.began)) over.abort();
   };
   const watches = documents.map(({ file, topology }) =>
@@ -106,6 +107,6 @@ export async function watch(
     throw error;
   } finally {
     over.abort();
-    await Promise.allSettled([...watches, commands]);
+    await Promise.allSettled([...watches, commands.onIdle()]);
   }
 }

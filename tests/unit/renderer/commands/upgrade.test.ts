@@ -1,8 +1,9 @@
 /** The window's upgrade, with the real handlers and operations of the main process on a stand-in cluster. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { deployHandlers } from '../../../../src/main/features/deploy/ipc.js';
 import { snapshotHandlers } from '../../../../src/main/features/snapshots/ipc.js';
-import { clusterHandlers } from '../../../../src/main/ipc/cluster.js';
-import type { Dialogs } from '../../../../src/main/ipc/dialogs.js';
+import { upgradeHandlers } from '../../../../src/main/features/upgrade/ipc.js';
+import { HeldPlans } from '../../../../src/main/ipc/held-plans.js';
 import { Tasks } from '../../../../src/main/ipc/tasks.js';
 import {
   continueUpgrade,
@@ -37,7 +38,8 @@ beforeEach(async () => {
   });
   const tasks = new Tasks({ send: () => undefined });
   const handlers: Record<string, (request: never) => unknown> = {
-    ...clusterHandlers(cluster, tasks, {} as Dialogs),
+    ...deployHandlers(cluster, tasks, new HeldPlans()),
+    ...upgradeHandlers(cluster, tasks),
     ...snapshotHandlers(cluster, tasks),
     'document:save': ({ path }: { readonly path: string }) => {
       if (full) throw new RaftyardError('io', msg`no space left on device`);
@@ -101,7 +103,8 @@ it('leaves out a client whose host cannot be reached, and names it at the end', 
   expect(english(useRun.getState().error?.message ?? '')).toContain('client1 was left out');
 });
 
-it('waits with what was edited since it began, and goes on once that is applied', async () => {
+/** Starts an upgrade and edits the document while images are pulled. Resolves when the first stop waits for confirmation. */
+async function editDuringUpgrade(): Promise<{ readonly upgrading: Promise<void> }> {
   const edit = useRun.subscribe(({ phase }) => {
     if (phase !== 'applying') return;
     edit();
@@ -119,9 +122,31 @@ it('waits with what was edited since it began, and goes on once that is applied'
     { timeout: 30_000 },
   );
   expect(done).toEqual(ALL.slice(0, 2));
+  return { upgrading };
+}
+
+it('waits with what was edited since it began, and goes on once that is applied', async () => {
+  const { upgrading } = await editDuringUpgrade();
   await useRun.getState().apply();
   await upgrading;
   expect(done).toEqual(ALL);
+});
+
+it('keeps the image in the document if the plan is discarded', async () => {
+  const { upgrading } = await editDuringUpgrade();
+  useRun.getState().discard();
+  await upgrading;
+  expect(done).toEqual(ALL.slice(0, 2));
+  expect(useDocument.getState().text).toContain(first.image);
+});
+
+it('writes the image into the document if the change is planned again after the upgrade has stopped', async () => {
+  const { upgrading } = await editDuringUpgrade();
+  await useRun.getState().planAgain();
+  await upgrading;
+  await useRun.getState().apply();
+  expect(done).toEqual(ALL.slice(0, 4));
+  expect(useRun.getState().text).toBe(useDocument.getState().text);
 });
 
 it('asks nothing about a document that is opened meanwhile', async () => {

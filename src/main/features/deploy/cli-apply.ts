@@ -1,11 +1,11 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
+import type { App } from '../../cli/app.js';
+import { loadApplyInput } from '../../cli/documents.js';
+import { changeCluster, declined, type ExecuteOptions } from '../../cli/execute.js';
+import type { VaultOptions } from '../../cli/vault.js';
 import { refuseOtherName } from '../../cluster/index.js';
-import type { App } from '../app.js';
-import { loadApplyInput } from '../documents.js';
-import type { VaultOptions } from '../vault.js';
-import { changeCluster, declined, type ExecuteOptions } from './execute.js';
 
 export interface ApplyCommandOptions extends ExecuteOptions, VaultOptions {
   readonly adopt?: boolean;

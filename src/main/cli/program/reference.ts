@@ -1,6 +1,7 @@
 /** `raftyard completion` and `raftyard man`: both are made from the command tree, so they cannot fall behind it. */
 
 import type { Command, Help } from 'commander';
+import { groupBy } from '../../../shared/group-by.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../app.js';
 import { EXIT } from '../exit.js';
@@ -57,6 +58,19 @@ export function candidates(program: Command, words: readonly string[]): readonly
   return all.filter((line) => line.startsWith(typed));
 }
 
+/** Returns the runnable commands by help group. The key is the message template of the group's title. */
+export function commandGroups(program: Command): [string, Command[]][] {
+  const help = program.createHelp();
+  const children = (parent: Command): Command[] =>
+    help.visibleCommands(parent).filter((command) => command.parent === parent);
+  const leaves = (command: Command): Command[] =>
+    command.commands.length === 0 ? [command] : children(command).flatMap(leaves);
+  return [...groupBy(children(program), (command) => command.helpGroup())].map(([title, commands]) => [
+    title,
+    commands.flatMap(leaves),
+  ]);
+}
+
 /** Escapes text for roff. Source: groff_man_style(7), groff_char(7) */
 const roff = (text: string): string =>
   text.replaceAll('\\', '\\e').replaceAll('-', '\\-').replace(/^[.']/gm, '\\&$&');
@@ -67,22 +81,12 @@ export function manual(program: Command, { say }: Style, exitCodes: string): str
   const item = (term: string, text: string): string[] => ['.TP', `\\fB${roff(term)}\\fR`, roff(text)];
   const options = (command: Command): string[] =>
     command.options.flatMap((one) => item(help.optionTerm(one), help.optionDescription(one)));
-  const commands = (parent: Command): string[] =>
-    help
-      .visibleCommands(parent)
-      .filter((command) => command.parent === parent)
-      .flatMap((command) =>
-        command.commands.length > 0
-          ? commands(command)
-          : [
-              `.SS "${roff(help.styleUsage(help.commandUsage(command)))}"`,
-              roff(help.commandDescription(command)),
-              ...help
-                .visibleArguments(command)
-                .flatMap((one) => item(one.name(), help.argumentDescription(one))),
-              ...options(command),
-            ],
-      );
+  const describe = (command: Command): string[] => [
+    `.SS "${roff(help.styleUsage(help.commandUsage(command)))}"`,
+    roff(help.commandDescription(command)),
+    ...help.visibleArguments(command).flatMap((one) => item(one.name(), help.argumentDescription(one))),
+    ...options(command),
+  ];
   return [
     '.\\" -*- coding: UTF-8 -*-',
     `.TH RAFTYARD 1 "" "Raftyard ${program.version()}"`,
@@ -94,8 +98,10 @@ export function manual(program: Command, { say }: Style, exitCodes: string): str
     roff(help.styleUsage(help.commandUsage(program))),
     `.SH ${say(msg`OPTIONS`)}`,
     ...options(program),
-    `.SH ${say(msg`COMMANDS`)}`,
-    ...commands(program),
+    ...commandGroups(program).flatMap(([template, commands]) => [
+      `.SH "${say({ template, values: [] }).toUpperCase()}"`,
+      ...commands.flatMap(describe),
+    ]),
     `.SH ${say(msg`EXIT STATUS`)}`,
     `${roff(exitCodes)}\n`,
   ].join('\n');

@@ -1,8 +1,8 @@
 /** Parses hosts given on the command line: `[name=][ssh://][user@]address[:port]`. */
-import { RaftyardError } from '../../shared/errors.js';
-import { type Message, msg } from '../../shared/text/index.js';
-import { sshSettings } from '../../shared/topology/index.js';
-import type { Host } from '../../shared/topology/types.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { sshSettings } from '../../../shared/topology/index.js';
+import type { Host } from '../../../shared/topology/types.js';
 import {
   isHostEntryName,
   isIpAddress,
@@ -10,7 +10,7 @@ import {
   isSshAddress,
   isUserName,
   parseLogin,
-} from '../../shared/values/index.js';
+} from '../../../shared/values/index.js';
 
 function wrong(text: string, why: Message): RaftyardError {
   return new RaftyardError('usage', msg`--host ${JSON.stringify(text)}: ${why}`, {

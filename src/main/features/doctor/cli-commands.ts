@@ -5,11 +5,11 @@ import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import { sizeText } from '../../../shared/values/index.js';
+import type { App } from '../../cli/app.js';
+import { EXIT } from '../../cli/exit.js';
+import type { Look } from '../../cli/print/style.js';
 import { localDocker } from '../../host/index.js';
 import { raftyardHome } from '../../store/paths.js';
-import type { App } from '../app.js';
-import { EXIT } from '../exit.js';
-import type { Look } from '../print/style.js';
 
 interface Finding {
   /** `warning`: some features need it; `problem`: every change of a cluster does. */

@@ -1,24 +1,29 @@
 /** Shows a plan, asks for confirmation and applies it: common to all commands that change hosts. */
 
-import { RaftyardError } from '../../../shared/errors.js';
-import type { Plan } from '../../../shared/plan/types.js';
-import { verdictOf } from '../../../shared/run/rehearsal.js';
-import { type Message, msg, stepsIn } from '../../../shared/text/index.js';
-import type { Topology } from '../../../shared/topology/types.js';
-import type { Change, PlannedChange } from '../../cluster/index.js';
-import { refuseNewHolders, refuseOpenApi } from '../../cluster/index.js';
-import type { ApplySummary, Interrupted, ProgressEvent } from '../../cluster/types.js';
-import type { App } from '../app.js';
-import { EXIT } from '../exit.js';
-import { issueLines, planLines, planSummary } from '../print/plan.js';
-import { ApplyProgress, summaryLines } from '../print/progress.js';
-import { detailOf } from './plan.js';
+import { RaftyardError } from '../../shared/errors.js';
+import type { Plan } from '../../shared/plan/types.js';
+import { verdictOf } from '../../shared/run/rehearsal.js';
+import { type Message, msg, stepsIn } from '../../shared/text/index.js';
+import type { Topology } from '../../shared/topology/types.js';
+import type { Change, PlannedChange } from '../cluster/index.js';
+import { refuseNewHolders, refuseOpenApi } from '../cluster/index.js';
+import type { ApplySummary, Interrupted, ProgressEvent } from '../cluster/types.js';
+import type { App } from './app.js';
+import { EXIT } from './exit.js';
+import { type Detail, issueLines, planLines, planSummary } from './print/plan.js';
+import { ApplyProgress, summaryLines } from './print/progress.js';
 
 export interface ExecuteOptions {
   readonly yes?: boolean;
   readonly breakLock?: boolean;
   readonly imageArchive?: string;
   readonly verbose?: boolean;
+}
+
+/** Returns how much of a plan to show: commands are truncated to a terminal's width, but complete in files and pipes. */
+export function detailOf(app: App, verbose: boolean): Detail {
+  const { isTTY, columns } = app.io.stdout;
+  return { verbose, columns: isTTY ? Math.max(60, columns) : Number.POSITIVE_INFINITY };
 }
 
 /** Prints a plan, and how its rehearsal ended. */

@@ -1,8 +1,8 @@
 import { msg } from '../../../shared/text/index.js';
-import type { App } from '../app.js';
-import { loadTopology } from '../documents.js';
-import type { VaultOptions } from '../vault.js';
-import { changeCluster, type ExecuteOptions } from './execute.js';
+import type { App } from '../../cli/app.js';
+import { loadTopology } from '../../cli/documents.js';
+import { changeCluster, type ExecuteOptions } from '../../cli/execute.js';
+import type { VaultOptions } from '../../cli/vault.js';
 
 /** `raftyard min-quorum FILE`: sets autopilot's MinQuorum to the number of servers, and keeps it in sync from then on. */
 export async function minQuorum(

@@ -1,14 +1,15 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { leftOut } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
+import type { App } from '../../cli/app.js';
+import { parseTopology, readText, savedPlan } from '../../cli/documents.js';
+import { detailOf } from '../../cli/execute.js';
+import { EXIT } from '../../cli/exit.js';
+import { toJson } from '../../cli/print/clean.js';
+import { checkLines, planLines } from '../../cli/print/plan.js';
+import type { VaultOptions } from '../../cli/vault.js';
 import { refuseOtherName } from '../../cluster/index.js';
 import { writeFileAtomic } from '../../store/atomic.js';
-import type { App } from '../app.js';
-import { parseTopology, readText, savedPlan } from '../documents.js';
-import { EXIT } from '../exit.js';
-import { toJson } from '../print/clean.js';
-import { checkLines, type Detail, planLines } from '../print/plan.js';
-import type { VaultOptions } from '../vault.js';
 
 export interface PlanCommandOptions extends VaultOptions {
   readonly out?: string;
@@ -24,12 +25,6 @@ export interface PlanCommandOptions extends VaultOptions {
   readonly host?: string;
   /** The cluster's name, as confirmation. */
   readonly withoutLeader?: string;
-}
-
-/** Returns how much of a plan to show: commands are truncated to a terminal's width, but complete in files and pipes. */
-export function detailOf(app: App, verbose: boolean): Detail {
-  const { isTTY, columns } = app.io.stdout;
-  return { verbose, columns: isTTY ? Math.max(60, columns) : Number.POSITIVE_INFINITY };
 }
 
 /** `raftyard plan FILE` */

@@ -1,0 +1,86 @@
+/** Defines `raftyard plan`, `raftyard apply`, `raftyard destroy`, `raftyard min-quorum`. */
+import type { Command } from 'commander';
+import { msg } from '../../../shared/text/index.js';
+import type { ExecuteOptions } from '../../cli/execute.js';
+import {
+  type Act,
+  ADOPT,
+  ARCHIVE,
+  BREAK_LOCK,
+  EXPOSE,
+  JSON_LINES,
+  JSON_OPTION,
+  KEEP_DATA,
+  NO_SNAPSHOT,
+  VERBOSE,
+  vaultOptions,
+  WITHOUT_LEADER,
+  YES,
+} from '../../cli/program/options.js';
+import type { ApplyCommandOptions } from './cli-apply.js';
+import type { DestroyCommandOptions } from './cli-destroy.js';
+import type { PlanCommandOptions } from './cli-plan.js';
+
+/** Adds `plan`, `apply`, `destroy` to the program. */
+export function addDeployCommands(program: Command, act: Act): void {
+  vaultOptions(program.command('plan'))
+    .description(msg`check the hosts and show what apply would change`.template)
+    .argument('<file>', msg`topology document`.template)
+    .option('--out <plan>', msg`save the plan, for raftyard apply PLAN`.template)
+    .option('--host <name>', msg`show only the steps of this host`.template)
+    .option('--detailed-exitcode', msg`exit with code 2 if there are changes`.template)
+    .option(...ADOPT)
+    .option(...KEEP_DATA)
+    .option(...WITHOUT_LEADER)
+    .option(...NO_SNAPSHOT)
+    .option(...ARCHIVE)
+    .option(...VERBOSE)
+    .option(...JSON_OPTION)
+    .action((file: string, options: PlanCommandOptions) =>
+      act(options, async (app) => (await import('./cli-plan.js')).plan(app, file, options)),
+    );
+  vaultOptions(program.command('apply'))
+    .description(msg`change the hosts to match the document`.template)
+    .argument('<file>', msg`topology document, or a plan saved by raftyard plan --out`.template)
+    .option(...YES)
+    .option(...ADOPT)
+    .option(...KEEP_DATA)
+    .option(...WITHOUT_LEADER)
+    .option(...NO_SNAPSHOT)
+    .option(...EXPOSE)
+    .option(...ARCHIVE)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .action((file: string, options: ApplyCommandOptions) =>
+      act(options, async (app) => (await import('./cli-apply.js')).apply(app, file, options)),
+    );
+  vaultOptions(program.command('destroy'))
+    .description(msg`remove everything that Raftyard created on the hosts`.template)
+    .argument('<file>', msg`topology document`.template)
+    .option('--keep-data', msg`keep the data volumes`.template)
+    .option(...NO_SNAPSHOT)
+    .option(...YES)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .action((file: string, options: DestroyCommandOptions) =>
+      act(options, async (app) => (await import('./cli-destroy.js')).destroy(app, file, options)),
+    );
+}
+
+/** Adds `min-quorum` to the program. */
+export function addMinQuorumCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('min-quorum'))
+    .description(
+      msg`set autopilot’s MinQuorum to the number of servers, now and in every later apply`.template,
+    )
+    .argument('<file>', msg`topology document`.template)
+    .option(...YES)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .action((file: string, options: ExecuteOptions) =>
+      act(options, async (app) => (await import('./cli-min-quorum.js')).minQuorum(app, file, options)),
+    );
+}

@@ -1,0 +1,19 @@
+/** Defines `raftyard drift`. */
+import type { Command } from 'commander';
+import { msg } from '../../../shared/text/index.js';
+import { type Act, JSON_OPTION, vaultOptions } from '../../cli/program/options.js';
+import type { VaultOptions } from '../../cli/vault.js';
+
+/** Adds `drift` to the program. */
+export function addDriftCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('drift'))
+    .description(
+      msg`show what on the hosts and in Consul is not as the document says; exit code 2 if anything, 1 if unknown`
+        .template,
+    )
+    .argument('<file>', msg`topology document`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: VaultOptions) =>
+      act(options, async (app) => (await import('./cli-commands.js')).drift(app, file)),
+    );
+}

@@ -1,0 +1,16 @@
+/** Defines `raftyard history`. */
+import type { Command } from 'commander';
+import { msg } from '../../../shared/text/index.js';
+import { type Act, JSON_OPTION } from '../../cli/program/options.js';
+
+/** Adds `history` to the program. */
+export function addHistoryCommand(program: Command, act: Act): void {
+  program
+    .command('history')
+    .description(msg`show who changed the cluster, when, by which plan, and how that ended`.template)
+    .argument('<file>', msg`topology document`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: object) =>
+      act(options, async (app) => (await import('./cli-commands.js')).history(app, file)),
+    );
+}

@@ -1,0 +1,39 @@
+/** Defines `raftyard fetch-image`, `raftyard pin`. */
+import type { Command } from 'commander';
+import { msg } from '../../../shared/text/index.js';
+import { type Act, FORCE, JSON_LINES, JSON_OPTION } from '../../cli/program/options.js';
+import type { FetchImageCommandOptions } from './cli-fetch.js';
+import type { PinOptions } from './cli-pin.js';
+
+/** Adds `fetch-image`, `pin` to the program. */
+export function addImageCommands(program: Command, act: Act): void {
+  program
+    .command('fetch-image')
+    .description(
+      msg`pull the image once with Docker on this computer, and save it for --image-archive`.template,
+    )
+    .argument('<file>', msg`topology document`.template)
+    .requiredOption('--out <tar>', msg`archive to write`.template)
+    .option(
+      '--architecture <name>',
+      msg`architecture of the hosts, as Docker names it: amd64, arm64 …`.template,
+      process.arch === 'x64' ? 'amd64' : process.arch,
+    )
+    .option(...FORCE)
+    .option(...JSON_LINES)
+    .action((file: string, options: FetchImageCommandOptions) =>
+      act(options, async (app) => (await import('./cli-fetch.js')).fetchImageFile(app, file, options)),
+    );
+  program
+    .command('pin')
+    .description(
+      msg`pin the image in the document to its current digest, so that every host runs exactly this image; changes no host`
+        .template,
+    )
+    .argument('<file>', msg`topology document`.template)
+    .option('--remove', msg`remove the digest from the document`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, options: PinOptions) =>
+      act(options, async (app) => (await import('./cli-pin.js')).pin(app, file, options)),
+    );
+}

@@ -1,0 +1,36 @@
+/** Defines `raftyard recover`. */
+import type { Command } from 'commander';
+import { msg } from '../../../shared/text/index.js';
+import {
+  type Act,
+  BREAK_LOCK,
+  JSON_LINES,
+  NO_SNAPSHOT,
+  VERBOSE,
+  vaultOptions,
+  YES,
+} from '../../cli/program/options.js';
+import type { RecoverCommandOptions } from './cli-commands.js';
+
+/** Adds `recover` to the program. */
+export function addRecoverCommand(program: Command, act: Act): void {
+  vaultOptions(program.command('recover'))
+    .description(
+      msg`let the remaining servers continue after most servers were lost for good; keeps a copy of their data`
+        .template,
+    )
+    .argument('<file>', msg`topology document`.template)
+    .option(
+      '--gone <node...>',
+      msg`servers that are gone for good; on a terminal, Raftyard asks for each. --yes does not cover this`
+        .template,
+    )
+    .option(...NO_SNAPSHOT)
+    .option(...YES)
+    .option(...BREAK_LOCK)
+    .option(...VERBOSE)
+    .option(...JSON_LINES)
+    .action((file: string, options: RecoverCommandOptions) =>
+      act(options, async (app) => (await import('./cli-commands.js')).recover(app, file, options)),
+    );
+}

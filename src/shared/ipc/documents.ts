@@ -1,0 +1,34 @@
+/** Channels for opening and saving documents. */
+import { z } from 'zod';
+import { ask } from './channel.js';
+import { documentText, layout, name, nothing, path, task } from './fields.js';
+import type { OpenedDocument, Recoverable } from './types.js';
+
+export const documentChannels = {
+  /** Shows a file dialog if there is no path. null if it was dismissed. */
+  'document:open': ask(z.strictObject({ path: path.optional() })).answers<OpenedDocument | null>(),
+  /** Shows a save dialog if there is no path. null if it was dismissed. */
+  'document:save': ask(
+    z.strictObject({
+      path: path.optional(),
+      suggestedName: name.optional(),
+      text: documentText,
+      layout,
+    }),
+  ).answers<{ readonly path: string; readonly copyOf?: string } | null>(),
+  'document:forget-recent': ask(z.strictObject({ path: path.optional() })),
+  /** Autosave; `text: null` discards the draft. While `dirty` is set, closing the window asks for confirmation. */
+  'document:draft': ask(
+    z.strictObject({
+      key: task,
+      path: path.nullable(),
+      text: documentText.nullable(),
+      layout,
+      dirty: z.boolean(),
+    }),
+  ),
+  'document:recoverable': ask(nothing).answers<readonly Recoverable[]>(),
+  'document:recover': ask(
+    z.strictObject({ key: task, discard: z.boolean().optional() }),
+  ).answers<OpenedDocument | null>(),
+};

@@ -1,0 +1,25 @@
+/** Channels for exports. */
+import { z } from 'zod';
+import { EXPORT_FORMATS } from '../export/types.js';
+import { ask } from './channel.js';
+import { documentText, name } from './fields.js';
+
+export const exportChannels = {
+  /** Asks for a folder (a file with `zip`) and writes the export to it. null if dismissed. */
+  'export:save': ask(
+    z.strictObject({
+      text: documentText,
+      format: z.enum(EXPORT_FORMATS),
+      style: z.enum(['robust', 'classic']).optional(),
+      zip: z.boolean(),
+    }),
+  ).answers<{ readonly path: string; readonly files: number } | null>(),
+  'export:save-image': ask(
+    z.strictObject({
+      kind: z.enum(['png', 'svg']),
+      name,
+      /** SVG text, or PNG in base64. */
+      data: z.string().max(32 * 1024 * 1024),
+    }),
+  ).answers<{ readonly path: string } | null>(),
+};

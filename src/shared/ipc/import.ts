@@ -1,0 +1,21 @@
+/** Channels for importing a running cluster. */
+import { z } from 'zod';
+import type { Text } from '../text/index.js';
+import { ask } from './channel.js';
+import { host, task } from './fields.js';
+
+export const importChannels = {
+  'cluster:import': ask(
+    z.strictObject({
+      task,
+      hosts: z.array(host).min(1).max(64),
+      /** The cluster has ACLs: prompt for a token. */
+      token: z.boolean().optional(),
+    }),
+  ).answers<{
+    readonly text: string;
+    readonly notes: readonly Text[];
+    /** Why the document is not valid yet; empty if it is. */
+    readonly errors: readonly Text[];
+  }>(),
+};

@@ -1,0 +1,17 @@
+/** Channels for name lookups. */
+import { z } from 'zod';
+import type { LookupResult } from '../live/lookup.js';
+import { ask } from './channel.js';
+import { name, task } from './fields.js';
+
+export const lookupChannels = {
+  /** Looks up a name. `node`: whose agent is queried; `about`: the datacenter, if the name has none. */
+  'live:look-up': ask(
+    z.strictObject({
+      task,
+      name: z.string().max(1024),
+      node: name.optional(),
+      about: name.optional(),
+    }),
+  ).answers<LookupResult>(),
+};

@@ -1,0 +1,26 @@
+/** Channels for agents and their logs. */
+import { z } from 'zod';
+import { ask } from './channel.js';
+import { name, task } from './fields.js';
+
+export const nodeChannels = {
+  'live:operate': ask(
+    z.strictObject({
+      task,
+      node: name,
+      datacenter: name,
+      operation: z.enum(['start', 'stop', 'restart']),
+      /** Also if the other servers would lose quorum. */
+      anyway: z.boolean().optional(),
+    }),
+  ),
+  'logs:start': ask(
+    z.strictObject({
+      stream: task,
+      datacenter: name,
+      node: name,
+      tail: z.number().int().min(0).max(10_000),
+    }),
+  ),
+  'logs:stop': ask(z.strictObject({ stream: task })),
+};

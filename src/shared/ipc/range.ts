@@ -1,0 +1,25 @@
+/** Channels for the practice range. */
+import { z } from 'zod';
+import { ask } from './channel.js';
+import { consul, nothing, task } from './fields.js';
+
+export const rangeChannels = {
+  /** `consul`: the Consul image on the range's hosts. */
+  'range:status': ask(nothing).answers<{
+    readonly up: boolean;
+    readonly hosts: number;
+    readonly text: string | null;
+    readonly consul: string | null;
+  }>(),
+  'range:choose-consul': ask(nothing).answers<{ readonly paths: readonly string[] } | null>(),
+  /** `consul`: selected image files; `consulImages`: registry references; default: the current images. Returns the hosts' document. */
+  'range:up': ask(
+    z.strictObject({
+      task,
+      hosts: z.number().int().min(1).max(16).optional(),
+      consul,
+      consulImages: z.array(z.string().min(1).max(512)).max(8).optional(),
+    }),
+  ).answers<{ readonly text: string }>(),
+  'range:down': ask(z.strictObject({ task })).answers<{ readonly removed: boolean }>(),
+};

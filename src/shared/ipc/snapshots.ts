@@ -1,0 +1,40 @@
+/** Channels for snapshots. */
+import { z } from 'zod';
+import type {
+  DrillReport,
+  PlannedRestore,
+  Restored,
+  SnapshotContent,
+  StoredSnapshot,
+} from '../snapshots/index.js';
+import { ask } from './channel.js';
+import { bucket, consul, documentText, name, path, snapshot, task } from './fields.js';
+
+export const snapshotChannels = {
+  /** Snapshots of Consul’s state on this computer, and with the document also on its hosts; newest first. `unread`: hosts without an answer. */
+  'snapshots:list': ask(z.strictObject({ cluster: z.uuid(), text: documentText.optional() })).answers<{
+    readonly snapshots: readonly StoredSnapshot[];
+    readonly unread: readonly string[];
+  }>(),
+  /** Copies a snapshot from a host or a bucket to this computer, and verifies it. */
+  'snapshots:download': ask(
+    z.strictObject({ ...snapshot, bucket: bucket.optional() }),
+  ).answers<StoredSnapshot>(),
+  'snapshots:upload': ask(z.strictObject({ ...snapshot, bucket })).answers<string>(),
+  'snapshots:in-bucket': ask(z.strictObject({ task, text: documentText, bucket })).answers<
+    readonly string[]
+  >(),
+  'snapshots:verify': ask(z.strictObject(snapshot)).answers<SnapshotContent>(),
+  'snapshots:drill': ask(z.strictObject({ ...snapshot, consul })).answers<DrillReport>(),
+  'snapshots:delete': ask(z.strictObject(snapshot)),
+  /** Verifies that a snapshot can be restored; one on a host is downloaded. Changes nothing on hosts. */
+  'snapshots:plan-restore': ask(z.strictObject(snapshot)).answers<PlannedRestore>(),
+  /** Restores the snapshot planned last. @param cluster its name, as typed by the user */
+  'snapshots:restore': ask(
+    z.strictObject({ task, archive: path, cluster: name, breakLock: z.boolean() }),
+  ).answers<Restored>(),
+  /** Saves and verifies a snapshot of a datacenter, by default the document’s first. */
+  'snapshots:save': ask(
+    z.strictObject({ task, text: documentText, datacenter: name.optional() }),
+  ).answers<StoredSnapshot>(),
+};

@@ -1,0 +1,13 @@
+/** Channels for upgrades. */
+import { z } from 'zod';
+import type { ClusterWay, UpgradeTask } from '../plan/index.js';
+import { ask } from './channel.js';
+import { documentText, name, task } from './fields.js';
+
+export const upgradeChannels = {
+  /** Returns the way to a version of Consul, and what is done on it, in order. Changes nothing. */
+  'cluster:upgrade': ask(z.strictObject({ task, text: documentText, version: name })).answers<{
+    readonly way: ClusterWay;
+    readonly tasks: readonly UpgradeTask[];
+  }>(),
+};

@@ -1,0 +1,16 @@
+/** Channels for the live view and the list of clusters. */
+import { z } from 'zod';
+import type { KnownCluster } from '../live/glance.js';
+import { ask } from './channel.js';
+import { documentText, name, nothing, path } from './fields.js';
+
+export const watchChannels = {
+  'yard:list': ask(nothing).answers<readonly KnownCluster[]>(),
+  /** Turns the watch of a known document in the background on or off. */
+  'yard:watch': ask(z.strictObject({ path, on: z.boolean() })),
+  /** One watch per window; a second one replaces the first. */
+  'live:start': ask(z.strictObject({ text: documentText })),
+  /** Includes a node in `live:figures` from now on. */
+  'live:sample': ask(z.strictObject({ node: name })),
+  'live:stop': ask(nothing),
+};
