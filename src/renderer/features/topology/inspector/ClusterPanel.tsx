@@ -1,5 +1,5 @@
 import { type ReactNode, useState } from 'react';
-import { msg, type Text } from '../../../../shared/text/index.js';
+import { msg, plural, type Text } from '../../../../shared/text/index.js';
 import { SETTINGS, writtenAt } from '../../../../shared/topology/index.js';
 import type { Fields } from '../../../../shared/topology/lenient.js';
 import { allowsSnapshots } from '../../../../shared/topology/settings.js';
@@ -53,7 +53,7 @@ function sectionsOf(document: Fields): Record<SectionName, SectionContent> {
     return keys.length === 0 ? [msg`Default`] : keys.map(name);
   };
   const daily = allowsSnapshots(document) ? Number(asText(document['dailySnapshots'])) : 0;
-  const snapshots = daily === 1 ? msg`1 daily snapshot` : msg`${daily} daily snapshots`;
+  const snapshots = plural(daily, msg`1 daily snapshot`, msg`${daily} daily snapshots`);
   return {
     image: {
       summary: [asText(document['image'])],
