@@ -73,8 +73,8 @@ export interface ApplyInput {
   readonly text: string;
   readonly topology: Topology;
   readonly options: PlanOptions;
-  /** ID of the saved plan, if the input is one. */
-  readonly savedId?: string;
+  /** The saved plan, if the input is one. Only its ID is validated. */
+  readonly saved?: { readonly id: string };
 }
 
 /** Loads a topology document, or a saved plan with the current version of its document. */
@@ -88,14 +88,14 @@ export async function loadApplyInput(file: string): Promise<ApplyInput> {
     text: document,
     topology: parseTopology(saved.file, document),
     options: saved.options,
-    savedId: saved.id,
+    saved: saved.plan,
   };
 }
 
 function asSavedPlan(
   file: string,
   text: string,
-): { file: string; document: string; options: PlanOptions; id: string } | null {
+): { file: string; document: string; options: PlanOptions; plan: { id: string } } | null {
   if (!text.trimStart().startsWith('{')) return null;
   let value: unknown;
   try {
@@ -122,7 +122,7 @@ function asSavedPlan(
       keepData: options.keepData === true,
       snapshot: options.snapshot !== false,
     },
-    id: plan.id,
+    plan: { ...plan, id: plan.id },
   };
 }
 

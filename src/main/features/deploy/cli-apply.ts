@@ -1,4 +1,5 @@
 import { RaftyardError } from '../../../shared/errors.js';
+import { isStillValid } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
@@ -36,7 +37,7 @@ export async function apply(app: App, file: string, options: ApplyCommandOptions
     throw new RaftyardError('usage', msg`this plan loads images from an archive`, {
       hint: msg`Use the same --image-archive as when it was created.`,
     });
-  const outdated = (plan: Plan): boolean => input.savedId !== undefined && input.savedId !== plan.id;
+  const outdated = (plan: Plan): boolean => input.saved !== undefined && !isStillValid(input.saved, plan);
   return await changeCluster(app, topology, options, {
     change: { kind: 'apply', options: chosen },
     question: msg`Apply this plan?`,
