@@ -141,7 +141,7 @@ export function outputSchema() {
   return {
     $schema: 'https://json-schema.org/draft/2020-12/schema',
     title: 'Output of raftyard --json',
-    description: 'Written by npm run json-schema. docs/command-line.md says which definition applies.',
+    description: 'Written by npm run json-schema. docs/reference/cli.md says which definition applies.',
     anyOf: Object.keys(commands).map(reference),
     $defs: { ...commands, ...sorted(converter.definitions) },
   };

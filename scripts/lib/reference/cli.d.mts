@@ -1,0 +1,3 @@
+export const ENVIRONMENT: readonly (readonly [names: string, meaning: string])[];
+export function referenceOf(load: (module: string) => Promise<unknown>): Promise<Record<string, string>>;
+export function generate(): Promise<Record<string, string>>;

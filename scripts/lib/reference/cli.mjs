@@ -1,0 +1,167 @@
+/** Generates the marked sections of the command-line reference from the command tree, the exit codes and the error codes. */
+import { readFileSync } from 'node:fs';
+
+const PAGE = 'docs/reference/cli.md';
+const SECTION = /(<!-- generated: (\S+) -->\n)[\s\S]*?(<!-- end generated -->)/g;
+
+/** An option that at least this many commands have is described once. */
+const SHARED = 3;
+
+const EXITS = {
+  good: 'Success',
+  failed: 'Failure or partial failure',
+  changes: 'Changes (`plan --detailed-exitcode`), warnings (`status --detailed-exitcode`) or drift (`drift`)',
+  usage: 'Invalid usage',
+  invalid: 'Invalid document',
+  cancelled: 'Canceled',
+};
+
+const ERRORS = {
+  usage: 'An argument is invalid, or a required confirmation is missing',
+  'invalid-topology': 'The document has errors',
+  'host-unreachable': 'The SSH connection cannot be established',
+  'host-key-unknown': 'The host key is not trusted yet',
+  'host-key-changed': 'The host key differs from the trusted one',
+  'host-key-revoked': 'The host key is marked as revoked',
+  'auth-failed': 'Authentication failed',
+  'connection-lost': 'An open connection was interrupted',
+  timeout: 'An operation timed out',
+  cancelled: 'The user canceled or declined',
+  'sudo-denied': 'Root access is required and sudo failed',
+  'docker-not-installed': 'Docker is not installed',
+  'docker-not-running': 'Docker Engine is not running',
+  'docker-denied': 'The user cannot access Docker',
+  'docker-failed': 'Docker returned an error',
+  'command-failed': 'A command failed',
+  'forwarding-refused': 'The SSH server refused to forward a connection',
+  conflict: 'A container, file or agent is not in the expected state',
+  blocked: 'A blocker or safety check prevents the operation',
+  'image-unavailable': 'The image cannot be pulled, loaded or found',
+  'lock-held': 'Another run holds the lock',
+  'plan-outdated': 'The hosts or the document changed after planning',
+  'quorum-not-reached': 'The servers have no leader or no safe quorum',
+  'consul-api': 'A request to Consul failed',
+  'secrets-needed': 'A required secret is missing or locked',
+  io: 'A file or bucket cannot be read or written, or is damaged',
+  internal: 'Unexpected error; please report it',
+};
+
+/** A unit test compares these names with the variables that the source reads. */
+export const ENVIRONMENT = [
+  [
+    'RAFTYARD_HOME',
+    'Data directory: vault, snapshots, journals and logs. Default: `~/.local/share/raftyard` (Linux), `~/Library/Application Support/raftyard` (macOS), `%APPDATA%\\raftyard` (Windows)',
+  ],
+  ['XDG_DATA_HOME APPDATA', 'Parent of the default data directory on Linux and on Windows'],
+  ['RAFTYARD_DEBUG', '`1` prints stack traces, and the debug log of the app'],
+  ['LC_ALL LC_MESSAGES LANG', 'Output language; the first one that is set applies'],
+  ['NO_COLOR TERM', 'A non-empty `NO_COLOR` or `TERM=dumb` disables colors'],
+  ['SSH_AUTH_SOCK', 'Socket of the SSH agent'],
+  ['USERNAME', 'Selects the Pageant pipe on Windows'],
+  ['AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY', 'Credentials for `--bucket`'],
+  ['AWS_SESSION_TOKEN AWS_REGION', 'Optional session token and region for `--bucket`'],
+  ['DOCKER_HOST', 'Local Docker Engine; must be a `unix://` socket for practice hosts'],
+  ['XDG_CACHE_HOME', 'Parent of the image cache for practice hosts. Default: `~/.cache`'],
+  ['RAFTYARD_DEBIAN_MIRROR', 'Debian mirror for building practice hosts. Default: the one that apt uses'],
+  ['RAFTYARD_RANGE_REGISTRY', '`off` treats registries as unreachable when preparing practice hosts'],
+  ['PATH', 'Locates programs such as `ssh`'],
+  ['DBUS_SESSION_BUS_ADDRESS', 'Lets `doctor` check for a keyring on Linux'],
+  [
+    'APPIMAGE APPDIR PORTABLE_EXECUTABLE_DIR',
+    'Set by AppImage and portable packages; identify the installation type',
+  ],
+];
+
+const code = (text) => `\`${text}\``;
+
+const table = (titles, rows) =>
+  [titles, titles.map(() => '---'), ...rows]
+    .map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`)
+    .join('\n');
+
+/** @throws Error if a key has no meaning */
+function meaning(meanings, key) {
+  if (meanings[key] === undefined) throw new Error(`describe ${key} in scripts/lib/reference/cli.mjs`);
+  return meanings[key];
+}
+
+/** Returns the sections on options and commands. */
+function commandSections(program, groups) {
+  const help = program.createHelp();
+  const describe = (option) => help.optionDescription(option);
+  const optionTable = (options) =>
+    table(
+      ['Option', 'Description'],
+      options.map((one) => [code(one.flags), describe(one)]),
+    );
+  const all = groups.flatMap(([, commands]) => commands).flatMap(({ options }) => options);
+  // `--json` has two descriptions, and the commands that print events say so.
+  const keyOf = ({ flags, description }) => (flags === '--json' ? flags : `${flags} ${description}`);
+  const isShared = (option) =>
+    !option.mandatory && all.filter((other) => keyOf(other) === keyOf(option)).length >= SHARED;
+  const shared = new Map(
+    all
+      .filter(isShared)
+      .map((option) => [keyOf(option), option])
+      .reverse(),
+  );
+  const sharedName = ({ long, description }) => {
+    if (long === '--json') return description === shared.get('--json').description ? [] : '`--json` (events)';
+    return code(long.replace(/^(--vault|--kit-passphrase).*/, '$1*'));
+  };
+  const entry = (command) => {
+    const names = [...new Set(command.options.filter(isShared).flatMap(sharedName))];
+    const items = [
+      ...command.registeredArguments
+        .filter((argument) => argument.name() !== 'file')
+        .map((argument) => `- ${code(argument.name())}: ${help.argumentDescription(argument)}`),
+      ...command.options
+        .filter((option) => !isShared(option))
+        .map(
+          (option) => `- ${code(option.flags)}${option.mandatory ? ' (required)' : ''}: ${describe(option)}`,
+        ),
+      ...(names.length === 0 ? [] : [`- Shared: ${names.join(', ')}`]),
+    ];
+    const usage = help.commandUsage(command).replace('raftyard ', '').replace(' [options]', '');
+    return [`**${code(usage)}**: ${help.commandDescription(command)}.`, items.join('\n')].join('\n\n').trim();
+  };
+  return {
+    'global-options': optionTable(program.options),
+    'shared-options': optionTable([...shared.values()].sort((a, b) => a.long.localeCompare(b.long, 'en'))),
+    commands: groups.flatMap(([title, commands]) => [`## ${title}`, ...commands.map(entry)]).join('\n\n'),
+  };
+}
+
+/** Returns the page by its path. @param load imports a module by its path under src, without the extension */
+export async function referenceOf(load) {
+  const { buildProgram } = await load('main/cli/program/index');
+  const { commandGroups } = await load('main/cli/program/reference');
+  const { styleIn } = await load('main/cli/print/style');
+  const { EXIT } = await load('main/cli/exit');
+  const { ERROR_CODES } = await load('shared/errors');
+  const program = buildProgram({}, styleIn('en', false), async () => undefined, '');
+  const groups = commandGroups(program);
+  // The page must not depend on the computer that generates it.
+  for (const option of groups.flatMap(([, commands]) => commands).flatMap(({ options }) => options))
+    if (option.long === '--architecture') option.default('that of this computer');
+  const sections = {
+    ...commandSections(program, groups),
+    'exit-codes': table(
+      ['Code', 'Meaning'],
+      Object.entries(EXIT).map(([name, number]) => [String(number), meaning(EXITS, name)]),
+    ),
+    'error-codes': table(
+      ['Code', 'Meaning'],
+      ERROR_CODES.map((name) => [code(name), meaning(ERRORS, name)]),
+    ),
+    environment: table(
+      ['Variable', 'Effect'],
+      ENVIRONMENT.map(([names, effect]) => [names.split(' ').map(code).join(', '), effect]),
+    ),
+  };
+  const page = readFileSync(new URL(`../../../${PAGE}`, import.meta.url), 'utf8');
+  return { [PAGE]: page.replace(SECTION, (_all, start, name, end) => `${start}${sections[name]}\n${end}`) };
+}
+
+/** Returns the page by its path, from the compiled sources. */
+export const generate = () => referenceOf((module) => import(`../../../dist/${module}.js`));
