@@ -5,7 +5,9 @@ import type { HttpResponse } from '../host/types.js';
 
 /** Returns the first line without control characters, for use in messages. */
 export function excerpt(body: string): string {
-  const line = body.trim().split('\n')[0] ?? '';
+  const [first = '', second = ''] = body.trim().split(/\n\s*/);
+  // A list of errors begins with a line that only counts them.
+  const line = /^\d+ errors? occurred:$/.test(first) ? `${first} ${second}` : first;
   return line.replace(/[\u0000-\u001f\u007f-\u009f]/g, ' ').slice(0, 200);
 }
 

@@ -26,7 +26,7 @@ const topology = newTopology({ name: 'shop', hosts, secure: { ...NOT_SECURED, go
 async function promote(
   version: string,
   said: (old: string, next: string) => readonly Counts[],
-  { silent = false } = {},
+  { silent = false, lost = 0 } = {},
 ) {
   const secrets = await ClusterSecrets.of(topology, memoryStore());
   await secrets.make();
@@ -34,6 +34,7 @@ async function promote(
   const [old, next] = [secrets.value(GOSSIP_KEY), secrets.value(GOSSIP_KEY_NEXT)];
   const looks = said(old, next);
   let asked = 0;
+  let failures = lost;
   const keyring = (name: string): string => {
     const own = name === 'docker03' ? (looks[asked++] ?? looks.at(-1)) : undefined;
     const pools = jsonOf(version, 'secured', 'keyring') as readonly (Pool & { readonly WAN: boolean })[];
@@ -51,6 +52,12 @@ async function promote(
     http: async (request: HttpRequest) => {
       // Every look takes ten seconds of the step's time.
       vi.advanceTimersByTime(10_000 / hosts.length);
+      if (name === 'docker03' && request.path.startsWith('/v1/operator/keyring') && failures-- > 0)
+        return {
+          status: 500,
+          headers: {},
+          body: '1 error occurred:\n\t* dc1 (LAN) error: 3/4 nodes reported success\n\n',
+        };
       return answer(version, 'secured', request, {
         instead: { 'GET /v1/operator/keyring': { body: keyring(name) } },
       });
@@ -106,6 +113,17 @@ describe.each(VERSIONS)('the new gossip key, on Consul %s,', (version) => {
 });
 
 describe('a change of the gossip key', () => {
+  const complete = (_old: string, next: string): Counts[] => [[{ [next]: 4 }, { [next]: 4 }]];
+
+  it('asks again when the response of an agent is lost', async () => {
+    expect(await promote('1.22.0', complete, { lost: 2 })).toMatchObject({ error: null, kept: true });
+  });
+
+  it('fails with Consul’s reason when an agent never responds', async () => {
+    const { error, kept } = await promote('1.22.0', complete, { lost: 99 });
+    expect([String(error), kept]).toEqual([expect.stringContaining('3/4 nodes reported success'), false]);
+  });
+
   it.each([
     [
       'an agent sends with the old key',

@@ -8,7 +8,7 @@ import type { KeyringPool } from '../../../consul/client.js';
 import { dockerStatus } from '../../../host/docker/errors.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { provenAgent } from '../../sessions/proven-agent.js';
-import { type Action, agentWith, pollInStep, type StepContext } from '../context.js';
+import { type Action, agentWith, pollInStep, type StepContext, stopIfCancelled } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { reloadCertificate } from './certificates.js';
 import { must } from './files.js';
@@ -16,6 +16,20 @@ import { reloadOrRestore } from './services-file.js';
 
 const EVERYWHERE_MS = 30_000;
 const PAUSE_MS = 250;
+const KEYRING_ATTEMPTS = 4;
+
+/** Repeats a keyring request that failed. Consul sends it to all agents over UDP, and answers 500 if a single response is lost. */
+async function retrying<T>(context: StepContext, request: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await request();
+    } catch (error) {
+      const isTransient = error instanceof RaftyardError && error.code === 'consul-api' && error.retryable;
+      if (!isTransient || attempt === KEYRING_ATTEMPTS) throw error;
+      stopIfCancelled(context);
+    }
+  }
+}
 
 /** Returns the cluster's secrets. @throws RaftyardError secrets-needed if there are none, or not for this host */
 export function secretsOf(context: StepContext): ClusterSecrets {
@@ -106,7 +120,7 @@ async function latePools(
   wanted: Wanted,
 ): Promise<readonly Message[] | null> {
   return await pollInStep(context, { everyMs: PAUSE_MS, withinMs: EVERYWHERE_MS }, async () => {
-    const late = (await look()).filter((pool) => !wanted(pool));
+    const late = (await retrying(context, look)).filter((pool) => !wanted(pool));
     if (late.length === 0) return null;
     const lan = new Set(late.flatMap(({ wan, datacenter }) => (wan ? [] : [datacenter])));
     const pools = [...lan].map((datacenter) => msg`LAN pool of ${datacenter}`);
@@ -142,10 +156,10 @@ export async function changeKeyring(action: Action<'keyring'>, context: StepCont
   const api = agentWith(context, MANAGEMENT_TOKEN);
   const change = async (): Promise<StepResult> => {
     if (action.op === 'remove') {
-      const pools = await api.keyring();
+      const pools = await retrying(context, () => api.keyring());
       if (pools.every((pool) => pool.keys[key] === undefined)) return 'skipped';
     }
-    await api.changeKeyring(action.op, key);
+    await retrying(context, () => api.changeKeyring(action.op, key));
     if (action.op !== 'install') return 'done';
     const late = await latePools(
       context,
