@@ -18,6 +18,8 @@ export const MOST_SNAPSHOT_BYTES = 16 * 1024 ** 3;
 
 /** Raft takes no snapshot while the last entry of its log is a change of servers. The leader writes another one within a minute. */
 export const AWAITS_ENTRY = /cannot take snapshot now, wait until the configuration entry/;
+/** The leader closes the connection after a refusal, and the server that forwarded the request sometimes sees only that. */
+const REFUSAL_LOST = /^failed to decode response: .*(connection reset by peer|EOF)/;
 const NEXT_ENTRY = { everyMs: 500, withinMs: 75_000 };
 
 export interface SnapshotApi {
@@ -78,7 +80,10 @@ export function snapshotMethods(
           return { response, refusal: response.statusCode === 200 ? null : await readBody(response, host) };
         },
         // Without a leader, no further entry will come.
-        ({ refusal }) => stale || refusal === null || !AWAITS_ENTRY.test(refusal.body),
+        ({ refusal }) =>
+          stale ||
+          refusal === null ||
+          ![AWAITS_ENTRY, REFUSAL_LOST].some((reason) => reason.test(refusal.body)),
       );
       if (refusal !== null) refuse(path, refusal);
       return unbroken(response, {

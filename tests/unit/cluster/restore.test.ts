@@ -43,8 +43,8 @@ class Hosts {
   /** Nodes that the restored catalog has, instead of the recorded ones. */
   nodes: readonly object[] | undefined;
   readonly deregistered: string[] = [];
-  /** Number of requests for a snapshot that Raft still refuses, as after a change of servers. */
-  refusals = 0;
+  /** Errors that answer the first requests for a snapshot, as after a change of servers. */
+  refusals: string[] = [];
   /** Errors of hosts that cannot be locked. */
   readonly unlocked = new Map<string, ErrorCode>();
 
@@ -98,8 +98,9 @@ class Hosts {
             this.sent.push(host.name);
             this.onArchive();
           }
-          if (method === 'GET' && this.refusals-- > 0)
-            return Object.assign(Readable.from([Buffer.from(NOT_NOW)]), { statusCode: 500, headers: {} });
+          const refusal = method === 'GET' ? this.refusals.shift() : undefined;
+          if (refusal !== undefined)
+            return Object.assign(Readable.from([Buffer.from(refusal)]), { statusCode: 500, headers: {} });
           const content = method === 'PUT' ? [] : [readFileSync(REAL)];
           return Object.assign(Readable.from(content), { statusCode: 200, headers: {} });
         },
@@ -264,7 +265,10 @@ describe('a restore', () => {
   });
 
   it('waits for the first snapshot while Raft has not applied a change of servers', async () => {
-    hosts.refusals = 2;
+    hosts.refusals = [
+      NOT_NOW,
+      'failed to decode response: read tcp 192.0.2.2:47712->192.0.2.3:8300: read: connection reset by peer',
+    ];
     await restoreSecured(await heldBy('docker01'));
     expect(hosts.sent).toEqual(['docker01']);
   });
