@@ -37,3 +37,22 @@ export function listen<E extends EventName>(event: E, listener: (payload: Events
 export function newTask(prefix: string): string {
   return `${prefix}-${crypto.randomUUID()}`;
 }
+
+/** Asks the main process to cancel a task. A task that has already ended is ignored. */
+export const cancelTask = (task: string): void => void call('task:cancel', { task }).catch(() => undefined);
+
+/** Runs work as a new task, which is cancelled when the signal aborts. */
+export async function cancellable<T>(
+  prefix: string,
+  signal: AbortSignal | undefined,
+  work: (task: string) => Promise<T>,
+): Promise<T> {
+  const task = newTask(prefix);
+  const cancel = (): void => cancelTask(task);
+  signal?.addEventListener('abort', cancel, { once: true });
+  try {
+    return await work(task);
+  } finally {
+    signal?.removeEventListener('abort', cancel);
+  }
+}

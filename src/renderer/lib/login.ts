@@ -3,7 +3,7 @@ import { toEnvelope } from '../../shared/errors.js';
 import type { HostInput, HostTest } from '../../shared/ipc/index.js';
 import type { HostFields } from '../../shared/topology/index.js';
 import { bracketed, endpoint } from '../../shared/values/index.js';
-import { call, newTask } from './ipc.js';
+import { call, cancellable } from './ipc.js';
 
 /** Returns the connection settings of a host, without the fields that only Consul uses and without empty fields. */
 export function inputOf({ advertise: _advertise, advertiseWan: _wan, jump, ...host }: HostFields): HostInput {
@@ -45,15 +45,12 @@ export async function testHost(
   all: readonly HostInput[],
   signal?: AbortSignal,
 ): Promise<HostTest> {
-  const task = newTask('test');
-  const cancel = (): void => void call('task:cancel', { task }).catch(() => undefined);
-  signal?.addEventListener('abort', cancel, { once: true });
   try {
-    return await call('hosts:test', { task, host, others: jumpsOf(host, all) });
+    return await cancellable('test', signal, (task) =>
+      call('hosts:test', { task, host, others: jumpsOf(host, all) }),
+    );
   } catch (error) {
     return { host: host.name, ok: false, error: toEnvelope(error, host.name) };
-  } finally {
-    signal?.removeEventListener('abort', cancel);
   }
 }
 

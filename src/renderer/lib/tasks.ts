@@ -1,8 +1,11 @@
 /** Tracks long-running tasks of the main process. */
+
+import { useMutation } from '@tanstack/react-query';
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
 import type { Events } from '../../shared/ipc/index.js';
-import { call, listen, newTask } from './ipc.js';
+import { cancelTask, listen, newTask } from './ipc.js';
+import { queryClient } from './queries.js';
 
 export interface Task {
   readonly running: boolean;
@@ -18,9 +21,11 @@ export interface Task {
 /** @param kind prefix of each task's name */
 export function useTask(kind: string): Task {
   const current = useRef<string | null>(null);
-  const [running, setRunning] = useState(false);
   const [note, setNote] = useState<Events['task:note'] | null>(null);
-  const [error, setError] = useState<ErrorEnvelope | null>(null);
+  const { mutateAsync, reset, isPending, error } = useMutation(
+    { mutationFn: (work: () => Promise<unknown>) => work() },
+    queryClient,
+  );
   useEffect(
     () =>
       listen('task:note', (told) => {
@@ -33,48 +38,25 @@ export function useTask(kind: string): Task {
       if (current.current !== null) return null;
       const task = newTask(kind);
       current.current = task;
-      setRunning(true);
       setNote(null);
-      setError(null);
       try {
-        return await work(task);
-      } catch (cause) {
-        const envelope = toEnvelope(cause);
-        if (envelope.code !== 'cancelled') setError(envelope);
+        const result = (await mutateAsync(() => work(task))) as T;
+        // The result can be a secret, which only the caller should hold.
+        reset();
+        return result;
+      } catch {
         return null;
       } finally {
         current.current = null;
-        setRunning(false);
       }
     },
-    [kind],
+    [kind, mutateAsync, reset],
   );
   const cancel = useCallback(() => {
-    if (current.current !== null) void call('task:cancel', { task: current.current }).catch(() => undefined);
+    if (current.current !== null) cancelTask(current.current);
   }, []);
-  return { running, note, error, run, cancel };
-}
-
-/** Asks once, and whenever the question changes or `again` is called; neither answer nor error while it waits. */
-export function useAnswer<T>(question: () => Promise<T>): {
-  readonly answer?: T;
-  readonly error?: ErrorEnvelope;
-  again(): void;
-} {
-  const [state, setState] = useState<{ answer?: T; error?: ErrorEnvelope }>({});
-  const turn = useRef(0);
-  const again = useCallback(() => {
-    const own = ++turn.current;
-    setState({});
-    void question()
-      .then(
-        (answer) => ({ answer }),
-        (error: unknown) => ({ error: toEnvelope(error) }),
-      )
-      .then((next) => own === turn.current && setState(next));
-  }, [question]);
-  useEffect(again, [again]);
-  return { ...state, again };
+  const failure = error === null ? null : toEnvelope(error);
+  return { running: isPending, note, error: failure?.code === 'cancelled' ? null : failure, run, cancel };
 }
 
 /** Interval between readings: a reading costs the agents more than the live view does. */

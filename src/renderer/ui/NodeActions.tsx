@@ -1,4 +1,5 @@
 import { ActionIcon, Button, Group, Modal, TextInput, Tooltip } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
 import { Play, RotateCw, Square, Wrench } from 'lucide-react';
 import { useState } from 'react';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
@@ -7,6 +8,7 @@ import { msg } from '../../shared/text/index.js';
 import { tell, tellError } from '../commands/notify.js';
 import { useSay } from '../i18n/index.js';
 import { call, newTask } from '../lib/ipc.js';
+import { queryClient } from '../lib/queries.js';
 import { useLive } from '../stores/live.js';
 import { ErrorNote } from './parts.js';
 import styles from './parts.module.css';
@@ -57,32 +59,32 @@ export function NodeActions({ datacenter, node }: NodeActionsProps) {
   const say = useSay();
   const snapshot = useLive((state) => state.snapshot);
   const [asking, setAsking] = useState<Operation | null>(null);
-  const [busy, setBusy] = useState<Operation | null>(null);
   const [refusal, setRefusal] = useState<ErrorEnvelope | null>(null);
+  const ask = (operation: Operation | null, why: ErrorEnvelope | null = null): void => {
+    setAsking(operation);
+    setRefusal(why);
+  };
+  const { mutate, isPending, variables } = useMutation(
+    {
+      onMutate: () => ask(null),
+      mutationFn: (request: { operation: Operation; anyway: boolean }) =>
+        call('live:operate', { task: newTask('operate'), datacenter, node, ...request }),
+      onSuccess: (_, { operation }) => tell(say(doneLabels(node)[operation])),
+      onError: (error, { operation, anyway }) => {
+        const envelope = toEnvelope(error);
+        if (envelope.code === 'blocked' && !anyway) ask(operation, envelope);
+        else tellError(error);
+      },
+    },
+    queryClient,
+  );
+  const operate = (operation: Operation, anyway = false): void => mutate({ operation, anyway });
   const found = snapshot?.datacenters
     .find((dc) => dc.name === datacenter)
     ?.nodes.find((entry) => entry.name === node);
   if (found === undefined || found.container === null || found.container === 'missing') return null;
   const running = found.container === 'running' || found.container === 'restarting';
   const possible: readonly Operation[] = running ? ['restart', 'stop'] : ['start'];
-  const ask = (operation: Operation | null, why: ErrorEnvelope | null = null): void => {
-    setAsking(operation);
-    setRefusal(why);
-  };
-  const operate = async (operation: Operation, anyway = false): Promise<void> => {
-    ask(null);
-    setBusy(operation);
-    try {
-      await call('live:operate', { task: newTask('operate'), datacenter, node, operation, anyway });
-      tell(say(doneLabels(node)[operation]));
-    } catch (error) {
-      const envelope = toEnvelope(error);
-      if (envelope.code === 'blocked' && !anyway) ask(operation, envelope);
-      else tellError(error);
-    } finally {
-      setBusy(null);
-    }
-  };
   const outlook = snapshot === null ? null : quorumAfterLosing(snapshot, datacenter, [node]);
   const cost =
     outlook === null || found.role === 'client'
@@ -97,10 +99,10 @@ export function NodeActions({ datacenter, node }: NodeActionsProps) {
             <ActionIcon
               variant="default"
               size="md"
-              loading={busy === operation}
-              disabled={busy !== null}
+              loading={isPending && variables.operation === operation}
+              disabled={isPending}
               aria-label={say(operationLabels(node)[operation])}
-              onClick={() => (operation === 'start' ? void operate(operation) : ask(operation))}
+              onClick={() => (operation === 'start' ? operate(operation) : ask(operation))}
               data-testid={`${operation}-${node}`}
             >
               <Icon size={15} />
@@ -131,7 +133,7 @@ export function NodeActions({ datacenter, node }: NodeActionsProps) {
             color={
               refusal === null && (outlook?.writes === 'safe' || found.role === 'client') ? 'raft' : 'red'
             }
-            onClick={() => asking !== null && void operate(asking, refusal !== null)}
+            onClick={() => asking !== null && operate(asking, refusal !== null)}
             data-testid={refusal === null ? 'confirm-operation' : 'anyway-operation'}
           >
             {asking === null ? '' : say(refusal === null ? VERB_LABELS[asking] : ANYWAY_LABELS[asking])}
@@ -159,29 +161,27 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
   const snapshot = useLive((state) => state.snapshot);
   const [asking, setAsking] = useState(false);
   const [reason, setReason] = useState('');
-  const [busy, setBusy] = useState(false);
   const what = service === undefined ? node : say(msg`${service} on ${node}`);
   const on = now === undefined;
-  const go = async (): Promise<void> => {
-    setAsking(false);
-    setBusy(true);
-    try {
-      const of = service === undefined ? {} : { service };
-      const text = reason.trim();
-      await call('live:maintenance', {
-        task: newTask('maintenance'),
-        node,
-        ...of,
-        on,
-        reason: on ? text : '',
-      });
-      tell(say(on ? msg`${what} is in maintenance.` : msg`${what} is out of maintenance.`));
-    } catch (error) {
-      tellError(error);
-    } finally {
-      setBusy(false);
-    }
-  };
+  const { mutate: go, isPending: busy } = useMutation(
+    {
+      onMutate: () => setAsking(false),
+      mutationFn: async () => {
+        const of = service === undefined ? {} : { service };
+        const text = reason.trim();
+        await call('live:maintenance', {
+          task: newTask('maintenance'),
+          node,
+          ...of,
+          on,
+          reason: on ? text : '',
+        });
+        tell(say(on ? msg`${what} is in maintenance.` : msg`${what} is out of maintenance.`));
+      },
+      onError: tellError,
+    },
+    queryClient,
+  );
   const outlook = snapshot === null ? null : maintenanceOutlook(snapshot, datacenter, node, service);
   const label = say(on ? msg`Put ${what} into maintenance` : msg`Take ${what} out of maintenance`);
   const id = service === undefined ? node : `${node}-${service}`;
@@ -195,7 +195,7 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
           loading={busy}
           aria-label={label}
           aria-pressed={!on}
-          onClick={() => (on ? setAsking(true) : void go())}
+          onClick={() => (on ? setAsking(true) : go())}
           data-testid={`maintenance-${id}`}
         >
           <Wrench size={15} />
@@ -205,7 +205,7 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
         <form
           onSubmit={(event) => {
             event.preventDefault();
-            void go();
+            go();
           }}
         >
           <p className={styles.cost}>

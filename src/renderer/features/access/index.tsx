@@ -1,11 +1,12 @@
 import { Button } from '@mantine/core';
 import { KeyRound, Plug, Plus } from 'lucide-react';
-import { useEffect, useState } from 'react';
+import { useEffect } from 'react';
 import { create } from 'zustand';
 import { hostsIn, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
+import { useRead } from '../../lib/queries.js';
 import { useDocument } from '../../stores/document.js';
 import { useQuestions } from '../../stores/questions.js';
 import { useRun } from '../../stores/run.js';
@@ -42,22 +43,15 @@ export function AccessView() {
 
 /** Returns the applications whose previous token is still valid. Asks again after a run, and after a question that may unlock the vault. */
 function useOverlaps({ secure, applications }: Topology): readonly string[] {
-  const [names, setNames] = useState<readonly string[]>([]);
   const summary = useRun((state) => state.summary);
   const questions = useQuestions((state) => state.queue.length);
   const possible = secure.acl && applications !== undefined;
-  useEffect(() => {
-    if (!possible) return;
-    let current = true;
-    call('applications:in-overlap', { text: useDocument.getState().text }).then(
-      (found) => current && setNames(found),
-      // The plan of a rotation reports what is wrong with the vault.
-      () => undefined,
-    );
-    return () => {
-      current = false;
-    };
-  }, [possible, summary, questions]);
+  // Errors are not shown: the plan of a rotation reports what is wrong with the vault.
+  const { data: names = [] } = useRead(
+    ['token-overlaps', summary, questions],
+    () => call('applications:in-overlap', { text: useDocument.getState().text }),
+    { enabled: possible, keepPrevious: true },
+  );
   return possible ? names : [];
 }
 

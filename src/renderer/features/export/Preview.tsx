@@ -1,4 +1,5 @@
 import { Button, useComputedColorScheme } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
 import { Copy, ImageDown } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import type { ExportedFile } from '../../../shared/export/index.js';
@@ -6,6 +7,7 @@ import { msg } from '../../../shared/text/index.js';
 import { copyText, tell, tellError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
+import { queryClient } from '../../lib/queries.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { pictureOf } from '../topology/picture/index.js';
@@ -67,28 +69,26 @@ export function Picture({ kind }: { readonly kind: PictureFormat }) {
   const layout = useDocument((state) => state.layout);
   const name = useDocument(documentName);
   const snapshot = useLive((state) => state.snapshot);
-  const [busy, setBusy] = useState(false);
   const svg = useMemo(() => pictureOf(model, layout, snapshot, dark), [model, layout, snapshot, dark]);
   const source = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg)}`;
-  const save = async (): Promise<void> => {
-    setBusy(true);
-    try {
-      const data = kind === 'svg' ? svg : await pngOf(svg);
-      const saved = await call('export:save-image', { kind, name: name || 'cluster', data });
-      if (saved !== null) tell(say(msg`The picture was saved to ${saved.path}.`));
-    } catch (error) {
-      tellError(error);
-    } finally {
-      setBusy(false);
-    }
-  };
+  const { mutate: save, isPending: busy } = useMutation(
+    {
+      mutationFn: async () => {
+        const data = kind === 'svg' ? svg : await pngOf(svg);
+        const saved = await call('export:save-image', { kind, name: name || 'cluster', data });
+        if (saved !== null) tell(say(msg`The picture was saved to ${saved.path}.`));
+      },
+      onError: tellError,
+    },
+    queryClient,
+  );
   return (
     <div className={styles.picture}>
       <img src={source} alt={say(msg`Topology of ${name}`)} data-testid="picture" />
       <Button
         leftSection={<ImageDown size={15} />}
         disabled={busy}
-        onClick={() => void save()}
+        onClick={() => save()}
         data-testid="save-image"
       >
         {say(msg`Save the picture …`)}

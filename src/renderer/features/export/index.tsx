@@ -1,4 +1,5 @@
 import { Button, SegmentedControl } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
 import {
   Archive,
   Braces,
@@ -18,6 +19,7 @@ import { runCommand } from '../../commands/commands.js';
 import { tell, tellError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
+import { queryClient } from '../../lib/queries.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
 import { EmptyState } from '../../ui/parts.js';
@@ -152,34 +154,32 @@ interface SaveFilesProps {
 function SaveFiles({ format, style }: SaveFilesProps) {
   const say = useSay();
   const text = useDocument((state) => state.text);
-  const [busy, setBusy] = useState(false);
-  const save = async (zip: boolean): Promise<void> => {
-    setBusy(true);
-    try {
-      const saved = await call('export:save', { text, format, style, zip });
-      if (saved !== null)
-        tell(
-          say(
-            plural(
-              saved.files,
-              msg`1 file written to ${saved.path}.`,
-              msg`${saved.files} files written to ${saved.path}.`,
+  const { mutate: save, isPending: busy } = useMutation(
+    {
+      mutationFn: async (zip: boolean) => {
+        const saved = await call('export:save', { text, format, style, zip });
+        if (saved !== null)
+          tell(
+            say(
+              plural(
+                saved.files,
+                msg`1 file written to ${saved.path}.`,
+                msg`${saved.files} files written to ${saved.path}.`,
+              ),
             ),
-          ),
-        );
-    } catch (error) {
-      tellError(error);
-    } finally {
-      setBusy(false);
-    }
-  };
+          );
+      },
+      onError: tellError,
+    },
+    queryClient,
+  );
   return (
     <>
       <Button
         variant="default"
         disabled={busy}
         leftSection={<Archive size={15} />}
-        onClick={() => void save(true)}
+        onClick={() => save(true)}
         data-testid="save-zip"
       >
         {say(msg`Save as zip …`)}
@@ -187,7 +187,7 @@ function SaveFiles({ format, style }: SaveFilesProps) {
       <Button
         disabled={busy}
         leftSection={<FolderDown size={15} />}
-        onClick={() => void save(false)}
+        onClick={() => save(false)}
         data-testid="save-folder"
       >
         {say(msg`Save to folder …`)}

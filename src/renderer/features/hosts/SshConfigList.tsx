@@ -10,11 +10,11 @@ import {
   useState,
 } from 'react';
 import { flushSync } from 'react-dom';
-import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
-import type { Response, SshConfigHost } from '../../../shared/ipc/index.js';
+import type { SshConfigHost } from '../../../shared/ipc/index.js';
 import { english, msg, plural } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
+import { useRead } from '../../lib/queries.js';
 import { matching } from '../../lib/search.js';
 import { ErrorNote } from '../../ui/parts.js';
 import type { SourceProps } from './form.js';
@@ -27,14 +27,10 @@ const NONE: ReadonlySet<string> = new Set();
 /** Lists the hosts of ~/.ssh/config for searching and selecting. */
 export function SshConfigList({ taken, onHosts }: SourceProps) {
   const say = useSay();
-  const [config, setConfig] = useState<Response<'hosts:ssh-config'> | null>(null);
-  const [error, setError] = useState<ErrorEnvelope | null>(null);
+  const { data: config = null, error } = useRead(['ssh-config'], () => call('hosts:ssh-config'));
   const [words, setWords] = useState('');
   const [chosen, setChosen] = useState(NONE);
   const wanted = useDeferredValue(words);
-  useEffect(() => {
-    call('hosts:ssh-config').then(setConfig, (cause) => setError(toEnvelope(cause)));
-  }, []);
   const found = useMemo(() => matching(config?.hosts ?? [], wanted, searched), [config, wanted]);
   const present = useMemo(() => new Set(taken.flatMap((host) => host.name ?? [])), [taken]);
   const picked = useMemo(() => {

@@ -1,10 +1,8 @@
 import { Button, Modal, TextInput } from '@mantine/core';
 import { useDebouncedValue, useDocumentVisibility } from '@mantine/hooks';
 import { RefreshCw, Search } from 'lucide-react';
-import { useEffect, useState } from 'react';
-import type { ErrorEnvelope } from '../../../shared/errors.js';
+import { useState } from 'react';
 import type {
-  ClusterContainers,
   ContainerService,
   HostContainers,
   ListedContainer,
@@ -18,9 +16,10 @@ import { runCommand } from '../../commands/commands.js';
 import { tell } from '../../commands/notify.js';
 import { useSay, useTime } from '../../i18n/index.js';
 import { useFocusBack } from '../../lib/focus.js';
-import { call, newTask } from '../../lib/ipc.js';
+import { call } from '../../lib/ipc.js';
+import { useRead } from '../../lib/queries.js';
 import { matching } from '../../lib/search.js';
-import { keepReading, useTask } from '../../lib/tasks.js';
+import { useTask } from '../../lib/tasks.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
 import { Dot, ErrorNote, TaskProgress, type Tone } from '../../ui/parts.js';
@@ -57,9 +56,6 @@ export function Containers({ snapshot }: { readonly snapshot: LiveSnapshot }) {
   const say = useSay();
   const time = useTime();
   const [words, setWords] = useState('');
-  const [read, setRead] = useState<(ClusterContainers & { readonly at: string }) | null>(null);
-  const [error, setError] = useState<ErrorEnvelope | null>(null);
-  const [turn, setTurn] = useState(0);
   const [removal, setRemoval] = useState<Removal | null>(null);
   const text = useDocument((state) => state.text);
   const registers = useDocument((state) => state.model.topology?.registerContainers !== undefined);
@@ -67,23 +63,15 @@ export function Containers({ snapshot }: { readonly snapshot: LiveSnapshot }) {
   // A change in the catalog or among the problems is worth an earlier reading, once a burst of them has ended.
   const [changes] = useDebouncedValue(`${instances}/${snapshot.problems.length}`, SETTLE_MS);
   const visible = useDocumentVisibility() === 'visible';
-  useEffect(() => {
-    if (!visible) return;
-    const task = newTask('containers');
-    const stop = keepReading(
-      () => call('containers:list', { task, text }),
-      (answer) => {
-        setRead({ ...answer, at: new Date().toISOString() });
-        setError(null);
-      },
-      setError,
-      AGAIN_MS,
-    );
-    return () => {
-      stop();
-      void call('task:cancel', { task }).catch(() => undefined);
-    };
-  }, [text, turn, changes, visible]);
+  const {
+    data: read = null,
+    error,
+    again,
+  } = useRead(
+    ['containers', text, changes],
+    async (task) => ({ ...(await call('containers:list', { task, text })), at: new Date().toISOString() }),
+    { enabled: visible, pollMs: AGAIN_MS, keepPrevious: true },
+  );
   return (
     <section className={styles.page} aria-label={say(msg`Containers`)} data-testid="containers">
       <div className={styles.tools}>
@@ -99,7 +87,7 @@ export function Containers({ snapshot }: { readonly snapshot: LiveSnapshot }) {
         <Button
           variant="default"
           leftSection={<RefreshCw size={13} />}
-          onClick={() => setTurn(turn + 1)}
+          onClick={() => void again()}
           data-testid="refresh-containers"
         >
           {say(msg`Refresh`)}
@@ -136,7 +124,7 @@ export function Containers({ snapshot }: { readonly snapshot: LiveSnapshot }) {
           {...removal}
           onClose={() => {
             setRemoval(null);
-            setTurn(turn + 1);
+            void again();
           }}
         />
       )}

@@ -1,12 +1,12 @@
 /** The dialog of the key browser: an editor, earlier edits, sessions; and the difference that every change passes. */
 import { Button, Loader, Modal, Table, Textarea, TextInput } from '@mantine/core';
-import { type ReactNode, useCallback, useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { cleaned } from '../../../shared/clean.js';
 import type { KvValue } from '../../../shared/ipc/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay, useTime } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
-import { useAnswer } from '../../lib/tasks.js';
+import { useRead } from '../../lib/queries.js';
 import { ErrorNote } from '../../ui/parts.js';
 import { KeyReview, type Wish } from './KeyReview.js';
 
@@ -135,7 +135,7 @@ function Editor({
 function Edits({ datacenter, onWish }: Place & { onWish(wish: Wish): void }) {
   const say = useSay();
   const time = useTime();
-  const { answer = [] } = useAnswer(useCallback(() => call('kv:edits', { datacenter }), [datacenter]));
+  const { data: edits = [] } = useRead(['kv-edits', datacenter], () => call('kv:edits', { datacenter }));
   return (
     <>
       <p className="muted">
@@ -145,7 +145,7 @@ function Edits({ datacenter, onWish }: Place & { onWish(wish: Wish): void }) {
       </p>
       <Table
         data={{
-          body: answer.map(({ id, at, key, count }) => [
+          body: edits.map(({ id, at, key, count }) => [
             time(at),
             count === 1 ? cleaned(key) : say(msg`${count} keys: ${cleaned(key)} …`),
             <Button
@@ -165,10 +165,10 @@ function Edits({ datacenter, onWish }: Place & { onWish(wish: Wish): void }) {
 
 function Sessions({ datacenter, prefix }: Place) {
   const say = useSay();
-  const { answer, error } = useAnswer(
-    useCallback(() => call('kv:sessions', { datacenter, prefix }), [datacenter, prefix]),
+  const { data: answer, error } = useRead(['kv-sessions', datacenter, prefix], () =>
+    call('kv:sessions', { datacenter, prefix }),
   );
-  if (error !== undefined) return <ErrorNote error={error} />;
+  if (error !== null) return <ErrorNote error={error} />;
   if (answer === undefined) return <Loader size="sm" />;
   if (answer.length === 0)
     return <p className="muted">{say(msg`There is no session, so no key is locked.`)}</p>;

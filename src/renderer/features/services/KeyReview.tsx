@@ -1,7 +1,7 @@
 /** Shows what a wish changes, line by line, and writes it. */
 import { Button, Loader, Pagination } from '@mantine/core';
 import { structuredPatch } from 'diff';
-import { type ReactNode, useCallback, useEffect, useMemo, useState } from 'react';
+import { type ReactNode, useEffect, useMemo, useState } from 'react';
 import { cleaned } from '../../../shared/clean.js';
 import type { Request, Response } from '../../../shared/ipc/index.js';
 import { type KeyChange, type KeyContent, textOfValue } from '../../../shared/live/index.js';
@@ -9,7 +9,8 @@ import { msg, plural } from '../../../shared/text/index.js';
 import { tell } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
-import { useAnswer, useTask } from '../../lib/tasks.js';
+import { useRead } from '../../lib/queries.js';
+import { useTask } from '../../lib/tasks.js';
 import { ErrorNote } from '../../ui/parts.js';
 import styles from './services.module.css';
 
@@ -30,21 +31,25 @@ export function KeyReview({
   wish,
   ...props
 }: ReviewProps & { readonly datacenter: string; readonly wish: Wish }) {
-  const { answer, error, again } = useAnswer(
-    useCallback(() => call('kv:plan', { datacenter, wish }), [datacenter, wish]),
-  );
+  const {
+    data: answer,
+    error,
+    loading,
+    again,
+  } = useRead(['kv-plan', datacenter, wish], () => call('kv:plan', { datacenter, wish }));
   const { onBack } = props;
   useEffect(() => {
     if (answer === null) onBack();
   }, [answer, onBack]);
-  if (error !== undefined)
+  if (loading) return <Loader size="sm" />;
+  if (error !== null)
     return (
       <>
         <ErrorNote error={error} />
         <Buttons onBack={onBack} again={again} />
       </>
     );
-  return answer == null ? <Loader size="sm" /> : <Planned {...props} {...answer} again={again} />;
+  return answer == null ? null : <Planned {...props} {...answer} again={again} />;
 }
 
 /** Without another button, offers to compare again. */

@@ -8,11 +8,12 @@ import { msg } from '../../../shared/text/index.js';
 import { copyText, tell, tellError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
+import { POLL_MS, useRead } from '../../lib/queries.js';
 import { AllowChanges, EmptyState, ErrorNote } from '../../ui/parts.js';
 import { PathLine } from './DatacenterBar.js';
 import { type KeyDialog, KeyDialogs } from './KeyDialogs.js';
+import { crumbs, lastPart, pretty } from './kv-paths.js';
 import styles from './services.module.css';
-import { crumbs, lastPart, pretty, useKv } from './useKv.js';
 
 const SMALL = { size: 'compact-sm', variant: 'default' } as const;
 
@@ -35,11 +36,20 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
     call('kv:allow', {}).then(setUntil, tellError);
     return listen('kv:forbidden', () => setUntil(null));
   }, []);
-  const { listing, value, error, loading } = useKv(
-    { datacenter, through, search, paused: dialog !== null },
-    prefix,
-    key,
+  // Polling pauses while a dialog is open. Closing it changes the query key, which reads again at once.
+  const paused = dialog !== null;
+  const from = { datacenter, ...(through === null ? {} : { through }) };
+  const { data, error, previous } = useRead(
+    ['kv', from, prefix, search, key, paused],
+    async () => ({
+      listing: await call('kv:list', { ...from, prefix, search }),
+      value: key === null ? null : await call('kv:value', { ...from, key }),
+    }),
+    { enabled: !paused, pollMs: POLL_MS, keepPrevious: true },
   );
+  const loading = !paused && (previous || (data === undefined && error === null));
+  const listing = data?.listing ?? null;
+  const value = loading ? null : (data?.value ?? null);
   const allow = (on: boolean): Promise<void> => call('kv:allow', { allow: on }).then(setUntil);
   const locked = until === null;
   const save = async (): Promise<void> => {

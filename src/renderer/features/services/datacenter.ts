@@ -1,12 +1,10 @@
 /** The selected datacenter and the agent that is queried for it, shared by services, health, keys and lookups. */
 
-import { useEffect, useState } from 'react';
 import { create } from 'zustand';
-import type { ErrorEnvelope } from '../../../shared/errors.js';
 import type { DatacenterReading } from '../../../shared/ipc/index.js';
 import type { LiveSnapshot } from '../../../shared/live/index.js';
 import { call } from '../../lib/ipc.js';
-import { keepReading } from '../../lib/tasks.js';
+import { POLL_MS, useRead } from '../../lib/queries.js';
 import { useDocument } from '../../stores/document.js';
 
 interface DatacenterStore {
@@ -81,22 +79,12 @@ export function withReading(
   };
 }
 
-interface Reading {
-  readonly reading: DatacenterReading | null;
-  readonly error: ErrorEnvelope | null;
-}
-
 /** Reads another datacenter through an agent, repeatedly while the component is mounted; reads nothing while `through` is null. */
-export function useReading(datacenter: string, through: string | null): Reading {
-  const [state, setState] = useState<Reading>({ reading: null, error: null });
-  useEffect(() => {
-    setState({ reading: null, error: null });
-    if (through === null) return;
-    return keepReading(
-      () => call('live:read', { datacenter, through }),
-      (reading) => setState({ reading, error: null }),
-      (error) => setState((before) => ({ ...before, error })),
-    );
-  }, [datacenter, through]);
-  return state;
+export function useReading(datacenter: string, through: string | null) {
+  const { data = null, error } = useRead(
+    ['datacenter', datacenter, through],
+    () => call('live:read', { datacenter, through: through ?? '' }),
+    { enabled: through !== null, pollMs: POLL_MS },
+  );
+  return { reading: data, error };
 }

@@ -1,13 +1,12 @@
 import { Button, Modal, TextInput } from '@mantine/core';
-import { useEffect, useState } from 'react';
-import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
-import type { Response } from '../../../shared/ipc/index.js';
+import { useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { DEFAULT_IMAGE } from '../../../shared/versions/index.js';
 import { openText } from '../../commands/files.js';
 import { tell } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
+import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
 import { useUi } from '../../stores/ui.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
@@ -19,8 +18,7 @@ const baseName = (path: string): string => path.replace(/^.*[\\/]/s, '');
 export function RangeDialog() {
   const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
-  const [status, setStatus] = useState<Response<'range:status'> | null>(null);
-  const [unknown, setUnknown] = useState<ErrorEnvelope | null>(null);
+  const { data: status = null, error: unknown } = useRead(['range-status'], () => call('range:status'));
   const { running, note, error: failed, run, cancel } = useTask('range');
   const error = failed ?? unknown;
   /** Paths of Consul files; null: the range keeps its Consul. */
@@ -28,9 +26,6 @@ export function RangeDialog() {
   /** Image references as typed, separated by spaces. */
   const [typed, setTyped] = useState('');
   const images = typed.split(/\s+/).filter((reference) => reference !== '');
-  useEffect(() => {
-    call('range:status').then(setStatus, (cause) => setUnknown(toEnvelope(cause)));
-  }, []);
   const up = async (): Promise<void> => {
     const made = await run((task) =>
       call('range:up', {

@@ -1,5 +1,11 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { useVersions } from '../../../../src/renderer/features/topology/inspector/image-offers.js';
+import {
+  askRegistry as ask,
+  cancelRegistry,
+  versionsQuery,
+} from '../../../../src/renderer/features/topology/inspector/image-offers.js';
+import { queryClient } from '../../../../src/renderer/lib/queries.js';
+import { useDocument } from '../../../../src/renderer/stores/document.js';
 import type { ErrorEnvelope } from '../../../../src/shared/errors.js';
 
 const LIST = { registry: 'docker.io', versions: ['2.0.3'], host: null };
@@ -8,28 +14,28 @@ const refusal = (code: ErrorEnvelope['code']) => ({
   error: { code, message: 'no', retryable: true },
 });
 const invoke = vi.fn<(channel: string, request: unknown) => Promise<unknown>>();
-const of = (place: string) => useVersions.getState().of[place];
-const ask = (place: string, thorough?: boolean) => useVersions.getState().ask(place, 'text', thorough);
+const of = (place: string) => queryClient.getQueryData(versionsQuery(place).queryKey);
 
 beforeEach(() => {
   invoke.mockReset();
   vi.stubGlobal('window', { raftyard: { invoke } });
-  useVersions.setState({ of: {} });
+  useDocument.setState({ text: 'text' });
+  queryClient.clear();
 });
 afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-it('a registry is asked once in a session, whatever it said', async () => {
+it('a registry is asked once for a document, whatever it said', async () => {
   invoke.mockResolvedValueOnce({ ok: true, value: LIST }).mockResolvedValueOnce(refusal('image-unavailable'));
   const first = ask('a');
-  expect(of('a')).toMatchObject({ state: 'asking' });
+  expect(queryClient.isFetching(versionsQuery('a'))).toBe(1);
   await Promise.all([first, ask('a')]);
   await ask('b');
   await ask('a');
   await ask('b');
-  expect(of('a')).toEqual({ state: 'listed', ...LIST });
-  expect(of('b')).toMatchObject({ state: 'failed', error: { code: 'image-unavailable' } });
+  expect(of('a')).toEqual({ data: LIST });
+  expect(of('b')).toMatchObject({ error: { code: 'image-unavailable' } });
   expect(invoke).toHaveBeenCalledTimes(2);
 });
 
@@ -42,7 +48,7 @@ it('and again when the person wants it, in earnest', async () => {
     { thorough: true },
   ]);
   expect(invoke.mock.calls[0]?.[1]).not.toHaveProperty('thorough');
-  expect(of('a')).toMatchObject({ state: 'listed' });
+  expect(of('a')).toEqual({ data: LIST });
 });
 
 it('what is cancelled is as it was before', async () => {
@@ -53,8 +59,15 @@ it('what is cancelled is as it was before', async () => {
     channel === 'task:cancel' ? { ok: true } : refusal('cancelled'),
   );
   const again = ask('a', true);
-  useVersions.getState().cancel('a');
+  await cancelRegistry('a');
   await again;
   expect(of('a')).toEqual(before);
   expect(invoke.mock.calls.map(([channel]) => channel)).toContain('task:cancel');
+});
+
+it('a dismissed prompt is not remembered', async () => {
+  invoke.mockResolvedValueOnce(refusal('cancelled')).mockResolvedValueOnce({ ok: true, value: LIST });
+  await ask('a');
+  await ask('a');
+  expect(of('a')).toEqual({ data: LIST });
 });

@@ -5,7 +5,7 @@ import {
   serviceHealth,
   worst,
 } from '../../../../src/renderer/features/services/health.js';
-import { crumbs, lastPart, pretty } from '../../../../src/renderer/features/services/useKv.js';
+import { crumbs, lastPart, pretty } from '../../../../src/renderer/features/services/kv-paths.js';
 import type { CheckStatus, LiveService, LiveSnapshot } from '../../../../src/shared/live/index.js';
 
 const check = (status: CheckStatus) => ({ id: status, name: status, status, output: '' });

@@ -1,11 +1,10 @@
 import { Button } from '@mantine/core';
-import { useCallback, useEffect, useState } from 'react';
 import type { RecordedRun } from '../../../../shared/run/history.js';
-import { endOf, operationOf, type History as Runs, unreadNote } from '../../../../shared/run/history.js';
+import { endOf, operationOf, unreadNote } from '../../../../shared/run/history.js';
 import { changesIn, dateTimeText, durationText, msg } from '../../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
-import { useTask } from '../../../lib/tasks.js';
+import { useRead } from '../../../lib/queries.js';
 import { useDocument } from '../../../stores/document.js';
 import { useLive } from '../../../stores/live.js';
 import { Connect, Dot, EmptyState, ErrorNote } from '../../../ui/parts.js';
@@ -30,26 +29,21 @@ export function History() {
 
 function Recorded() {
   const say = useSay();
-  const { error, run, cancel } = useTask('history');
-  const [found, setFound] = useState<Runs | null>(null);
-  const read = useCallback(
-    () =>
-      void run((task) => call('cluster:history', { task, text: useDocument.getState().text })).then(setFound),
-    [run],
-  );
-  useEffect(() => {
-    read();
-    return cancel;
-  }, [read, cancel]);
-  if (error !== null)
+  const {
+    data: found,
+    error,
+    loading,
+    again,
+  } = useRead(['history'], (task) => call('cluster:history', { task, text: useDocument.getState().text }));
+  if (error !== null && !loading)
     return (
       <ErrorNote error={error}>
-        <Button size="compact-xs" variant="default" onClick={read}>
+        <Button size="compact-xs" variant="default" onClick={() => void again()}>
           {say(msg`Try again`)}
         </Button>
       </ErrorNote>
     );
-  if (found === null) return <p className={styles.waiting}>{say(msg`Asking the hosts…`)}</p>;
+  if (found === undefined) return <p className={styles.waiting}>{say(msg`Asking the hosts…`)}</p>;
   const all = [...found.runs, ...(found.rehearsals ?? [])].sort((a, b) => b.at.localeCompare(a.at));
   return (
     <>

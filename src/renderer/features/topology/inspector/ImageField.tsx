@@ -6,7 +6,15 @@ import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useDraft, write } from './edit.js';
 import { asText } from './fields.js';
-import { offersOf, placeOf, releaseNotes, useVersions, type Versions } from './image-offers.js';
+import {
+  askRegistry,
+  cancelRegistry,
+  offersOf,
+  placeOf,
+  releaseNotes,
+  useRegistry,
+  type Versions,
+} from './image-offers.js';
 import { useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { Field } from './Panel.js';
@@ -69,13 +77,13 @@ export function ImageField() {
   const say = useSay();
   const image = asText(useWritten(PATH));
   const place = placeOf(image, asText(useWritten(MIRROR)), asText(useWritten(USER)));
-  const versions = useVersions(({ of }) => of[place]);
+  const versions = useRegistry(place);
   const [typing, setTyping] = useState(false);
   const draft = useDraft(image, (next) => write(PATH, next));
   const ask = (thorough: boolean): void => {
-    const { model, text } = useDocument.getState();
+    const { model } = useDocument.getState();
     // The registry of an invalid document is unknown.
-    if (model.topology !== undefined) void useVersions.getState().ask(place, text, thorough);
+    if (model.topology !== undefined) void askRegistry(place, thorough);
   };
   const { family, version, dataDir } = imageFamily(image);
   const kind =
@@ -127,7 +135,7 @@ export function ImageField() {
           <RegistryLine
             versions={versions}
             onThorough={() => ask(true)}
-            onCancel={() => useVersions.getState().cancel(place)}
+            onCancel={() => void cancelRegistry(place)}
           />
         </>
       )}

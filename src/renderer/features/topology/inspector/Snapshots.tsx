@@ -1,14 +1,15 @@
 import { Button, Collapse } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
 import { ChevronDown, ChevronRight, Save } from 'lucide-react';
-import { useCallback, useEffect, useState } from 'react';
+import { useState } from 'react';
 import { savesDaily } from '../../../../shared/desired/index.js';
-import type { Response } from '../../../../shared/ipc/index.js';
 import { isTooOld, type StoredSnapshot } from '../../../../shared/snapshots/index.js';
 import { ago, dateTimeText, msg, plural, sizeText } from '../../../../shared/text/index.js';
 import { tell, tellError } from '../../../commands/notify.js';
 import { useLanguage, useSay } from '../../../i18n/index.js';
 import { call, newTask } from '../../../lib/ipc.js';
 import { useNow } from '../../../lib/now.js';
+import { queryClient, useRead } from '../../../lib/queries.js';
 import { useDocument } from '../../../stores/document.js';
 import { hasAgents, useLive } from '../../../stores/live.js';
 import styles from './inspector.module.css';
@@ -18,32 +19,6 @@ import { BucketDialog, DrillDialog, SnapshotDialog } from './SnapshotDialogs.js'
 
 const MINUTE_MS = 60_000;
 
-type Answer = Response<'snapshots:list'>;
-const NONE: Answer = { snapshots: [], unread: [] };
-
-type Found = Answer & {
-  /** Whether every place that has snapshots was asked: a host that is down takes a while. */
-  readonly complete: boolean;
-};
-
-/** Returns a cluster's snapshots on this computer, and on its hosts while it runs; and a function that reads them again. */
-function useSnapshots(cluster: string | undefined, runs: boolean): [Found, () => Promise<void>] {
-  const [told, setTold] = useState({ cluster, runs: false, answer: NONE });
-  const read = useCallback(async () => {
-    const { model, text } = useDocument.getState();
-    const onHosts = runs && model.topology !== undefined ? { text } : {};
-    const answer = cluster === undefined ? NONE : await call('snapshots:list', { cluster, ...onHosts });
-    // Meanwhile another document may have been opened, or the cluster stopped.
-    const isWanted = useDocument.getState().model.topology?.id === cluster;
-    if (isWanted && hasAgents(useLive.getState()) === runs) setTold({ cluster, runs, answer });
-  }, [cluster, runs]);
-  useEffect(() => {
-    read().catch(tellError);
-  }, [read]);
-  const own = told.cluster === cluster;
-  return [{ ...(own ? told.answer : NONE), complete: own && told.runs === runs }, read];
-}
-
 /** Shows the age of the last snapshot, lists all, and saves a new one. Only for a cluster that runs, or that has snapshots. */
 export function Snapshots() {
   const say = useSay();
@@ -51,8 +26,34 @@ export function Snapshots() {
   const cluster = useDocument((state) => state.model.topology?.id);
   const daily = useDocument(({ model }) => model.topology !== undefined && savesDaily(model.topology));
   const runs = useLive(hasAgents);
-  const [{ snapshots: all, unread, complete }, read] = useSnapshots(cluster, runs);
-  const [busy, setBusy] = useState(false);
+  const { data, previous, again } = useRead(
+    ['snapshots', cluster, runs],
+    async () => {
+      if (cluster === undefined) return { cluster, snapshots: [], unread: [] };
+      const onHosts = runs ? { text: useDocument.getState().text } : {};
+      const found = await call('snapshots:list', { cluster, ...onHosts }).catch((error: unknown) => {
+        tellError(error);
+        throw error;
+      });
+      return { cluster, ...found };
+    },
+    // Asking the hosts takes a while if one is down; the snapshots on this computer stay listed meanwhile.
+    { keepPrevious: true },
+  );
+  const found = data?.cluster === cluster ? data : undefined;
+  const { snapshots: all = [], unread = [] } = found ?? {};
+  const complete = found !== undefined && !previous;
+  const { mutate: keep, isPending: busy } = useMutation(
+    {
+      mutationFn: async (save: (task: string, text: string) => Promise<StoredSnapshot>) => {
+        const saved = await save(newTask('snapshot'), useDocument.getState().text);
+        tell(say(msg`The snapshot was saved to ${saved.path}`));
+        await again();
+      },
+      onError: tellError,
+    },
+    queryClient,
+  );
   const [open, setOpen] = useState(false);
   const [dialog, setDialog] = useState<
     { kind: 'restore' | 'inspect' | 'drill'; name: string } | { kind: 'bucket' } | null
@@ -61,21 +62,9 @@ export function Snapshots() {
   const [latest] = all;
   const setting = useSetting(say(msg`Snapshots`));
   if (!runs && latest === undefined) return null;
-  const keep = async (keeping: (task: string, text: string) => Promise<StoredSnapshot>): Promise<void> => {
-    setBusy(true);
-    try {
-      const saved = await keeping(newTask('snapshot'), useDocument.getState().text);
-      tell(say(msg`The snapshot was saved to ${saved.path}`));
-      await read();
-    } catch (error) {
-      tellError(error);
-    } finally {
-      setBusy(false);
-    }
-  };
   const close = (): void => {
     setDialog(null);
-    read().catch(tellError);
+    void again();
   };
   const old = complete && (latest === undefined || (daily && isTooOld(latest.takenAt, now)));
   return (
@@ -99,7 +88,7 @@ export function Snapshots() {
           leftSection={<Save size={13} />}
           loading={busy}
           disabled={!runs}
-          onClick={() => void keep((task, text) => call('snapshots:save', { task, text }))}
+          onClick={() => keep((task, text) => call('snapshots:save', { task, text }))}
           data-testid="save-snapshot"
         >
           {say(msg`Save now`)}
@@ -162,9 +151,7 @@ export function Snapshots() {
                     variant="subtle"
                     size="compact-xs"
                     disabled={busy}
-                    onClick={() =>
-                      void keep((task, text) => call('snapshots:download', { task, text, name }))
-                    }
+                    onClick={() => keep((task, text) => call('snapshots:download', { task, text, name }))}
                   >
                     {say(msg`Download`)}
                   </Button>

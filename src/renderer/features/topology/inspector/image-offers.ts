@@ -1,13 +1,14 @@
 /** Images offered for selection: from the registry and from the built-in release table, with notes on each release. */
 
-import { create } from 'zustand';
 import { isEnterprise } from '../../../../shared/consul/index.js';
-import { type ErrorEnvelope, toEnvelope } from '../../../../shared/errors.js';
+import type { ErrorEnvelope } from '../../../../shared/errors.js';
 import type { Response } from '../../../../shared/ipc/index.js';
 import type { Message } from '../../../../shared/text/index.js';
 import { pullReference, repositoryOf, withoutTag } from '../../../../shared/values/index.js';
 import { faultsOf, isOutOfSupport, isUntried, offeredImages } from '../../../../shared/versions/index.js';
-import { call, newTask } from '../../../lib/ipc.js';
+import { call } from '../../../lib/ipc.js';
+import { queryClient, readQuery, useRead } from '../../../lib/queries.js';
+import { useDocument } from '../../../stores/document.js';
 
 const TABLE: readonly string[] = [...offeredImages().map(({ image }) => image), 'progrium/consul'];
 
@@ -63,45 +64,32 @@ export function releaseNotes(image: string, version: string | undefined): readon
 }
 
 export type Versions =
-  | { readonly state: 'asking'; readonly task: string }
+  | { readonly state: 'asking' }
   | ({ readonly state: 'listed' } & Response<'cluster:versions'>)
   | { readonly state: 'failed'; readonly error: ErrorEnvelope };
 
-interface VersionsStore {
-  /** By image source ({@link placeOf}). */
-  readonly of: Readonly<Record<string, Versions>>;
-  /**
-   * Queries the registry once per image source. With `thorough`, queries it again, may prompt for the password, and tries through the
-   * hosts.
-   * @param text the document
-   */
-  ask(place: string, text: string, thorough?: boolean): Promise<void>;
-  cancel(place: string): void;
-}
+const listVersions = (thorough: boolean) => (task: string) =>
+  call('cluster:versions', { task, text: useDocument.getState().text, ...(thorough ? { thorough } : {}) });
 
-export const useVersions = create<VersionsStore>((set, get) => ({
-  of: {},
-  ask: async (place, text, thorough = false) => {
-    const before = get().of[place];
-    if (before?.state === 'asking' || (before !== undefined && !thorough)) return;
-    const task = newTask('versions');
-    const put = (versions: Versions | undefined): void =>
-      set(({ of: { [place]: _, ...others } }) => ({
-        of: versions === undefined ? others : { ...others, [place]: versions },
-      }));
-    put({ state: 'asking', task });
-    try {
-      put({
-        state: 'listed',
-        ...(await call('cluster:versions', { task, text, ...(thorough ? { thorough } : {}) })),
-      });
-    } catch (cause) {
-      const error = toEnvelope(cause);
-      put(error.code === 'cancelled' ? before : { state: 'failed', error });
-    }
-  },
-  cancel: (place) => {
-    const now = get().of[place];
-    if (now?.state === 'asking') void call('task:cancel', { task: now.task }).catch(() => undefined);
-  },
-}));
+/** Returns the query for the versions at an image source ({@link placeOf}). The response is kept while the document is open. */
+export const versionsQuery = (place: string, thorough = false) => ({
+  ...readQuery(['versions', place], listVersions(thorough)),
+  gcTime: Number.POSITIVE_INFINITY,
+  staleTime: thorough ? 0 : Number.POSITIVE_INFINITY,
+});
+
+/** Queries the registry once per image source. With `thorough`, queries it again, may prompt for the password, and tries through the hosts. */
+export const askRegistry = (place: string, thorough = false): Promise<void> =>
+  queryClient.prefetchQuery(versionsQuery(place, thorough));
+
+/** Cancels the request to the registry, and restores the previous response. */
+export const cancelRegistry = (place: string): Promise<void> =>
+  queryClient.cancelQueries(versionsQuery(place));
+
+/** Returns the result of {@link askRegistry}; undefined until it is called. */
+export function useRegistry(place: string): Versions | undefined {
+  const { data, error, loading } = useRead(['versions', place], listVersions(false), { enabled: false });
+  if (loading) return { state: 'asking' };
+  if (error !== null && error.code !== 'cancelled') return { state: 'failed', error };
+  return data && { state: 'listed', ...data };
+}
