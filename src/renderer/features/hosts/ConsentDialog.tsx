@@ -1,9 +1,9 @@
-import { Button, Modal } from '@mantine/core';
 import type { ReactNode } from 'react';
 import type { Question } from '../../../shared/ipc/index.js';
 import { english, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import styles from './hosts.module.css';
+import { PromptDialog } from './PromptDialog.js';
 
 interface ConsentDialogProps {
   readonly question: Extract<Question, { kind: 'consent' }>;
@@ -33,18 +33,14 @@ export function ConsentDialog({ question, more, onAnswer }: ConsentDialogProps) 
       ? 'openssh'
       : 'keys';
   return (
-    <Modal
-      opened
+    <PromptDialog
       size="lg"
-      onClose={() => onAnswer(false)}
-      zIndex={300}
-      closeOnClickOutside={false}
-      withCloseButton={false}
-      title={
-        <span className={styles.title}>
-          <strong>{say(consentTitles(document)[about])}</strong> {more}
-        </span>
-      }
+      title={consentTitles(document)[about]}
+      more={more}
+      confirm={{ label: msg`Agree and remember`, testId: 'give-consent' }}
+      refuse={{ label: msg`Do not connect`, testId: 'refuse-consent' }}
+      onConfirm={() => onAnswer(true)}
+      onCancel={() => onAnswer(false)}
     >
       <p className={styles.text}>{say(CONSENT_TEXT[about])}</p>
       <ul className={styles.consents} data-testid="consents">
@@ -63,14 +59,6 @@ export function ConsentDialog({ question, more, onAnswer }: ConsentDialogProps) 
           </li>
         ))}
       </ul>
-      <div className="dialog-buttons">
-        <Button variant="default" data-autofocus onClick={() => onAnswer(false)} data-testid="refuse-consent">
-          {say(msg`Do not connect`)}
-        </Button>
-        <Button onClick={() => onAnswer(true)} data-testid="give-consent">
-          {say(msg`Agree and remember`)}
-        </Button>
-      </div>
-    </Modal>
+    </PromptDialog>
   );
 }

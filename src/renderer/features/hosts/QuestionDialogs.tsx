@@ -1,4 +1,4 @@
-import { Button, Checkbox, Modal, PasswordInput, TextInput } from '@mantine/core';
+import { Checkbox, PasswordInput, TextInput } from '@mantine/core';
 import { type ReactNode, useRef, useState } from 'react';
 import type { Answer, Question } from '../../../shared/ipc/index.js';
 import { msg } from '../../../shared/text/index.js';
@@ -6,6 +6,7 @@ import { useSay } from '../../i18n/index.js';
 import { type Position, positionIn, useQuestions } from '../../stores/questions.js';
 import { ConsentDialog } from './ConsentDialog.js';
 import styles from './hosts.module.css';
+import { PromptDialog } from './PromptDialog.js';
 
 /** Shows the next pending question, one at a time, above all other dialogs. */
 export function QuestionDialogs() {
@@ -74,42 +75,27 @@ function ProductionDialog({ question: { cluster: name, effects }, onAnswer }: Pr
   const say = useSay();
   const [typed, setTyped] = useState('');
   return (
-    <Modal
-      opened
-      onClose={() => onAnswer(false)}
-      zIndex={300}
-      title={<strong>{say(msg`“${name}” is in production`)}</strong>}
+    <PromptDialog
+      title={msg`“${name}” is in production`}
+      confirm={{ color: 'red', disabled: typed !== name }}
+      onConfirm={() => onAnswer(true)}
+      onCancel={() => onAnswer(false)}
     >
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
-          if (typed === name) onAnswer(true);
-        }}
-      >
-        <div data-testid="production-effects">
-          {effects.map(say).map((effect, index) => (
-            <p key={effect} className={styles.text}>
-              {index === 0 ? <strong>{effect}</strong> : effect}
-            </p>
-          ))}
-        </div>
-        <TextInput
-          data-autofocus
-          label={say(msg`Type “${name}” to continue`)}
-          value={typed}
-          onChange={(event) => setTyped(event.currentTarget.value)}
-          data-testid="production-name"
-        />
-        <div className="dialog-buttons">
-          <Button variant="default" onClick={() => onAnswer(false)}>
-            {say(msg`Cancel`)}
-          </Button>
-          <Button type="submit" color="red" disabled={typed !== name}>
-            {say(msg`Continue`)}
-          </Button>
-        </div>
-      </form>
-    </Modal>
+      <div data-testid="production-effects">
+        {effects.map(say).map((effect, index) => (
+          <p key={effect} className={styles.text}>
+            {index === 0 ? <strong>{effect}</strong> : effect}
+          </p>
+        ))}
+      </div>
+      <TextInput
+        data-autofocus
+        label={say(msg`Type “${name}” to continue`)}
+        value={typed}
+        onChange={(event) => setTyped(event.currentTarget.value)}
+        data-testid="production-name"
+      />
+    </PromptDialog>
   );
 }
 
@@ -127,17 +113,13 @@ function HostKeyDialog({ question, more, onAnswer }: HostKeyDialogProps) {
     family === 'ecdsa-sha2-' ? 'ecdsa' : keyType === 'ssh-ed25519' ? 'ed25519' : 'rsa',
   );
   return (
-    <Modal
-      opened
-      onClose={() => onAnswer(false)}
-      zIndex={300}
-      closeOnClickOutside={false}
-      withCloseButton={false}
-      title={
-        <span className={styles.title}>
-          <strong>{say(msg`Do you know this key of ${host}?`)}</strong> {more}
-        </span>
-      }
+    <PromptDialog
+      title={msg`Do you know this key of ${host}?`}
+      more={more}
+      confirm={{ label: msg`Trust and continue`, testId: 'trust-key' }}
+      refuse={{ label: msg`Refuse`, testId: 'refuse-key' }}
+      onConfirm={() => onAnswer(true)}
+      onCancel={() => onAnswer(false)}
     >
       <p className={styles.text}>
         {say(
@@ -150,15 +132,7 @@ function HostKeyDialog({ question, more, onAnswer }: HostKeyDialogProps) {
       </div>
       <p className={styles.text}>{say(msg`To show it on the host:`)}</p>
       <pre className={styles.command}>{`ssh-keygen -lf /etc/ssh/ssh_host_${file}_key.pub`}</pre>
-      <div className="dialog-buttons">
-        <Button variant="default" data-autofocus onClick={() => onAnswer(false)} data-testid="refuse-key">
-          {say(msg`Refuse`)}
-        </Button>
-        <Button onClick={() => onAnswer(true)} data-testid="trust-key">
-          {say(msg`Trust and continue`)}
-        </Button>
-      </div>
-    </Modal>
+    </PromptDialog>
   );
 }
 
@@ -197,57 +171,40 @@ function PassphraseDialog({ question, onAnswer }: PassphraseDialogProps) {
   const ready = isNew ? !short && again === secret : secret !== '';
   const toggle = { 'aria-label': say(msg`Show or hide`) };
   return (
-    <Modal
-      opened
-      onClose={() => onAnswer(null)}
-      zIndex={300}
-      closeOnClickOutside={false}
-      withCloseButton={false}
-      title={<strong>{say(PASSPHRASE_TITLE[question.of])}</strong>}
+    <PromptDialog
+      title={PASSPHRASE_TITLE[question.of]}
+      confirm={{ disabled: !ready, testId: 'passphrase-submit' }}
+      onConfirm={() => onAnswer({ secret, keep: false })}
+      onCancel={() => onAnswer(null)}
     >
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
-          if (ready) onAnswer({ secret, keep: false });
-        }}
-      >
-        <p className={styles.hint}>{say(PASSPHRASE_TEXT[question.of])}</p>
-        <p className={styles.path}>{question.path}</p>
+      <p className={styles.hint}>{say(PASSPHRASE_TEXT[question.of])}</p>
+      <p className={styles.path}>{question.path}</p>
+      <PasswordInput
+        data-autofocus
+        label={say(msg`Passphrase`)}
+        description={
+          isNew ? say(msg`At least ${LEAST} characters; a few words are easy to remember`) : undefined
+        }
+        error={question.wrong && secret === '' ? say(msg`Wrong passphrase`) : undefined}
+        value={secret}
+        autoComplete="off"
+        visibilityToggleButtonProps={toggle}
+        onChange={(event) => setSecret(event.currentTarget.value)}
+        data-testid="passphrase-input"
+      />
+      {isNew && (
         <PasswordInput
-          data-autofocus
-          label={say(msg`Passphrase`)}
-          description={
-            isNew ? say(msg`At least ${LEAST} characters; a few words are easy to remember`) : undefined
-          }
-          error={question.wrong && secret === '' ? say(msg`Wrong passphrase`) : undefined}
-          value={secret}
+          mt="sm"
+          label={say(msg`Repeat the passphrase`)}
+          error={other ? say(msg`The passphrases do not match yet`) : undefined}
+          value={again}
           autoComplete="off"
           visibilityToggleButtonProps={toggle}
-          onChange={(event) => setSecret(event.currentTarget.value)}
-          data-testid="passphrase-input"
+          onChange={(event) => setAgain(event.currentTarget.value)}
+          data-testid="passphrase-again"
         />
-        {isNew && (
-          <PasswordInput
-            mt="sm"
-            label={say(msg`Repeat the passphrase`)}
-            error={other ? say(msg`The passphrases do not match yet`) : undefined}
-            value={again}
-            autoComplete="off"
-            visibilityToggleButtonProps={toggle}
-            onChange={(event) => setAgain(event.currentTarget.value)}
-            data-testid="passphrase-again"
-          />
-        )}
-        <div className="dialog-buttons">
-          <Button variant="default" onClick={() => onAnswer(null)}>
-            {say(msg`Cancel`)}
-          </Button>
-          <Button type="submit" disabled={!ready} data-testid="passphrase-submit">
-            {say(msg`Continue`)}
-          </Button>
-        </div>
-      </form>
-    </Modal>
+      )}
+    </PromptDialog>
   );
 }
 
@@ -272,56 +229,34 @@ function SecretDialog({ question, more, onAnswer }: SecretDialogProps) {
   const [secret, setSecret] = useState('');
   const [keep, setKeep] = useState(false);
   return (
-    <Modal
-      opened
-      onClose={() => onAnswer(null)}
-      zIndex={300}
-      closeOnClickOutside={false}
-      withCloseButton={false}
-      title={
-        <span className={styles.title}>
-          <strong>{say(secretLabels(question.host)[question.secret])}</strong> {more}
-        </span>
-      }
+    <PromptDialog
+      title={secretLabels(question.host)[question.secret]}
+      more={more}
+      confirm={{ testId: 'secret-submit' }}
+      onConfirm={() => onAnswer({ secret, keep })}
+      onCancel={() => onAnswer(null)}
     >
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
-          onAnswer({ secret, keep });
-        }}
-      >
-        <PasswordInput
-          data-autofocus
-          label={say(question.prompt)}
-          value={secret}
-          autoComplete="off"
-          visibilityToggleButtonProps={{ 'aria-label': say(msg`Show or hide`) }}
-          onChange={(event) => setSecret(event.currentTarget.value)}
-          data-testid="secret-input"
+      <PasswordInput
+        data-autofocus
+        label={say(question.prompt)}
+        value={secret}
+        autoComplete="off"
+        visibilityToggleButtonProps={{ 'aria-label': say(msg`Show or hide`) }}
+        onChange={(event) => setSecret(event.currentTarget.value)}
+        data-testid="secret-input"
+      />
+      {question.canKeep ? (
+        <Checkbox
+          mt="md"
+          label={say(msg`Keep in this system’s keyring`)}
+          checked={keep}
+          onChange={(event) => setKeep(event.currentTarget.checked)}
         />
-        {question.canKeep ? (
-          <Checkbox
-            mt="md"
-            label={say(msg`Keep in this system’s keyring`)}
-            checked={keep}
-            onChange={(event) => setKeep(event.currentTarget.checked)}
-          />
-        ) : question.secret === 'answer' ? null : (
-          <p className={styles.hint}>
-            {say(
-              msg`Kept in memory until you quit the app; this system has no keyring that Raftyard can use.`,
-            )}
-          </p>
-        )}
-        <div className="dialog-buttons">
-          <Button variant="default" onClick={() => onAnswer(null)}>
-            {say(msg`Cancel`)}
-          </Button>
-          <Button type="submit" data-testid="secret-submit">
-            {say(msg`Continue`)}
-          </Button>
-        </div>
-      </form>
-    </Modal>
+      ) : question.secret === 'answer' ? null : (
+        <p className={styles.hint}>
+          {say(msg`Kept in memory until you quit the app; this system has no keyring that Raftyard can use.`)}
+        </p>
+      )}
+    </PromptDialog>
   );
 }

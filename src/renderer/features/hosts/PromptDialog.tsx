@@ -1,0 +1,67 @@
+import { Button, Modal } from '@mantine/core';
+import type { ReactNode } from 'react';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
+import styles from './hosts.module.css';
+
+interface PromptDialogProps {
+  readonly title: Message;
+  /** The position among the pending questions, shown after the title. */
+  readonly more?: ReactNode;
+  readonly size?: 'md' | 'lg';
+  readonly confirm: {
+    readonly label?: Message;
+    readonly testId?: string;
+    readonly color?: 'red';
+    readonly disabled?: boolean;
+  };
+  /** Replaces Cancel with a button that has the focus, so that Enter refuses. */
+  readonly refuse?: { readonly label: Message; readonly testId: string };
+  readonly children: ReactNode;
+  onConfirm(): void;
+  onCancel(): void;
+}
+
+/** Shows a question from the main process above all other dialogs. Escape cancels it. */
+export function PromptDialog(props: PromptDialogProps) {
+  const { title, more, size = 'md', confirm, refuse, children, onConfirm, onCancel } = props;
+  const { label = msg`Continue`, testId, ...button } = confirm;
+  const say = useSay();
+  return (
+    <Modal
+      opened
+      size={size}
+      onClose={onCancel}
+      zIndex={300}
+      closeOnClickOutside={false}
+      withCloseButton={false}
+      title={
+        <span className={styles.title}>
+          <strong>{say(title)}</strong> {more}
+        </span>
+      }
+    >
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          if (button.disabled !== true) onConfirm();
+        }}
+      >
+        {children}
+        <div className="dialog-buttons">
+          <Button
+            variant="default"
+            data-autofocus={refuse === undefined ? undefined : true}
+            onClick={onCancel}
+            data-testid={refuse?.testId}
+          >
+            {say(refuse?.label ?? msg`Cancel`)}
+          </Button>
+          <Button type="submit" {...button} data-testid={testId}>
+            {say(label)}
+          </Button>
+        </div>
+      </form>
+    </Modal>
+  );
+}
