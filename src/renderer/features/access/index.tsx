@@ -116,6 +116,7 @@ function Access({ topology }: { readonly topology: Topology }) {
               <li key={name}>
                 <button
                   type="button"
+                  className="list-button"
                   aria-current={name === application.name ? 'true' : undefined}
                   onClick={() => useSelected.setState({ name })}
                   data-testid={`application-row-${name}`}

@@ -95,6 +95,7 @@ function Contents() {
         <button
           key={name}
           type="button"
+          className="list-button"
           aria-current={name === shown ? 'page' : undefined}
           onClick={() => name !== shown && begin(name)}
           data-testid={`experiment-${name}`}

@@ -121,7 +121,7 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
                 <li key={entry}>
                   <button
                     type="button"
-                    className={styles.row}
+                    className="list-button"
                     aria-current={entry === key ? 'true' : undefined}
                     onClick={() => (folder ? go(entry) : setKey(entry))}
                   >

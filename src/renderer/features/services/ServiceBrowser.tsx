@@ -70,7 +70,7 @@ export function ServiceBrowser({ snapshot, datacenter }: ServiceBrowserProps) {
             <li key={serviceKey(entry)}>
               <button
                 type="button"
-                className={styles.row}
+                className="list-button"
                 aria-current={entry === service ? 'true' : undefined}
                 onClick={() => setChosen(serviceKey(entry))}
                 data-testid={`service-${entry.name}`}
