@@ -58,31 +58,3 @@ export function useTask(kind: string): Task {
   const failure = error === null ? null : toEnvelope(error);
   return { running: isPending, note, error: failure?.code === 'cancelled' ? null : failure, run, cancel };
 }
-
-/** Interval between readings: a reading costs the agents more than the live view does. */
-const AGAIN_MS = 3000;
-
-/** Reads immediately, and again some time after each response, until the returned function is called. */
-export function keepReading<T>(
-  read: () => Promise<T>,
-  onAnswer: (answer: T) => void,
-  onError: (error: ErrorEnvelope) => void,
-  againMs = AGAIN_MS,
-): () => void {
-  let gone = false;
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const once = async (): Promise<void> => {
-    try {
-      const answer = await read();
-      if (!gone) onAnswer(answer);
-    } catch (error) {
-      if (!gone) onError(toEnvelope(error));
-    }
-    if (!gone) timer = setTimeout(() => void once(), againMs);
-  };
-  void once();
-  return () => {
-    gone = true;
-    clearTimeout(timer);
-  };
-}

@@ -1,10 +1,9 @@
-import { useEffect, useState } from 'react';
 import type { AutopilotValues } from '../../../../shared/consul/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import { SETTINGS, writtenAt } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
-import { keepReading } from '../../../lib/tasks.js';
+import { POLL_MS, useRead } from '../../../lib/queries.js';
 import { useLive } from '../../../stores/live.js';
 import { useUi } from '../../../stores/ui.js';
 import { asText } from './fields.js';
@@ -21,19 +20,17 @@ function useInForce(): readonly (readonly [string, AutopilotValues])[] {
       .flatMap(({ name, leader }) => (leader === null ? [] : [name]))
       .join(' '),
   );
-  const [found, setFound] = useState<ReturnType<typeof useInForce>>([]);
-  useEffect(() => {
-    setFound([]);
-    if (!shown || led === '') return undefined;
-    const read = async (datacenter: string) =>
-      [datacenter, await call('live:autopilot', { datacenter })] as const;
-    return keepReading(
-      () => Promise.all(led.split(' ').map(read)),
-      setFound,
-      () => setFound([]),
-    );
-  }, [shown, led]);
-  return found;
+  const read = async (datacenter: string) =>
+    [datacenter, await call('live:autopilot', { datacenter })] as const;
+  const { data = [], error } = useRead(
+    ['autopilot', shown, led],
+    () => Promise.all(led.split(' ').map(read)),
+    {
+      enabled: shown && led !== '',
+      pollMs: POLL_MS,
+    },
+  );
+  return error === null ? data : [];
 }
 
 /** Edits autopilot's settings in the document, each beside the value that Consul has now. */
