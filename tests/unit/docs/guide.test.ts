@@ -22,9 +22,11 @@ const TEMPLATES = new Set(
     .filter((file) => /\.tsx?$/.test(file))
     .flatMap((file) => all(readFileSync(file, 'utf8'), /msg`([^`]+)`/g)),
 );
+const CHINESE = new Map(catalogue);
 const TEXTS = {
   en: [...TEMPLATES],
-  zh: catalogue.flatMap(([key, text]) => (TEMPLATES.has(key) ? text : [])),
+  // A template without a translation, such as “S3”, is shown unchanged.
+  zh: [...TEMPLATES].map((template) => CHINESE.get(template) ?? template),
 };
 
 describe.each(LANGUAGES)('the guide in %s', (language) => {
