@@ -28,6 +28,7 @@ function freePath(folder: string, name: string): string {
   }
 }
 
+/** Returns the handlers. */
 export function exportHandlers(dialogs: Dialogs) {
   return {
     'export:save': async ({ text, format, style, zip }) => {

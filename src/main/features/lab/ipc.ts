@@ -23,6 +23,7 @@ interface Round {
   bench?: Bench;
 }
 
+/** The lab that the window has open, with its experiment and terminals. */
 export class LabSession {
   #lab: Lab | null = null;
   #round: Round | null = null;

@@ -29,6 +29,7 @@ export const twinServices = {
 /** Removes the twins of processes that were killed. */
 export const tidy = (): Promise<unknown> => removeLeftovers(rangeDown);
 
+/** Returns the handlers. */
 export function rangeHandlers(tasks: Tasks, dialogs: Pick<Dialogs, 'openConsul'>) {
   return {
     'range:status': async () => {

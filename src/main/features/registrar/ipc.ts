@@ -6,6 +6,7 @@ import type { Tasks } from '../../ipc/tasks.js';
 import { listContainers } from './containers.js';
 import { removeInstance } from './deregister.js';
 
+/** Returns the handlers. */
 export function registrarHandlers(cluster: ClusterOperations, tasks: Tasks) {
   return {
     // The window repeats this request, so it must not ask for the passphrase; the live view does.

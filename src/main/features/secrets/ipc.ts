@@ -9,6 +9,7 @@ import { readSmall } from '../../store/small-file.js';
 /** Maximum number of CA files read; a certificate and a key are enough. */
 const MOST_FILES = 4;
 
+/** Returns the handlers. */
 export function secretHandlers({ secrets }: ClusterOperations, dialogs: Dialogs) {
   return {
     'secrets:kit': async ({ text }) => {

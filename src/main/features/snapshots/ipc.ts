@@ -15,6 +15,7 @@ import { isOnHost } from './on-hosts.js';
 import * as snapshots from './operations.js';
 import { listSnapshots, readSnapshot } from './store/index.js';
 
+/** Returns the handlers. */
 export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks) {
   /** The window confirms what was planned, and sends no archive of its own. `place`: where the archive is. */
   let held: {
