@@ -1,6 +1,5 @@
 /** What matters most of a plan, before its steps. Pure. */
-import { type Message, type MessageValue, msg, named } from '../text/index.js';
-import { durationText } from '../values/index.js';
+import { type Message, type MessageValue, msg, named, durationText } from '../text/index.js';
 import { OLD_HOST } from './cluster/old-hosts.js';
 import { NO_SNAPSHOT } from './safety-snapshots.js';
 import { STEP_KINDS, type StepTraits, traitsOf } from './step-kinds.js';

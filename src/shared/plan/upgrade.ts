@@ -5,20 +5,10 @@
 import { imageFamily, isEnterprise, listensOn, parseAgentCommand } from '../consul/index.js';
 import { desiredNodes } from '../desired/index.js';
 import { RaftyardError } from '../errors.js';
-import { type Message, msg, suggest } from '../text/index.js';
+import { type Message, msg, suggest, durationText } from '../text/index.js';
 import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
-import {
-  compareVersions,
-  durationText,
-  isGone,
-  parseImage,
-  parseVersion,
-  reaches,
-  type Version,
-  versionNamed,
-  withoutTag,
-} from '../values/index.js';
+import { compareVersions, isGone, parseImage, parseVersion, reaches, type Version, versionNamed, withoutTag } from '../values/index.js';
 import {
   CAPABILITIES,
   type Capability,

@@ -1,6 +1,5 @@
 /** The report of a plan that was tried on a twin. Pure. */
-import { type Message, msg } from '../text/index.js';
-import { durationText } from '../values/index.js';
+import { type Message, msg, durationText } from '../text/index.js';
 
 /** What a writer and a reader noticed. */
 export interface Traffic {

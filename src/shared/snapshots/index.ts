@@ -8,4 +8,3 @@ const TOO_OLD_MS = 48 * 3600_000;
 
 /** Returns whether the latest snapshot of a cluster that saves one every day is too old. @param takenAt ISO 8601 */
 export const isTooOld = (takenAt: string, now: number): boolean => now - Date.parse(takenAt) > TOO_OLD_MS;
-export { ago } from '../text/index.js';

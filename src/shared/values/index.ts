@@ -1,6 +1,5 @@
 /** One parser and one rule for each kind of value shared by documents, forms, hosts and Consul. */
 
-export { durationText, sizeText } from '../text/index.js';
 export * from './address.js';
 export * from './consul-image.js';
 export * from './duration.js';

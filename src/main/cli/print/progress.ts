@@ -2,8 +2,7 @@
 
 import type { Plan } from '../../../shared/plan/types.js';
 import { causesOf, GOES_ON, hostStates, NOT_BEGUN } from '../../../shared/run/causes.js';
-import { changesIn, hostsIn, msg, named, type Text } from '../../../shared/text/index.js';
-import { durationText } from '../../../shared/values/index.js';
+import { changesIn, hostsIn, msg, named, type Text, durationText } from '../../../shared/text/index.js';
 import type { ApplySummary, ProgressEvent, StepState } from '../../cluster/types.js';
 import type { App } from '../app.js';
 import { clean } from './clean.js';

@@ -3,10 +3,9 @@
 import { dirname, resolve } from 'node:path';
 import { savesDaily } from '../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import { ago, type BucketAccess, type DrillRecord, isTooOld } from '../../../shared/snapshots/index.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { type BucketAccess, type DrillRecord, isTooOld } from '../../../shared/snapshots/index.js';
+import { type Message, msg, ago, sizeText } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { sizeText } from '../../../shared/values/index.js';
 import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
 import { declined } from '../../cli/execute.js';

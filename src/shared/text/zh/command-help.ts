@@ -222,7 +222,6 @@ export const commandHelp: Sentences = [
   ['NAME', '名称'],
   ['SYNOPSIS', '概要'],
   ['OPTIONS', '选项'],
-  ['COMMANDS', '命令'],
   ['EXIT STATUS', '退出状态'],
   [
     'name of a cluster with the label production: stop its agents, open ports or destroy without asking for it',
@@ -244,4 +243,12 @@ export const commandHelp: Sentences = [
     'Exit codes: 0 good, 1 failed or partly failed, 2 changes or warnings (drift, --detailed-exitcode), 64 wrong usage, 65 invalid topology, 130 cancelled.',
     '退出码：0 成功，1 失败或部分失败，2 有变更或警告（drift、--detailed-exitcode），64 用法错误，65 拓扑无效，130 已取消。',
   ],
+  ["Other commands", "其他命令"],
+  ["Practice commands", "练习命令"],
+  ["Image and export commands", "镜像与导出命令"],
+  ["Security commands", "安全命令"],
+  ["Backup and recovery commands", "备份与恢复命令"],
+  ["Maintenance commands", "运维命令"],
+  ["Monitoring commands", "监视命令"],
+  ["Deployment commands", "部署命令"],
 ];
