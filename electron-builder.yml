@@ -1,4 +1,4 @@
-# How the app is packaged; docs/packaging.md says how to run it and what to fill in.
+# How the app is packaged; docs/development/releasing.md says how to run it and what to fill in.
 appId: io.raftyard.app
 productName: Raftyard
 copyright: MIT licence
@@ -37,7 +37,7 @@ asarUnpack:
 npmRebuild: false
 removePackageScripts: true
 
-# One entry for each fuse of docs/packaging.md; tests/packaging reads them back.
+# One entry for each fuse of docs/development/releasing.md; tests/packaging reads them back.
 electronFuses:
   runAsNode: false
   enableCookieEncryption: true
@@ -95,7 +95,7 @@ linux:
 
 appImage:
   # electron-builder starts AppImages with --no-sandbox unless this is said. An app that does not start where
-  # user namespaces are refused (docs/packaging.md, “Sandbox”) is better than one without its sandbox everywhere.
+  # user namespaces are refused (docs/install.md, “Linux sandbox errors”) is better than one without its sandbox everywhere.
   executableArgs: []
 
 deb:

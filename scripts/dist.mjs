@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * npm run dist: packages the app for this platform into release/. Arguments go to electron-builder
- * (`npm run dist -- --linux deb`, `-- --mac --arm64`, `-- --dir`). docs/packaging.md has the whole of it.
+ * (`npm run dist -- --linux deb`, `-- --mac --arm64`, `-- --dir`). docs/development/releasing.md has the whole of it.
  */
 import { join } from 'node:path';
 import { heading, main, must, root, Stop } from './lib/run.mjs';

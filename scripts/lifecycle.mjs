@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * npm run lifecycle -- --seed S --minutes N [--consul FILE]: random sequences of operations on a secured cluster (tests/lifecycle).
- * `--no-build` uses the command line as it is built. docs/testing.md has the other options. Any failure gives exit code 1.
+ * `--no-build` uses the command line as it is built. docs/development/testing.md has the other options. Any failure gives exit code 1.
  */
 import { join } from 'node:path';
 import { main, root, Stop } from './lib/run.mjs';

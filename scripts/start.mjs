@@ -47,7 +47,11 @@ function open(executable, words) {
     child.once('close', (code, signal) => {
       process.removeListener('SIGINT', wait);
       if (signal === 'SIGTRAP' || signal === 'SIGABRT') {
-        fail(new Stop(`Electron ended at once (${signal}); see above, and docs/packaging.md, “Sandbox”.`));
+        fail(
+          new Stop(
+            `Electron ended at once (${signal}); see above, and docs/install.md, “Linux sandbox errors”.`,
+          ),
+        );
       } else done(code ?? 0);
     });
   });
@@ -67,7 +71,7 @@ With a virtual display: xvfb-run -a npm start`);
   }
   if (sandboxBlocked(executable)) {
     console.log('This computer restricts user namespaces, which the sandbox of the app’s windows needs.');
-    console.log('Should the app end at once: docs/packaging.md, “Sandbox”, says what to do.');
+    console.log('Should the app end at once: docs/install.md, “Linux sandbox errors”, says what to do.');
   }
   // Chromium refuses its sandbox to root; everybody else gets it.
   const flags = isRoot && process.platform === 'linux' ? ['--no-sandbox'] : [];

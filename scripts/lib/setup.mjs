@@ -11,7 +11,7 @@ export function checkNode(version = process.versions.node) {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if ((major === 20 && minor >= 19) || (major === 22 && minor >= 12) || major > 22) return;
   throw new Stop(
-    `Raftyard needs Node 20.19 or later of line 20, or 22.12 or newer; this is ${version}. See https://nodejs.org/`,
+    `Raftyard needs Node 20.19 or a later 20.x, or Node 22.12 or later; this is ${version}. See https://nodejs.org/`,
   );
 }
 

@@ -36,6 +36,6 @@ it('is told once in plan, checks and problems, and for each host on demand', asy
   await page.getByRole('banner').getByTestId('connect').click();
   await page.getByTestId('problems').getByText('7 more like this').waitFor();
   // No server has ever answered, so there is no earlier data to call stale.
-  await page.getByTestId('health').getByText('no server answers').waitFor();
+  await page.getByTestId('health').getByText('no server responds').waitFor();
   expect(await page.getByTestId('stale').count()).toBe(0);
 });

@@ -60,14 +60,14 @@ it('takes a pasted service file, and keeps the keys that have no field', async (
   const check = { grpc: '127.0.0.1:9000', interval: '5s', tls_skip_verify: true };
   const service = { name: 'api', port: 9000, weights: { passing: 3, warning: 1 }, check };
   await json.fill(JSON.stringify({ service: { ...service, token: 'do-not-keep' } }));
-  await page.getByText('secrets were left out').waitFor();
+  await page.getByText('secrets were omitted').waitFor();
   // The key must not reach the canvas, where it deletes the selected node.
   await page.getByTestId('add-pasted').press('Delete');
   await page.getByTestId('add-pasted').click();
   const form = page.getByTestId('service-fields-api');
   await form.getByText('Also set: weights.').waitFor();
   await form.getByLabel('Port', { exact: true }).fill('9001');
-  await form.getByLabel('Every', { exact: true }).fill('7s');
+  await form.getByLabel('Interval', { exact: true }).fill('7s');
   expect((await written(app, file)).datacenters[0].nodes[0].services).toEqual([
     { ...service, port: 9001, check: { ...check, interval: '7s' } },
   ]);

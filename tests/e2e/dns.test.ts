@@ -11,10 +11,12 @@ describe('DNS for containers', () => {
     await inspector.open('dns');
     const containers = page.getByRole('switch', { name: 'DNS for containers' });
     await page
-      .getByText('Containers use the host’s DNS servers, which do not know Consul’s names.')
+      .getByText('Containers use the host’s DNS servers, which cannot resolve .consul names.')
       .waitFor();
     await containers.click({ force: true });
-    await page.getByText(/Docker Engine is restarted once on each host, one host after another/).waitFor();
+    await page
+      .getByText(/Docker Engine and its containers are restarted once on each host, one host at a time/)
+      .waitFor();
     await page.getByLabel('DNS servers for other names').fill('192.0.2.53');
     expect(await app.saved(file.path)).toMatch(
       /\ndns:\n {2}containers: true\n {2}upstream:\n {4}- 192\.0\.2\.53/,
@@ -29,7 +31,7 @@ describe('DNS for containers', () => {
       .waitFor();
     expect(await plan.applyButton.isDisabled()).toBe(true);
     const step = page
-      .getByText(/Set Consul as DNS server of the containers on .*, and restart Docker/)
+      .getByText(/Set Consul as the DNS server for containers on .*, and restart Docker/)
       .first();
     await step.click();
     await page.getByText('/etc/docker/daemon.json').first().waitFor();

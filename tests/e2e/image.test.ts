@@ -72,7 +72,7 @@ describe('the image', () => {
     try {
       await field('Mirror or private registry').fill(registry.at);
       await field('Image').click();
-      await page.getByText(`the registry ${registry.at} requires the password of puller`).waitFor();
+      await page.getByText(`the registry ${registry.at} requires a password for puller`).waitFor();
       await page.getByRole('option', { name: 'hashicorp/consul:2.0.3' }).waitFor();
       // The list covers what is said below the field.
       await field('Image').press('Escape');
@@ -88,7 +88,7 @@ describe('the image', () => {
         'hashicorp/consul:1.8.7',
         'progrium/consul',
       ]);
-      expect(offers[1]).toMatch(/has a known fault: DNS gives wrong answers.*\n.*no longer supported/s);
+      expect(offers[1]).toMatch(/has a known issue: DNS returns wrong answers.*\n.*no longer supported/s);
       await page.getByRole('option', { name: 'hashicorp/consul:1.22.7' }).click();
       expect(await field('Image').inputValue()).toBe('hashicorp/consul:1.22.7');
       expect(await app.saved(file.path)).toContain('image: hashicorp/consul:1.22.7');

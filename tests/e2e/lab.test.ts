@@ -46,7 +46,7 @@ it('kills the leader by one button, shows what follows, and puts it right', asyn
     .first()
     .waitFor(LONG);
   await page.getByTestId('lab-trial').click();
-  await page.getByTestId('lab-why').getByText('You thought: They fail until it is back.').waitFor(LONG);
+  await page.getByTestId('lab-why').getByText('Your answer: They fail until it is back.').waitFor(LONG);
   await page
     .getByTestId('lab-picture')
     .getByText(/failed|stopped/)
@@ -57,11 +57,7 @@ it('kills the leader by one button, shows what follows, and puts it right', asyn
     .getByText(/leader/i)
     .first()
     .waitFor();
-  await page
-    .getByRole('region', { name: 'What Consul logs' })
-    .getByText('EventMemberFailed')
-    .first()
-    .waitFor();
+  await page.getByRole('region', { name: 'Consul logs' }).getByText('EventMemberFailed').first().waitFor();
   expect(await findings(page)).toEqual([]);
   await page.getByTestId('lab-repair').click();
   await page.getByTestId('lab-whole').waitFor(LONG);
@@ -72,7 +68,7 @@ it('has a shell on each host, and a new one after exit', async () => {
   const terminal = page.getByTestId('terminal-docker02');
   await terminal.click();
   await page.keyboard.type('exit\n');
-  await terminal.getByText('The shell has ended').waitFor();
+  await terminal.getByText('The shell has exited').waitFor();
   await page.keyboard.type(' echo $(hostname) has $(docker ps -q | wc -l)\n');
   await terminal.getByText('docker02 has 1').waitFor();
 });
@@ -102,12 +98,8 @@ more.it(
       .waitFor(LONG);
     await page.getByRole('tab', { name: 'Timeline and logs' }).click();
     await page.getByRole('region', { name: 'Timeline' }).getByText('Leader elected').waitFor(LONG);
-    await page
-      .getByRole('region', { name: 'What Consul logs' })
-      .getByText('New leader elected')
-      .first()
-      .waitFor();
-    await page.getByRole('button', { name: 'I did it by hand' }).click();
+    await page.getByRole('region', { name: 'Consul logs' }).getByText('New leader elected').first().waitFor();
+    await page.getByRole('button', { name: 'I ran it myself' }).click();
     await page.getByTestId('lab-why').getByText('What you should see').waitFor();
   },
   400_000,

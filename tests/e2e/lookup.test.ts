@@ -154,7 +154,7 @@ describe('snapshots', () => {
     await page.keyboard.press('Enter');
     await dialog.getByRole('textbox').fill(name);
     await page.keyboard.press('Enter');
-    await dialog.getByTestId('restored').filter({ hasText: 'Consul has' }).waitFor({ timeout: 90_000 });
+    await dialog.getByTestId('restored').filter({ hasText: 'Keys in Consul' }).waitFor({ timeout: 90_000 });
     await page.keyboard.press('Enter');
     await page.getByTestId('list-snapshots').filter({ hasText: '2 snapshots' }).waitFor();
   });
@@ -172,13 +172,13 @@ describe('autopilot', () => {
   it('is shown as Consul has it, and changed by a plan', async ({ page, main, inspector, plan }) => {
     await main.show('Topology');
     await inspector.open('autopilot');
-    await page.getByText('Now in dc1: 250. Now in east: 250.').waitFor();
-    await page.getByLabel('Most trailing log entries').fill('500');
+    await page.getByText('Current value in dc1: 250. Current value in east: 250.').waitFor();
+    await page.getByLabel('Maximum trailing log entries').fill('500');
     await plan.make();
     expect(await plan.counts.textContent()).toContain('2 changes');
     expect(await plan.apply()).toBe('done');
     await main.show('Topology');
-    await page.getByText('Now in dc1: 500. Now in east: 500.').waitFor();
+    await page.getByText('Current value in dc1: 500. Current value in east: 500.').waitFor();
   });
 });
 
@@ -186,7 +186,9 @@ describe('the history', () => {
   it('has the runs that changed the cluster, the latest first', async ({ page }) => {
     await page.getByTestId('tab-history').click();
     const runs = page.getByTestId('history').getByRole('listitem');
-    expect(await runs.first().textContent()).toMatch(/Change autopilot’s settings in dc1.*done · 2 changes/);
+    expect(await runs.first().textContent()).toMatch(
+      /Update the autopilot settings in dc1.*done · 2 changes/,
+    );
     expect(await runs.last().textContent()).toContain('Start server node1');
   });
 });

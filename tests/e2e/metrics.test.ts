@@ -20,7 +20,7 @@ more.describe('metrics', { timeout: 400_000 }, () => {
     await plan.apply();
     await main.show('Services');
     await services.tab('Metrics');
-    for (const name of ['node3', 'Clients together']) {
+    for (const name of ['node3', 'Compare clients']) {
       await page.getByRole('combobox', { name: 'Nodes in the charts' }).click();
       await page.getByRole('option', { name }).click();
       await expect.poll(() => page.getByTestId('chart-memoryMiB').textContent(), LONG).toMatch(/node3[1-9]/);

@@ -75,7 +75,7 @@ describe('a server that is stopped from the window', () => {
     await page.getByTestId('confirm-operation').click();
     // The servers themselves are asked: nothing is stopped before the person says so once more.
     const refusal = page.getByTestId('not-spared');
-    await refusal.getByText(/node2 is not stopped, because the cluster needs it/).waitFor();
+    await refusal.getByText(/node2 was not stopped because the cluster needs it/).waitFor();
     await page.getByTestId('anyway-operation').getByText('Stop anyway').waitFor();
     expect(await canvas.status('node2').textContent()).not.toMatch(/stopped|failed|left/);
     await dialog.getByRole('button', { name: 'Cancel' }).click();
@@ -323,7 +323,7 @@ describe('servers that cannot start any more', () => {
     await Promise.all(topology.hosts.map(({ name }) => rootScript(topology, name, broken)));
     await plan.make();
     const issue = plan.issue('no-leader');
-    expect(await issue.textContent()).toContain('Remaining: re-create node1, node2, node3');
+    expect(await issue.textContent()).toContain('Remaining: recreate node1, node2, node3');
     // Nothing is planned, so that there is nothing to apply.
     expect(await plan.applyButton.count()).toBe(0);
     const go = page.getByTestId('without-leader');

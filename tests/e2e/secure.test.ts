@@ -71,7 +71,7 @@ describe('a cluster that is secured by one switch', () => {
     await canvas.node('node1').click();
     await expect
       .poll(() => page.getByTestId('live-facts').textContent(), { timeout: 30_000 })
-      .toMatch(/gossip and RPC encrypted[\s\S]*Certificate until/);
+      .toMatch(/gossip and RPC encrypted[\s\S]*Certificate expires/);
   }, 240_000);
 
   it('shows its own UI, which reads and does not write, and never has the token', async ({
@@ -119,11 +119,10 @@ describe('a cluster that is secured by one switch', () => {
   it('has a key written from the key browser', async ({ page, main, services }) => {
     await main.show('Services');
     await services.tab('Key/value');
-    for (const name of ['Read-only', 'from-the-page', 'Edit …'])
+    for (const name of ['Read-only', 'from-the-page', 'Edit…'])
       await page.getByRole('button', { name }).click();
     await page.getByRole('textbox', { name: 'Value' }).fill('with a token');
-    for (const name of ['Show the difference', 'Write 1 change'])
-      await page.getByRole('button', { name }).click();
+    for (const name of ['Review change', 'Write 1 change']) await page.getByRole('button', { name }).click();
     await page.getByTestId('kv-value').getByText('with a token').waitFor();
   });
 

@@ -28,7 +28,7 @@ describe('a service', () => {
     await section.getByRole('button', { name: 'Add a check' }).click();
     await section.getByRole('combobox', { name: 'Kind' }).click();
     await page.getByRole('option', { name: 'TCP connection' }).click();
-    await section.getByLabel('Every', { exact: true }).fill('1s');
+    await section.getByLabel('Interval', { exact: true }).fill('1s');
     expect(await app.saved(file.path)).toMatch(/name: shell[\s\S]*port: 22[\s\S]*tcp: "?127\.0\.0\.1:22/);
     await section.getByRole('button', { name: 'Remove the service shell' }).click();
     await mark.waitFor({ state: 'detached' });
@@ -40,7 +40,7 @@ describe('a service', () => {
     page,
   }) => {
     const section = sectionOf(page);
-    const every = section.getByLabel('Every', { exact: true });
+    const every = section.getByLabel('Interval', { exact: true });
     await every.fill('soon');
     await section.getByText('"soon" is not a duration such as 10s, 1m30s or 500ms').waitFor();
     await every.fill('1s');

@@ -36,17 +36,17 @@ describe('the practice range from the welcome screen', () => {
     await dialog.getByRole('button', { name: 'From files' }).click();
     await expect.poll(() => page.getByTestId('range-consul').textContent()).toContain('try.test.ts');
     await page.getByTestId('range-up').click();
-    await dialog.getByText('try.test.ts is neither a program for Linux').waitFor();
-    await dialog.getByRole('button', { name: 'Default of the range' }).click();
+    await dialog.getByText('try.test.ts is neither a Linux executable').waitFor();
+    await dialog.getByRole('button', { name: 'Use the default' }).click();
     // So is an image that no registry has: nothing listens there.
     const nowhere = '127.0.0.1:9/hashicorp/consul:1.21.4';
     await dialog.getByLabel('Images from a registry').fill(` ${nowhere} `);
     await expect.poll(() => page.getByTestId('range-consul').textContent()).toBe(`Consul: ${nowhere}`);
     await page.getByTestId('range-up').click();
     await dialog
-      .getByText(`no registry that this computer reaches has ${nowhere}`)
+      .getByText(`${nowhere} is not in any registry that this computer can reach`)
       .waitFor({ timeout: 170_000 });
-    await dialog.getByRole('button', { name: 'Default of the range' }).click();
+    await dialog.getByRole('button', { name: 'Use the default' }).click();
     expect(await dialog.getByLabel('Images from a registry').inputValue()).toBe('');
     await page.getByTestId('range-up').click();
     await dialog.getByRole('progressbar').waitFor();
@@ -61,7 +61,7 @@ describe('the practice range from the welcome screen', () => {
     await page.getByRole('banner').getByRole('button').first().click();
     await page.getByTestId('discard').click();
     await page.getByText('Try on this computer').click();
-    await page.getByRole('button', { name: 'Remove them' }).click();
+    await page.getByRole('button', { name: 'Remove the practice hosts' }).click();
     await page.getByText('The practice hosts were removed.').waitFor({ timeout: 120_000 });
   });
 });

@@ -13,8 +13,8 @@ beforeEach(afterEarlierTests);
 
 it('rehearses a plan, which keeps the report, and leaves the host alone', async ({ page, plan }) => {
   await plan.make();
-  for (const name of ['Rehearse …', 'Start']) await page.getByRole('button', { name, exact: true }).click();
-  await page.getByRole('dialog').getByText('The rehearsal ended well').waitFor(LONG);
+  for (const name of ['Rehearse…', 'Start']) await page.getByRole('button', { name, exact: true }).click();
+  await page.getByRole('dialog').getByText('The rehearsal succeeded').waitFor(LONG);
   await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
   expect(await onServer('docker ps -aq; ls /opt')).toBe('');
   await plan.make();

@@ -69,19 +69,19 @@ it('has a key edited, overwrites nobody unseen, and takes the edit back', async 
     .then(({ value: { id } }) => raftyard.invoke('kv:write', { id }))`);
   expect(unasked).toMatchObject({ error: { code: 'usage' } });
   await click('Read-only');
-  await click('Edit …');
+  await click('Edit…');
   await page.getByRole('textbox', { name: 'Value' }).fill('蓝');
-  await click('Show the difference');
+  await click('Review change');
   await page.getByText('-red').waitFor();
   await kv('put -flags=18446744073709551615 app/web/colour green');
   await click('Write 1 change');
   await click('Compare again');
-  await page.getByText('not as you last saw it').waitFor();
+  await page.getByText('has changed since you last viewed it').waitFor();
   expect(await kv('get app/web/colour')).toBe('green');
   await click('Write 1 change');
   await page.getByTestId('kv-value').getByText('蓝').waitFor();
   expect(await kv('get -detailed app/web/colour')).toContain('18446744073709551615');
-  for (const name of ['Your edits', 'Undo …', 'Write 1 change']) await click(name);
+  for (const name of ['Your edits', 'Undo…', 'Write 1 change']) await click(name);
   await page.getByTestId('kv-value').getByText('green').waitFor();
 });
 
@@ -96,11 +96,11 @@ it('imports keys, exports them as Consul does, and names who holds a lock', asyn
   );
   await app.answerOpenDialog(path);
   await app.answerSaveDialog(path);
-  for (const name of ['Import …', 'Write 150 changes', 'Export folder …']) await click(name);
+  for (const name of ['Import…', 'Write 150 changes', 'Export folder…']) await click(name);
   await page.getByText('Exported to').waitFor();
   expect(readFileSync(path, 'utf8').trim()).toBe(await kv('export'));
   expect(await kv('get -base64 many/149')).toBe('/wA=');
-  for (const name of ['Your edits', 'Undo …', 'Write 150 changes'])
+  for (const name of ['Your edits', 'Undo…', 'Write 150 changes'])
     await page.getByRole('button', { name }).first().click();
   await page.getByTestId('production-name').fill('shop');
   await page.keyboard.press('Enter');
@@ -157,7 +157,7 @@ it('tells of a dead server without a window, and a click opens the problems', as
   await app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
   await on('docker01', 'docker kill consul01');
   await expect.poll(desktop.shown, LONG).toBe(1);
-  expect(await app.electron.evaluate(() => process.env['TRAY'])).toContain('shop: not healthy');
+  expect(await app.electron.evaluate(() => process.env['TRAY'])).toContain('shop: unhealthy');
   const [page] = await Promise.all([app.electron.waitForEvent('window'), desktop.click()]);
   await page
     .getByTestId(/^problem-/)

@@ -246,7 +246,7 @@ more.describe('on a host', () => {
         limits: { rpc_rate: 50 },
         dns_config: { node_ttl: '5s' },
       });
-      expect(notes.join('\n')).toMatch(/config lacks .*: encrypt/);
+      expect(notes.join('\n')).toMatch(/config omits .*: encrypt/);
       expect(text + notes.join()).not.toContain(key);
     } finally {
       await sh('docker rm -fv mine; rm -r /opt/mine');

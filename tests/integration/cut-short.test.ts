@@ -96,7 +96,7 @@ describe('a re-creation cut short', () => {
         event.type === 'step' &&
         event.step.includes('/container-replace/') &&
         event.host === 'docker02' &&
-        /^waiting: (127\.0\.0\.1:8500 refuses|node2 )/.test(english(event.message ?? '')),
+        /^waiting: (127\.0\.0\.1:8500 refused|node2 )/.test(english(event.message ?? '')),
     );
     expect(summary.result).toBe('cancelled');
     expect((await names('docker02')).split('\n').sort()).toEqual([
@@ -135,7 +135,7 @@ describe('a re-creation cut short', () => {
     const [failed] = summary.failed;
     expect(failed?.host).toBe('docker02');
     expect(failed?.error.message).toMatch(
-      /cannot re-create consul02: .*consul02-before.* in use.*; it is still running$/s,
+      /cannot recreate consul02: .*consul02-before.* in use.*; it is still running$/s,
     );
     expect(await names('docker02')).toContain('consul02 running');
     const policy = "docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' consul02";

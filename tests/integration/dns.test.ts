@@ -108,7 +108,7 @@ describe('what stands in the way of names', () => {
     expect(codes(plan.issues, 0)).toEqual(expect.arrayContaining(['dns-engine-file', 'dns-no-resolved']));
     expect(codes(plan.issues, 1)).toContain('dns-port-taken');
     expect(said(plan.issues.find(({ code }) => code === 'dns-engine-file'))?.message).toContain(
-      `${DAEMON} cannot be changed: it is not valid JSON`,
+      `cannot change ${DAEMON}: it is not valid JSON`,
     );
     await at(1, 'systemctl stop squatter');
     await at(0, heredoc(DAEMON, DAEMON_JSON));
@@ -129,7 +129,7 @@ describe('containers that ask Consul', () => {
       'the restart policy would leave once stopped, so Raftyard starts it again',
     );
     expect(summary.result).toBe('partial');
-    expect(summary.failed[0]?.error.message).toContain('was started with the previous one');
+    expect(summary.failed[0]?.error.message).toContain('was restarted with the previous file');
     expect(`${await at(0, `cat ${DAEMON}`)}\n`).toBe(DAEMON_JSON);
     expect(await names(0)).toBe('consul01 once');
   });

@@ -104,10 +104,10 @@ more.it(
       ...consul.flatMap((file) => ['--consul', file]),
     );
     expect(report).toMatch(/lost: 0 of \d{2,}.*were cut once.*newer than the snapshot/s);
-    expect(report).not.toContain('these steps');
+    expect(report).not.toMatch(/these (plan )?steps/);
     expect(await life.containers()).toEqual(containers);
     expect(await ranges.rangeStatus('rehearsal')).toBeNull();
-    expect(await run(0, 'history', life.file)).toContain('The rehearsal ended well');
+    expect(await run(0, 'history', life.file)).toContain('The rehearsal succeeded');
   },
   600_000,
 );
@@ -139,13 +139,13 @@ more.describe('a rehearsal of two datacenters', () => {
 
   it('lets a client leave, and names the datacenter that it leaves out', async () => {
     life.write(federation(life.plain, null));
-    expect(await rehearsed(0)).toMatch(/ended well.*lost: 0 of.*the other datacenters: dc2/s);
+    expect(await rehearsed(0)).toMatch(/rehearsal succeeded.*lost: 0 of.*the other datacenters: dc2/s);
   }, 400_000);
 
   it('ends badly with an option that Consul refuses, which the real client never gets', async () => {
     const containers = await life.containers();
     life.write(federation(life.plain, { agentOptions: ['-log-level=loud'] }));
-    expect(await rehearsed(1)).toMatch(/did not end well.*log level/is);
+    expect(await rehearsed(1)).toMatch(/rehearsal failed.*log level/is);
     expect(await life.containers()).toEqual(containers);
     expect(await ranges.rangeStatus('rehearsal')).toBeNull();
   }, 400_000);

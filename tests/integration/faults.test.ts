@@ -77,7 +77,7 @@ describe('an apply that is killed', () => {
     const again = await raftyard('apply', file, '--yes');
     expect(again.code, again.stderr).toBe(0);
     // The journal tells of the run that did not come to its end.
-    expect(again.stderr).toContain('The run of');
+    expect(again.stderr).toContain('The run started at');
     expect((await statusOf(topology)).healthy).toBe(true);
     expect(await changesLeft(topology)).toBe(0);
   });

@@ -43,7 +43,7 @@ describe('an image', () => {
     const nobody = await raftyard('fetch-image', document, '--out', out);
     process.env['DOCKER_HOST'] = `unix://${range.engine.socket}`;
     expect(nobody.code).toBe(1);
-    expect(nobody.stderr).toContain('no Docker Engine answers on this computer');
+    expect(nobody.stderr).toContain('Docker Engine is not responding on this computer');
     expect(readdirSync(folder)).toEqual(['fetch.raftyard']);
   });
 

@@ -147,7 +147,7 @@ describe.each(['builtin', 'openssh'] as const)('with the client %s', (sshClient)
       channel.destroy();
       await expect(connection.forward('127.0.0.1', 1)).rejects.toMatchObject({
         code: 'connection-lost',
-        message: '127.0.0.1:1 refuses the connection',
+        message: '127.0.0.1:1 refused the connection',
       });
     });
 

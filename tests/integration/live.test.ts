@@ -192,7 +192,7 @@ describe('a cluster of three servers', () => {
         Promise.resolve(shown().some(({ code }) => code === 'returned')),
       );
       const { problems, warnings } = await statusOf(topology);
-      expect(problems).toEqual([expect.stringMatching(/^node3 was given up for good/)]);
+      expect(problems).toEqual([expect.stringMatching(/^node3 was declared permanently lost/)]);
       expect(shown().map(({ message }) => english(message))).toEqual([
         ...problems,
         ...warnings.map(({ message }) => message),

@@ -122,7 +122,7 @@ describe('a look-up', () => {
     const tagged = await lookUp(topology, 'v2.web.service.consul', { node: 'node2' }, context);
     expect(tagged.http.answers).toEqual([]);
     expect(records(tagged, 'A')).toEqual([]);
-    expect(why(tagged, 'web-1')).toBe('it has other tags than v2: v1');
+    expect(why(tagged, 'web-1')).toBe('its tags do not include v2: v1');
     expect(why(tagged, 'web-2')).toMatch(/critical/);
     const node = await lookUp(topology, 'node2.node.consul', {}, context);
     expect([records(node, 'A'), node.http.answers]).toEqual([[address(1)], [address(1)]]);
@@ -173,7 +173,7 @@ describe('maintenance', () => {
     const refused = await maintain(...one);
     expect([refused.code, refused.stderr]).toEqual([
       64,
-      expect.stringContaining('no instance answers for web'),
+      expect.stringContaining('no instances are available for web'),
     ]);
     expect(answering('web-1')(await lookUp(topology, 'web', { node: 'node1' }, context))).toBe(true);
     const done = await maintain(...one, '--yes');

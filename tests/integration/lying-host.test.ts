@@ -76,7 +76,7 @@ describe('a host that lies', () => {
         expect(ran.seconds, command).toBeLessThan(60);
         expect(ran.code, ran.said).toBeLessThan(2);
         expect(ran.said.length).toBeLessThan(100_000);
-        expect(ran.said).toMatch(command === 'plan' ? LIAR : /problem: node1|no agent answers/);
+        expect(ran.said).toMatch(command === 'plan' ? LIAR : /problem: node1|no agent responds/);
         isClean(ran.said);
       }
       const applied = await raftyard('apply', document, '--yes');
@@ -90,6 +90,6 @@ describe('a host that lies', () => {
     await lie(topology, 'silent');
     const ran = await raftyard('plan', document);
     expect(ran.seconds).toBeLessThan(60);
-    expect(ran.said).toMatch(new RegExp(`${LIAR}\\n.*\\n.*Docker did not answer`));
+    expect(ran.said).toMatch(new RegExp(`${LIAR}\\n.*\\n.*Docker did not respond`));
   });
 });

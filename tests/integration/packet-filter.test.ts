@@ -198,7 +198,7 @@ describe('a cluster on hosts with iptables, nftables and ufw', () => {
     await at(0, 'systemctl disable netfilter-persistent 2>/dev/null');
     const plan = await planFor(topology);
     const step = plan.steps.find(({ action, host: on }) => action.kind === 'firewall-open' && on === host(0));
-    expect(english(step?.note ?? '')).toContain('apply again after a restart of the host');
+    expect(english(step?.note ?? '')).toContain('apply again after the host restarts');
     const disabling = await planFor({ ...topology, firewall: 'disable' });
     expect(
       disabling.steps.filter(({ action }) => action.kind === 'firewall-disable').map((entry) => entry.host),

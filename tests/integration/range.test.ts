@@ -234,7 +234,7 @@ describe('a range', () => {
     // Any program of this computer: it runs, and says something else.
     for (const [file, words] of [
       [cut, 'is truncated'],
-      ['/etc/hostname', 'neither a program'],
+      ['/etc/hostname', 'neither a Linux executable'],
       [process.execPath, 'is not Consul'],
     ] as const)
       await expect(rangeUp({ name: NAME, hosts: 4, consul: [file] })).rejects.toMatchObject({

@@ -94,7 +94,7 @@ describe('three servers, of which two are gone', () => {
     await until('the status names them', 30_000, async () => {
       const { problems } = await statusOf(topology);
       return ['node2', 'node3'].every((name) =>
-        problems.some((one) => one.startsWith(`${name} was given up`)),
+        problems.some((one) => one.startsWith(`${name} was declared permanently lost`)),
       );
     });
   });
@@ -113,7 +113,7 @@ describe('three servers, of which two are gone', () => {
   more.it('go on when two have lost their disks, which is not asked for', async () => {
     await Promise.all(LOST.map((name) => rootScript(topology, name, LOSE_DISK)));
     await until('the quorum is lost', 60_000, async () =>
-      (await statusOf(topology)).problems.some((problem) => problem.includes('has lost its quorum')),
+      (await statusOf(topology)).problems.some((problem) => problem.includes('has lost quorum')),
     );
     const recovered = await raftyard('recover', file, '--yes');
     expect(recovered.code, recovered.stderr).toBe(0);
@@ -133,7 +133,7 @@ more.it(
     await life.valueKept();
     await Promise.all(LOST.map((name) => rootScript(life.plain, name, LOSE_DISK)));
     await until('the quorum is lost', 60_000, async () =>
-      /lost its quorum|no leader/.test((await raftyard('status', life.file, ...life.unlock)).stdout),
+      /lost quorum|no leader/.test((await raftyard('status', life.file, ...life.unlock)).stdout),
     );
     await run(0, 'recover', life.file, '--yes', '--no-snapshot', ...life.unlock);
     await life.apply();

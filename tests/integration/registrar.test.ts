@@ -188,10 +188,13 @@ more.describe('a registrar', () => {
     );
     await on('docker02', `docker stop ${registrarName(topology.id)}; docker rm -f api`);
     expect((await statusOf(topology, secrets)).problems).toEqual([
-      'the registrar of node2 does not run: the catalog no longer follows its containers',
+      'the registrar of node2 is not running: container changes no longer reach the catalog',
     ]);
     expect(said(await findDrift(cluster, topology, { signal })).groups).toMatchObject([
-      { cause: 'registrar', differences: [{ host: 'docker02', what: 'node2: the registrar does not run' }] },
+      {
+        cause: 'registrar',
+        differences: [{ host: 'docker02', what: 'node2: the registrar is not running' }],
+      },
     ]);
     expect(said(await listContainers(cluster, topology, { signal })).hosts[1]).toMatchObject({
       registrar: 'stopped',

@@ -150,7 +150,7 @@ describe('a private registry as a mirror', () => {
       for (const { error } of summary.failed.filter(({ step }) => step.includes('image-pull')))
         expect(error).toMatchObject({
           code: 'image-unavailable',
-          hint: expect.stringContaining(`the password of ${LOGIN.user} at ${MIRROR}`),
+          hint: expect.stringContaining(`the password for ${LOGIN.user} at ${MIRROR}`),
         });
       expect(summary.failed.filter(({ step }) => step.includes('image-pull'))).toHaveLength(3);
       expect(JSON.stringify(events)).not.toContain('not-the-secret');
@@ -294,7 +294,7 @@ describe('an archive', () => {
     expect(await forgetImages('docker03')).toBe('');
     process.env['DOCKER_HOST'] = `unix://${folder}/nobody.sock`;
     const known = await new ArchiveSource(archive, pinned).known();
-    expect(english(known.unproven ?? '')).toContain('confirms that image.tar contains the image');
+    expect(english(known.unproven ?? '')).toContain('cannot verify that image.tar contains the image');
     const plan = await planFor(pinned, { archive: true, archiveKnown: known });
     expect(plan.issues).toContainEqual(
       expect.objectContaining({ severity: 'blocker', code: 'archive-unproven' }),

@@ -3,7 +3,7 @@ import { describe, it, type RunnerTask, type TestContext } from 'vitest';
 
 /**
  * What CI leaves out: more cases of a kind that it has one of, more orders, more combinations. `npm run test:more` runs
- * them too; docs/testing.md says where CI's proof of each stands, and when these were last seen to pass.
+ * them too; docs/development/testing.md lists them.
  */
 const MORE = process.env['RAFTYARD_TEST_MORE'] === '1';
 export const more = { it: it.runIf(MORE), describe: describe.runIf(MORE), MORE };

@@ -1,4 +1,4 @@
-/** The options of `npm run lifecycle`; docs/testing.md describes them. */
+/** The options of `npm run lifecycle`; docs/development/testing.md describes them. */
 import { execFileSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';

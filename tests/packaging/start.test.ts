@@ -1,4 +1,4 @@
-/** What the built programs load before they show anything: one static import is enough to undo docs/decisions/0040. */
+/** What the built programs load before they show anything: one static import is enough to undo docs/design/window.md. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

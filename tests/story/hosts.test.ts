@@ -49,7 +49,7 @@ describe('the story of a cluster on hosts', () => {
     await killedAt('firewall-open');
     await killedAt('container-run');
     // The journal tells of the run that did not come to its end.
-    expect(await run(0, 'apply', life.file, '--yes')).toContain('The run of');
+    expect(await run(0, 'apply', life.file, '--yes')).toContain('The run started at');
     await run(0, 'status', life.file);
     expect(await life.everywhere("docker ps --format '{{.Names}} {{.State}}'")).toEqual([
       'consul01 running',

@@ -52,7 +52,10 @@ describe('the story of a cluster', () => {
     await main.show('Topology');
     await main.health.filter({ hasText: /Healthy · leader node/ }).waitFor({ timeout: 30_000 });
     for (const name of ['node1', 'node2', 'node3'])
-      await canvas.status(name).filter({ hasText: 'voter · ' }).waitFor({ timeout: 30_000 });
+      await canvas
+        .status(name)
+        .filter({ hasText: /(?<!non-)voter · / })
+        .waitFor({ timeout: 30_000 });
     expect(await page.getByLabel('leader', { exact: true }).count()).toBe(1);
     await page.locator('[data-kind="lan"]').filter({ hasText: ' ms' }).first().waitFor({ timeout: 60_000 });
   });

@@ -32,7 +32,7 @@ export function guardClosing(
       {
         closeAnyway: msg`Close Anyway`,
         stay: msg`Stay`,
-        message: msg`The window does not answer. Changes that are not saved are kept as a draft.`,
+        message: msg`The window is not responding. Unsaved changes are kept as a draft.`,
       },
       deps.language(),
     );

@@ -9,7 +9,7 @@ export function systemDialogs(window: () => BrowserWindow, language: () => Langu
     const { canceled, filePaths } = await dialog.showOpenDialog(window(), options);
     return canceled ? null : (filePaths[0] ?? null);
   };
-  const topologies = () => ({ name: say(msg`Topologies`), extensions: ['raftyard', 'yaml', 'yml'] });
+  const topologies = () => ({ name: say(msg`Topology documents`), extensions: ['raftyard', 'yaml', 'yml'] });
   const save = async (options: Electron.SaveDialogOptions): Promise<string | null> => {
     const { canceled, filePath } = await dialog.showSaveDialog(window(), options);
     return canceled || filePath === '' ? null : filePath;
@@ -34,8 +34,8 @@ export function systemDialogs(window: () => BrowserWindow, language: () => Langu
     openCa: async () => {
       const { canceled, filePaths } = await dialog.showOpenDialog(window(), {
         properties: ['openFile', 'multiSelections', 'showHiddenFiles'],
-        title: say(msg`The CA’s certificate and its key, together`),
-        message: say(msg`The CA’s certificate and its key, together`),
+        title: say(msg`Select the CA certificate and its key together`),
+        message: say(msg`Select the CA certificate and its key together`),
         filters: [{ name: say(msg`Certificates and keys`), extensions: ['pem', 'crt', 'cer', 'key'] }],
       });
       return canceled || filePaths.length === 0 ? null : filePaths;

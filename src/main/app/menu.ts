@@ -75,7 +75,7 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
           separator,
           { label: say(msg`Clear List`), click: deps.clearRecent },
         ];
-  const settings = item('view-settings', say(msg`Settings …`), 'CmdOrCtrl+,');
+  const settings = item('view-settings', say(msg`Settings…`), 'CmdOrCtrl+,');
   const about = item('about', say(msg`About Raftyard`));
   const appMenu: Item = {
     label: 'Raftyard',
@@ -97,12 +97,12 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
     {
       label: say(msg`File`),
       submenu: [
-        item('new', say(msg`New Cluster …`), 'CmdOrCtrl+N'),
-        item('open', say(msg`Open …`), 'CmdOrCtrl+O'),
+        item('new', say(msg`New Cluster…`), 'CmdOrCtrl+N'),
+        item('open', say(msg`Open…`), 'CmdOrCtrl+O'),
         { label: say(msg`Open Recent`), submenu: recentItems },
         separator,
         item('save', say(msg`Save`), 'CmdOrCtrl+S'),
-        item('save-as', say(msg`Save As …`), 'CmdOrCtrl+Shift+S'),
+        item('save-as', say(msg`Save As…`), 'CmdOrCtrl+Shift+S'),
         separator,
         item('close-document', say(msg`Close Cluster`), 'CmdOrCtrl+W'),
         ...(mac ? [] : [separator, settings, separator, { role: 'quit' as const, label: say(msg`Quit`) }]),
@@ -121,7 +121,7 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
         shown(item('delete', say(msg`Delete`), 'Delete', state.selection)),
         { role: 'selectAll', label: say(msg`Select All`) },
         separator,
-        shown(item('find', say(msg`Find …`), 'CmdOrCtrl+F')),
+        shown(item('find', say(msg`Find…`), 'CmdOrCtrl+F')),
       ],
     },
     {
@@ -140,7 +140,7 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
         separator,
         item('zoom-in', say(msg`Zoom In`), 'CmdOrCtrl+='),
         item('zoom-out', say(msg`Zoom Out`), 'CmdOrCtrl+-'),
-        item('zoom-fit', say(msg`Show Everything`), 'CmdOrCtrl+0'),
+        item('zoom-fit', say(msg`Fit to Window`), 'CmdOrCtrl+0'),
         item('auto-layout', say(msg`Arrange Automatically`), 'CmdOrCtrl+Shift+L'),
         separator,
         { role: 'togglefullscreen', label: say(msg`Full Screen`) },
@@ -153,14 +153,14 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
         item('plan', say(msg`Plan{#verb}`), 'CmdOrCtrl+Shift+P'),
         item(
           'apply',
-          state.apply ?? say(msg`Run the displayed plan`),
+          state.apply ?? say(msg`Run the Displayed Plan`),
           'CmdOrCtrl+Return',
           state.apply !== undefined,
         ),
         separator,
-        item('export', say(msg`Export …`), 'CmdOrCtrl+E'),
+        item('export', say(msg`Export…`), 'CmdOrCtrl+E'),
         separator,
-        item('destroy', say(msg`Destroy …`)),
+        item('destroy', say(msg`Destroy…`)),
       ],
     },
     {

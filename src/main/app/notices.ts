@@ -75,7 +75,7 @@ export class Notices {
       }, GAP_MS);
       this.show({
         path,
-        title: `${say(name)}: ${say(alert.healthy ? msg`healthy` : msg`not healthy`)}`,
+        title: `${say(name)}: ${say(alert.healthy ? msg`healthy` : msg`unhealthy`)}`,
         // Notification servers read markup, with links and images, and hosts have written parts of this.
         body: [...lines.slice(0, MOST_LINES), ...(lines.length > MOST_LINES ? ['…'] : [])]
           .join('\n')

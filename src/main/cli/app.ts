@@ -94,7 +94,7 @@ export class App {
   /** Fails early if a command needs confirmation and there is neither `--yes` nor a terminal. @throws RaftyardError usage */
   needAnswer(yes: boolean | undefined, what: string): void {
     if (yes === true || this.io.interactive) return;
-    throw new RaftyardError('usage', msg`${what} needs confirmation, and there is no terminal`, {
+    throw new RaftyardError('usage', msg`${what} requires confirmation, but no terminal is attached`, {
       hint: msg`Use --yes to confirm in advance.`,
     });
   }
@@ -118,13 +118,19 @@ export class App {
     const { production, yes } = this.options;
     if (production === name) return true;
     if (production !== undefined)
-      throw new RaftyardError('usage', msg`the cluster is called ${name}, not ${production}`);
+      throw new RaftyardError('usage', msg`the cluster is named ${name}, not ${production}`);
     for (const effect of effects) this.err.line(effect);
     if (yes === true || !this.io.interactive)
-      throw new RaftyardError('usage', msg`${name} is in production, and this action needs confirmation`, {
-        hint: msg`Look at the plan, and confirm with the name of the cluster: --production NAME. --yes does not cover this.`,
-      });
-    return (await this.askText(msg`${name} is in production. Type its name to go on:`))?.trim() === name;
+      throw new RaftyardError(
+        'usage',
+        msg`${name} is a production cluster, so this action requires confirmation`,
+        {
+          hint: msg`Review the plan, then confirm with the cluster name: --production NAME. --yes does not cover this.`,
+        },
+      );
+    return (
+      (await this.askText(msg`${name} is a production cluster. Type its name to continue:`))?.trim() === name
+    );
   }
 
   /** Prompts for a secret without echo; null if none was entered. */
@@ -153,9 +159,9 @@ export class App {
         if (!this.io.interactive) return false;
         return await this.#one(async () => {
           const { host, address, port, keyType, fingerprint } = question;
-          const unknown = msg`The host key of ${host} (${address} port ${port}) is not known yet:`;
+          const unknown = msg`Unknown host key for ${host} (${address} port ${port}):`;
           this.io.stderr.write(`${this.errStyle.say(unknown)}\n  ${clean(`${keyType} ${fingerprint}`)}\n`);
-          return await this.#agreed(msg`Trust it and remember it?`);
+          return await this.#agreed(msg`Trust and save this key?`);
         });
       },
       consent: async (question) => {
@@ -169,10 +175,10 @@ export class App {
           for (const line of consentLines(question, this.errStyle)) this.err.line(line);
           const agreed = await this.#agreed(
             released
-              ? msg`Send them there, now and later?`
+              ? msg`Allow sending them, now and in the future?`
               : question.hosts.some(({ openssh }) => openssh)
-                ? msg`Connect like that, now and later?`
-                : msg`Trust them and remember them?`,
+                ? msg`Allow this connection method, now and in the future?`
+                : msg`Trust and save these keys?`,
           );
           return agreed ? 'given' : 'refused';
         });
@@ -201,7 +207,7 @@ export class App {
         }),
       },
       onLook: (hosts) => {
-        if (!this.json) this.err.setLive([this.errStyle.say(msg`Checking ${hostsIn(hosts)} …`)]);
+        if (!this.json) this.err.setLive([this.errStyle.say(msg`Checking ${hostsIn(hosts)}…`)]);
         return () => this.err.setLive([]);
       },
     });
@@ -254,7 +260,7 @@ export async function perform(app: App, work: (app: App) => Promise<number>): Pr
   try {
     const code = await work(app);
     const failure = await app.io.stdout.written();
-    if (failure !== null) throw fileError(msg`standard output cannot be written`, failure);
+    if (failure !== null) throw fileError(msg`cannot write to standard output`, failure);
     return code;
   } catch (error) {
     return app.fail(error);

@@ -32,12 +32,8 @@ export async function readText(file: string): Promise<string> {
     if (error instanceof RaftyardError) throw error;
     const { code } = error as NodeJS.ErrnoException;
     const why =
-      code === 'ENOENT'
-        ? msg`there is no such file`
-        : code === 'EISDIR'
-          ? msg`it is a directory`
-          : String(code);
-    throw new RaftyardError('io', msg`${file} cannot be read: ${why}`, { cause: error });
+      code === 'ENOENT' ? msg`no such file` : code === 'EISDIR' ? msg`it is a directory` : String(code);
+    throw new RaftyardError('io', msg`cannot read ${file}: ${why}`, { cause: error });
   }
 }
 

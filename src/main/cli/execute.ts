@@ -143,7 +143,9 @@ class Run {
     const open = this.interrupted();
     if (open !== null) {
       const steps = stepsIn(open.done);
-      this.app.tell(msg`The run of ${open.startedAt} was interrupted after ${steps}; its changes are kept.`);
+      this.app.tell(
+        msg`The run started at ${open.startedAt} was interrupted after ${steps}; its changes are kept.`,
+      );
     }
     const { json, err, errStyle } = this.app;
     if (!json) this.#progress = new ApplyProgress(err, errStyle, plan, this.verbose);

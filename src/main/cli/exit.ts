@@ -18,7 +18,7 @@ export class InvalidTopology extends RaftyardError {
     readonly file: string,
     readonly findings: readonly Finding[],
   ) {
-    super('invalid-topology', msg`${file} is not a valid topology`, {
+    super('invalid-topology', msg`${file} is not a valid topology document`, {
       hint: msg`See the lines above for details.`,
     });
   }

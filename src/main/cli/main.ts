@@ -18,7 +18,7 @@ export async function main(): Promise<void> {
     errors += 1;
     const text = process.env['RAFTYARD_DEBUG'] === '1' ? (error.stack ?? error.message) : error.message;
     const { say } = styleIn(languageOf(argv, process.env), false);
-    io.stderr.write(`${say(msg`error: ${text} — internal error; RAFTYARD_DEBUG=1 shows where`)}\n`);
+    io.stderr.write(`${say(msg`error: ${text} — internal error; set RAFTYARD_DEBUG=1 for a stack trace`)}\n`);
     // Steps running on hosts finish, and their locks are released.
     if (errors > MOST_ERRORS || !io.cancel()) process.exit(EXIT.failed);
   });

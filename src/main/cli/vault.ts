@@ -44,7 +44,7 @@ function readPassphrase(file: string): string {
       });
     return oneLine(readFileSync(file, 'utf8'));
   } catch (error) {
-    throw fileError(msg`the passphrase file ${file} cannot be read`, error);
+    throw fileError(msg`cannot read the passphrase file ${file}`, error);
   }
 }
 
@@ -55,7 +55,7 @@ function readDescriptor(fd: number): string {
     closeSync(fd);
     return oneLine(text);
   } catch (error) {
-    throw fileError(msg`the file descriptor ${fd} cannot be read`, error);
+    throw fileError(msg`cannot read file descriptor ${fd}`, error);
   }
 }
 
@@ -86,12 +86,12 @@ export function passphrases(options: VaultOptions, terminal: Terminal): SecretOp
     // Retrying with the same file or descriptor would not help.
     if (given && wrong !== null) throw wrong;
     if (!given && !terminal.interactive)
-      throw new NoPassphrase(msg`${path} requires a passphrase, and there is no terminal`, {
+      throw new NoPassphrase(msg`${path} requires a passphrase, but no terminal is attached`, {
         hint: of.endsWith('kit')
           ? msg`Use --kit-passphrase-file or --kit-passphrase-fd.`
           : msg`Use --vault-passphrase-file or --vault-passphrase-fd.`,
       });
-    if (of === 'new-vault') terminal.tell(msg`The keys of clusters are stored in the new vault ${path}.`);
+    if (of === 'new-vault') terminal.tell(msg`Cluster keys are stored in the new vault ${path}.`);
     const passphrase =
       fd !== undefined
         ? readDescriptor(fd)
@@ -102,7 +102,7 @@ export function passphrases(options: VaultOptions, terminal: Terminal): SecretOp
             : await typeOnce(terminal, path, wrong !== null);
     if (of === 'new-vault' && passphrase !== null)
       terminal.tell(
-        msg`If you lose it or its passphrase, the keys are lost: create a recovery kit with raftyard secrets kit.`,
+        msg`If you lose the vault or its passphrase, the keys are lost. Create a recovery kit with raftyard secrets kit.`,
       );
     return passphrase;
   };
@@ -110,5 +110,5 @@ export function passphrases(options: VaultOptions, terminal: Terminal): SecretOp
 
 async function typeOnce(terminal: Terminal, path: string, again: boolean): Promise<string | null> {
   if (again) terminal.line(msg`Wrong passphrase.`);
-  return await terminal.askSecret(msg`Passphrase of ${path}:`);
+  return await terminal.askSecret(msg`Passphrase for ${path}:`);
 }

@@ -101,7 +101,7 @@ export function verified(
   if (token === undefined || recipient !== undefined) return recipient;
   throw new RaftyardError(
     'consul-api',
-    msg`no snapshot with an ACL token: only on 127.0.0.1 can Raftyard verify that the agent answers`,
+    msg`cannot transfer a snapshot with an ACL token: Raftyard can verify the agent’s identity only on 127.0.0.1`,
     { host: name, hint: msg`Run \`consul snapshot save\` on the host.` },
   );
 }

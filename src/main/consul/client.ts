@@ -248,7 +248,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     try {
       json = parseJson(response.body);
     } catch (cause) {
-      throw new Unreadable(msg`Consul's answer to ${path} is not JSON`, host, cause);
+      throw new Unreadable(msg`Consul's response to ${path} is not JSON`, host, cause);
     }
     const parsed = schema.safeParse(json);
     if (parsed.success) return parsed.data;

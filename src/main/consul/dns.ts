@@ -79,9 +79,9 @@ export async function askDns(
   } catch (cause) {
     if (signal?.aborted === true) throw new RaftyardError('cancelled', msg`cancelled`, { host });
     if (cause instanceof RaftyardError) throw cause;
-    throw new RaftyardError('consul-api', msg`DNS at ${address} port ${port} does not answer`, {
+    throw new RaftyardError('consul-api', msg`DNS at ${address} port ${port} does not respond`, {
       host,
-      hint: msg`Check that the agent’s DNS is enabled (ports.dns) and listens there (client_addr, addresses.dns).`,
+      hint: msg`Check that DNS is enabled on the agent (ports.dns) and listens on that address (client_addr, addresses.dns).`,
       retryable: true,
       cause,
     });

@@ -95,7 +95,7 @@ export async function execHttp(
   }
   const answer = parseHttp(output.stdout);
   if (answer !== null) return answer;
-  const reason = output.stderr.trim().slice(0, 200) || msg`no answer`;
+  const reason = output.stderr.trim().slice(0, 200) || msg`no response`;
   throw new RaftyardError(
     'consul-api',
     msg`cannot reach Consul's HTTP API in the container ${container}: ${reason}`,

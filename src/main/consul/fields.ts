@@ -151,7 +151,7 @@ function valueAt(answer: unknown, at: string): unknown {
 
 /** Returns what is wrong with a field, and which version is known to have it. */
 export const expectedIn = (version: string | undefined, what: Text = msg`it is missing`): Text =>
-  version === undefined ? what : msg`${what}, and Consul ${version} is known to have it there`;
+  version === undefined ? what : msg`${what}, although Consul ${version} is known to return it`;
 
 /** Reads one field of a response; null if the agent's version does not have it. */
 export type ReadField = <T>(field: Field<T>) => T | null;

@@ -24,7 +24,7 @@ export function keyringMethods({ send, read, refuse }: Asking, host: string): Ke
       if (response.status === 500 && /encryption not enabled/.test(response.body))
         throw new RaftyardError(
           'consul-api',
-          msg`gossip of this cluster is not encrypted: it has no keyring`,
+          msg`gossip is not encrypted in this cluster, so it has no keyring`,
           { host },
         );
       return response.status === 200 ? read(keyringAnswer, PATH, response) : refuse(PATH, response);

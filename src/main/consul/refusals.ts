@@ -34,7 +34,7 @@ export class Unreadable extends RaftyardError {
     super('consul-api', text, {
       host,
       cause,
-      hint: msg`Check whether Consul answers there, and which version; Raftyard concludes nothing from this answer.`,
+      hint: msg`Check that Consul is what responds at that address, and which version it is. Raftyard ignores this response.`,
     });
   }
 }
@@ -52,17 +52,17 @@ interface Issue {
 /** Returns the error for a response that does not match Consul's API, with the first field that differs. */
 export function unexpectedForm(host: string, path: string, issue?: Issue): Unreadable {
   if (issue === undefined)
-    return new Unreadable(msg`Consul's answer to ${path} has an unexpected form`, host);
+    return new Unreadable(msg`Consul's response to ${path} has an unexpected format`, host);
   const what = issue.params?.text ?? issue.message;
   return new Unreadable(
     issue.path.length === 0
-      ? msg`Consul's answer to ${path} has an unexpected form: ${what}`
-      : msg`Consul's answer to ${path} has an unexpected form: ${issue.path.join('.')}: ${what}`,
+      ? msg`Consul's response to ${path} has an unexpected format: ${what}`
+      : msg`Consul's response to ${path} has an unexpected format: ${issue.path.join('.')}: ${what}`,
     host,
   );
 }
 
-const RAISE_CONNECTIONS = msg`Programs on this host hold as many connections as the agent allows for one address. Raise limits.http_max_conns_per_client (default 200): add \`config: { limits: { http_max_conns_per_client: 1000 } }\` to the document, and apply.`;
+const RAISE_CONNECTIONS = msg`Programs on this host have reached the agent’s connection limit per address. Raise limits.http_max_conns_per_client (default 200): add \`config: { limits: { http_max_conns_per_client: 1000 } }\` to the document, and apply.`;
 const RAISE_RATE = msg`Wait a moment, or raise limits.request_limits under config in the document.`;
 
 /** Returns the error for a status other than 200. */
@@ -73,14 +73,14 @@ export function refusalOf(host: string, path: string, { status, body }: HttpResp
     return new (connections ? TooManyConnections : RaftyardError)(
       'consul-api',
       said === ''
-        ? msg`Consul limits the rate of requests to ${path} (HTTP ${status})`
-        : msg`Consul limits the rate of requests to ${path} (HTTP ${status}): ${said}`,
+        ? msg`Consul is rate limiting requests to ${path} (HTTP ${status})`
+        : msg`Consul is rate limiting requests to ${path} (HTTP ${status}): ${said}`,
       { host, hint: connections ? RAISE_CONNECTIONS : RAISE_RATE, retryable: true },
     );
   const text =
     said === ''
-      ? msg`Consul answered ${status} to ${path}`
-      : msg`Consul answered ${status} to ${path}: ${said}`;
+      ? msg`Consul returned ${status} for ${path}`
+      : msg`Consul returned ${status} for ${path}: ${said}`;
   if (ABSENT.has(status)) return new Absent(text, host, status);
   // 5xx: no leader yet, or the agent is still starting.
   return new RaftyardError('consul-api', text, { host, retryable: status >= 500 });

@@ -212,7 +212,7 @@ class Connector implements HostConnector {
     if (known !== undefined) return known;
     const own = this.options.hosts.find((entry) => entry.name === host.name)?.ssh.jump ?? [];
     if (own.includes(name))
-      throw new RaftyardError('invalid-topology', msg`the jump host ${name} is not in the topology`, {
+      throw new RaftyardError('invalid-topology', msg`the jump host ${name} is not in the document`, {
         host: host.name,
       });
     return hopOf(name);

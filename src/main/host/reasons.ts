@@ -6,8 +6,8 @@ const PLAIN: Readonly<Record<string, Message>> = {
   EHOSTUNREACH: msg`no route to the host`,
   ENETUNREACH: msg`the network is unreachable`,
   ENOTFOUND: msg`the host name cannot be resolved`,
-  ETIMEDOUT: msg`no answer`,
-  ECONNRESET: msg`the connection was closed by the other side`,
+  ETIMEDOUT: msg`no response`,
+  ECONNRESET: msg`the connection was closed by the remote host`,
 };
 
 /** Returns the meaning of a socket error, or its own message if the code is unknown. */

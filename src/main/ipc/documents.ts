@@ -60,7 +60,7 @@ export function documentHandlers(deps: DocumentDeps) {
       const chosen = path ?? (await dialogs.saveTopology(suggestedName ?? 'cluster.raftyard'));
       if (chosen === null) return null;
       if (!isTopologyFile(chosen))
-        throw new RaftyardError('usage', msg`${chosen} is not named .raftyard, .yaml or .yml`);
+        throw new RaftyardError('usage', msg`${chosen} does not end in .raftyard, .yaml or .yml`);
       // Only a file with a new name can be a copy; saving again does not ask.
       const copy = path === undefined ? await copyNote(recent, chosen, text) : {};
       await writeTopologyFile(chosen, text);

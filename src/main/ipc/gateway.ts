@@ -99,7 +99,7 @@ async function answer<C extends Channel>(
   const request = channels[channel].request.safeParse(payload);
   if (!request.success) {
     log('warn', `${channel}: refused, the request is not as the contract says`);
-    return refused(msg`the request has an unexpected form`);
+    return refused(msg`the request has an unexpected format`);
   }
   try {
     return { ok: true, value: drawable(channel, await handler(request.data as Request<C>)) };

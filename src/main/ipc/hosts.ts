@@ -61,7 +61,7 @@ export function hostHandlers(
       tasks.run(task, async (signal): Promise<HostTest> => {
         const all = [host, ...(others ?? [])].map(hostOfInput);
         const wanted = all[0];
-        if (wanted === undefined) throw new RaftyardError('usage', msg`no host is given`);
+        if (wanted === undefined) throw new RaftyardError('usage', msg`no host was specified`);
         try {
           return await connections.use({ hosts: all }, signal, (context) =>
             withHost(wanted, context, async (connection) => ({

@@ -8,7 +8,7 @@ export function topologyOf(text: string): Topology {
   const { topology, findings } = readTopology(text);
   if (topology !== undefined) return topology;
   const first = findings.find((finding) => finding.severity === 'error');
-  throw new RaftyardError('invalid-topology', first?.message ?? msg`the topology is not valid`, {
+  throw new RaftyardError('invalid-topology', first?.message ?? msg`the document is invalid`, {
     hint: msg`See the problems panel.`,
   });
 }

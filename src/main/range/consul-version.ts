@@ -84,7 +84,7 @@ export async function inEmptyContainer<T>(
     const code = await ended(container, asked.signal);
     const logs = (await container.logs({ stdout: true, stderr: true })).toString();
     const printed = logs.replaceAll(/[^\x20-\x7e\n]/g, '').trim();
-    return await use(container, { code, printed: code === null ? msg`it does not finish` : printed });
+    return await use(container, { code, printed: code === null ? msg`it did not finish` : printed });
   } finally {
     await container.remove({ force: true, v: true }).catch(() => undefined);
   }

@@ -93,7 +93,7 @@ export async function ensureEngine(
     if (!known.ours) {
       throw new RaftyardError(
         'docker-not-running',
-        msg`the Docker Engine of this range does not answer: ${known.socket}`,
+        msg`the Docker Engine of this range does not respond: ${known.socket}`,
         {
           hint: msg`Start Docker, then run this again.`,
           retryable: true,
@@ -141,7 +141,7 @@ async function startOwn(signal: AbortSignal | undefined): Promise<Engine> {
   const again = await answers(socket);
   if (again !== null) return { docker: again, socket, ours: true };
   const program = await which('dockerd');
-  if (program === null) throw new RaftyardError('internal', msg`dockerd is missing after its installation`);
+  if (program === null) throw new RaftyardError('internal', msg`dockerd is still missing after installation`);
   await mkdir(enginePath(), { recursive: true });
   await mkdir(engineRunPath(), { recursive: true });
   await chmod(engineRunPath(), 0o700);
@@ -196,7 +196,7 @@ async function startOwn(signal: AbortSignal | undefined): Promise<Engine> {
   if (docker !== null && docker !== 'ended') return { docker, socket, ours: true };
   const tail = (await readFile(log, 'utf8').catch(() => '')).trim().split('\n').slice(-4).join('\n');
   throw new RaftyardError('docker-not-running', msg`Docker Engine did not start:\n${tail}`, {
-    hint: msg`The whole log is in ${log}.`,
+    hint: msg`The full log is in ${log}.`,
   });
 }
 
@@ -220,7 +220,7 @@ export async function stopOwnEngine(inUse: () => Promise<boolean>): Promise<void
       if (left === pid) {
         throw new RaftyardError(
           'docker-failed',
-          msg`the Docker Engine of the practice ranges does not stop (process ${pid})`,
+          msg`the Docker Engine for practice ranges did not stop (process ${pid})`,
           {
             hint: msg`See ${join(enginePath(), 'dockerd.log')}.`,
             retryable: true,

@@ -45,7 +45,7 @@ const program = (file: string) =>
 
 const notConsul = (what: Text, printed: Text): RaftyardError =>
   new RaftyardError('usage', msg`${what} is not Consul, or does not run on the practice hosts: ${printed}`, {
-    hint: msg`Its \`consul version\` has to print a version.`,
+    hint: msg`\`consul version\` must print a version.`,
   });
 
 /** Returns the layers of Debian's Consul, the base of a given program; lowest first. */

@@ -19,7 +19,7 @@ function refused(message: Message, hint: Message, cause?: unknown): RaftyardErro
   return new RaftyardError('usage', message, { hint, cause });
 }
 
-const PROGRAM_HINT = msg`Give the program consul for Linux, or an archive that \`docker save\` wrote.`;
+const PROGRAM_HINT = msg`Provide a Linux consul binary or a \`docker save\` archive.`;
 
 /**
  * Returns the problem with an ELF program; null if there is none.
@@ -41,11 +41,11 @@ export function elfProblem(
   if (head[4] !== 2 || head[5] !== 1 || (machine !== undefined && number !== machine)) {
     const its = Object.entries(MACHINES).find(([, each]) => each === number)?.[0];
     return its === undefined
-      ? msg`${name} is a program for another architecture than that of the practice hosts, ${architecture}`
-      : msg`${name} is a program for ${its}, and the practice hosts are ${architecture}`;
+      ? msg`${name} is not built for the architecture of the practice hosts, ${architecture}`
+      : msg`${name} is built for ${its}, but the practice hosts are ${architecture}`;
   }
   const type = head.readUInt16LE(16);
-  if (type !== 2 && type !== 3) return msg`${name} is an object file, not a program`;
+  if (type !== 2 && type !== 3) return msg`${name} is an object file, not an executable`;
   const [first, each, count] = [
     Number(head.readBigUInt64LE(32)),
     head.readUInt16LE(54),
@@ -80,7 +80,7 @@ async function readOne(given: string): Promise<GivenFile> {
       await handle.close();
     }
   } catch (cause) {
-    throw refused(msg`${given} cannot be read: ${toEnvelope(cause).message}`, PROGRAM_HINT, cause);
+    throw refused(msg`cannot read ${given}: ${toEnvelope(cause).message}`, PROGRAM_HINT, cause);
   }
   if (head.subarray(0, 4).toString('latin1') === '\x7fELF') {
     const problem = elfProblem(name, head, size);
@@ -88,11 +88,11 @@ async function readOne(given: string): Promise<GivenFile> {
     return { kind: 'program', file };
   }
   if (head.subarray(0, 4).toString('latin1') === 'PK\x03\x04')
-    throw refused(msg`${name} is a zip file`, msg`Unzip it, and give the program consul that is in it.`);
+    throw refused(msg`${name} is a zip file`, msg`Unzip it and provide the consul binary inside.`);
   const images = await readArchive(file);
   if (images === null) {
     throw refused(
-      msg`${name} is neither a program for Linux nor a whole archive of \`docker save\``,
+      msg`${name} is neither a Linux executable nor a complete \`docker save\` archive`,
       PROGRAM_HINT,
     );
   }
@@ -100,14 +100,14 @@ async function readOne(given: string): Promise<GivenFile> {
     if (image.names.length === 0 || image.layers.length === 0) {
       throw refused(
         msg`${name} has an image without a name or layers`,
-        msg`Save it by its name, as in: docker save --output consul.tar hashicorp/consul:1.21.4`,
+        msg`Save it by name, for example: docker save --output consul.tar hashicorp/consul:1.21.4`,
       );
     }
     if (image.architecture !== ARCHITECTURE) {
       const reference = image.names[0] ?? '';
       throw refused(
         image.architecture === undefined
-          ? msg`${reference} in ${name} does not say its architecture, and the practice hosts are ${ARCHITECTURE}`
+          ? msg`${reference} in ${name} does not specify an architecture, and the practice hosts are ${ARCHITECTURE}`
           : msg`${reference} in ${name} is for ${image.architecture}, and the practice hosts are ${ARCHITECTURE}`,
         msg`Pull it for linux/${ARCHITECTURE} and save it again.`,
       );

@@ -280,10 +280,10 @@ export async function sideLoad(
     if (!existsSync(archive.file)) {
       throw new RaftyardError(
         'usage',
-        msg`the Consul that was given to the range no longer exists: ${archive.file}`,
+        msg`the Consul file provided for the range no longer exists: ${archive.file}`,
         {
           host: host.name,
-          hint: msg`Give it again: raftyard range up --consul FILE`,
+          hint: msg`Provide it again: raftyard range up --consul FILE`,
         },
       );
     }

@@ -76,7 +76,7 @@ export async function ensureHostImage(
   if (await hasImage(docker, reference)) return reference;
   await mkdir(cachePath(), { recursive: true });
   const lock = join(cachePath(), 'host-image.lock');
-  const onWait = () => options.onDetail(msg`waiting for another range that builds it`);
+  const onWait = () => options.onDetail(msg`waiting for another range to finish building it`);
   return withLock(
     lock,
     async () => {
@@ -103,7 +103,7 @@ export async function hasImage(docker: Docker, reference: string): Promise<boole
     return true;
   } catch (error) {
     if (dockerStatus(error) === 404) return false;
-    throw new RaftyardError('docker-failed', msg`cannot look for ${reference}: ${(error as Error).message}`);
+    throw new RaftyardError('docker-failed', msg`cannot look up ${reference}: ${(error as Error).message}`);
   }
 }
 

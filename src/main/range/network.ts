@@ -81,7 +81,7 @@ async function make(docker: Docker, range: string, network: string): Promise<str
   } catch (error) {
     throw new RaftyardError(
       'docker-failed',
-      msg`cannot create the network of the range: ${(error as Error).message}`,
+      msg`cannot create the range’s network: ${(error as Error).message}`,
       { cause: error },
     );
   }

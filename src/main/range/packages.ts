@@ -55,7 +55,7 @@ export async function ensurePrograms(
   }
   if (process.getuid?.() !== 0) {
     throw new RaftyardError('blocked', msg`${why} needs packages that only root can install: ${names}`, {
-      hint: msg`Run: sudo apt-get install --no-install-recommends ${names} – then this again, with access to Docker.`,
+      hint: msg`Run sudo apt-get install --no-install-recommends ${names}, then try again as a user with access to Docker.`,
     });
   }
   await withLock(join(cachePath(), 'apt.lock'), () => install(missing, options), { signal: options.signal });

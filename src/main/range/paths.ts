@@ -58,7 +58,7 @@ export function assetPath(...parts: string[]): string {
 export function checkName(name: string): string {
   if (!/^[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?$/.test(name)) {
     throw new RaftyardError('usage', msg`${JSON.stringify(name)} is not a valid name for a practice range`, {
-      hint: msg`Use 1 to 32 lower-case letters, digits and inner hyphens.`,
+      hint: msg`Use 1 to 32 lowercase letters, digits and hyphens, without a hyphen at either end.`,
     });
   }
   return name;

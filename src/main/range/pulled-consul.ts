@@ -41,7 +41,7 @@ async function pullInto(
     });
     if (version === null) {
       throw new RaftyardError('usage', msg`${reference} is not Consul: ${printed}`, {
-        hint: msg`Its \`consul version\` has to print a version.`,
+        hint: msg`\`consul version\` must print a version.`,
       });
     }
     const name = versionedName(reference, version);
@@ -85,9 +85,9 @@ export async function pulledArchive(
       if (!pull && !(await hasImage(to.docker, reference))) {
         throw new RaftyardError(
           'image-unavailable',
-          msg`no registry that this computer reaches has ${reference}`,
+          msg`${reference} is not in any registry that this computer can reach`,
           {
-            hint: msg`Give a file that \`docker save\` wrote elsewhere, or a consul program: raftyard range up --consul FILE`,
+            hint: msg`Provide a \`docker save\` archive or a consul binary: raftyard range up --consul FILE`,
           },
         );
       }

@@ -344,7 +344,7 @@ async function removeAll(
   const volumes = (await docker.listVolumes({ filters: JSON.stringify(filters) })).Volumes ?? [];
   for (const entry of volumes) await quiet(docker.getVolume(entry.Name).remove());
   if (problems.length > 0) {
-    throw new RaftyardError('docker-failed', msg`not all of the range could be removed: ${problems}`, {
+    throw new RaftyardError('docker-failed', msg`could not remove the whole range: ${problems}`, {
       hint: msg`Run the same command again.`,
       retryable: true,
     });

@@ -71,8 +71,8 @@ export function readState(name: string): RangeState | null {
   try {
     return stateSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch (error) {
-    throw new RaftyardError('io', msg`the record of the practice range is damaged: ${path}`, {
-      hint: msg`Delete ${path} and run \`raftyard range down\`, which finds what belongs to the range by its labels.`,
+    throw new RaftyardError('io', msg`the practice range’s state file is damaged: ${path}`, {
+      hint: msg`Delete ${path} and run \`raftyard range down\`, which finds the range’s resources by their labels.`,
       cause: error,
     });
   }

@@ -45,7 +45,7 @@ export function rangeTopology(name = 'default', options: RangeTopologyOptions = 
   }
   const unready = state.hosts.find((host, index) => index < count && host.hostKey === '');
   if (unready !== undefined) {
-    throw new RaftyardError('usage', msg`${unready.name} of the practice range was never up`, {
+    throw new RaftyardError('usage', msg`the practice host ${unready.name} has never been started`, {
       hint: msg`Start the practice hosts${suggest('range-up')}.`,
       retryable: true,
     });

@@ -5,7 +5,7 @@ const DENIED = msg`permission denied`;
 const REASONS: Readonly<Record<string, Message>> = {
   EACCES: DENIED,
   EPERM: DENIED,
-  ENOENT: msg`there is no such file`,
+  ENOENT: msg`no such file`,
   ENOSPC: msg`the disk is full`,
   EROFS: msg`the file system is read-only`,
   ENOTDIR: msg`a part of the path is not a directory`,

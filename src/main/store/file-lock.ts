@@ -63,7 +63,7 @@ async function take(file: string): Promise<boolean> {
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
-    throw fileError(msg`${file} cannot be written`, error);
+    throw fileError(msg`cannot write to ${file}`, error);
   }
 }
 
@@ -95,8 +95,8 @@ export async function withLock<T>(
     (ours) => ours,
   );
   if (!taken)
-    throw new RaftyardError('lock-held', msg`another Raftyard process holds ${file}`, {
-      hint: msg`Wait for it to finish, or end it.`,
+    throw new RaftyardError('lock-held', msg`another Raftyard process has locked ${file}`, {
+      hint: msg`Wait for it to finish, or stop it.`,
       retryable: true,
     });
   try {

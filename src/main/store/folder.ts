@@ -73,7 +73,7 @@ export async function writeFolder(
     const taken = options.zip && (await lstat(zip).catch(() => null)) !== null;
     if (!options.force && (state === 'filled' || taken))
       throw new RaftyardError('conflict', msg`${state === 'filled' ? directory : zip} already exists`, {
-        hint: msg`Choose another --out, or use --force to overwrite files of the same names.`,
+        hint: msg`Choose another --out, or use --force to overwrite existing files.`,
       });
     if (state === 'filled') {
       for (const { path, mode, content } of files) {
@@ -85,7 +85,7 @@ export async function writeFolder(
     }
     if (options.zip) await writeFileAtomic(zip, zipOf(basename(directory) || 'consul', files));
   } catch (error) {
-    throw fileError(msg`${directory} cannot be written`, error);
+    throw fileError(msg`cannot write to ${directory}`, error);
   }
   return { directory, ...(options.zip ? { zip } : {}) };
 }

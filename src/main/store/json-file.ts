@@ -16,7 +16,7 @@ export function readKept<T>(path: string, schema: z.ZodType<T>): T | null {
     text = readFileSync(path, 'utf8');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
-    throw fileError(msg`${path} cannot be read`, error);
+    throw fileError(msg`cannot read ${path}`, error);
   }
   try {
     return schema.parse(JSON.parse(text));

@@ -21,7 +21,7 @@ export function textOf(file: string): string {
     return readFileSync(file, 'utf8');
   } catch (error) {
     if (HOLDS_NOTHING.has((error as NodeJS.ErrnoException).code)) return '';
-    throw fileError(msg`${file} cannot be read`, error);
+    throw fileError(msg`cannot read ${file}`, error);
   }
 }
 

@@ -17,6 +17,6 @@ export async function readSmall(path: string): Promise<string> {
       await file.close();
     }
   } catch (error) {
-    throw fileError(msg`${path} cannot be read`, error);
+    throw fileError(msg`cannot read ${path}`, error);
   }
 }

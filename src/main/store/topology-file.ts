@@ -29,20 +29,20 @@ export function utf8Text(path: string, bytes: Uint8Array): string {
 /** Reads a topology document. @throws RaftyardError io (also if too large), usage (wrong extension) */
 export async function readTopologyFile(path: string): Promise<string> {
   if (!isTopologyFile(path))
-    throw new RaftyardError('usage', msg`${path} is not named .raftyard, .yaml or .yml`, {
-      hint: msg`Rename it if it is a topology.`,
+    throw new RaftyardError('usage', msg`${path} does not end in .raftyard, .yaml or .yml`, {
+      hint: msg`If it is a topology document, rename it.`,
     });
   try {
     const found = await stat(path);
     // Pipes and devices have no end.
     if (!found.isFile() && !found.isDirectory())
-      throw new RaftyardError('io', msg`${path} cannot be read: it is not a file`);
+      throw new RaftyardError('io', msg`cannot read ${path}: it is not a file`);
     const { size } = found;
     // In bytes: UTF-8 needs at most four per character.
-    if (size > MAX_TEXT * 4) throw new RaftyardError('io', msg`${path} is too large to be a topology`);
+    if (size > MAX_TEXT * 4) throw new RaftyardError('io', msg`${path} is too large for a topology document`);
     return utf8Text(path, await readFile(path));
   } catch (error) {
-    throw fileError(msg`${path} cannot be read`, error);
+    throw fileError(msg`cannot read ${path}`, error);
   }
 }
 
@@ -55,6 +55,6 @@ export async function writeTopologyFile(path: string, text: string): Promise<voi
     );
     await writeFileAtomic(path, text, mode);
   } catch (error) {
-    throw fileError(msg`${path} cannot be written`, error);
+    throw fileError(msg`cannot write to ${path}`, error);
   }
 }

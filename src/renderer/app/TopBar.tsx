@@ -58,7 +58,7 @@ function Actions() {
     return (
       <div className={styles.actions}>
         <Button variant="default" onClick={() => useUi.getState().show('plan')}>
-          {run.view?.operation === 'destroy' ? say(msg`Destroying …`) : say(msg`Applying …`)}
+          {run.view?.operation === 'destroy' ? say(msg`Destroying…`) : say(msg`Applying…`)}
         </Button>
         <Button color="red" variant="light" loading={run.cancelling} onClick={() => void run.cancel()}>
           {say(msg`Cancel`)}

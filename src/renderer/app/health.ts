@@ -21,15 +21,15 @@ export function healthOf(
   // That nothing is there is a current result, not outdated data.
   if (clusterPresence(live) === 'absent') return { tone: 'muted', text: say(msg`not running`) };
   if (snapshot === null) {
-    const unwatched = live.looked === 'present' ? msg`not connected` : msg`not looked at yet`;
-    return { tone: 'muted', text: say(watching ? msg`connecting …` : unwatched) };
+    const unwatched = live.looked === 'present' ? msg`not connected` : msg`not connected yet`;
+    return { tone: 'muted', text: say(watching ? msg`connecting…` : unwatched) };
   }
   const nodes = snapshot.datacenters.flatMap((dc) => dc.nodes.filter((node) => node.inTopology));
-  if (nodes.every(({ status }) => status === 'none')) return { tone: 'muted', text: say(msg`connecting …`) };
+  if (nodes.every(({ status }) => status === 'none')) return { tone: 'muted', text: say(msg`connecting…`) };
   if (snapshot.staleSince !== null)
     return hasMembers(snapshot)
       ? { tone: 'warn', text: say(msg`stale since ${time(snapshot.staleSince)}`) }
-      : { tone: 'bad', text: say(msg`no server answers`) };
+      : { tone: 'bad', text: say(msg`no server responds`) };
   const asOf = say(msg`as of ${time(snapshot.asOf)}`);
   const alive = nodes.filter((node) => node.status === 'alive').length;
   const leaders = snapshot.datacenters.map((dc) => dc.leader);
@@ -38,7 +38,7 @@ export function healthOf(
   if (alive < nodes.length)
     return { tone: 'warn', text: say(msg`Degraded · ${alive} of ${nodes.length} alive`), asOf };
   const old = snapshot.datacenters.find((dc) => dc.staleSince !== null);
-  if (old !== undefined) return { tone: 'warn', text: say(msg`${old.name} does not answer`), asOf };
+  if (old !== undefined) return { tone: 'warn', text: say(msg`${old.name} does not respond`), asOf };
   const cut = snapshot.wan.find(({ state }) => state === 'cut');
   if (cut !== undefined) return { tone: 'warn', text: say(msg`Disconnected · ${cut.a} and ${cut.b}`), asOf };
   const critical = snapshot.problems.filter(({ code }) => code === 'check-critical').length;

@@ -222,10 +222,10 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
               data-testid="maintenance-cost"
             >
               {outlook.emptied.length > 0
-                ? say(msg`No other instance answers for ${outlook.emptied.join(', ')}.`)
+                ? say(msg`No other instance is available for ${outlook.emptied.join(', ')}.`)
                 : outlook.instances.length > 0
-                  ? say(msg`Other instances answer for its services meanwhile.`)
-                  : say(msg`None of its services is in any response now.`)}
+                  ? say(msg`Other instances of its services remain available.`)
+                  : say(msg`None of its services currently appears in any response.`)}
             </p>
           )}
           <TextInput

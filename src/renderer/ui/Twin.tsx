@@ -31,7 +31,7 @@ export function ConsulChoice({ consul, otherwise, disabled = false, onChoose }: 
         disabled={disabled}
         onClick={() => void call('range:choose-consul').then((chosen) => onChoose(chosen?.paths), tellError)}
       >
-        {say(msg`From files …`)}
+        {say(msg`From files…`)}
       </Button>
     </p>
   );
@@ -47,11 +47,11 @@ interface TwinDialogProps {
 const DIALOG_TEXTS = {
   rehearsal: {
     title: msg`Rehearse this plan`,
-    text: msg`Raftyard builds a twin of the cluster as it is now, restores the last snapshot there, and runs the plan while a writer and a reader are at work. In the middle it cuts the run off once. Your hosts are not changed.`,
+    text: msg`Raftyard builds a twin of the cluster in its current state, restores the latest snapshot there, and runs the plan under continuous writes and reads. It interrupts the run once, midway. Your hosts are not changed.`,
   },
   drill: {
     title: msg`Restore drill`,
-    text: msg`Raftyard restores this snapshot in a twin of the cluster, and compares what came back with the archive. Your hosts are not changed.`,
+    text: msg`Raftyard restores this snapshot in a twin of the cluster, and compares the restored data with the archive. Your hosts are not changed.`,
   },
 };
 
@@ -83,7 +83,7 @@ export function TwinDialog({ kind, work, onClose }: TwinDialogProps) {
           </p>
           <ConsulChoice
             consul={consul}
-            otherwise={say(msg`that of the cluster, if this computer can get it`)}
+            otherwise={say(msg`the cluster’s version, if this computer can get it`)}
             disabled={running}
             onChoose={setConsul}
           />

@@ -45,8 +45,8 @@ const eventMessages = ({
   'service-maintained': msg`${strong(service)} on ${node} is out of maintenance`,
   'container-stopped': msg`The container of ${strong(node)} stopped`,
   'container-started': msg`The container of ${strong(node)} started`,
-  stale: msg`No server of ${strong(datacenter)} answers; the data shown is no longer updated`,
-  fresh: msg`${strong(datacenter)} answers again`,
+  stale: msg`No server of ${strong(datacenter)} responds; the data shown is no longer updated`,
+  fresh: msg`${strong(datacenter)} is responding again`,
   'wan-cut': msg`${strong(datacenter)} and ${strong(to)} can no longer reach each other; each continues on its own`,
   'wan-back': msg`${strong(datacenter)} and ${strong(to)} can reach each other again`,
 });

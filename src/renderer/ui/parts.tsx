@@ -130,7 +130,7 @@ export function Stale() {
   return (
     <p className={styles.stale} role="status" data-testid="stale">
       <CloudOff size={16} aria-hidden />{' '}
-      {say(msg`No server has answered since ${time(since)}. The data shown is from that time.`)}
+      {say(msg`No server has responded since ${time(since)}. The data shown is from that time.`)}
     </p>
   );
 }
@@ -153,14 +153,14 @@ export function Connect(props: ButtonProps) {
 
 const NOT_WATCHING_TEXTS = {
   unseen: {
-    title: msg`Not looked at yet`,
-    text: msg`Connect to see whether this cluster runs, and how it is. Raftyard reads over SSH and changes nothing.`,
+    title: msg`Not connected yet`,
+    text: msg`Connect to see whether this cluster is running and healthy. Raftyard reads over SSH and changes nothing.`,
   },
   absent: {
-    title: msg`Nothing runs yet`,
-    text: msg`The hosts have no agent of this cluster. Plan and apply the topology to start them.`,
+    title: msg`Not deployed yet`,
+    text: msg`The hosts have no agents of this cluster. Plan and apply the document to start them.`,
   },
-  present: { title: msg`Not connected`, text: msg`This cluster runs. Connect to follow it over SSH.` },
+  present: { title: msg`Not connected`, text: msg`This cluster is running. Connect to monitor it over SSH.` },
 };
 
 /** Replaces a live view while no cluster is watched: says what is known, and what to do. */
@@ -172,7 +172,7 @@ export function NotWatching() {
     return (
       <EmptyState
         icon={<Radio size={26} />}
-        title={say(msg`Connecting …`)}
+        title={say(msg`Connecting…`)}
         text={say(msg`Querying the agents over SSH.`)}
       />
     );
@@ -256,7 +256,7 @@ export function AllowChanges({ until, testId, onAllow }: AllowChangesProps) {
       color={locked ? 'gray' : 'orange'}
       leftSection={locked ? <Lock size={13} /> : <LockOpen size={13} />}
       title={say(
-        locked ? msg`Allow changes on this page for fifteen minutes` : msg`Make it read-only again now`,
+        locked ? msg`Allow changes on this page for fifteen minutes` : msg`Switch back to read-only`,
       )}
       onClick={() => void onAllow(locked).catch(tellError)}
       data-testid={testId}

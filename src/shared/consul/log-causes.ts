@@ -14,136 +14,136 @@ interface Row {
   readonly cause: (name: string, ...found: readonly string[]) => LogCause;
 }
 
-const FILE_HINT = msg`Correct the file on the host, or remove it; files that Raftyard writes are restored by the next apply.`;
+const FILE_HINT = msg`Correct or remove the file on the host. The next apply restores files that Raftyard manages.`;
 const OPTION_HINT = msg`Change the node's agent options in the document, and apply again.`;
-const SECRET_HINT = msg`Apply again: every agent then gets the cluster's gossip key. Agents that Raftyard does not manage need it in \`encrypt\`.`;
+const SECRET_HINT = msg`Apply again to give every agent the cluster's gossip key. For unmanaged agents, set it in \`encrypt\`.`;
 
 /** Why an agent exits. Precise causes first: a log can contain several of these lines. */
 const STARTING: readonly Row[] = [
   {
     pattern: /refusing to rejoin cluster[^\n]{0,300}server_rejoin_age_max \(([0-9hms.]{1,20})\)/,
     cause: (name, after = '') => ({
-      message: msg`${name} does not start: it was stopped for longer than server_rejoin_age_max (${after})`,
-      hint: msg`Plan again: the plan shows how long it was stopped, and what to do.`,
+      message: msg`${name} cannot start: it was stopped for longer than server_rejoin_age_max (${after})`,
+      hint: msg`Plan again to see how long it was stopped and what to do.`,
     }),
   },
   {
     pattern: /flag provided but not defined: (-[\w-]+)/,
     cause: (name, flag = '') => ({
-      message: msg`${name} does not start: this version of Consul has no option ${flag}`,
+      message: msg`${name} cannot start: this version of Consul has no option ${flag}`,
       hint: OPTION_HINT,
     }),
   },
   {
     pattern: /invalid config key (\S+)/,
     cause: (name, key = '') => ({
-      message: msg`${name} does not start: this version of Consul has no configuration key ${key}`,
+      message: msg`${name} cannot start: this version of Consul has no configuration key ${key}`,
       hint: msg`Remove the key from the agent's configuration files, or use a version that has it.`,
     }),
   },
   {
     pattern: /config: (?:Open|Stat|Readdir) failed on (\S+)\. ([^\n]+)/,
     cause: (name, file = '', why = '') => ({
-      message: msg`${name} does not start: it cannot read its configuration file ${file}: ${why}`,
+      message: msg`${name} cannot start: it cannot read its configuration file ${file}: ${why}`,
       hint: OPTION_HINT,
     }),
   },
   {
     pattern: /failed to parse (\S+): ([^\n]+)/,
     cause: (name, file = '', why = '') => ({
-      message: msg`${name} does not start: its configuration file ${file} is not valid: ${why}`,
+      message: msg`${name} cannot start: its configuration file ${file} is not valid: ${why}`,
       hint: FILE_HINT,
     }),
   },
   {
     pattern: /raft_protocol version (\d+) is not supported/,
     cause: (name, version = '') => ({
-      message: msg`${name} does not start: this version of Consul does not support Raft protocol ${version}`,
+      message: msg`${name} cannot start: this version of Consul does not support Raft protocol ${version}`,
       hint: msg`Remove -raft-protocol from the node's agent options.`,
     }),
   },
   {
     pattern: /encrypt has invalid key/,
     cause: (name) => ({
-      message: msg`${name} does not start: its gossip key is not valid`,
+      message: msg`${name} cannot start: its gossip key is not valid`,
       hint: SECRET_HINT,
     }),
   },
   {
     pattern: /Advertise address cannot be 0\.0\.0\.0/,
     cause: (name) => ({
-      message: msg`${name} does not start: it advertises an address that no other agent can reach (0.0.0.0 or ::)`,
-      hint: msg`Give the host's own address in the document.`,
+      message: msg`${name} cannot start: it advertises an address that no other agent can reach (0.0.0.0 or ::)`,
+      hint: msg`Set the host's own address in the document.`,
     }),
   },
   {
     pattern: /(?:Multiple|No) \S+ \S+ address(?:es)? found/,
     cause: (name) => ({
-      message: msg`${name} does not start: it cannot tell which of the host's addresses to use`,
-      hint: msg`Give the host's own address in the document.`,
+      message: msg`${name} cannot start: it cannot determine which of the host's addresses to use`,
+      hint: msg`Set the host's own address in the document.`,
     }),
   },
   {
     pattern: /listen \w+ (\S+): bind: cannot assign requested address/,
     cause: (name, address = '') => ({
-      message: msg`${name} does not start: its host does not have the address of ${address}`,
+      message: msg`${name} cannot start: its host does not have the address of ${address}`,
       hint: msg`Compare the address in the document with \`ip address\` on the host.`,
     }),
   },
   {
     pattern: /listen \w+ (\S+): bind: address already in use/,
     cause: (name, address = '') => ({
-      message: msg`${name} does not start: another program listens on ${address}`,
-      hint: msg`\`ss -lntup\` on the host shows which program it is. Stop it, or give Consul another port.`,
+      message: msg`${name} cannot start: another program listens on ${address}`,
+      hint: msg`Run \`ss -lntup\` on the host to find the program. Stop it, or use another port for Consul.`,
     }),
   },
   {
     pattern: /listen \w+ (\S+): bind: permission denied/,
     cause: (name, address = '') => ({
-      message: msg`${name} does not start: it may not listen on ${address}`,
+      message: msg`${name} cannot start: it has no permission to listen on ${address}`,
       hint: msg`Ports below 1024 need CONSUL_ALLOW_PRIVILEGED_PORTS in the container's environment.`,
     }),
   },
   {
     pattern: /'bootstrap_expect > 0' and 'bootstrap = true' are mutually exclusive/,
     cause: (name) => ({
-      message: msg`${name} does not start: it is given both -bootstrap and -bootstrap-expect`,
+      message: msg`${name} cannot start: both -bootstrap and -bootstrap-expect are set`,
       hint: OPTION_HINT,
     }),
   },
   {
     pattern: /'bootstrap(?:_expect > 0|\s*= true)' requires 'server = true'/,
     cause: (name) => ({
-      message: msg`${name} does not start: only a server can have -bootstrap or -bootstrap-expect`,
+      message: msg`${name} cannot start: only a server can have -bootstrap or -bootstrap-expect`,
       hint: OPTION_HINT,
     }),
   },
   {
     pattern: /data_dir "([^"\n]+)" is not a directory/,
     cause: (name, path = '') => ({
-      message: msg`${name} does not start: its data directory ${path} is a file`,
-      hint: msg`Choose another place for the data, or remove the file from the host.`,
+      message: msg`${name} cannot start: its data directory ${path} is a file`,
+      hint: msg`Choose another data location, or remove the file from the host.`,
     }),
   },
   {
     pattern: /no space left on device/,
     cause: (name) => ({
       message: msg`${name} cannot write its data: the host's disk is full`,
-      hint: msg`Free space on the host (\`df -h\` and \`docker system df\` show where it went), then restart the agent.`,
+      hint: msg`Free up space on the host (check with \`df -h\` and \`docker system df\`), then restart the agent.`,
     }),
   },
   {
     pattern: /Failed to load cert\/key pair: ([^\n]+)/,
     cause: (name, why = '') => ({
-      message: msg`${name} does not start: it cannot read its certificate: ${why}`,
-      hint: msg`Apply again: certificates that Raftyard issues are written again.`,
+      message: msg`${name} cannot start: it cannot read its certificate: ${why}`,
+      hint: msg`Apply again to rewrite the certificates that Raftyard issues.`,
     }),
   },
   {
     pattern: /(?:open|mkdir|stat) ([^\s:]+): permission denied/,
     cause: (name, path = '') => ({
-      message: msg`${name} does not start: it may not read or write ${path}`,
-      hint: msg`In Consul's images the agent runs as user 100: give it the files, as in \`chown -R 100\`.`,
+      message: msg`${name} cannot start: it has no permission to read or write ${path}`,
+      hint: msg`In Consul images the agent runs as user 100. Make it the owner of the files, for example with \`chown -R 100\`.`,
     }),
   },
 ];
@@ -169,7 +169,7 @@ const JOINING: readonly Row[] = [
     pattern: /Member '([^']+)' has conflicting node ID/,
     cause: (name, other = '') => ({
       message: msg`${other} cannot join ${name}: both have the same node ID, as on cloned machines`,
-      hint: msg`Delete the file node-id from the data directory of the agent that is new, and restart it.`,
+      hint: msg`Delete the node-id file from the new agent's data directory, then restart it.`,
     }),
   },
   {
@@ -182,15 +182,15 @@ const JOINING: readonly Row[] = [
   {
     pattern: /Member has a conflicting expect value/,
     cause: (name) => ({
-      message: msg`${name} waits for a different number of servers than another server (-bootstrap-expect)`,
-      hint: msg`Give all servers the same -bootstrap-expect; the next apply does.`,
+      message: msg`${name} expects a different number of servers than another server (-bootstrap-expect)`,
+      hint: msg`Set the same -bootstrap-expect on all servers. The next apply does this.`,
     }),
   },
   {
     pattern: /ACL not found|lacks permission 'node:write'/,
     cause: (name) => ({
       message: msg`the servers do not register ${name}: it has no ACL token with node:write`,
-      hint: msg`Apply again: every agent then gets a token of its own.`,
+      hint: msg`Apply again to give every agent its own token.`,
     }),
   },
 ];

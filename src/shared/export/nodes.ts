@@ -22,7 +22,7 @@ export interface ExportInput {
 /** Returns a host's name as a folder name: it must be a single folder, below the export's own. */
 export function folder(host: string): string {
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(host)) {
-    throw new RaftyardError('invalid-topology', msg`"${show(host)}" cannot be the name of a folder`, {
+    throw new RaftyardError('invalid-topology', msg`"${show(host)}" is not a valid directory name`, {
       hint: msg`Name hosts with letters, digits, dots, dashes and underscores.`,
     });
   }

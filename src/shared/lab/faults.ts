@@ -25,16 +25,16 @@ const outdated = (agent: Agent): LabStep =>
   consul(agent, msg`${agent.node} still has the old value.`, 'kv get -stale colour', { shows: /^blue$/ });
 
 export const partition: Experiment = {
-  title: msg`Cut the network in two`,
+  title: msg`Partition the network`,
   about: msg`No server dies this time. You cut the network so that the leader is on one side and both followers are on the other. Applications on both sides try to write.`,
   question: msg`Which side accepts writes?`,
   answers: [
     msg`The side of the old leader`,
-    msg`Both, and their data drifts apart`,
+    msg`Both, and their data diverges`,
     msg`The side with two servers`,
   ],
   right: 2,
-  why: msg`At most one side of a cut can have a majority, so there are never two histories to merge. The old leader steps down, and can only answer stale reads. When the network is back, it receives what it missed.`,
+  why: msg`At most one side of a partition can have a majority, so there are never two histories to merge. The old leader steps down and can serve only stale reads. When the network recovers, it catches up.`,
   steps: (agents) => {
     const [leader, second, third] = agents;
     const [cut, mend] = cutOff(agents);
@@ -60,7 +60,7 @@ const detour = (
 iptables ${how} INPUT ! -i lo -p tcp --dport 8300 -j REJECT --reject-with tcp-reset`;
 
 export const slowNetwork: Experiment = {
-  title: msg`Slow the network down`,
+  title: msg`Slow down the network`,
   about: msg`The leader sends every write to both followers. A proxy delays what arrives at a follower’s Raft port by 300 ms, as if it were on another continent. You time writes with one slow follower, then with two.`,
   question: msg`When do writes become slow?`,
   answers: [
@@ -69,7 +69,7 @@ export const slowNetwork: Experiment = {
     msg`Never: the leader does not wait`,
   ],
   right: 1,
-  why: msg`The leader waits for a majority: itself and the faster follower. One slow server therefore goes unnoticed until another one slows down or fails. Keep the servers of a datacenter close together, and connect distant places as datacenters of their own.`,
+  why: msg`The leader waits for a majority: itself and the faster follower. One slow server therefore goes unnoticed until another slows down or fails. Keep the servers of a datacenter close together, and use a separate datacenter for each distant site.`,
   // With 1, a leader steps down after 500 ms without an answer.
   cluster: () => ({ raftMultiplier: 4 }),
   steps: ([leader, second, third]) => {
@@ -108,15 +108,15 @@ export const slowNetwork: Experiment = {
 
 export const fullDisk: Experiment = {
   title: msg`Fill a disk`,
-  about: msg`A server stores every write on its disk before it confirms it. You move a follower’s data to a disk of 16 MB, which exists only in memory. Then you fill that disk, and go on writing.`,
-  question: msg`How does the full disk show?`,
+  about: msg`A server saves every write to disk before acknowledging it. You move a follower’s data to a 16 MB in-memory disk. Then you fill that disk and keep writing.`,
+  question: msg`What happens when the disk is full?`,
   answers: [
-    msg`Hardly: the follower looks alive and falls behind`,
+    msg`Little is visible: the follower looks alive but falls behind`,
     msg`All writes fail`,
     msg`The follower is reported as failed`,
   ],
   right: 0,
-  why: msg`The other two servers are a majority, so writes succeed. Gossip works without a disk, so the follower stays alive in the list of members, and answers stale reads with old data. The cluster has lost its spare server, and no application has noticed. Watch the free space of servers, not only their status.`,
+  why: msg`The other two servers are a majority, so writes succeed. Gossip does not need the disk, so the follower stays alive in the member list and serves stale reads with old data. The cluster has lost its failure tolerance, and no application notices. Monitor free disk space on servers, not only their status.`,
   steps: ([leader, follower]) => ({
     trial: [
       kill(follower),
@@ -167,15 +167,15 @@ cp -a /mnt/small/. $data`,
 
 export const gossipKey: Experiment = {
   title: msg`A wrong gossip key`,
-  about: msg`The agents of this cluster encrypt gossip with a shared key. Each keeps it in a keyring among its data. You restart a follower with another key.`,
+  about: msg`The agents in this cluster encrypt gossip with a shared key. Each stores it in a keyring in its data directory. You restart a follower with a different key.`,
   question: msg`Is the follower locked out?`,
   answers: [
-    msg`Yes, of everything`,
+    msg`Yes, completely`,
     msg`No, it gets the right key from the others`,
-    msg`Of gossip, but it still receives all data`,
+    msg`Only from gossip; it still receives all data`,
   ],
   right: 2,
-  why: msg`The others cannot decrypt its gossip, so they report it as failed. But the key protects gossip only. By default Autopilot would soon remove the failed server; Raftyard tells it to keep three, so the leader goes on sending it every write on port 8300, unencrypted. Protecting that port takes TLS.`,
+  why: msg`The others cannot decrypt its gossip, so they report it as failed. But the key protects only gossip. By default, Autopilot would soon remove the failed server. Raftyard configures it to keep three, so the leader keeps sending it every write on port 8300, unencrypted. Protecting that port requires TLS.`,
   cluster: ({ secure }) => ({ secure: { ...secure, gossip: true } }),
   steps: ([leader, follower]) => ({
     trial: [
@@ -192,7 +192,7 @@ docker restart ${follower.container}`,
       failed(leader, follower),
       on(
         leader,
-        msg`Autopilot has had its turn, and has kept all three servers.`,
+        msg`Autopilot has run and kept all three servers.`,
         `sleep 12\ndocker exec ${leader.container} consul operator raft list-peers`,
         { shows: /( true .*){3}/s },
       ),
@@ -211,8 +211,8 @@ docker restart ${follower.container}`,
 };
 
 export const cutWan: Experiment = {
-  title: msg`Two datacenters and a cut WAN`,
-  about: msg`dc1 has a server and a client, and dc2 has a server. The servers meet in WAN gossip, and forward requests for the other datacenter. You cut the line between them.`,
+  title: msg`Two datacenters and a WAN outage`,
+  about: msg`dc1 has a server and a client, and dc2 has a server. The servers discover each other through WAN gossip and forward requests between the datacenters. You cut the link between them.`,
   question: msg`What still works in dc2?`,
   answers: [
     msg`Nothing: it is the smaller side`,
@@ -220,7 +220,7 @@ export const cutWan: Experiment = {
     msg`Everything: it has a copy of dc1`,
   ],
   right: 1,
-  why: msg`Each datacenter has its own Raft cluster, leader and keys. Federation forwards requests, and copies neither keys nor services. So a cut WAN stops only the requests that cross it, and a second datacenter is no backup of the first.`,
+  why: msg`Each datacenter has its own Raft cluster, leader and keys. Federation forwards requests but does not replicate keys or services. A WAN outage therefore stops only the requests that cross it, and a second datacenter is not a backup of the first.`,
   cluster: ({ datacenters }) => {
     const nodes = datacenters
       .flatMap((datacenter) => datacenter.nodes)
@@ -245,7 +245,7 @@ export const cutWan: Experiment = {
         across(reads, /^blue$/),
         consul(far, msg`It has no copy of its own.`, 'kv get colour', { shows: /No key exists/ }),
         cut,
-        consul(near, msg`WAN gossip is patient, and reports the failure late.`, 'members -wan', {
+        consul(near, msg`WAN gossip has longer timeouts, so it reports the failure late.`, 'members -wan', {
           until: /dc2 .* failed /,
         }),
         across(msg`Requests for dc1 fail.`, /timed out|No path|no server|rpc error/),

@@ -34,8 +34,8 @@ export function experimentNamed(name: string): Experiment {
   const found = EXPERIMENTS.get(name);
   if (found !== undefined) return found;
   throw new RaftyardError('usage', msg`the lab has no experiment ${name}`, {
-    hint: msg`It has: ${[...EXPERIMENTS.keys()]}`,
+    hint: msg`Available experiments: ${[...EXPERIMENTS.keys()]}`,
   });
 }
 
-export const DIFFERS = msg`The host did not answer as this step says. A change by hand, a busy computer or another version of Consul can cause that. Start the experiment again.`;
+export const DIFFERS = msg`The host’s output did not match this step. A manual change, a busy computer or a different Consul version can cause this. Restart the experiment.`;

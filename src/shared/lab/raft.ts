@@ -19,12 +19,12 @@ import type { Agent, Experiment } from './types.js';
 
 export const killLeader: Experiment = {
   title: msg`Kill the leader`,
-  about: msg`One of the three servers is the leader, and every write goes through it. The two followers expect its heartbeat all the time. You kill it without a warning.`,
+  about: msg`One of the three servers is the leader, and every write goes through it. The two followers expect regular heartbeats from it. You kill it without warning.`,
   question: msg`What happens to writes?`,
   answers: [
     msg`They fail until it is back`,
-    msg`They pause, then go on, and nothing is lost`,
-    msg`They go on, but the last one is lost`,
+    msg`They pause, then resume, and nothing is lost`,
+    msg`They continue, but the last one is lost`,
   ],
   right: 1,
   why: msg`A follower that misses the heartbeats asks for votes, and two of three are a majority. A write is confirmed only when a majority has stored it, and only a server that has all confirmed writes can win. Until the third server is back, no other one may fail.`,
@@ -47,11 +47,11 @@ export const killMajority: Experiment = {
   question: msg`What does the leader do alone?`,
   answers: [
     msg`It steps down and refuses writes`,
-    msg`It goes on as a cluster of one`,
+    msg`It continues as a single-server cluster`,
     msg`It accepts writes and delivers them later`,
   ],
   right: 0,
-  why: msg`The leader cannot tell dead followers from a cut network, behind which they could elect another leader. So it steps down. It cannot remove them either, because that is a write too. One server that returns with its data restores the quorum; if two are lost for good, raftyard recover rebuilds the cluster from the third.`,
+  why: msg`The leader cannot distinguish failed followers from a network partition in which they could elect another leader, so it steps down. It cannot remove them either, because that is also a write. One server returning with its data restores quorum. If two are permanently lost, raftyard recover rebuilds the cluster from the third.`,
   steps: ([leader, second, third]) => ({
     trial: [
       write(leader, 'blue'),
@@ -60,9 +60,14 @@ export const killMajority: Experiment = {
       leaderless(leader),
       refuses(leader),
       start(second),
-      consul(leader, msg`Two are a quorum again, and the refused value was not stored.`, 'kv get colour', {
-        until: /^blue$/,
-      }),
+      consul(
+        leader,
+        msg`Two servers form a quorum again, and the rejected value was not stored.`,
+        'kv get colour',
+        {
+          until: /^blue$/,
+        },
+      ),
       write(leader, 'green', msg`Writes succeed.`),
     ],
     repair: [start(third), holds(third, 'green'), ...whole(leader)],
@@ -78,7 +83,7 @@ export const bootstrapTwice: Experiment = {
   question: msg`How many leaders are there after the join?`,
   answers: [msg`None`, msg`One: the older server wins`, msg`Two, each with its own data`],
   right: 2,
-  why: msg`A join connects gossip only, so the list of members looks healthy. Each server has already founded its own Raft cluster, and two Raft logs cannot be merged. One side has to give its data up. -bootstrap-expect avoids this: servers first meet, then found one cluster together.`,
+  why: msg`A join connects only gossip, so the member list looks healthy. Each server has already formed its own Raft cluster, and two Raft logs cannot be merged. One side must discard its data. -bootstrap-expect avoids this: the servers discover each other first, then form one cluster.`,
   cluster: ({ datacenters, hosts }) => ({
     datacenters: datacenters.map((datacenter) => ({ ...datacenter, nodes: datacenter.nodes.slice(0, 2) })),
     hosts: hosts.slice(0, 2),
@@ -94,7 +99,9 @@ export const bootstrapTwice: Experiment = {
       consul(second, msg`Join them.`, `join ${first.address}`),
       consul(first, msg`All members are alive.`, 'members', { until: /alive.*alive/s }),
       logs(first, 'bootstrap mode'),
-      ...[first, second].map((agent) => leads(agent, msg`${agent.node} names itself as the leader.`, agent)),
+      ...[first, second].map((agent) =>
+        leads(agent, msg`${agent.node} reports itself as the leader.`, agent),
+      ),
       consul(first, msg`Here the key is blue.`, 'kv get colour', { shows: /^blue$/ }),
       consul(second, msg`Here it is red.`, 'kv get colour', { shows: /^red$/ }),
     ],
@@ -111,11 +118,11 @@ export const bootstrapTwice: Experiment = {
 
 export const staleRead: Experiment = {
   title: msg`Read without a leader`,
-  about: msg`Every server has a copy of all keys. A read can be consistent, stale, or of the default mode between them. You kill the leader and a follower, and ask the last server in all three ways.`,
+  about: msg`Every server has a copy of all keys. Reads have three consistency modes: consistent, default and stale. You kill the leader and a follower, then query the last server in each mode.`,
   question: msg`Which reads get the value?`,
   answers: [msg`All three`, msg`Only the stale one`, msg`The stale and the default one`],
   right: 1,
-  why: msg`The leader answers default reads, and before a consistent read it also asks a majority whether it still leads. Any server answers a stale read from its own copy. The headers tell how far to trust it: whether a leader is known, and the milliseconds since the last contact. DNS uses stale reads, so names still resolve.`,
+  why: msg`The leader serves default reads. Before a consistent read, it also confirms with a majority that it is still the leader. Any server can serve a stale read from its own copy. The response headers show how fresh it is: whether a leader is known, and the milliseconds since the last contact. DNS uses stale reads, so names still resolve.`,
   steps: ([leader, second, last]) => ({
     trial: [
       write(leader, 'blue'),
@@ -147,7 +154,7 @@ export const snapshot: Experiment = {
   question: msg`Which keys are there in the end?`,
   answers: [msg`Only the old one`, msg`Only the new one`, msg`The old and the new one`],
   right: 0,
-  why: msg`Raft copies a deletion as reliably as any other write. A restore merges nothing: it replaces the whole state on all servers, and what was written since the snapshot is gone. So save snapshots often, and save one more before you restore.`,
+  why: msg`Raft replicates a deletion as reliably as any other write. A restore does not merge: it replaces the entire state on all servers, and everything written since the snapshot is lost. Save snapshots often, and save one more before you restore.`,
   steps: ([leader, follower]) => ({
     trial: [
       write(leader, 'blue'),

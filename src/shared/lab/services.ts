@@ -14,10 +14,10 @@ const serve = (agent: Agent): LabStep =>
 export const failingCheck: Experiment = {
   title: msg`DNS and a failing check`,
   about: msg`Two hosts run the service web, and their agents check it every second. Applications find it by the name web.service.consul. You stop one of the two web servers.`,
-  question: msg`What does DNS answer then?`,
+  question: msg`What does DNS return then?`,
   answers: [msg`Only the healthy address`, msg`Both addresses, until one is deregistered`, msg`No address`],
   right: 0,
-  why: msg`The agent beside the service runs the check, and tells the servers when its result changes. DNS leaves out instances with a critical check. The instance stays in the catalog, so it returns by itself when the check passes again.`,
+  why: msg`The agent on the service’s host runs the check and notifies the servers when the result changes. DNS omits instances with a critical check. The instance stays in the catalog, so it returns automatically when the check passes again.`,
   steps: ([asking, staying, failing]) => {
     const lookUp = (says: Message, pattern: string): LabStep =>
       on(asking, says, `docker exec ${asking.container} nslookup -type=a web.service.consul 127.0.0.1:8600`, {
@@ -56,8 +56,8 @@ const lock = (agent: Agent, verb: string): string =>
 
 /** Source: https://developer.hashicorp.com/consul/docs/automate/session */
 export const sessionLock: Experiment = {
-  title: msg`A lock and its holder’s death`,
-  about: msg`Two workers want a job that only one may do. Each creates a session on its node, and the first one locks the key job with it. You kill the agent of the holder.`,
+  title: msg`A lock whose holder fails`,
+  about: msg`Two workers compete for a job that only one may run. Each creates a session on its node, and the first uses its session to lock the key job. You kill the lock holder’s agent.`,
   question: msg`When does the other worker get the lock?`,
   answers: [
     msg`As soon as the node is reported as failed`,

@@ -46,7 +46,7 @@ export const leads = (asked: Agent, says: Message, ...candidates: readonly Agent
 
 /** Waits until an agent names no leader. */
 export const leaderless = (agent: Agent): LabStep =>
-  on(agent, msg`${agent.node} knows no leader.`, `curl -s ${API}/status/leader`, { until: /^""$/ });
+  on(agent, msg`${agent.node} reports no leader.`, `curl -s ${API}/status/leader`, { until: /^""$/ });
 
 /** Tries to write without a leader. Consul waits 7 seconds for one (`rpc_hold_timeout`). */
 export const refuses = (agent: Agent): LabStep =>
@@ -64,7 +64,7 @@ export const failed = (asked: Agent, { node }: Agent): LabStep =>
 export const logs = (agent: Agent, words: string): LabStep =>
   on(
     agent,
-    msg`The log of ${agent.node} names the cause.`,
+    msg`The log of ${agent.node} shows the cause.`,
     `docker logs ${agent.container} 2>&1 | grep '${words}' | tail -1`,
     { until: new RegExp(words) },
   );
@@ -76,7 +76,7 @@ export function cutOff([agent, ...others]: Agents): readonly [cut: LabStep, mend
     `iptables ${how} INPUT -s ${addresses} -j DROP\niptables ${how} OUTPUT -d ${addresses} -j DROP`;
   return [
     on(agent, msg`Drop all packets between ${agent.node} and the others.`, rules('-I')),
-    on(agent, msg`Let the packets pass again.`, rules('-D')),
+    on(agent, msg`Allow the packets again.`, rules('-D')),
   ];
 }
 
@@ -85,7 +85,7 @@ export const whole = (asked: Agent, servers = 3): readonly LabStep[] => [
   consul(asked, msg`All members are alive.`, 'members', {
     until: new RegExp(`( alive .*){${servers}}`, 's'),
   }),
-  consul(asked, msg`All servers vote, and one leads.`, 'operator raft list-peers', {
+  consul(asked, msg`All servers are voters, and one is the leader.`, 'operator raft list-peers', {
     until: new RegExp(`(?=.* leader ).*( true .*){${servers}}`, 's'),
   }),
 ];

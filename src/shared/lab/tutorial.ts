@@ -24,13 +24,13 @@ const webPage = ({ address }: Agent): string =>
   `curl -sS -m 5 -o /dev/null -w '%{http_code}\\n' ${address}:8500/ui/`;
 
 export const tutorial: Experiment = {
-  title: msg`A cluster by hand`,
+  title: msg`Build a cluster manually`,
   about: msg`Three hosts run Docker and firewalld, and nothing else. On each you write a start script for a Consul server: the first one expects three servers, and the others join it. The image progrium/consul on these hosts is a stand-in with the same flags and Consul 1.8.7 inside.`,
   question: msg`When does the cluster have a leader?`,
   answers: [
     msg`As soon as the first server runs`,
     msg`As soon as all three run`,
-    msg`Only when the firewalls let them talk`,
+    msg`Only when the firewalls allow their traffic`,
   ],
   right: 2,
   why: msg`With -bootstrap-expect 3, the first election waits until three servers have met in LAN gossip on port 8301; Raft then uses port 8300. firewalld blocks both, and -retry-join tries again every 30 seconds. Stopping the firewall works, but it also gives everybody on the network the whole API on port 8500. Opening only the ports between agents is enough.`,
@@ -56,8 +56,8 @@ export const tutorial: Experiment = {
             'systemctl stop firewalld.service\nsystemctl disable firewalld.service',
           ),
         ),
-        leads(first, msg`After their next try to join, the servers elect a leader.`, ...agents),
-        on(second, msg`Consul’s web page answers other hosts.`, webPage(first), { until: /^200$/ }),
+        leads(first, msg`On their next join attempt, the servers elect a leader.`, ...agents),
+        on(second, msg`Other hosts can reach the Consul web UI.`, webPage(first), { until: /^200$/ }),
       ],
       repair: [
         ...agents.map((agent) =>

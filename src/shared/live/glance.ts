@@ -55,7 +55,7 @@ export function glanceOf(snapshot: LiveSnapshot, savedAt: string | undefined): G
 
 const UNSEEN = {
   off: msg`not watched`,
-  on: msg`connecting …`,
+  on: msg`connecting…`,
   battery: msg`paused on battery`,
   asleep: msg`paused`,
 };
@@ -67,7 +67,7 @@ export function stateOf({ watch, glance, error }: KnownCluster): {
 } {
   if (error !== null) return { tone: watch === 'off' ? 'warn' : 'bad', text: msg`cannot be watched` };
   if (glance === null) return { tone: 'muted', text: UNSEEN[watch] };
-  if (!glance.healthy) return { tone: 'bad', text: msg`not healthy` };
+  if (!glance.healthy) return { tone: 'bad', text: msg`unhealthy` };
   return glance.findings.length > 0
     ? { tone: 'warn', text: msg`healthy, with warnings` }
     : { tone: 'good', text: msg`healthy` };

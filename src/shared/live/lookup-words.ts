@@ -25,7 +25,7 @@ export function reasonText(reason: Reason): Message {
     case 'other-tag':
       return reason.has === ''
         ? msg`it has no tags, and the query is for ${reason.tag}`
-        : msg`it has other tags than ${reason.tag}: ${reason.has}`;
+        : msg`its tags do not include ${reason.tag}: ${reason.has}`;
     case 'node-failing':
       return explained(
         reason.output,
@@ -65,13 +65,13 @@ export function reasonText(reason: Reason): Message {
     case 'cut':
       return msg`the answer is limited to ${reason.limit} records (a_record_limit); each query may omit others`;
     case 'dns-denied':
-      return msg`the token that the agent uses for DNS may not read it (acl.tokens.dns from Consul ${firstWith('key', 'acl.tokens.dns')} on, else the default token, else the anonymous one)`;
+      return msg`the agent’s DNS token has no permission to read it (acl.tokens.dns in Consul ${firstWith('key', 'acl.tokens.dns')} and later, otherwise the default token or the anonymous token)`;
     case 'not-asked':
       return msg`DNS could not be queried`;
     case 'fault':
-      return msg`Consul ${reason.version} has a known fault: ${reason.fault}`;
+      return msg`Consul ${reason.version} has a known issue: ${reason.fault}`;
     case 'changed':
-      return msg`its checks are good: it has just changed, or the server that answered has not received the change yet`;
+      return msg`its checks are passing: it has just changed, or the responding server has not received the change yet`;
   }
 }
 
@@ -104,7 +104,7 @@ export function noteText(note: LookupNote): Message {
     case 'node-any-health':
       return msg`DNS answers for node names regardless of health: ${note.node} may not be alive`;
     case 'query-own-rules':
-      return msg`a prepared query has rules of its own, and may fail over to other datacenters`;
+      return msg`a prepared query has its own rules and may fail over to other datacenters`;
     case 'udp-limit':
       return msg`a UDP query without EDNS gets at most ${note.limit} of these ${note.records} records (udp_answer_limit); each query may get others`;
     case 'record-limit':
@@ -116,6 +116,6 @@ export const NAME_PROBLEMS: Readonly<Record<NameProblem, Message>> = {
   empty: msg`there is no name to look up`,
   'too-long': msg`a name has at most 253 characters`,
   'bad-form': msg`this is not a valid DNS name`,
-  'no-kind': msg`this name does not say whether it is a service, a node or a prepared query`,
+  'no-kind': msg`this name does not specify a service, a node or a prepared query`,
   'other-kind': msg`only services, nodes and prepared queries can be looked up`,
 };

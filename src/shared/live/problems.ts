@@ -81,7 +81,7 @@ export const problem = (
 const STOPPED: Readonly<Record<Exclude<ContainerState, 'running'>, (node: string) => Message>> = {
   exited: (node) => msg`the container of ${node} has stopped`,
   missing: (node) => msg`${node} has no container`,
-  restarting: (node) => msg`the container of ${node} restarts repeatedly`,
+  restarting: (node) => msg`the container of ${node} keeps restarting`,
   paused: (node) => msg`the container of ${node} is paused`,
 };
 
@@ -127,7 +127,9 @@ function difference(
         : msg`${name} runs as a client, but is a server in the document`,
     );
   return isIpAddress(node.address) && canonicalAddress(member.address) !== node.address
-    ? found(msg`the cluster knows ${name} at ${member.address}, but the document has ${node.address}`)
+    ? found(
+        msg`${name} has the address ${member.address} in the cluster, but ${node.address} in the document`,
+      )
     : undefined;
 }
 
@@ -161,17 +163,17 @@ function agentProblem(
   if (!stale && status === 'missing')
     return found('node-missing', msg`${name} is not a member of the cluster`);
   if (silence !== undefined || (status === 'unreachable' && !cutOff.has(name)))
-    return found('node-unreachable', msg`${name} does not answer`);
+    return found('node-unreachable', msg`${name} does not respond`);
   if (cause !== undefined)
     return problem('not-joined', { datacenter, node: name }, cause.message, cause.hint);
   if (confirmed !== null && view?.answering === true && view.leader === '')
-    return found('not-joined', msg`${name} knows no leader, although ${confirmed} leads`);
+    return found('not-joined', msg`${name} reports no leader, although ${confirmed} is the leader`);
   return !stale && status === 'alive' && role === 'server' && voter === false
     ? problem(
         'not-a-voter',
         { datacenter, node: name },
         msg`${name} is not a voter`,
-        msg`New servers start to vote after about ten seconds.`,
+        msg`New servers become voters after about ten seconds.`,
       )
     : undefined;
 }
@@ -249,7 +251,7 @@ function unreadListings({ name, checksError, servicesError }: DatacenterSeen): L
             'unreadable',
             { datacenter: name },
             because(message, why),
-            msg`Try again. If it stays so, read the logs of the servers.`,
+            msg`Try again. If the problem persists, check the server logs.`,
           ),
         ];
   return [
@@ -264,7 +266,7 @@ function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProbl
     problem(code, { datacenter: name }, message);
   if (staleSince !== null)
     return [
-      found('stale', msg`no server of ${name} answers, so its leader is unknown`),
+      found('stale', msg`no server of ${name} responds, so its leader is unknown`),
       ...nodes.flatMap((node) => (node.inTopology ? (agentProblem(name, node, sight, true) ?? []) : [])),
     ];
   const { servers, checks, servicesTruncated } = sight.seen;
@@ -280,7 +282,7 @@ function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProbl
     ...(loss !== null
       ? [found('quorum-lost', loss)]
       : disputed
-        ? [found('leader-disputed', msg`the servers of ${name} that answer do not agree on a leader`)]
+        ? [found('leader-disputed', msg`the responding servers of ${name} do not agree on a leader`)]
         : leader === null
           ? [found('no-leader', msg`${name} has no leader: Consul rejects writes`)]
           : []),
@@ -292,7 +294,7 @@ function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProbl
           problem(
             'token-needed',
             { datacenter: name },
-            msg`ACLs of ${name} are enabled, and this computer does not have its tokens`,
+            msg`ACLs are enabled in ${name}, but this computer does not have its tokens`,
             msg`Unlock the vault with the cluster’s keys${suggest('vault')}, or restore its recovery kit${suggest('restore-kit')}.`,
           ),
         ]
@@ -348,7 +350,7 @@ export function problemsOf(
           'wan-cut',
           { datacenter: a },
           msg`${a} and ${b} cannot reach each other over WAN gossip`,
-          msg`Each continues on its own. Check 8302 (TCP and UDP) and 8300/tcp between their servers.`,
+          msg`Each datacenter continues to run on its own. Check 8302 (TCP and UDP) and 8300/tcp between their servers.`,
         ),
       ),
     ...seen.hosts.flatMap(({ name: host, problem: why, dockerProblem }): LiveProblem[] => {
@@ -356,7 +358,7 @@ export function problemsOf(
       if (why !== null) return [problem('host-unreachable', place, msg`${host} is unreachable: ${why}`)];
       return dockerProblem === null
         ? []
-        : [problem('docker-unavailable', place, msg`Docker on ${host} does not answer: ${dockerProblem}`)];
+        : [problem('docker-unavailable', place, msg`Docker on ${host} does not respond: ${dockerProblem}`)];
     }),
     ...(seen.found ?? []),
   ];

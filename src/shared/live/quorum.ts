@@ -19,7 +19,7 @@ export function quorumLoss(
   );
   const { alive, needed } = quorumOf(voters.length, voters.length - missing.length);
   if (alive >= needed) return null;
-  return msg`${name} has lost its quorum: ${alive} of ${voters.length} voters are alive, and Consul needs ${needed} for a leader. Missing: ${missing}. Start their hosts, and apply the document to start stopped agents${suggest('apply')}. Only if they are permanently lost: recover the remaining servers with their data${suggest('recover')}, or restore a snapshot into a new cluster`;
+  return msg`${name} has lost quorum: ${alive} of ${voters.length} voters are alive, and Consul needs ${needed} for a leader. Missing: ${missing}. Start their hosts, and apply the document to start stopped agents${suggest('apply')}. Only if they are permanently lost: recover the remaining servers with their data${suggest('recover')}, or restore a snapshot into a new cluster`;
 }
 
 export interface QuorumOutlook extends Quorum {

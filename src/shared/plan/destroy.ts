@@ -41,7 +41,7 @@ export function planDestroy(
         severity: 'confirm',
         code: 'host-unreachable',
         host: node.host,
-        message: msg`${node.host} is unreachable: ${found?.error.message ?? msg`no facts`}; nothing is removed there`,
+        message: msg`${node.host} is unreachable: ${found?.error.message ?? msg`no host information`}; nothing is removed there`,
         hint: topology.secure.tls
           ? msg`Run destroy again when the host is reachable. Until then, ${certificateValidity(topology, node.node, undefined)}.`
           : msg`Run destroy again when the host is reachable.`,

@@ -45,7 +45,7 @@ function exposedWithIt({ dns, firewall }: Topology, server: DesiredNode, builder
   builder.issue({
     severity: 'note',
     code: 'api-exposed-ports',
-    message: msg`The servers’ ${second === undefined ? first : msg`${first} and ${second}`} are open together with the API, unless a firewall of the hosts blocks them: DNS, and gRPC from Consul ${firstWith('port', '8503')} on`,
+    message: msg`The servers’ ${second === undefined ? first : msg`${first} and ${second}`} are exposed along with the API unless a host firewall blocks them: DNS, and gRPC in Consul ${firstWith('port', '8503')} and later`,
   });
 }
 
@@ -75,7 +75,7 @@ export function documentIssues(
   if (topology.data === 'anonymous')
     confirm(
       'data-anonymous',
-      msg`The Raft state is on an anonymous volume, and is lost when a container is re-created.`,
+      msg`The Raft state is on an anonymous volume, and is lost when a container is recreated.`,
     );
   for (const issue of [...sharedMachines(topology), ...optionIssues(topology, nodes)]) builder.issue(issue);
   unsentAge(nodes, topology.serverRejoinAgeMax, builder);
@@ -84,7 +84,7 @@ export function documentIssues(
     builder.issue({
       severity: 'warning',
       code: 'prometheus-version',
-      message: msg`prometheus is not used: Consul ${tooOld} does not support it and would not start with it`,
+      message: msg`prometheus is ignored: Consul ${tooOld} does not support it and would not start with it`,
     });
 }
 
@@ -101,7 +101,7 @@ export function sharedMachines({ hosts }: Topology): PlanIssue[] {
             severity: 'blocker',
             code: 'shared-machine',
             host: host.name,
-            message: msg`${other.name} and ${host.name} are one machine: Raftyard shows several agents there, and changes none of them`,
+            message: msg`${other.name} and ${host.name} are the same machine: Raftyard can show several agents on one machine, but does not change them`,
             hint: msg`Run one agent on each machine.`,
           },
         ];
@@ -130,11 +130,11 @@ function optionIssue(version: string, option: string): PlanIssue {
   if (!knowsFlag(version, option) || values === undefined)
     return {
       ...issue,
-      message: msg`-${name} is not used: Consul ${version} does not support it and would not start with it`,
+      message: msg`-${name} is ignored: Consul ${version} does not support it and would not start with it`,
     };
   return {
     ...issue,
     code: 'option-value',
-    message: msg`${option} is not used: Consul ${version} accepts only ${values} and would not start with it`,
+    message: msg`${option} is ignored: Consul ${version} accepts only ${values} and would not start with it`,
   };
 }

@@ -26,58 +26,63 @@ interface Cause {
 /** Causes in the order in which they are shown. */
 const CAUSES = {
   foreign: {
-    title: msg`Not made by Raftyard, or refused by the plan`,
-    ways: [{ by: 'hand', what: msg`apply does not touch these: each says what helps` }],
+    title: msg`Unmanaged resources and blockers`,
+    ways: [{ by: 'hand', what: msg`apply does not change these; resolve them manually` }],
   },
   member: {
-    title: msg`Servers that the document does not have`,
+    title: msg`Servers not in the document`,
     ways: [
       {
         by: 'document',
         what: msg`import the cluster to add their hosts and nodes to the document${suggest('import')}`,
       },
-      { by: 'hand', what: msg`make them leave where they run: consul leave` },
+      { by: 'hand', what: msg`run consul leave on their hosts to remove them` },
     ],
   },
   missing: {
-    title: msg`Agents that do not run`,
+    title: msg`Agents that are not running`,
     ways: [
       { by: 'apply', what: msg`apply starts them, and creates missing containers` },
-      { by: 'document', what: msg`without their nodes, the document makes them leave the cluster` },
+      { by: 'document', what: msg`remove their nodes from the document to take them out of the cluster` },
     ],
   },
   container: {
-    title: msg`Containers that run with something else`,
+    title: msg`Containers with different settings`,
     ways: [
-      { by: 'apply', what: msg`apply re-creates them, one agent at a time` },
-      { by: 'document', what: msg`image and agentOptions in the document can say what they run with` },
+      { by: 'apply', what: msg`apply recreates them, one agent at a time` },
+      { by: 'document', what: msg`set image and agentOptions in the document to match them` },
     ],
   },
   file: {
     title: msg`Files`,
-    ways: [{ by: 'apply', what: msg`apply writes them again; edits by hand are lost` }],
+    ways: [{ by: 'apply', what: msg`apply rewrites them; manual edits are lost` }],
   },
   firewall: {
     title: msg`Firewall`,
     ways: [
       { by: 'apply', what: msg`apply sets the rules that the cluster needs` },
-      { by: 'document', what: msg`firewall: leave keeps Raftyard away from it` },
+      { by: 'document', what: msg`set firewall: leave to stop Raftyard from managing it` },
     ],
   },
   names: {
-    title: msg`Name resolution of Docker Engine and hosts`,
+    title: msg`DNS settings of Docker Engine and hosts`,
     ways: [
-      { by: 'apply', what: msg`apply sets it again` },
-      { by: 'document', what: msg`dns in the document turns it off` },
+      { by: 'apply', what: msg`apply restores the settings` },
+      { by: 'document', what: msg`turn off dns in the document` },
     ],
   },
   service: {
     title: msg`Services in the catalog`,
-    ways: [{ by: 'apply', what: msg`apply registers those of the document, and no others of its own` }],
+    ways: [
+      {
+        by: 'apply',
+        what: msg`apply registers the document’s services, and deregisters others that it registered`,
+      },
+    ],
   },
   registrar: {
     title: msg`Registrars`,
-    ways: [{ by: 'apply', what: msg`apply starts, re-creates or removes them, as the document says` }],
+    ways: [{ by: 'apply', what: msg`apply starts, recreates or removes them to match the document` }],
   },
   identity: {
     title: msg`Node IDs in the catalog`,
@@ -85,20 +90,23 @@ const CAUSES = {
   },
   security: {
     title: msg`Keys, tokens and encryption`,
-    ways: [{ by: 'apply', what: msg`apply completes them` }],
+    ways: [{ by: 'apply', what: msg`apply adds what is missing` }],
   },
   autopilot: {
     title: msg`Autopilot`,
     ways: [
-      { by: 'apply', what: msg`apply sets MinQuorum to the number of servers, and what the document says` },
-      { by: 'document', what: msg`autopilot in the document can say what is set` },
+      {
+        by: 'apply',
+        what: msg`apply sets MinQuorum to the number of servers, and applies the document’s settings`,
+      },
+      { by: 'document', what: msg`set autopilot in the document to match the current settings` },
     ],
   },
   former: {
-    title: msg`Left by nodes that the document no longer has`,
+    title: msg`Leftovers of removed nodes`,
     ways: [
-      { by: 'apply', what: msg`apply makes them leave, and removes it` },
-      { by: 'document', what: msg`the document can have the nodes back` },
+      { by: 'apply', what: msg`apply removes the nodes from the cluster and cleans up` },
+      { by: 'document', what: msg`add the nodes back to the document` },
     ],
   },
 } satisfies Readonly<Record<string, Cause>>;
@@ -205,7 +213,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     case 'snapshot-timer':
       return { cause: 'file', what: msg`${action.unit}.timer: ${step.before}` };
     case 'firewall-open':
-      return { cause: 'firewall', what: msg`${action.firewall} lacks: ${action.rules}` };
+      return { cause: 'firewall', what: msg`${action.firewall} is missing: ${action.rules}` };
     case 'firewall-close':
       return { cause: 'firewall', what: msg`${action.firewall} still has: ${action.rules}` };
     case 'api-guard':
@@ -233,7 +241,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
       const reloads = plan.steps.some(
         ({ host, action: other }) => host === step.host && other.kind === 'agent-reload',
       );
-      return reloads ? { cause: 'service', what: msg`${node}: not as in the document` } : null;
+      return reloads ? { cause: 'service', what: msg`${node}: differs from the document` } : null;
     }
     case 'keyring':
     case 'secret-promote':
@@ -250,7 +258,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     case 'registrar-run':
       return action.cause === 'settings' ? null : { cause: 'registrar', what: msg`${node}: ${step.before}` };
     case 'registrar-remove':
-      return { cause: 'registrar', what: msg`${node}: a registrar that the document does not have` };
+      return { cause: 'registrar', what: msg`${node}: a registrar that is not in the document` };
     case 'node-register':
       return { cause: 'identity', what: step.before };
     case 'autopilot':
@@ -281,7 +289,7 @@ function strangers(topology: Topology, facts: Facts, plan: Plan): readonly Found
     for (const address of peers.map(addressOf)) {
       if (known.some((other) => sameAddress(other, address))) continue;
       const name = members.find((member) => sameAddress(member.address, address))?.name ?? address;
-      seen.set(address, { cause: 'member', what: msg`${name} (${address}) votes in ${datacenter}` });
+      seen.set(address, { cause: 'member', what: msg`${name} (${address}) is a voter in ${datacenter}` });
     }
   }
   return [...seen.values()];

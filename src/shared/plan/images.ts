@@ -35,8 +35,8 @@ export function planImages(
         severity: 'blocker',
         code: 'image-nowhere',
         host,
-        message: msg`${host} cannot get the image: ${why ?? msg`no facts`}`,
-        hint: msg`Every host has to have it before the first agent is stopped. Restore the host, or take its node out of the document.`,
+        message: msg`${host} cannot get the image: ${why ?? msg`no host information`}`,
+        hint: msg`Every host must have the image before the first agent is stopped. Restore the host, or remove its node from the document.`,
       });
       continue;
     }

@@ -84,18 +84,18 @@ export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly Ou
     ...old.map(({ host = '', node = '' }) =>
       emptied.includes(host)
         ? {
-            text: msg`Clears ${host}, the old host of ${node}, and deletes the data there: this cannot be undone.`,
+            text: msg`Cleans up ${host}, the old host of ${node}, and deletes the data there: this cannot be undone.`,
             lasting: true,
           }
-        : { text: msg`Clears ${host}, the old host of ${node}.`, lasting: false },
+        : { text: msg`Cleans up ${host}, the old host of ${node}.`, lasting: false },
     ),
     ...line(lost, msg`Deletes the daily snapshots on ${named(lost)}: this cannot be undone.`, true),
     ...(issues.some(({ code }) => code === 'upgrade')
-      ? [{ text: msg`The upgrade of Consul cannot be undone.`, lasting: true }]
+      ? [{ text: msg`The Consul upgrade cannot be undone.`, lasting: true }]
       : []),
     ...(lastMs === undefined
       ? []
-      : [{ text: msg`Last time, this took ${durationText(lastMs)}.`, lasting: false }]),
+      : [{ text: msg`The last run took ${durationText(lastMs)}.`, lasting: false }]),
   ];
 }
 

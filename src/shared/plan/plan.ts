@@ -97,4 +97,4 @@ export const isAsWanted = (plan: Plan): boolean =>
 export const nothingPlanned = ({ issues }: Pick<Plan, 'issues'>): Message =>
   issues.some(({ code }) => code === 'host-unreachable')
     ? msg`0 changes; unreachable hosts were not checked.`
-    : msg`0 changes, but the hosts do not match the document: the issues above say why.`;
+    : msg`0 changes, but the hosts do not match the document: see the issues above.`;

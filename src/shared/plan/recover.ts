@@ -56,31 +56,31 @@ function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
     return notOff.flatMap(({ node, container: { name } }) =>
       blocker('still-there', {
         host: node.host,
-        message: msg`${node.node} was named as gone for good, but its container could start again`,
-        hint: msg`Switch it off: run ${commandLine(['docker', 'update', '--restart=no', name])} && ${commandLine(['docker', 'stop', name])} on its host.`,
+        message: msg`${node.node} was declared permanently lost, but its container could start again`,
+        hint: msg`Disable it: run ${commandLine(['docker', 'update', '--restart=no', name])} && ${commandLine(['docker', 'stop', name])} on its host.`,
       }),
     );
   if (survivors.length === 0)
     return blocker('nothing-left', {
-      message: msg`no server of ${datacenter} that can be reached has its data`,
+      message: msg`no reachable server of ${datacenter} has its data`,
       hint: msg`Restore a snapshot into a new cluster.`,
     });
   const there = survivors.length + restartable.length;
   if (there >= needed)
     return blocker('has-quorum', {
-      message: msg`${datacenter} does not need this: ${there} of its ${voters} servers have their data, and a leader needs ${needed}`,
+      message: msg`${datacenter} does not need recovery: ${there} of its ${voters} servers have their data, and electing a leader needs ${needed}`,
       hint: msg`Apply the document to start stopped agents${suggest('apply')}. If a server can no longer start, stop its container and confirm that it is gone${suggest('gone')}.`,
     });
   if (!known)
     return blocker('voters-unknown', {
-      message: msg`no server of ${datacenter} answers, so its voters are unknown`,
+      message: msg`no server of ${datacenter} responds, so its voters are unknown`,
       hint: msg`Apply the document to start the stopped agents${suggest('apply')}, then try again.`,
     });
   return survivors.flatMap(({ node, id, found }) => {
     if (!has(node.version, 'feature', 'raftyard recover'))
       return blocker('too-old', {
         host: node.host,
-        message: msg`Consul ${node.version ?? ''} of ${node.node} is too old: this needs Consul ${firstWith('feature', 'raftyard recover')} or later`,
+        message: msg`Consul ${node.version ?? ''} on ${node.node} is too old: recovery requires Consul ${firstWith('feature', 'raftyard recover')} or later`,
       });
     if (found.workdir.state?.clusterId !== topology.id)
       return blocker('not-ours', {
@@ -120,7 +120,7 @@ function addIssues(builder: PlanBuilder, { datacenter, missing, survivors }: Out
   builder.issue({
     severity: 'confirm',
     code: 'recover',
-    message: msg`${datacenter} continues with ${names}, without ${missing.map(({ name }) => name)}. What only those had is lost. If they start again with their old data, they can elect a leader of their own: never start them before they are wiped`,
+    message: msg`${datacenter} continues with ${names}, without ${missing.map(({ name }) => name)}. Data that only the missing servers had is lost. If they start again with their old data, they can elect their own leader: never start them until they are wiped`,
   });
   if (best?.lastIndex !== undefined)
     builder.issue({
@@ -161,7 +161,7 @@ function addRecovery(builder: PlanBuilder, outage: Outage, at: string): void {
       {
         title: msg`Stop ${name}`,
         before: running ? msg`running, without a leader` : msg`stopped`,
-        after: msg`stopped, until all remaining servers have the new list of servers`,
+        after: msg`stopped until all remaining servers have the new peer list`,
         risk: 'medium',
         commands: [commandLine(['docker', 'stop', name])],
       },
@@ -173,9 +173,9 @@ function addRecovery(builder: PlanBuilder, outage: Outage, at: string): void {
     lane.add(
       { kind: 'raft-peers', name, container: id, mountedAt, list, copy },
       {
-        title: msg`Give ${name} the new list of servers`,
+        title: msg`Write the new peer list on ${name}`,
         before: msg`its Raft configuration has ${outage.voters} servers`,
-        after: msg`${mountedAt}/raft/peers.json lists ${survivors.map(({ node }) => node.node)}; ${mountedAt}/${copy} is a copy of the Raft data, which stays`,
+        after: msg`${mountedAt}/raft/peers.json lists ${survivors.map(({ node }) => node.node)}; ${mountedAt}/${copy} is kept as a copy of the Raft data`,
         risk: 'high',
         note: msg`Consul reads the list at its next start, and deletes it.`,
         needsRoot: true,
@@ -186,7 +186,7 @@ function addRecovery(builder: PlanBuilder, outage: Outage, at: string): void {
           `${commandLine(['echo', list])} > raft/peers.json`,
           'chmod 644 raft/peers.json',
         ],
-        undo: msg`stop all servers, and put the copies back in place of raft`,
+        undo: msg`stop all servers, and replace the raft directories with the copies`,
       },
     ),
   );
@@ -244,8 +244,8 @@ export function planRecover(topology: Topology, facts: Facts, options: RecoverOp
         severity: 'blocker',
         code: 'maybe-there',
         node: name,
-        message: msg`${name} cannot be asked, and nobody has said that it is gone for good`,
-        hint: msg`If it is: ${commandLine(['--gone', name])}. If it only cannot be reached, wait for it: servers that return together would elect a second leader.`,
+        message: msg`${name} is unreachable and has not been declared permanently lost`,
+        hint: msg`If it is lost, use ${commandLine(['--gone', name])}. If the outage is temporary, wait: servers that return together would elect a second leader.`,
       });
     if (found.length > 0 || unconfirmed.length > 0) continue;
     addIssues(builder, outage);

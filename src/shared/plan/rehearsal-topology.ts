@@ -136,7 +136,7 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
   if (unknown.length > 0)
     throw new RaftyardError(
       'blocked',
-      msg`no twin can be made: on ${named(unknown)}, the agent does not answer or was not started by Raftyard`,
+      msg`cannot create a twin: on ${named(unknown)}, the agent does not respond or was not started by Raftyard`,
     );
   const all = [...nodes, ...running.map(({ node }) => node)];
   const servers = new Set(all.flatMap(({ role, host }) => (role === 'server' ? host : [])));
@@ -192,13 +192,13 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
       msg`the real hosts: their disks, networks, firewalls and load, and whether they can get the image`,
       ...(hasFile && settings === undefined
         ? [
-            msg`the present configuration file, which could not be rebuilt: the twin began with the settings of the document`,
+            msg`the current configuration file, which could not be reconstructed: the twin started with the document’s settings`,
           ]
         : []),
       ...([plain, ...nodes].every(({ agentOptions }) => agentOptions.every(isPortable))
         ? []
-        : [msg`agent options that name addresses`]),
-      ...(bound.length === 0 ? [] : [msg`these keys of config: ${bound}`]),
+        : [msg`agent options that contain addresses`]),
+      ...(bound.length === 0 ? [] : [msg`these config keys: ${bound}`]),
       ...(others.length === 0 ? [] : [msg`WAN gossip, and the other datacenters: ${others}`]),
       ...(kept.size === ranked.length ? [] : [msg`the clients on ${named(ranked.slice(kept.size))}`]),
       ...(dns === undefined && nodes.every(({ services }) => services === undefined)

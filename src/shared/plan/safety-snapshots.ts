@@ -67,7 +67,7 @@ function candidatesOf({ servers }: State): readonly Answering[] {
 type Obstacle = SnapshotRefusal | 'silent' | 'no-token' | 'too-old' | 'no-primary';
 
 const OBSTACLES: Readonly<Record<Obstacle, { readonly why: Message; readonly hint?: Message }>> = {
-  silent: { why: msg`no server with that data answers` },
+  silent: { why: msg`no server with that data responds` },
   'no-token': {
     why: msg`this computer has no management token, or its vault is locked`,
     hint: msg`To save one, unlock the vault with the cluster’s keys${suggest('vault')}.`,
@@ -80,9 +80,9 @@ const OBSTACLES: Readonly<Record<Obstacle, { readonly why: Message; readonly hin
     hint: msg`To save one, run consul snapshot save on a server’s host first.`,
   },
   'servers-changed': {
-    why: msg`the leader was lost directly after a change of servers, and Raft takes no snapshot in that state`,
+    why: msg`the leader was lost right after a membership change, and Raft cannot take a snapshot in that state`,
   },
-  'no-state': { why: msg`the server has had no leader since its start, and has not loaded its data` },
+  'no-state': { why: msg`the server has had no leader since it started, and has not loaded its data` },
 };
 
 const running = ({ node, host, container, agent }: Answering): RunningServer => ({
@@ -132,8 +132,8 @@ function issueOf({ datacenter, diverged, servers }: State, obstacle: Obstacle): 
     severity: 'confirm',
     code: NO_SNAPSHOT,
     message: diverged
-      ? msg`No snapshot of the diverged data of ${servers.map(({ node }) => node)} can be saved first: ${why}`
-      : msg`No snapshot of ${datacenter} can be saved first: ${why}`,
+      ? msg`Cannot save a snapshot of the diverged data of ${servers.map(({ node }) => node)} first: ${why}`
+      : msg`Cannot save a snapshot of ${datacenter} first: ${why}`,
     ...(hint === undefined ? {} : { hint }),
   };
 }

@@ -8,7 +8,16 @@ import { RaftyardError } from '../errors.js';
 import { type Message, msg, suggest, durationText } from '../text/index.js';
 import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
-import { compareVersions, isGone, parseImage, parseVersion, reaches, type Version, versionNamed, withoutTag } from '../values/index.js';
+import {
+  compareVersions,
+  isGone,
+  parseImage,
+  parseVersion,
+  reaches,
+  type Version,
+  versionNamed,
+  withoutTag,
+} from '../values/index.js';
 import {
   CAPABILITIES,
   type Capability,
@@ -71,8 +80,8 @@ export interface UpgradeTask {
 }
 
 /** What is done on every way, and what cannot be undone. */
-export const UPGRADE_ORDER = msg`All hosts get the images first. Then agents are re-created one at a time, stop by stop, each after a snapshot.`;
-export const NO_WAY_BACK = msg`There is no way back: an earlier Consul may not read the data. Only a snapshot, restored into a new cluster, leads there.`;
+export const UPGRADE_ORDER = msg`All hosts fetch the images first. Then, for each version, a snapshot is saved and the agents are recreated one at a time.`;
+export const NO_WAY_BACK = msg`An upgrade cannot be undone: an earlier Consul may not be able to read the data. To go back, restore a snapshot into a new cluster.`;
 
 const refuse = (message: Message, hint: Message): RaftyardError =>
   new RaftyardError('usage', message, { hint });
@@ -103,9 +112,9 @@ const crossed = (boundary: string | undefined, from: string, to: string): boolea
 /** Returns what becomes of an agent option that the document uses. */
 function optionChange(row: Capability, value: string | undefined, from: string, to: string): Message | null {
   const { name, until, deprecated, only } = row;
-  if (crossed(until, from, to)) return msg`-${name} no longer exists, and is left out`;
+  if (crossed(until, from, to)) return msg`-${name} no longer exists and is omitted`;
   if (crossed(only?.since, from, to) && value !== undefined && only?.values.includes(value) === false)
-    return msg`-${name}=${value} is no longer accepted, and is left out`;
+    return msg`-${name}=${value} is no longer accepted and is omitted`;
   if (deprecated !== undefined && crossed(deprecated.since, from, to))
     return msg`-${name} is deprecated: use -${deprecated.instead}`;
   return null;
@@ -138,7 +147,8 @@ function changesBetween(
         if (change !== null) found.set(row.name, change);
       }
     else if (row.kind === 'right' && topology.secure.acl) {
-      if (crossed(row.since, from, to)) found.set(row.name, msg`ACL tokens need one more right: ${row.name}`);
+      if (crossed(row.since, from, to))
+        found.set(row.name, msg`ACL tokens need an additional permission: ${row.name}`);
       if (crossed(row.until, from, to)) found.set(row.name, msg`No longer accepted: ${row.name}`);
     } else if (row.kind === 'data' && crossed(row.since, from, to))
       found.set(
@@ -160,9 +170,9 @@ function changesBetween(
 
 function warningsOf(version: string, enterprise: boolean): readonly Message[] {
   return [
-    ...faultsOf(version, enterprise).map(({ reason }) => msg`Known fault: ${reason}`),
+    ...faultsOf(version, enterprise).map(({ reason }) => msg`Known issue: ${reason}`),
     ...(isOutOfSupport(version) === true && !enterprise ? [msg`Out of support`] : []),
-    ...(isUntried(version) ? [msg`Raftyard knows it from its documentation only`] : []),
+    ...(isUntried(version) ? [msg`Not tested with Raftyard; support is based on its documentation`] : []),
   ];
 }
 
@@ -210,7 +220,7 @@ export function leftOutText({ behind }: Pick<ClusterWay, 'behind'>): Message | n
   const clients = behind.flatMap(({ node, away }) => (away === undefined ? [] : [msg`${node} (${away})`]));
   return clients.length === 0
     ? null
-    : msg`Left out, because their hosts cannot be reached: ${clients}. Upgrade again once they are back; until then these clients keep their Consul.`;
+    : msg`Skipped because their hosts are unreachable: ${clients}. These clients keep their Consul version until you upgrade again.`;
 }
 
 /** Returns whether a run has done all of its plan, or left out nothing but these hosts. */
@@ -251,13 +261,13 @@ export function upgradeWay(
   if (wanted?.patch === undefined || !/^[\d.]+$/.test(to))
     throw refuse(
       msg`${to} is not a full Consul version`,
-      msg`Use one as in --to 1.18.2; docs/consul-versions.md lists them.`,
+      msg`Use a full version, such as --to 1.18.2. See docs/reference/consul-versions.md for the list.`,
     );
   const running = sorted(topology, told);
   const [from, newest] = [running.at(0), running.at(-1)];
   if (from === undefined || newest === undefined)
     throw refuse(
-      msg`it is unknown which Consul this cluster runs: no agent answers, and ${image} does not say it`,
+      msg`cannot determine which Consul version this cluster runs: no agent responds, and ${image} does not include one`,
       msg`Start its agents first. The cluster’s status shows what is wrong${suggest('status')}.`,
     );
   const enterprise = isEnterprise(image, from);
@@ -267,15 +277,15 @@ export function upgradeWay(
   const likely = [...running, ...(stops ?? []), to];
   if (imageFamily(image).family === 'plain' && !likely.some((version) => isSame(named, version)))
     throw refuse(
-      msg`the tag of ${image} is not the version of its Consul, so the image of another version is unknown`,
-      msg`Write the new image into the document, and apply it.`,
+      msg`the tag of ${image} is not its Consul version, so the image for another version cannot be determined`,
+      msg`Set the new image in the document and apply it.`,
     );
   const back = byVersion(newest, to) > 0 ? upgradeProblem(newest, to, enterprise) : null;
   const problem = back ?? (stops === undefined ? upgradeProblem(from, to, enterprise) : null);
   if (problem !== null || stops === undefined)
     throw refuse(
-      msg`Consul ${newest} cannot become ${to}: ${problem ?? msg`there is no upgrade path`}`,
-      msg`docs/consul-versions.md lists the versions.`,
+      msg`cannot upgrade Consul ${newest} to ${to}: ${problem ?? msg`there is no upgrade path`}`,
+      msg`docs/reference/consul-versions.md lists the versions.`,
     );
   const there = byVersion(from, to) === 0 && byVersion(newest, to) === 0 && versionNamed(image) === to;
   const ahead = there ? [] : [...stops.filter((stop) => byVersion(stop, newest) >= 0), to];

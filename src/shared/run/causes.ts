@@ -8,9 +8,9 @@ import { msg, patternOf, type Text, type Told, together } from '../text/index.js
 import type { ApplySummary } from './types.js';
 
 /** Introduces what did not begin. */
-export const NOT_BEGUN = msg`Not begun because of this:`;
+export const NOT_BEGUN = msg`Not started as a result:`;
 /** What to do after a failure. */
-export const GOES_ON = msg`What was done is kept. Once the cause is removed, run this again: it continues from there.`;
+export const GOES_ON = msg`Completed steps are kept. Fix the cause and run this again to continue.`;
 
 export interface Cause {
   /** With its host only if it is the only one. */

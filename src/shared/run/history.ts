@@ -30,14 +30,14 @@ const RESULT = { done: msg`done`, partial: msg`partly done`, failed: msg`failed`
 
 /** Returns how a run ended, in words. */
 export const endOf = ({ end }: RecordedRun): Message =>
-  end === undefined ? msg`no end recorded` : RESULT[end.result];
+  end === undefined ? msg`no result recorded` : RESULT[end.result];
 
 /** Returns the operation of a run; earlier versions of Raftyard recorded only its kind. */
 export const operationOf = ({ operation, kind }: RecordedRun): Operation => operation ?? kind;
 
 /** Returns what a history lacks. */
 export const unreadNote = ({ unread }: History): Message =>
-  msg`${unread} could not be asked: runs that only they know are missing.`;
+  msg`Could not reach ${unread}: runs recorded only there are missing.`;
 
 /** Number of runs that a host keeps: preflight reads them with the rest of its state. */
 const MOST_RUNS = 30;

@@ -30,7 +30,7 @@ export interface Rehearsal {
 
 /** Returns the result in one sentence. */
 export const verdictOf = ({ good, ms }: Rehearsal): Message =>
-  good ? msg`The rehearsal ended well, after ${durationText(ms)}.` : msg`The rehearsal did not end well.`;
+  good ? msg`The rehearsal succeeded in ${durationText(ms)}.` : msg`The rehearsal failed.`;
 
 /** Returns what was seen, line by line. */
 export function rehearsalLines({ traffic, cutIn, failure, left }: Rehearsal): readonly Message[] {
@@ -39,20 +39,20 @@ export function rehearsalLines({ traffic, cutIn, failure, left }: Rehearsal): re
     ...(traffic === null
       ? []
       : [
-          msg`Longest pause of writes: ${durationText(traffic.writePauseMs)}; of reads: ${durationText(traffic.readPauseMs)}.`,
+          msg`Longest write pause: ${durationText(traffic.writePauseMs)}; longest read pause: ${durationText(traffic.readPauseMs)}.`,
           traffic.lost === null
-            ? msg`In the end, Consul did not take both writes and reads.`
-            : msg`Acknowledged writes that were lost: ${traffic.lost} of ${traffic.written}.`,
+            ? msg`At the end, Consul was not serving both writes and reads.`
+            : msg`Acknowledged writes lost: ${traffic.lost} of ${traffic.written}.`,
         ]),
     ...(cutIn === null
       ? []
-      : [msg`All connections were cut once, as “${cutIn}” began; a second run went on from there.`]),
+      : [msg`All connections were cut once, at the start of “${cutIn}”; a second run continued from there.`]),
     ...(failure !== null
       ? []
       : [
           left.length === 0
-            ? msg`In the end, the twin was as the document says.`
-            : msg`In the end, this was still to do: ${left}`,
+            ? msg`At the end, the twin matched the document.`
+            : msg`At the end, these steps were still pending: ${left}`,
         ]),
   ];
 }

@@ -68,7 +68,7 @@ function readOptions(text: string): Options {
     return {
       line,
       words: [],
-      problem: msg`its DOCKER_OPTS contains quotes or other special characters of a shell`,
+      problem: msg`its DOCKER_OPTS contains quotes or other special shell characters`,
     };
   return { line, words: value.split(/\s+/).filter((word) => word !== '') };
 }

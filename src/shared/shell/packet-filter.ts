@@ -114,7 +114,7 @@ export function withRules(kind: PacketFilter, text: string, rules: readonly stri
   }
   const table = lines.findIndex((line) => line.trim() === '*filter');
   const end = lines.findIndex((line, index) => index > table && line.trim() === 'COMMIT');
-  if (table === -1 || end === -1) throw new RaftyardError('conflict', msg`it has no table \`filter\``);
+  if (table === -1 || end === -1) throw new RaftyardError('conflict', msg`it has no \`filter\` table`);
   const first = lines.findIndex((line, index) => index > table && index < end && /^\s*-[AI] /.test(line));
   lines.splice(first === -1 ? end : first, 0, ...wanted);
   return lines.join('\n');

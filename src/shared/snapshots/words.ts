@@ -29,12 +29,14 @@ export function restoreWords(
       record === null
         ? msg`Snapshot with index ${content.index}.`
         : msg`Snapshot of ${record.cluster.name}, ${record.datacenter}, taken ${ago(record.takenAt, now, language)} (${record.takenAt}), index ${content.index}, Consul ${record.consul || '?'}.`,
-      msg`It replaces all keys, services, sessions, ACLs and settings that Consul has in ${datacenter} of ${cluster.name}. What they are now is saved first.`,
+      msg`It replaces all keys, services, sessions, ACLs and settings in ${datacenter} of ${cluster.name}. The current state is saved first.`,
       ...(cluster.secure.acl
-        ? [msg`Raftyard’s own tokens stay valid. Tokens of applications become those of the snapshot.`]
+        ? [msg`Raftyard’s own tokens stay valid. Application tokens revert to those in the snapshot.`]
         : []),
       ...(cluster.secure.tls && clients
-        ? [msg`If the snapshot has another Connect CA, the client agents are restarted for new certificates.`]
+        ? [
+            msg`If the snapshot has a different Connect CA, the client agents are restarted to get new certificates.`,
+          ]
         : []),
       ...(to === null
         ? []
@@ -45,7 +47,7 @@ export function restoreWords(
     notes: [
       ...(record === null
         ? [
-            msg`This archive has no .json file from Raftyard beside it: its Consul version and its datacenter are not known.`,
+            msg`This archive has no Raftyard .json file next to it, so its Consul version and datacenter are unknown.`,
           ]
         : []),
       ...(of !== undefined && of.id !== cluster.id ? [msg`It is a snapshot of another cluster.`] : []),
@@ -60,18 +62,18 @@ export function restoredWords(
 ): readonly Message[] {
   const keys = content.records?.['KVS'] ?? (content.records === null ? '?' : 0);
   return [
-    msg`Restored. The state before is in ${before.path}`,
+    msg`Restored. The previous state is saved in ${before.path}`,
     ...(found === null
       ? []
-      : [msg`Consul has ${found.keys} keys; the snapshot has ${keys}.`, msg`Services: ${found.services}`]),
+      : [msg`Keys in Consul: ${found.keys}; in the snapshot: ${keys}.`, msg`Services: ${found.services}`]),
     ...notes,
   ];
 }
 
 /** Returns the result of a drill in one sentence. */
 export function drillVerdict({ good, returned }: DrillReport): Message {
-  if (good) return msg`Everything that was compared came back.`;
+  if (good) return msg`All compared data was restored.`;
   return returned.length === 0
-    ? msg`Raftyard cannot read everything in this snapshot: what came back was not compared.`
-    : msg`Not everything came back.`;
+    ? msg`Raftyard cannot read all of this snapshot, so the restored data was not compared.`
+    : msg`Some data was not restored.`;
 }

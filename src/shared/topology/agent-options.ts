@@ -25,7 +25,7 @@ function checkOptions(owner: unknown, path: Path, report: Report): void {
     if (typeof option !== 'string' || agentOption(option) !== undefined) continue;
     const name = flagName(option);
     if (KNOWN.includes(name)) continue;
-    const message = msg`-${name} is not a known option of consul agent; an agent does not start with an unknown option`;
+    const message = msg`-${name} is not a known consul agent option; an agent does not start with an unknown option`;
     report.warn('unknown-option', [...path, 'agentOptions', index], didYouMean(message, name, KNOWN));
   }
 }

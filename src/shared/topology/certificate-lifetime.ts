@@ -30,6 +30,6 @@ export function checkCertificateLifetime(draft: Draft, report: Report): void {
     report.warn(
       'certificate-lifetime-short',
       path,
-      msg`certificates expire after ${written}, and only an apply renews them: without one in the last third of that time, the agents can no longer connect to the servers`,
+      msg`certificates expire after ${written}, and only apply renews them: unless you apply during the last third of that time, the agents can no longer connect to the servers`,
     );
 }

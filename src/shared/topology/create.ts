@@ -103,7 +103,7 @@ export function newTopology(options: NewTopology): Topology {
 export function hostOf(topology: Topology, name: string): Host {
   const host = topology.hosts.find((h) => h.name === name);
   if (host === undefined) {
-    throw new RaftyardError('invalid-topology', msg`the topology has no host "${show(name)}"`);
+    throw new RaftyardError('invalid-topology', msg`the document has no host "${show(name)}"`);
   }
   return host;
 }

@@ -249,7 +249,7 @@ function checkAddresses(report: Report, hosts: readonly DraftHost[], nodes: read
     const advertise = advertised(host);
     if (advertise === undefined) {
       if (host.address !== undefined && host.address !== '') {
-        const message = msg`the address of "${show(host.name ?? '')}" is a name: set advertise to its IP address in the cluster`;
+        const message = msg`the address of "${show(host.name ?? '')}" is a host name: set advertise to its IP address in the cluster`;
         report.add('advertise-missing', [...host.path, 'address'], message);
       }
     } else if (isLoopback(advertise) && nodes.length > 1) {
@@ -289,14 +289,14 @@ function checkAdopted(report: Report, hosts: readonly DraftHost[], secure: Draft
       report.add(
         'foreign-http-api',
         [...path, 'httpApi'],
-        msg`"${show(place)}" is neither an address of this host nor its loopback`,
+        msg`"${show(place)}" is neither an address of this host nor a loopback address`,
       );
     const key = httpApi === undefined ? 'token' : 'httpApi';
     if ((httpApi !== undefined || token !== undefined) && (secure.gossip || secure.tls || secure.acl))
       report.add(
         'adopted-secure',
         [...path, key],
-        msg`${key} is for agents that Raftyard adopted as they are, and secure is not: remove one of the two`,
+        msg`${key} is only for adopted agents, which do not support secure: remove one of the two`,
       );
   }
 }

@@ -51,7 +51,7 @@ export function checkDns(value: unknown, draft: Draft, report: Report): void {
     report.add(
       'dns-version',
       ['dns'],
-      msg`Consul can listen on the address of Docker’s bridge from version ${needed} on; use a later image`,
+      msg`listening on Docker’s bridge address requires Consul ${needed} or later; use a later image`,
     );
   if (progrium && draft.bootstrap === 'classic' && draft.api !== 'exposed' && containers)
     report.add(
@@ -77,6 +77,6 @@ export function checkDns(value: unknown, draft: Draft, report: Report): void {
       report.add(
         'dns-option',
         path,
-        msg`"${show(option.replace(/=.*$/s, ''))}" would move Consul’s DNS away from the address that is queried; remove it, or turn dns off`,
+        msg`"${show(option.replace(/=.*$/s, ''))}" would change the address that Consul’s DNS listens on; remove it, or turn dns off`,
       );
 }

@@ -57,7 +57,7 @@ export const datacenterName: Rule = (v) =>
     ? undefined
     : problem(
         'bad-datacenter-name',
-        msg`Consul does not accept the datacenter name "${show(v)}": use lower-case letters, digits, - and _, at most 64 characters`,
+        msg`Consul does not accept the datacenter name "${show(v)}": use lowercase letters, digits, - and _, at most 64 characters`,
       );
 
 /** Also fully qualified names and names with underscores, which Consul's DNS does not resolve: a warning says so. */
@@ -66,7 +66,7 @@ export const nodeName: Rule = (v) =>
     ? undefined
     : problem(
         'bad-node-name',
-        msg`"${show(v)}" is not a valid name for a node: use letters, digits and inner dashes, at most 63 characters`,
+        msg`"${show(v)}" is not a valid node name: use letters, digits and inner dashes, at most 63 characters`,
       );
 
 /** Name of a host within the document; need not resolve. */
@@ -75,7 +75,7 @@ export const hostEntryName: Rule = (v) =>
     ? undefined
     : problem(
         'bad-host-name',
-        msg`"${show(v)}" is not a valid name for a host: use letters, digits and inner dots, dashes and underscores, at most 63 characters`,
+        msg`"${show(v)}" is not a valid host name: use letters, digits and inner dots, dashes and underscores, at most 63 characters`,
       );
 
 /** A name that the Docker Engine accepts. */
@@ -100,7 +100,7 @@ export const advertiseAddress: Rule = (v) => {
   if (!isIpAddress(v))
     return problem('bad-advertise', msg`"${show(v)}" is not an IP address; Consul advertises an IP address`);
   if (isUnspecified(v))
-    return problem('bad-advertise', msg`"${show(v)}" stands for any address and cannot be advertised`);
+    return problem('bad-advertise', msg`"${show(v)}" is a wildcard address and cannot be advertised`);
   if (isNotOneHost(v)) return problem('bad-advertise', msg`"${show(v)}" is not the address of a single host`);
   return undefined;
 };
@@ -130,7 +130,10 @@ export const identityPath: Rule = (v) =>
 export const secretReference: Rule = (v) =>
   isSecretReference(v)
     ? undefined
-    : problem(SECRET_VALUE, msg`a secret must be given as env:NAME, file:PATH or prompt, never as its value`);
+    : problem(
+        SECRET_VALUE,
+        msg`a secret must be a reference (env:NAME, file:PATH or prompt), never the value itself`,
+      );
 
 const KEY_TYPE =
   /^(ssh-ed25519|ssh-rsa|ecdsa-sha2-nistp(256|384|521)|sk-(ssh-ed25519|ecdsa-sha2-nistp256)@openssh\.com)$/;
@@ -138,7 +141,7 @@ const KEY_TYPE =
 /** `type base64 [comment]`; the base64 data repeats the type, which must match. */
 export const hostKey: Rule = (v) => {
   const [type = '', data = ''] = v.split(' ');
-  const wrong = problem('bad-host-key', msg`a host key is written as in known_hosts: ssh-ed25519 AAAA…`);
+  const wrong = problem('bad-host-key', msg`a host key must be in known_hosts format: ssh-ed25519 AAAA…`);
   if (!KEY_TYPE.test(type) || !/^[A-Za-z0-9+/]{40,}={0,2}$/.test(data)) return wrong;
   try {
     const blob = atob(data);
@@ -190,10 +193,7 @@ export const rejoinAge: Rule = (v) => {
   const hours = Number(/^([1-9]\d{0,5})h$/.exec(v)?.[1]);
   return hours >= 6 && hours <= 87_600
     ? undefined
-    : problem(
-        'bad-rejoin-age',
-        msg`"${show(v)}" is not a number of hours such as 720h; the least is 6h, the most 87600h`,
-      );
+    : problem('bad-rejoin-age', msg`"${show(v)}" is not a number of hours from 6h to 87600h, such as 720h`);
 };
 
 /** Returns the rule for a Go duration within limits. */
@@ -210,7 +210,7 @@ export const durationWithin =
 export const atOnce: Rule = (v) =>
   /^([1-9]\d{0,2}|([1-9]\d?|100)%)$/.test(v)
     ? undefined
-    : problem('bad-share', msg`"${show(v)}" is neither a number such as 3 nor a share such as 20%`);
+    : problem('bad-share', msg`"${show(v)}" is neither a number such as 3 nor a percentage such as 20%`);
 
 /** Options derived from the topology: a second value would conflict with the one that Raftyard sets. */
 const OWNED = new Set(
@@ -238,6 +238,6 @@ export const agentOption: Rule = (v) => {
   // Until Consul 0.8.
   if (name === 'atlas-token')
     return problem(SECRET_VALUE, msg`-atlas-token would write a token into the document`);
-  if (OWNED.has(name)) return problem('owned-option', msg`-${name} is set by Raftyard from the topology`);
+  if (OWNED.has(name)) return problem('owned-option', msg`-${name} is set by Raftyard from the document`);
   return undefined;
 };

@@ -28,7 +28,7 @@ const registryMirror: Rule = (value) => {
   if (value.includes('@'))
     return {
       code: SECRET_VALUE,
-      message: msg`a registry is written without a user; set user and password as separate keys`,
+      message: msg`a registry address must not include a user; set user and password as separate keys`,
     };
   const scheme = /^[a-z]+:\/\//i.test(value);
   return {
@@ -78,5 +78,5 @@ export function checkPull(value: unknown, report: Report): void {
       msg`a registry needs a password for the user: add password: prompt, env:NAME or file:PATH`,
     );
   if (user === undefined && password !== undefined)
-    report.add('pull-user', ['pull', 'password'], msg`the password has no user: add user`);
+    report.add('pull-user', ['pull', 'password'], msg`password requires user: add user`);
 }

@@ -13,7 +13,7 @@ export function checkRisks(draft: Draft, report: Report): void {
     report.warn(
       'classic-style',
       ['bootstrap'],
-      msg`the classic style depends on the boot order: after a power failure the cluster may start without a leader; robust does not`,
+      msg`the classic style depends on the boot order: after a power failure the cluster may start without a leader; the robust style works in any order`,
     );
   }
   // With ACLs, access to the port still requires a token.
@@ -33,7 +33,7 @@ export function checkRisks(draft: Draft, report: Report): void {
     );
   }
   if (draft.data === 'anonymous') {
-    report.warn('data-anonymous', ['data'], msg`the data is lost with the container; volume keeps it`);
+    report.warn('data-anonymous', ['data'], msg`the data is lost with the container; use volume to keep it`);
   }
   if (draft.image === undefined) return;
   const { registry, path, tag, digest } = parseImage(draft.image);
@@ -54,13 +54,13 @@ export function checkRisks(draft: Draft, report: Report): void {
     report.warn(
       'image-entrypoint',
       ['image'],
-      msg`the entrypoint of bitnami/consul takes its settings from variables and does not start an agent with arguments, as Raftyard does; use hashicorp/consul, as in ${DEFAULT_IMAGE}`,
+      msg`the entrypoint of bitnami/consul is configured with variables and does not accept the agent arguments that Raftyard passes; use hashicorp/consul, as in ${DEFAULT_IMAGE}`,
     );
   } else if (digest === undefined && (tag === undefined || tag === 'latest')) {
     report.warn(
       'image-tag',
       ['image'],
-      msg`without a version tag, hosts may run different versions; name a version, as in ${DEFAULT_IMAGE}`,
+      msg`without a version tag, hosts may run different versions; specify a version, as in ${DEFAULT_IMAGE}`,
     );
   }
 }
@@ -74,7 +74,7 @@ export function checkSecure(draft: Draft, report: Report): void {
     report.add(
       'secure-classic',
       path,
-      msg`the classic style gives the agents no configuration files, so there is no place for a key; use robust`,
+      msg`the classic style does not support configuration files, which keys require; use robust`,
     );
   for (const name of SECURE_PARTS) {
     const needed = draft.secure[name] ? neededFor(draft.image, 'feature', `secure.${name}`) : undefined;

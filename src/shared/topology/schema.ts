@@ -110,7 +110,7 @@ const MAPPING = msg`must be a mapping (key: value)`;
 const TYPES: Readonly<Record<string, Message>> = {
   string: msg`must be text`,
   number: msg`must be a number`,
-  int: msg`must be a whole number`,
+  int: msg`must be an integer`,
   boolean: msg`must be true or false`,
   array: msg`must be a list (lines that begin with -)`,
   object: MAPPING,

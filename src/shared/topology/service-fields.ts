@@ -32,7 +32,7 @@ const withinBytes =
       ? undefined
       : problem(
           'too-long',
-          msg`must not be longer than ${most} bytes in UTF-8, and has ${bytes} (a Chinese character takes 3)`,
+          msg`must not be longer than ${most} bytes in UTF-8, but is ${bytes} (a Chinese character takes 3)`,
         );
   };
 

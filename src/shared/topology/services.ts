@@ -32,7 +32,7 @@ function checkForm(check: DraftCheck, report: Report): AnyCheckKind | undefined 
     report.add(
       'check-kind',
       path,
-      msg`a check has exactly one of http, tcp, udp, grpc, h2ping, ttl, docker, script and alias_service`,
+      msg`a check must have exactly one of http, tcp, udp, grpc, h2ping, ttl, docker, script and alias_service`,
       {
         at: 'key',
       },
@@ -53,10 +53,7 @@ function checkForm(check: DraftCheck, report: Report): AnyCheckKind | undefined 
     if (keys.includes(own))
       unwanted(consuls, msg`${consuls} is Consul’s name for ${own}; use one of the two`);
   if (kind !== 'docker')
-    unwanted(
-      'command',
-      msg`command is for docker checks only; the command of a script check is written in script`,
-    );
+    unwanted('command', msg`command is for docker checks only; put the command of a script check in script`);
   else if (!keys.includes('command') && !keys.includes('args'))
     report.add(
       'check-command',
@@ -164,10 +161,10 @@ function checkService(service: DraftService, draft: Draft, report: Report): void
     report.add(
       'service-extra',
       [...path, 'socket_path'],
-      msg`a service with socket_path has no port or address`,
+      msg`a service with socket_path cannot have a port or address`,
     );
   if (ports !== undefined && port !== undefined)
-    report.add('service-extra', [...path, 'ports'], msg`a service has either port or ports`);
+    report.add('service-extra', [...path, 'ports'], msg`a service can have port or ports, not both`);
   checkKeyVersions(service, draft, report);
   checkValues(service, report);
   checkCommandEntries(commandEntries(connect), [...path, 'connect'], draft.scriptChecks, report);
@@ -218,7 +215,7 @@ export function checkServices(draft: Draft, report: Report, otherCommands = fals
       report.add(
         'services-classic',
         [...node.path, 'services'],
-        msg`the classic style gives the agents no configuration files, so there is no place for services; use robust`,
+        msg`the classic style does not support configuration files, which services require; use robust`,
         { at: 'key' },
       );
   }

@@ -48,8 +48,8 @@ export const dnsSetting = group({
       label: msg`DNS for containers`,
       help: (on) =>
         on === true
-          ? msg`Every container on these hosts finds services by name, such as web.service.consul. Consul answers on port 53 of Docker’s bridge. Docker Engine is restarted once on each host, one host after another, together with the host’s containers; containers that keep running use Consul from their next start on.`
-          : msg`Containers use the host’s DNS servers, which do not know Consul’s names.`,
+          ? msg`Every container on these hosts can resolve services by name, such as web.service.consul. Consul listens on port 53 of Docker’s bridge. Docker Engine and its containers are restarted once on each host, one host at a time. Containers that keep running use Consul after their next restart.`
+          : msg`Containers use the host’s DNS servers, which cannot resolve .consul names.`,
       description: 'Containers use Consul DNS. Enabling it restarts Docker Engine on each host.',
     }),
     hosts: flag({
@@ -58,7 +58,7 @@ export const dnsSetting = group({
       label: msg`DNS for the hosts`,
       help: (on) =>
         on === true
-          ? msg`systemd-resolved on every host forwards names below .consul to Consul; other names are resolved as before. Requires systemd-resolved.`
+          ? msg`systemd-resolved on every host forwards .consul names to Consul; other names are resolved as before. Requires systemd-resolved.`
           : msg`The hosts themselves cannot resolve .consul.`,
       description: 'systemd-resolved on each host forwards `.consul` to Consul.',
     }),
@@ -68,7 +68,7 @@ export const dnsSetting = group({
       default: [],
       always: true,
       visible: hasDns,
-      placeholder: msg`the current ones of each host`,
+      placeholder: msg`each host’s current servers`,
       label: msg`DNS servers for other names`,
       help: msg`IP addresses, one per line. Consul forwards other names to them, and containers use them when Consul is down.`,
       description: "IP addresses of DNS servers for other names. If empty, each host's own.",
@@ -87,7 +87,7 @@ export const dnsSetting = group({
 });
 
 /** Shown for an autopilot setting that the document leaves to Consul. */
-export const UNCHANGED = msg`As Consul has it`;
+export const UNCHANGED = msg`Keep Consul’s value`;
 
 /**
  * Beyond these limits, no server counts as healthy or votes within the time that a change waits for it.
@@ -100,28 +100,28 @@ export const autopilotSetting = group({
     cleanupDeadServers: boolean({
       placeholder: UNCHANGED,
       label: msg`Remove dead servers`,
-      help: msg`Takes failed servers out of Raft.`,
+      help: msg`Removes failed servers from Raft.`,
     }),
     lastContactThreshold: duration({
       min: '200ms',
       max: '1m',
       placeholder: UNCHANGED,
       label: msg`Last contact threshold`,
-      help: msg`A server that hears nothing of the leader for longer is unhealthy.`,
+      help: msg`A server is unhealthy if it has no contact with the leader for longer than this.`,
     }),
     maxTrailingLogs: integer({
       min: 100,
       max: 1_000_000,
       placeholder: UNCHANGED,
-      label: msg`Most trailing log entries`,
-      help: msg`A server that is further behind the leader is unhealthy.`,
+      label: msg`Maximum trailing log entries`,
+      help: msg`A server is unhealthy if it trails the leader by more entries than this.`,
     }),
     serverStabilizationTime: duration({
       min: '1s',
       max: '30s',
       placeholder: UNCHANGED,
       label: msg`Stabilization time`,
-      help: msg`A new server votes after it has been healthy for this long.`,
+      help: msg`A new server becomes a voter after it has been healthy for this long.`,
     }),
   },
 });

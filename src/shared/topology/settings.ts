@@ -33,8 +33,8 @@ const clientsAtOnce: Setting<number | string | undefined> = {
     mono: true,
     section: 'upkeep',
     position: 1,
-    label: msg`Clients changed at once`,
-    help: msg`How many clients of a datacenter are restarted at the same time, as a number (3) or a share (20%), for example for a new image. Servers always restart one at a time, and before the clients.`,
+    label: msg`Clients updated at once`,
+    help: msg`How many clients in a datacenter restart at the same time, for example for a new image. Enter a number (3) or a percentage (20%). Servers always restart first, one at a time.`,
     description: 'Clients per datacenter that restart at the same time: a number, or a share such as `20%`.',
   }),
   default: 1,
@@ -56,7 +56,7 @@ export const SETTINGS = {
     maxLength: 24,
     suggestions: LABELS,
     label: msg`Label`,
-    help: msg`With “production”, risky changes need the typed name.`,
+    help: msg`Clusters labeled “production” ask you to type their name before risky changes.`,
     description:
       "`development`, `staging`, `production` or your own word; sets the window's colour. With `production`, risky changes require the cluster's name.",
   }),
@@ -81,7 +81,7 @@ export const SETTINGS = {
         help: msg`Every server gets the same flags and joins the others: any boot order works.`,
       },
       classic: {
-        label: msg`Classic, as in the tutorial`,
+        label: msg`Classic`,
         help: msg`One server waits for the others, which join it. After a power failure, the boot order matters.`,
       },
     },
@@ -127,17 +127,17 @@ export const SETTINGS = {
     choices: {
       open: {
         label: msg`Open required ports`,
-        summary: msg`ports open`,
-        help: msg`Opens exactly the ports that each role needs, to the cluster’s other addresses. Destroy removes the rules.`,
+        summary: msg`firewall open to cluster hosts`,
+        help: msg`Opens only the ports that each role needs, and only to the cluster’s other addresses. Destroy removes the rules.`,
       },
       disable: {
         label: msg`Stop and disable`,
         summary: msg`firewall off`,
-        help: msg`Stops the firewall of every host, as in the tutorial: all other ports are open too.`,
+        help: msg`Stops the firewall on every host, which opens all other ports too.`,
       },
       leave: {
         label: msg`Do not change`,
-        summary: msg`firewall as it is`,
+        summary: msg`firewall unchanged`,
         help: msg`Raftyard changes nothing. Gossip needs 8301 (TCP and UDP), and servers need 8300 too.`,
       },
     },
@@ -153,11 +153,11 @@ export const SETTINGS = {
     choices: {
       volume: {
         label: msg`Named volume`,
-        help: msg`Kept when the container is re-created, with Raft state and node ID.`,
+        help: msg`Keeps the Raft state and node ID when the container is recreated.`,
       },
       anonymous: {
         label: msg`Anonymous volume`,
-        help: msg`Lost with the container, as in the tutorial: the server returns as a new member.`,
+        help: msg`Lost with the container: the server rejoins as a new member.`,
       },
     },
     description:
@@ -185,7 +185,7 @@ export const SETTINGS = {
     mono: true,
     section: 'start',
     label: msg`Working directory`,
-    help: msg`On every host, for start script and configuration.`,
+    help: msg`Holds the start script and configuration on every host.`,
     description: 'Directory for the start script and the configuration on every host.',
   }),
   raftMultiplier: integer({
@@ -203,7 +203,7 @@ export const SETTINGS = {
       if (Number(value) <= 2)
         return msg`Detects a failed leader fastest; requires reliable hosts. Recommended for production.`;
       return Number(value) < 5
-        ? msg`Between fast and slow detection.`
+        ? msg`Balances fast detection and tolerance of slow hosts.`
         : msg`Tolerates slow hosts; detects a failed leader later. 5 is Consul’s default.`;
     },
     description: "Consul's `performance.raft_multiplier`. Not set in the classic style.",
@@ -224,9 +224,9 @@ export const SETTINGS = {
     maxLength: 16,
     mono: true,
     section: 'config',
-    placeholder: msg`As set in Docker`,
+    placeholder: msg`Docker default`,
     label: msg`Log size limit`,
-    help: msg`Disk space for each agent’s log, such as ${DEFAULT_LOG_LIMIT}. Changing it re-creates the agents’ containers.`,
+    help: msg`Disk space for each agent’s log, such as ${DEFAULT_LOG_LIMIT}. Changing it recreates the agents’ containers.`,
     description: "Disk space for each agent's log, `5MB` to `100GB`. If unset, Docker's setting applies.",
   }),
   config: configSetting('Consul configuration for all agents.'),
@@ -234,20 +234,20 @@ export const SETTINGS = {
   clientConfig: configSetting('Overrides `config` on clients.'),
   scriptChecks: flag({
     label: msg`Allow checks that run commands`,
-    help: msg`For the whole cluster, and only from files on the hosts, never over the HTTP API. For a check in a container, the Docker socket is mounted into Consul’s container: anyone who controls Consul there has root access to the host. The agents concerned are restarted.`,
+    help: msg`Applies to the whole cluster, and only to checks in files on the hosts, never from the HTTP API. For a check in a container, the Docker socket is mounted into Consul’s container: anyone who controls Consul there has root access to the host. The affected agents are restarted.`,
     description: 'Allow watches, and checks that run commands.',
   }),
   prometheus: flag({
     section: 'upkeep',
     label: msg`Metrics for Prometheus`,
-    help: msg`Agents also serve their metrics in the format of Prometheus. A change restarts them in turn, and opens no port. Export has the configuration for Prometheus and Grafana.`,
+    help: msg`Agents also serve their metrics in Prometheus format. Changing this restarts them one at a time and opens no port. The Export page has the Prometheus and Grafana configuration.`,
     description: 'Serve metrics in Prometheus format. A change restarts the agents.',
   }),
   disableUpdateCheck: flag({
     section: 'upkeep',
     position: 3,
     label: msg`Disable update checks`,
-    help: msg`disable_update_check: otherwise each agent asks HashiCorp’s server for new versions and known faults, which fails in closed networks. A change restarts the agents.`,
+    help: msg`Sets disable_update_check. Otherwise each agent contacts HashiCorp to check for new versions and known issues, which fails on isolated networks. Changing this restarts the agents.`,
     description: 'Stop agents from checking with HashiCorp for updates.',
   }),
   serverRejoinAgeMax: string({
@@ -257,8 +257,8 @@ export const SETTINGS = {
     section: 'upkeep',
     position: 2,
     placeholder: '168h',
-    label: msg`Maximum downtime of a server`,
-    help: msg`server_rejoin_age_max, from Consul ${firstWith('key', 'server_rejoin_age_max')} on, in hours: a server that was stopped for longer refuses to start, because its data is outdated. A change restarts the servers.`,
+    label: msg`Maximum server downtime`,
+    help: msg`Sets server_rejoin_age_max in hours (Consul ${firstWith('key', 'server_rejoin_age_max')} and later). A server that was stopped for longer refuses to start because its data is outdated. Changing this restarts the servers.`,
     description:
       "Hours that a server can be down and still rejoin, `6h` to `87600h`. Consul's default is `168h`.",
   }),
@@ -271,8 +271,8 @@ export const SETTINGS = {
     label: msg`Daily snapshots to keep on each server`,
     help: (_, document) =>
       allowsSnapshots(document)
-        ? msg`A systemd timer on each server’s host saves Consul’s state once a day. 0: none.`
-        : msg`With ACLs, none are saved until you allow a token on the servers’ hosts.`,
+        ? msg`A systemd timer on each server’s host saves Consul’s state once a day. Set to 0 to disable.`
+        : msg`With ACLs, no snapshots are saved until you allow a token on the servers’ hosts.`,
     description: "Daily snapshots to keep on each server's host. With ACLs, requires `snapshotToken`.",
   }),
   snapshotDays: integer({
@@ -280,14 +280,14 @@ export const SETTINGS = {
     max: 3660,
     section: 'data',
     label: msg`Days to keep a daily snapshot`,
-    help: msg`The latest one always stays. 0: only their number counts.`,
+    help: msg`The latest snapshot is always kept. Set to 0 to limit by count only.`,
     description: 'Days until a daily snapshot is deleted. The latest is always kept.',
   }),
   snapshotToken: flag({
     section: 'data',
     visible: (document) => hasAcl(document) || document['snapshotToken'] === true,
     label: msg`Allow a token for snapshots`,
-    help: msg`Stored on each server’s host, for root only. Whoever has it can create a token with all rights.`,
+    help: msg`Stored on each server’s host, readable only by root. Anyone who has it can create a token with full permissions.`,
     description: "Store a token with `acl:write` on each server's host, for daily snapshots.",
   }),
   registerContainers: registerContainersSetting,

@@ -256,7 +256,7 @@ class Reader {
       const safe = key.length <= 64 && !hasControlCharacters(key);
       const inner = safe ? [...path, key] : path;
       if (seen.has(key)) {
-        this.report.add('duplicate-key', inner, () => msg`"${show(key)}" is given twice`, at);
+        this.report.add('duplicate-key', inner, () => msg`duplicate key "${show(key)}"`, at);
         continue;
       }
       seen.add(key);

@@ -1,4 +1,4 @@
-/** The size of a document. Decision 0039 has what the largest and the most hostile ones cost. */
+/** The size of a document. See docs/design/window.md. */
 
 /** Maximum length of a document, in UTF-16 code units. */
 export const MAX_TEXT = 4 * 1024 * 1024;

@@ -1,5 +1,5 @@
 /**
- * The capability table: since and until which version Consul has each feature. Queries are in capabilities.ts; docs/consul-versions.md is
+ * The capability table: since and until which version Consul has each feature. Queries are in capabilities.ts; docs/reference/consul-versions.md is
  * generated from it (`npm run consul-versions`).
  *
  * Sources: Consul's change log, https://github.com/hashicorp/consul/blob/main/CHANGELOG.md; its version-specific upgrade notes,

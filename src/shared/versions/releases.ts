@@ -75,11 +75,11 @@ export const FAULTS: readonly Fault[] = [
     reason: msg`its agents remove their own services from the catalog once servers run 1.11 or later`,
     enterprise: true,
   },
-  { from: '1.12.1', to: '1.12.1', reason: msg`Consul’s version notes say to skip it` },
+  { from: '1.12.1', to: '1.12.1', reason: msg`Consul’s release notes recommend skipping it` },
   {
     from: '1.13.0',
     to: '1.13.0',
-    reason: msg`a server does not read the data of an older version that holds mesh proxies`,
+    reason: msg`a server cannot read data from an older version that contains mesh proxies`,
   },
   {
     from: '1.13.0',
@@ -88,7 +88,7 @@ export const FAULTS: readonly Fault[] = [
   },
   { from: '1.13.8', to: '1.13.8', reason: msg`Nomad cannot detect its version and places no jobs there` },
   { from: '1.14.0', to: '1.14.0', reason: msg`consul connect envoy requires TLS where gRPC does not use it` },
-  { from: '1.15.0', to: '1.15.1', reason: msg`services of the mesh lose their certificates after 72 hours` },
+  { from: '1.15.0', to: '1.15.1', reason: msg`mesh services lose their certificates after 72 hours` },
   {
     from: '1.16.0',
     to: '1.16.1',
@@ -96,7 +96,12 @@ export const FAULTS: readonly Fault[] = [
   },
   { from: '1.16.5', to: '1.16.5', reason: msg`terminating gateways fail` },
   { from: '1.17.2', to: '1.17.2', reason: msg`terminating gateways fail` },
-  { from: '1.19.0', to: '1.19.1', reason: msg`DNS gives wrong answers for SRV records and tags`, dns: true },
+  {
+    from: '1.19.0',
+    to: '1.19.1',
+    reason: msg`DNS returns wrong answers for SRV records and tags`,
+    dns: true,
+  },
   {
     from: '1.22.4',
     to: '1.22.4',
@@ -139,9 +144,9 @@ export const TURNS: readonly Turn[] = [
   },
   {
     since: '1.22.0',
-    what: msg`The KV store refuses keys with invalid characters (disable_kv_key_validation)`,
+    what: msg`The KV store rejects keys with invalid characters (disable_kv_key_validation)`,
   },
-  { since: '2.0.0', what: msg`HTTP requests end after 15 minutes` },
+  { since: '2.0.0', what: msg`HTTP requests time out after 15 minutes` },
 ];
 
 const lineOf = ({ major, minor }: Version): string => `${major}.${minor}`;
@@ -291,14 +296,14 @@ export function upgradeProblem(from: string, to: string, enterprise = false): Me
   const next = parseVersion(to);
   if (old === undefined || next === undefined) return null;
   if (compareVersions(next, old) < 0) {
-    return msg`Consul does not support downgrades: ${to} may not read the Raft data that ${from} wrote`;
+    return msg`Consul does not support downgrades: ${to} may not be able to read the Raft data that ${from} wrote`;
   }
   if (lineOf(old) === lineOf(next)) return null;
   if (old.major === 0 && old.minor < 6) {
     return msg`Consul ${from} stores its Raft data in a format that later versions do not read; export the data and create a new cluster`;
   }
   if (position(old) === undefined || position(next) === undefined) {
-    return msg`Raftyard knows no upgrade path from Consul ${from} to ${to}`;
+    return msg`there is no known upgrade path from Consul ${from} to ${to}`;
   }
   if (isOneJump(old, next, enterprise)) return null;
   if (isBeforeTable(from)) {
@@ -308,8 +313,8 @@ export function upgradeProblem(from: string, to: string, enterprise = false): Me
   const [first = to, ...rest] = [...(stops ?? []), to];
   const way = rest.reduce<MessageValue>((before, stop) => msg`${before}, then ${stop}`, first);
   if (enterprise && isShortOf2(old, next) && stops !== undefined)
-    return msg`Consul Enterprise supports upgrades to 2.0 from ${ENTERPRISE_TO_2} on; go through ${way}`;
+    return msg`Consul Enterprise supports upgrades to 2.0 from ${ENTERPRISE_TO_2} and later; upgrade through ${way}`;
   return stops === undefined
-    ? msg`Consul supports upgrades by at most two releases at once; go through the releases in between, two at a time`
-    : msg`Consul supports upgrades by at most two releases at once; go through ${way}`;
+    ? msg`Consul supports upgrading at most two releases at a time; upgrade through the intermediate releases, two at a time`
+    : msg`Consul supports upgrading at most two releases at a time; upgrade through ${way}`;
 }

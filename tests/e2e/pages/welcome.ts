@@ -24,7 +24,7 @@ export class WelcomePage extends Screen {
   ): Promise<void> {
     await this.template(name).click();
     const dialog = this.page.getByRole('dialog');
-    await dialog.getByLabel(/Name of the cluster|集群名称/).fill(cluster);
+    await dialog.getByLabel(/Cluster name|集群名称/).fill(cluster);
     for (const [i, address] of addresses.entries())
       await dialog.getByLabel(new RegExp(`Address of host ${i + 1}|第 ${i + 1} 台`)).fill(address);
     if (options.secure === false) await this.page.getByTestId('template-secure').setChecked(false);

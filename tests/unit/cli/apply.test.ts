@@ -166,10 +166,10 @@ describe('history', () => {
       kind: 'apply',
       plan: 'abcdef0123456',
     } as const;
-    const runs = [{ ...run, image: topology.image, what: ['Re-create server node1'] }];
+    const runs = [{ ...run, image: topology.image, what: ['Recreate server node1'] }];
     const services = cluster({ history: async () => ({ runs, unread: ['docker03'] }) });
     const ran = await raftyard(['history', document], fakeIo(), services);
-    expect(ran.stdout).toMatch(/^Dec 2[23], 2026, \d\d:\d2 +ann@laptop +apply +abcdef01 +no end recorded/);
+    expect(ran.stdout).toMatch(/^Dec 2[23], 2026, \d\d:\d2 +ann@laptop +apply +abcdef01 +no result recorded/);
     expect([ran.code, ran.stderr]).toEqual([0, expect.stringContaining('docker03')]);
     const json = await raftyard(['history', document, '--json'], fakeIo(), services);
     expect(JSON.parse(json.stdout)).toEqual({ runs, unread: ['docker03'] });
@@ -177,7 +177,7 @@ describe('history', () => {
 
   it('names the steps in the language of the command', async () => {
     const run = { run: 'r', at: '2026-12-23T01:02:03Z', who: 'ann', kind: 'apply', plan: 'p' } as const;
-    const what = ['Re-create server node1'];
+    const what = ['Recreate server node1'];
     const titled = { ...run, image: topology.image, what, titles: [msg`Stop ${'node1'}`] };
     const services = cluster({ history: async () => ({ runs: [titled], unread: [] }) });
     const ran = await raftyard(['history', document, '--lang', 'zh'], fakeIo(), services);
@@ -239,12 +239,12 @@ describe('apply', () => {
     const kinds = (): string[] => (applied.at(-1)?.steps ?? []).map(({ action }) => action.kind);
     const run = (...argv: string[]) =>
       raftyard(['apply', document, '--yes', ...argv], fakeIo(), cluster({ facts }));
-    expect((await run()).stdout).toMatch(/re-create node1, node2, node3[\s\S]*--without-leader shop/);
+    expect((await run()).stdout).toMatch(/recreate node1, node2, node3[\s\S]*--without-leader shop/);
     expect(kinds()).not.toContain('container-replace');
     applied = [];
     const other = await run('--without-leader', 'ship');
     expect([other.code, applied]).toEqual([64, []]);
-    expect(other.stderr).toContain('this one is shop');
+    expect(other.stderr).toContain('which is shop');
     expect((await run('--without-leader', 'shop')).code).toBe(0);
     expect(kinds().filter((kind) => kind === 'container-replace')).toHaveLength(3);
   });
@@ -375,7 +375,7 @@ describe('apply', () => {
       };
       const io = { ...fakeIo(), stdout: output(stream) };
       const ran = await raftyard(['apply', document, '--yes', '--json'], io, cluster({ apply }));
-      expect([ended, ran.code, ran.stderr.includes('standard output cannot be written')]).toEqual([
+      expect([ended, ran.code, ran.stderr.includes('cannot write to standard output')]).toEqual([
         true,
         code,
         code === 1,
@@ -638,7 +638,9 @@ describe('questions of hosts', () => {
     };
     const yes = await run(fakeIo({ tty: true, answers: ['y'] }));
     expect(yes.answers).toEqual(['given']);
-    expect(yes.stderr).toMatch(/“shop” has this computer’s ssh connect[\s\S]*docker01: ops@web1 port 22\n/);
+    expect(yes.stderr).toMatch(
+      /“shop” connects to its hosts with this computer’s ssh[\s\S]*docker01: ops@web1 port 22\n/,
+    );
     const flags = ['--accept-new-host-keys', '--allow-secret-references'];
     expect((await run(fakeIo(), ...flags)).answers).toEqual(['nobody']);
     await run(fakeIo(), '--ssh-client', 'openssh');

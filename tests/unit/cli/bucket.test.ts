@@ -78,7 +78,7 @@ afterAll(() => {
 
 describe('a snapshot in a bucket', () => {
   it('needs a recovery kit, and comes back to a computer that has only its passphrase', async () => {
-    expect((await snapshot('upload', [archive, ...byVault])).stderr).toContain('knows no recovery kit');
+    expect((await snapshot('upload', [archive, ...byVault])).stderr).toContain('has no recovery kit');
     expect(
       await raftyard(['secrets', 'kit', document, '--out', join(folder, 'kit'), ...byVault, ...byKit]),
     ).toMatchObject({ code: 0 });
@@ -111,8 +111,8 @@ describe.runIf(real === undefined)('the storage', () => {
   });
 
   it.each<[string, string, (content: Buffer) => Buffer, string]>([
-    ['cuts an archive short', '.enc', (content) => content.subarray(0, -1), 'was changed'],
-    ['has an archive of its own', '.enc', () => readFileSync(REAL), 'was changed'],
+    ['cuts an archive short', '.enc', (content) => content.subarray(0, -1), 'was modified'],
+    ['has an archive of its own', '.enc', () => readFileSync(REAL), 'was modified'],
     [
       'names another folder',
       '.enc.json',

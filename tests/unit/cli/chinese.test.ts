@@ -91,7 +91,7 @@ describe('in Chinese', () => {
     [['status', document], 1, /shop: 不健康[\s\S]*没有 leader[\s\S]*维护中：disk/],
     [['validate', document], 0, /有效, 0 个错误, \d+ 个警告/],
     [['validate', wrong], 65, / 错误 [\s\S]*无效/],
-    [['apply', document], 64, /错误: apply 需要确认，而这里没有终端 — 请用 --yes 事先确认。/],
+    [['apply', document], 64, /错误: apply 需要确认，但当前不是交互式终端 — 请用 --yes 事先确认。/],
     [['aply', document], 64, /错误: 未知命令 aply — 您是不是想输入 apply？/],
     [['apply', '--help'], 0, /用法: raftyard apply[\s\S]*全局选项:/],
   ])('%j says no English sentence of ours', async (argv, code, expected) => {
@@ -104,8 +104,8 @@ describe('in Chinese', () => {
   it('asks, and takes 是 for an answer', async () => {
     const io = fakeIo({ tty: true, answers: ['是'], env: { LANG: 'zh_CN.UTF-8' } });
     const ran = await raftyard(['apply', document, '--no-color'], io, services(true));
-    expect(io.questions).toEqual(['应用此计划吗？ [y/N] ']);
-    expect(ran.stderr).toContain('错误: 没有作任何更改 — 请重新生成计划。');
+    expect(io.questions).toEqual(['执行此计划？ [y/N] ']);
+    expect(ran.stderr).toContain('错误: 未做任何变更 — 请重新生成计划。');
   });
 
   it('gives programs the English text of a message, and its values', async () => {
@@ -114,12 +114,12 @@ describe('in Chinese', () => {
       type: 'error',
       error: {
         code: 'io',
-        message: `${folder}/none cannot be read: there is no such file`,
-        values: [`${folder}/none`, 'there is no such file'],
+        message: `cannot read ${folder}/none: no such file`,
+        values: [`${folder}/none`, 'no such file'],
         retryable: false,
       },
     });
-    expect(ran.stderr).toContain('没有这个文件');
+    expect(ran.stderr).toContain('文件不存在');
   });
 });
 

@@ -48,7 +48,7 @@ it.each(['en', 'zh'])(
 describe('the manual page', () => {
   it('has nested commands with their options, in the language of the help', async () => {
     expect((await raftyard(['man'])).stdout).toMatch(
-      /^\.SS "raftyard snapshot save .*\\fB\\-\\-stale\\fR\nwithout a leader/ms,
+      /^\.SS "raftyard snapshot save .*\\fB\\-\\-stale\\fR\nSave from the most up/ms,
     );
     expect((await raftyard(['--lang', 'zh', 'man'])).stdout).toContain(
       '.SS "raftyard man [选项]"\n输出手册页',
@@ -67,12 +67,12 @@ describe.runIf(process.platform === 'linux')('doctor', () => {
     expect(await doctor(join(empty, 'new'))).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(
-        /free in .*warning: there is no ssh.*warning: no Docker.*warning: no keyring/s,
+        /free in .*warning: ssh is not installed.*warning: Docker Engine is not responding.*warning: no keyring/s,
       ),
     });
     expect(await doctor('/dev/null/home')).toMatchObject({
       code: 1,
-      stdout: expect.stringContaining('cannot be written'),
+      stdout: expect.stringContaining('cannot write to'),
     });
   });
 });

@@ -137,7 +137,7 @@ describe('a restore drill', () => {
     answers = [without];
     const { code, stdout } = await drill();
     expect(code).toBe(1);
-    expect(stdout).toMatch(/service instances +1 of 2\n.*Not everything came back/s);
+    expect(stdout).toMatch(/service instances +1 of 2\n.*Some data was not restored/s);
   });
 
   it('leaves the cluster’s token in its vault', async () => {
@@ -164,7 +164,7 @@ describe('a restore drill', () => {
     const path = await saved(secured);
     await saved(threeServers({ id: '22222222-2222-4333-8444-555555555555' }));
     writeFileSync(path, 'broken');
-    expect((await drill('--snapshot', path)).stderr).toContain('is not a good snapshot');
+    expect((await drill('--snapshot', path)).stderr).toContain('is not a valid snapshot');
     expect(calls).toEqual([]);
   });
 

@@ -19,7 +19,7 @@ it('revokes the token only if the new one can be written', async () => {
   onTestFinished(() => asked.mockRestore());
   const renew = (out: string) => raftyard(['secrets', 'prometheus', file, '--renew', '--out', out]);
 
-  expect((await renew(join(file, 'below'))).stderr).toContain('cannot be written');
+  expect((await renew(join(file, 'below'))).stderr).toContain('cannot write to');
   expect(asked).not.toHaveBeenCalled();
 
   const out = join(folder, 'credentials');

@@ -70,7 +70,7 @@ describe('raftyard snapshot restore', () => {
     const io = fakeIo({ tty: true, answers: [topology.name] });
     expect(await restore(io)).toMatchObject({ code: 0 });
     expect(restores).toEqual([REAL]);
-    expect(io.out.join('')).toContain('Consul has 40 keys; the snapshot has 40.');
+    expect(io.out.join('')).toContain('Keys in Consul: 40; in the snapshot: 40.');
     expect(io.out.join('')).toContain('/before.snap');
     expect(io.errors.join('')).toContain('docker01 (192.0.2.1, host key SHA256:key)');
   });
@@ -79,7 +79,9 @@ describe('raftyard snapshot restore', () => {
     const io = fakeIo({ tty: true, answers: [topology.name] });
     onArchive = () => io.interrupt();
     expect(await restore(io)).toMatchObject({ code: 0 });
-    expect(io.errors.join('')).toMatch(/present state is in \/before.snap.*can no longer be cancelled/s);
+    expect(io.errors.join('')).toMatch(
+      /current state is saved in \/before.snap.*can no longer be cancelled/s,
+    );
     expect(io.abandoned).toBeUndefined();
   });
 
@@ -123,8 +125,8 @@ describe('the snapshots', () => {
     writeFileSync(broken, 'no archive');
     const verified = await say('verify', name, broken);
     expect(verified.code).toBe(1);
-    expect(verified.stdout).toContain(`${name} is good`);
-    expect(verified.stderr).toContain('broken.snap is not a good snapshot');
+    expect(verified.stdout).toContain(`${name} is valid`);
+    expect(verified.stderr).toContain('broken.snap is not a valid snapshot');
 
     expect((await say('delete', name)).code).toBe(64);
     expect((await say('delete', broken, '--yes')).code).toBe(64);
@@ -175,6 +177,6 @@ describe('the snapshots', () => {
     const changed = readFileSync(path);
     changed[changed.length - 40] = (changed[changed.length - 40] ?? 0) ^ 1;
     writeFileSync(path, changed);
-    expect((await verify(...by(passphrase))).stderr).toContain('was changed');
+    expect((await verify(...by(passphrase))).stderr).toContain('was modified');
   });
 });

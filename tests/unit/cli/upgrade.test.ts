@@ -26,7 +26,7 @@ describe('upgrade', () => {
   it('shows the way only, where that is wanted', async () => {
     const ran = await raftyard(['upgrade', file, '--to', '1.12.9', '--plan'], fakeIo(), cluster());
     expect(ran.code).toBe(0);
-    expect(ran.stdout).toMatch(/1\. 1\.10\.12.*2\. 1\.12\.9.*no way back/s);
+    expect(ran.stdout).toMatch(/1\. 1\.10\.12.*2\. 1\.12\.9.*cannot be undone/s);
     expect(ran.stdout).toContain('The last upgrade, from Consul 1.6.10 to 1.8.7, took 4 min 30 s.');
     expect(done).toEqual([]);
   });
@@ -72,7 +72,7 @@ describe('upgrade', () => {
     expect(ran.code).toBe(1);
     expect(done.slice(2)).toEqual(['1.10.12 with 1.10.12 in the document']);
     expect(readFileSync(file, 'utf8')).toContain('hashicorp/consul:1.10.12');
-    expect(ran.stderr).toContain('The same command continues it');
+    expect(ran.stderr).toContain('Run the same command to continue');
   });
 
   it('changes neither host nor document where the answer is no', async () => {
@@ -106,9 +106,9 @@ describe('upgrade', () => {
     writeFileSync(file, serialiseTopology(withClient));
     const odd = { away: 'docker04' };
     const ran = await raftyard(['upgrade', file, '--to', '1.10.12', '--yes'], fakeIo(), cluster(odd));
-    expect(ran.stdout).toMatch(/Left out, because their hosts cannot be reached: client1 \(docker04\)\./);
+    expect(ran.stdout).toMatch(/Skipped because their hosts are unreachable: client1 \(docker04\)\./);
     expect(done).toEqual(['images of 1.10.12', 'snapshot', '1.10.12 with 1.10.12 in the document']);
-    expect(ran.stderr).toContain('client1 was left out, because docker04 cannot be reached');
+    expect(ran.stderr).toContain('client1 was skipped because docker04 is unreachable');
     expect(ran.code).toBe(1);
   });
 
@@ -130,10 +130,10 @@ describe('upgrade', () => {
     );
     expect(done.at(-1)).toBe('1.10.12 with 1.10.12 in the document');
     expect(old.code).toBe(1);
-    expect(old.stderr).toContain('Consul 1.10.12 does not run everywhere: node1 runs Consul 1.8.7');
+    expect(old.stderr).toContain('not all agents run Consul 1.10.12: node1 runs Consul 1.8.7');
     const silent = await asked(({ agent: _agent, ...found }) => found);
     expect(silent.code).toBe(1);
-    expect(silent.stderr).toContain('node1 does not answer');
+    expect(silent.stderr).toContain('node1 does not respond');
     expect(old.stdout + silent.stdout + old.stderr + silent.stderr).not.toMatch(
       /runs Consul 1\.10\.12(,| a)/,
     );

@@ -151,7 +151,7 @@ describe('validate', () => {
   it('says what is wrong with a file that cannot be read', async () => {
     const ran = await raftyard(['validate', join(folder, 'nowhere')]);
     expect(ran.code).toBe(1);
-    expect(ran.stderr).toMatch(/^error: .*there is no such file/);
+    expect(ran.stderr).toMatch(/^error: .*no such file/);
   });
 });
 

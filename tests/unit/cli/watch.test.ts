@@ -39,7 +39,7 @@ describe.skipIf(process.platform === 'win32')('raftyard watch', () => {
     expect(code).toBe(1);
     expect(readFileSync(join(folder, 'json'), 'utf8')).toBe(stdout);
     expect(readFileSync(join(folder, 'words'), 'utf8')).toBe(
-      `true well: healthy\nfalse ill: not healthy\n  problem: ${HOSTILE} has failed\n`,
+      `true well: healthy\nfalse ill: unhealthy\n  problem: ${HOSTILE} has failed\n`,
     );
     expect(existsSync(join(folder, 'run'))).toBe(false);
   });
@@ -49,6 +49,6 @@ describe.skipIf(process.platform === 'win32')('raftyard watch', () => {
     const ran = raftyard(['watch', ...files, '--on-change', 'exit 3'], io, services);
     await expect.poll(() => io.errors.join('').match(/exit code 3/g)?.length, { timeout: 60_000 }).toBe(2);
     io.interrupt();
-    expect(await ran).toMatchObject({ code: 130, stdout: expect.stringContaining('ill: not healthy') });
+    expect(await ran).toMatchObject({ code: 130, stdout: expect.stringContaining('ill: unhealthy') });
   });
 });

@@ -118,7 +118,7 @@ describe('the step that sets MinQuorum', () => {
     await expect(asked(answered('{"MaxTrailingLogs":250,"ModifyIndex":4}'))).rejects.toMatchObject({
       host: 'docker01',
       message: expect.stringContaining(
-        'MinQuorum: it is missing, and Consul 1.8.7 is known to have it there',
+        'MinQuorum: it is missing, although Consul 1.8.7 is known to return it',
       ),
     });
     await expect(asked(answered('', 404))).rejects.toMatchObject({ code: 'consul-api' });

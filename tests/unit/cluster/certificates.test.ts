@@ -195,15 +195,15 @@ describe('a CA of the user’s own', () => {
     await expect(readCaFiles([own.certificate, own.key, files(EC).key], now)).rejects.toThrow(
       /several private/,
     );
-    await expect(readCaFiles([own.key], now)).rejects.toThrow(/cannot read the certificate/);
+    await expect(readCaFiles([own.key], now)).rejects.toThrow(/cannot read the CA certificate/);
   });
 
   it('is refused, with the reason, where it cannot do its work', async () => {
     const own = files(EC);
     const other = files(EC);
     const now = Date.now();
-    await expect(readCa('no pem', own.key, now)).rejects.toThrow(/cannot read the certificate/);
-    await expect(readCa(own.certificate, 'no pem', now)).rejects.toThrow(/cannot read the key/);
+    await expect(readCa('no pem', own.key, now)).rejects.toThrow(/cannot read the CA certificate/);
+    await expect(readCa(own.certificate, 'no pem', now)).rejects.toThrow(/cannot read the CA key/);
     await expect(readCa(own.certificate, other.key, now)).rejects.toThrow(/does not match the certificate/);
     await expect(readCa(own.certificate + other.certificate, own.key, now)).rejects.toThrow(/several/);
     await expect(readCa(own.certificate, own.key, now + 390 * DAY)).rejects.toThrow(/expires at/);
@@ -215,6 +215,6 @@ describe('a CA of the user’s own', () => {
     const { privateKey } = generateKeyPairSync('ed25519');
     expect(createPublicKey(privateKey).asymmetricKeyType).toBe('ed25519');
     const ed = files(['-newkey', 'ed25519', '-days', '400']);
-    await expect(readCa(ed.certificate, ed.key, now)).rejects.toThrow(/ed25519 are not supported/);
+    await expect(readCa(ed.certificate, ed.key, now)).rejects.toThrow(/ed25519 keys are not supported/);
   });
 });

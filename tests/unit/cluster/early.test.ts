@@ -213,7 +213,7 @@ describe('its cluster', () => {
     const found = await statusOf({ checks: () => ({ status: 500, headers: {}, body: 'rpc error' }) });
     expect(found.healthy).toBe(false);
     expect(wordsOf(found)).toEqual([
-      'the health checks of dc1 cannot be read, so their state is unknown: Consul answered 500 to /v1/health/state/any?stale: rpc error',
+      'the health checks of dc1 cannot be read, so their state is unknown: Consul returned 500 for /v1/health/state/any?stale: rpc error',
     ]);
   });
 
@@ -241,7 +241,7 @@ describe('its cluster', () => {
       await expect(spare(context, 'node2')).rejects.toMatchObject({ code: 'cancelled' });
       return said[0];
     };
-    const one = 'waiting: 1 of 3 voters would remain healthy, and quorum needs 2; not healthy: node3';
+    const one = 'waiting: 1 of 3 voters would remain healthy, and quorum needs 2; unhealthy: node3';
     expect(await why({ down: ['docker03'] })).toBe(one);
     expect(await why({ logs: { docker03: 40_000 } })).toBe(one);
     expect(await why({ leader: '' })).toBe('waiting: the servers do not agree on a leader');
@@ -251,7 +251,7 @@ describe('its cluster', () => {
     const { context, said } = stepIn({ logs: { docker02: 12 } }, 'node2');
     const back = proveBack(context, 'node2', { index: 45_832 }, async () => undefined);
     await expect(back).rejects.toMatchObject({ code: 'cancelled' });
-    expect(said).toEqual(['waiting: node2 is at index 12 of the Raft log, and was at 45832 before']);
+    expect(said).toEqual(['waiting: node2 is at Raft index 12, but was at 45832 before']);
   });
 
   it('is judged by leader and peers where nothing tells the log', async () => {
@@ -302,7 +302,7 @@ describe('an answer that cannot be read', () => {
     expect(wordsOf(await lying('/v1/agent/members'))).toEqual(
       ['node1', 'node2', 'node3'].map((name) =>
         expect.stringMatching(
-          new RegExp(`^${name}: Consul's answer to /v1/agent/members has an unexpected form: 0\\.`),
+          new RegExp(`^${name}: Consul's response to /v1/agent/members has an unexpected format: 0\\.`),
         ),
       ),
     );

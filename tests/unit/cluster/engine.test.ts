@@ -138,7 +138,7 @@ describe("Docker's chains that a firewall flushed", () => {
     const hosts = new Hosts();
     hosts.away.add('node3');
     expect(await hosts.restore('node1')).toEqual([
-      'waiting: 1 of 3 voters would remain healthy, and quorum needs 2; not healthy: node3',
+      'waiting: 1 of 3 voters would remain healthy, and quorum needs 2; unhealthy: node3',
     ]);
     expect(hosts.restarted).toEqual([]);
   });

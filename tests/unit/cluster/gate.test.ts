@@ -52,21 +52,21 @@ describe('a server is spared', () => {
   });
 
   it('not when quorum would be lost', () => {
-    expect(first('HHx')).toBe('1 of 3 voters would remain healthy, and quorum needs 2; not healthy: node3');
+    expect(first('HHx')).toBe('1 of 3 voters would remain healthy, and quorum needs 2; unhealthy: node3');
     expect(first('HHHxx')).toBe(
-      '2 of 5 voters would remain healthy, and quorum needs 3; not healthy: node4, node5',
+      '2 of 5 voters would remain healthy, and quorum needs 3; unhealthy: node4, node5',
     );
-    expect(first('Hx')).toBe('0 of 2 voters would remain healthy, and quorum needs 1; not healthy: node2');
+    expect(first('Hx')).toBe('0 of 2 voters would remain healthy, and quorum needs 1; unhealthy: node2');
   });
 
   it('not of two that are left of three, nor where nobody is known', () => {
     expect(first('HH', 3)).toBe('1 of 2 voters would remain healthy, and quorum needs 2');
-    expect(first('')).toBe('no server is known to be a voter');
-    expect(first('h')).toBe('no server is known to be a voter');
+    expect(first('')).toBe('no known voters');
+    expect(first('h')).toBe('no known voters');
   });
 
   it('not when it is ill and another one too', () => {
-    expect(first('xHHHx')).toBe('not healthy: node5');
+    expect(first('xHHHx')).toBe('unhealthy: node5');
   });
 
   it('not while its former ID is still a voter: Raft counts both, and waits for neither', () => {
@@ -85,7 +85,7 @@ describe('a server leaves for good', () => {
     // It is dead itself.
     ['xHH', null],
     ['HH', null],
-    ['HHx', '1 of the 2 remaining voters are healthy, and quorum needs 2; not healthy: node3'],
+    ['HHx', '1 of the 2 remaining voters are healthy, and quorum needs 2; unhealthy: node3'],
     ['H', 'no other server is a voter'],
     ['Hh', 'no other server is a voter'],
   ])('of %s: %s', (states, reason) => {
@@ -105,8 +105,8 @@ describe('before the next one is stopped, all servers are well', () => {
 
   it.each([
     ['HHH', null],
-    ['HHx', 'not healthy: node3'],
-    ['Hxx', 'not healthy: node2, node3'],
+    ['HHx', 'unhealthy: node3'],
+    ['Hxx', 'unhealthy: node2, node3'],
     ['HHh', 'node3 is not a voter'],
     ['HH', 'node3 is not a voter'],
     ['', 'node1 is not a voter'],
@@ -140,7 +140,7 @@ describe('before the next one is stopped, all servers are well', () => {
       return said[0];
     };
     expect(await whole(true)).toBeUndefined();
-    expect(await whole(false)).toBe('waiting: not healthy: node3');
+    expect(await whole(false)).toBe('waiting: unhealthy: node3');
     expect(await whole(false, ['node3'])).toBeUndefined();
     expect(await whole(false, [], 'client1')).toBeUndefined();
   });
@@ -216,9 +216,9 @@ it('a server that was just stopped is ill, though autopilot does not know it yet
     return said[0];
   };
   expect(await said(spare)).toBe(
-    'waiting: 1 of 3 voters would remain healthy, and quorum needs 2; not healthy: node3',
+    'waiting: 1 of 3 voters would remain healthy, and quorum needs 2; unhealthy: node3',
   );
-  expect(await said(proveWhole)).toBe('waiting: not healthy: node3');
+  expect(await said(proveWhole)).toBe('waiting: unhealthy: node3');
   // Only Consul reaches it.
   expect(await said(spare, ['node3'])).toBeUndefined();
 });
@@ -256,7 +256,7 @@ describe.each(['1.8.7', '1.12.9', '1.21.4'])('an agent of Consul %s that was sta
 
   it('is not while its log is behind what it had', async () => {
     expect(await missing(version, 'node2', { index: 5_000 })).toMatch(
-      /^waiting: node2 is at index \d+ of the Raft log, and was at 5000 before$/,
+      /^waiting: node2 is at Raft index \d+, but was at 5000 before$/,
     );
   });
 });
@@ -343,6 +343,6 @@ describe('the services of a re-created agent', () => {
     const back = await noteServices(context, 'client1');
     instead.client1 = answers(after);
     await back().catch(() => undefined);
-    expect(said).toEqual(waits ? ['waiting: services of client1 are not back yet: web'] : []);
+    expect(said).toEqual(waits ? ['waiting: services on client1 have not recovered yet: web'] : []);
   });
 });

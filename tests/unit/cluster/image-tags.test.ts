@@ -131,15 +131,15 @@ describe('what is no list', () => {
     ['an answer of 429', status(429), /too many requests/, true],
     ['an answer of 404', status(404), /the repository does not exist/, false],
     ['an answer of 500', status(500), /HTTP 500/, true],
-    ['a page for people', html, /not that of a registry/, true],
+    ['a page for people', html, /not from a registry/, true],
+    ['JSON of another form', (_, response) => sends(response, { tags: 'all' }), /not from a registry/, true],
     [
-      'JSON of another form',
-      (_, response) => sends(response, { tags: 'all' }),
-      /not that of a registry/,
-      true,
+      'a challenge of another kind',
+      status(401, { 'www-authenticate': 'Negotiate' }),
+      /unsupported login method/,
+      false,
     ],
-    ['a challenge of another kind', status(401, { 'www-authenticate': 'Negotiate' }), /not supported/, false],
-    ['no challenge', status(401), /not supported/, false],
+    ['no challenge', status(401), /unsupported login method/, false],
     ['a redirect', status(302, { location: 'http://127.0.0.1:1/' }), /redirects to other addresses/, true],
   ])('%s is an error that says so', async (_, answer, message, retryable) => {
     const { at, asked } = await registry(answer);
@@ -162,7 +162,7 @@ describe('what is no list', () => {
   it('silence ends', async () => {
     const { at } = await registry(() => undefined);
     await expect(asks(at, none, 50)).rejects.toMatchObject({
-      message: expect.stringContaining('no answer in time'),
+      message: expect.stringContaining('timed out waiting for a response'),
     });
   });
 

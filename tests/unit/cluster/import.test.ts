@@ -167,7 +167,7 @@ describe('the document', () => {
       three((n) => ({ name: 'consul', command: ['agent'], agent: server(n, { prometheus: n <= count }) })),
     );
     expect(found.topology?.prometheus === true).toBe(count > 0);
-    expect(found.notes.includes('until they are re-created: c3')).toBe(count === 2);
+    expect(found.notes.includes('until they are recreated: c3')).toBe(count === 2);
   });
 
   it('has the datacenters that the agents are in', async () => {
@@ -209,7 +209,7 @@ describe('the document', () => {
     expect(found.errors).toEqual([]);
     expect(found.topology?.agentOptions).toEqual(['-log-level=debug', '-recursor=192.0.2.53']);
     expect(found.notes).toContain('-encrypt, -http-port=8700, -config-dir=/etc/consul');
-    expect(found.notes).toContain('answers at 127.0.0.1:8700');
+    expect(found.notes).toContain('listens on 127.0.0.1:8700');
     expect(found.notes).not.toContain(key);
   });
 
@@ -286,7 +286,7 @@ describe('two clusters', () => {
     }));
     await expect(read(made)).rejects.toMatchObject({
       code: 'conflict',
-      message: 'c1 and c3 are in two clusters, although both are in a datacenter named dc1',
+      message: 'c1 and c3 belong to different clusters, although both are in a datacenter named dc1',
     });
   });
 });
@@ -298,7 +298,7 @@ describe('import says', () => {
     [{ 'io.kubernetes.pod.name': 'consul-0' }, 'Kubernetes'],
     [{ 'com.hashicorp.nomad.alloc_id': '1' }, 'Nomad'],
   ])('that %j belongs to %s', async (labels, manager) => {
-    expect((await read(one({ labels }))).notes).toContain(`s1 belongs to ${manager}`);
+    expect((await read(one({ labels }))).notes).toContain(`s1 is managed by ${manager}`);
   });
 
   it('which agents of the cluster it was not given', async () => {
@@ -333,7 +333,7 @@ describe('an API elsewhere', () => {
     const found = await read(made);
     expect(found.errors).toEqual([]);
     expect(found.topology?.hosts[0]).toMatchObject({ advertise: address(1), httpApi });
-    expect(found.notes).toContain(`answers at ${httpApi}`);
+    expect(found.notes).toContain(`listens on ${httpApi}`);
     const { context } = madeByHand(made);
     const [host] = found.topology?.hosts ?? [];
     if (host === undefined) throw new Error('no host');
@@ -346,7 +346,7 @@ describe('an API elsewhere', () => {
       read(one({ agent: server(1, { http: '127.0.0.1:8501', https: true }) })),
     ).rejects.toMatchObject({
       code: 'conflict',
-      message: 'the HTTP API of s1 answers over HTTPS only, at 127.0.0.1:8501',
+      message: 'the HTTP API of s1 accepts only HTTPS, at 127.0.0.1:8501',
     });
   });
 
@@ -366,7 +366,7 @@ describe('an API elsewhere', () => {
     );
     await expect(refused).rejects.toMatchObject({
       code: 'conflict',
-      message: `the HTTP API of s1 answers only ${where}`,
+      message: `the HTTP API of s1 is reachable only ${where}`,
     });
   });
 
@@ -407,7 +407,7 @@ describe('an API elsewhere', () => {
     expect(found.errors).toEqual([]);
     expect(found.topology?.hosts[0]).toMatchObject({ address: address(1), advertise: '172.17.0.2' });
     expect(found.topology?.hosts[0]?.httpApi).toBeUndefined();
-    expect(found.notes).toContain('other agents know 3f4e5d6c7b8a as 172.17.0.2');
+    expect(found.notes).toContain('other agents reach 3f4e5d6c7b8a at 172.17.0.2');
   });
 });
 
@@ -549,7 +549,7 @@ describe('adoption', () => {
     const plan = planApply(topology, encrypted);
     expect(stoppers(plan).map(({ code, host }) => `${host} ${code}`)).toEqual(['host3 keyless']);
     expect(english(plan.issues.find(({ code }) => code === 'keyless')?.message ?? '')).toBe(
-      'c3 could not join dc1: its agents require a gossip key, an ACL token, which Raftyard does not have',
+      'c3 would be unable to join dc1: its agents require a gossip key, an ACL token, which Raftyard does not have',
     );
   });
 });
@@ -628,7 +628,7 @@ describe('several agents on one machine', () => {
       applyUnderLock(named, { connector: context.connector, journalDir: '/nowhere', holder: 'test' }, run),
     ).rejects.toMatchObject({
       code: 'blocked',
-      message: expect.stringContaining('are one machine') as string,
+      message: expect.stringContaining('are the same machine') as string,
     });
   });
 });
@@ -657,8 +657,9 @@ describe('import finds agents only', () => {
     const refused = await read([{ address: address(1), containers }]).catch((error: unknown) => error);
     expect(refused).toMatchObject({
       code: 'conflict',
-      message: 'several Consul agents are running here: s1 (8300 8600), s2 (8300 8700), s3 (8300 8800)',
+      message:
+        'several Consul agents are running on this host: s1 (8300 8600), s2 (8300 8700), s3 (8300 8800)',
     });
-    expect(String((refused as { hint?: unknown }).hint)).toContain('Keep them running');
+    expect(String((refused as { hint?: unknown }).hint)).toContain('Keep the agents running');
   });
 });

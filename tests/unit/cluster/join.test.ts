@@ -48,7 +48,7 @@ describe('joining', () => {
   it('does not wait for one that was not started, and says so', async () => {
     const { asked, output, ms } = await joined(['node3']);
     expect(asked).toHaveLength(1);
-    expect(output).toBe('192.0.2.3 could not be joined yet; its agent was not started\n');
+    expect(output).toBe('could not join 192.0.2.3 yet; its agent was not started\n');
     expect(ms).toBeLessThan(15_000);
   });
 
@@ -75,9 +75,7 @@ describe('joining', () => {
       });
       expect(asked).toHaveLength(2);
       expect(output).toBe(
-        ADDRESSES.map((address) => `${address} could not be joined yet; -retry-join continues to try\n`).join(
-          '',
-        ),
+        ADDRESSES.map((address) => `could not join ${address} yet; -retry-join keeps trying\n`).join(''),
       );
     } finally {
       clock.mockRestore();

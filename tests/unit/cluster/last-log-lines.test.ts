@@ -18,24 +18,24 @@ const logOf = (version: string, cause: string): string | undefined => RECORDED[v
 /** What is said of agents that exited. */
 const STARTING: Readonly<Record<string, string>> = {
   'advertise-any':
-    'node1 does not start: it advertises an address that no other agent can reach (0.0.0.0 or ::)',
-  'bad-gossip-key': 'node1 does not start: its gossip key is not valid',
-  'bind-absent-address': 'node1 does not start: its host does not have the address of 10.99.99.99:8300',
-  'bootstrap-and-expect': 'node1 does not start: it is given both -bootstrap and -bootstrap-expect',
+    'node1 cannot start: it advertises an address that no other agent can reach (0.0.0.0 or ::)',
+  'bad-gossip-key': 'node1 cannot start: its gossip key is not valid',
+  'bind-absent-address': 'node1 cannot start: its host does not have the address of 10.99.99.99:8300',
+  'bootstrap-and-expect': 'node1 cannot start: both -bootstrap and -bootstrap-expect are set',
   'broken-json':
-    'node1 does not start: its configuration file /consul/config/c.json is not valid: unexpected end of JSON input',
+    'node1 cannot start: its configuration file /consul/config/c.json is not valid: unexpected end of JSON input',
   'certificate-missing':
-    'node1 does not start: it cannot read its certificate: open /consul/none.pem: no such file or directory',
-  'data-dir-is-a-file': 'node1 does not start: its data directory /consul/file is a file',
-  'expect-without-server': 'node1 does not start: only a server can have -bootstrap or -bootstrap-expect',
-  'off-for-ten-days': 'node1 does not start: it was stopped for longer than server_rejoin_age_max (168h0m0s)',
-  'port-8300-taken': 'node1 does not start: another program listens on 127.0.0.1:8300',
-  'port-8301-taken': 'node1 does not start: another program listens on 127.0.0.1:8301',
-  'port-8500-taken': 'node1 does not start: another program listens on 127.0.0.1:8500',
-  'raft-protocol-2': 'node1 does not start: this version of Consul does not support Raft protocol 2',
-  'tls-block': 'node1 does not start: this version of Consul has no configuration key tls',
-  'unknown-flag': 'node1 does not start: this version of Consul has no option -nonsense',
-  'unknown-key': 'node1 does not start: this version of Consul has no configuration key foo',
+    'node1 cannot start: it cannot read its certificate: open /consul/none.pem: no such file or directory',
+  'data-dir-is-a-file': 'node1 cannot start: its data directory /consul/file is a file',
+  'expect-without-server': 'node1 cannot start: only a server can have -bootstrap or -bootstrap-expect',
+  'off-for-ten-days': 'node1 cannot start: it was stopped for longer than server_rejoin_age_max (168h0m0s)',
+  'port-8300-taken': 'node1 cannot start: another program listens on 127.0.0.1:8300',
+  'port-8301-taken': 'node1 cannot start: another program listens on 127.0.0.1:8301',
+  'port-8500-taken': 'node1 cannot start: another program listens on 127.0.0.1:8500',
+  'raft-protocol-2': 'node1 cannot start: this version of Consul does not support Raft protocol 2',
+  'tls-block': 'node1 cannot start: this version of Consul has no configuration key tls',
+  'unknown-flag': 'node1 cannot start: this version of Consul has no option -nonsense',
+  'unknown-key': 'node1 cannot start: this version of Consul has no configuration key foo',
 };
 
 /** Settings that some of the versions accept. */
@@ -56,9 +56,9 @@ const JOINING: Readonly<Record<string, string>> = {
   'same-node-name.cluster': 'the agent at 127.0.0.2:8301 has the same node name as node1',
   'same-node-name.joining': 'the agent at 127.0.0.1:8301 has the same node name as node1',
   'expect-differs.cluster':
-    'node1 waits for a different number of servers than another server (-bootstrap-expect)',
+    'node1 expects a different number of servers than another server (-bootstrap-expect)',
   'expect-differs.joining':
-    'node1 waits for a different number of servers than another server (-bootstrap-expect)',
+    'node1 expects a different number of servers than another server (-bootstrap-expect)',
   'acl-without-token.joining': 'the servers do not register node1: it has no ACL token with node:write',
 };
 

@@ -158,7 +158,7 @@ describe('a server that leaves', () => {
     });
     await expect(leaving).rejects.toMatchObject({ code: 'cancelled' });
     expect(reasons).toEqual([
-      'waiting: the servers that stay are not in its Raft cluster, and do not have its data',
+      'waiting: the remaining servers are not in its Raft cluster and do not have its data',
     ]);
     expect(engine.containers).toEqual(['consul04 running always']);
   });
@@ -172,7 +172,7 @@ describe('a server that leaves', () => {
     });
     await expect(left).rejects.toMatchObject({ code: 'cancelled' });
     expect(reasons).toEqual([
-      'waiting: 1 of the 3 remaining voters are healthy, and quorum needs 2; not healthy: node2, node3',
+      'waiting: 1 of the 3 remaining voters are healthy, and quorum needs 2; unhealthy: node2, node3',
     ]);
     expect(requests).toEqual([]);
     expect(engine.containers).toEqual(['consul04 running always']);

@@ -93,7 +93,7 @@ describe('a server', () => {
       await expect(operate(second.name, operation)).rejects.toMatchObject({
         code: 'blocked',
         message:
-          'node2 is not stopped, because the cluster needs it: 1 of 3 voters would remain healthy, and quorum needs 2; not healthy: node3',
+          'node2 was not stopped because the cluster needs it: 1 of 3 voters would remain healthy, and quorum needs 2; unhealthy: node3',
         hint: { template: expect.stringContaining('If you continue anyway') },
       });
     expect(engine.runs(second.container)).toBe(true);
@@ -115,7 +115,7 @@ describe('two servers that are stopped at once', () => {
     expect(one).toMatchObject({ status: 'fulfilled' });
     expect(two).toMatchObject({
       status: 'rejected',
-      reason: { code: 'blocked', message: expect.stringContaining('not healthy: node1') },
+      reason: { code: 'blocked', message: expect.stringContaining('unhealthy: node1') },
     });
     expect(engine.runs(second.container)).toBe(true);
   }, 30_000);

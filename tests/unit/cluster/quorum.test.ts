@@ -44,7 +44,7 @@ async function lonely(secondAfterMs: number, retryIntervalMs: number) {
   } as unknown as StepContext;
   const servers = ['node1', 'node2'];
   const step = waitForQuorum({ kind: 'quorum', datacenter: 'dc1', servers, members: servers }, context);
-  await expect(step).rejects.toThrow('no quorum in dc1: node1: knows no leader; node2: knows no leader');
+  await expect(step).rejects.toThrow('no quorum in dc1: node1: reports no leader; node2: reports no leader');
   return { ms: performance.now() - began, askedForMembers };
 }
 

@@ -1,4 +1,4 @@
-/** Clusters that older versions of Raftyard raised: this one changes nothing of them. See docs/testing.md. */
+/** Clusters that older versions of Raftyard raised: this one changes nothing of them. See docs/development/testing.md. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

@@ -52,6 +52,8 @@ describe('letting a server start', () => {
     await expect(run({ data: mounted, restart: true }, 1)).rejects.toThrow(
       'cannot remove /srv/data/server_metadata.json: read-only',
     );
-    await expect(run({ data: mounted, restart: true }, 0, '')).rejects.toThrow('has no data on a volume');
+    await expect(run({ data: mounted, restart: true }, 0, '')).rejects.toThrow(
+      'does not store its data in a volume',
+    );
   });
 });

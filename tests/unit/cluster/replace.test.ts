@@ -87,7 +87,7 @@ describe('an agent that does not stay up', () => {
     engine.failing.add(NEW);
     await expect(replace(oldId, NEW)).rejects.toMatchObject({
       message: expect.stringMatching(
-        /it is not rolled back, because the newer Consul may have changed the data; the old container is kept as consul02-before$/,
+        /it was not rolled back because the newer Consul may have changed the data; the old container is kept as consul02-before$/,
       ),
       hint: { template: expect.stringMatching(/restore a snapshot\.$/) },
     });
@@ -145,7 +145,7 @@ describe('a container that was put aside', () => {
     engine.failing.add(NEW);
     engine.start(successor);
     await expect(removal()).rejects.toThrow(
-      /^consul02-before is kept, because its replacement is not healthy: consul02 does not keep running \(exit code 1\): it cannot start$/,
+      /^consul02-before is kept, because its replacement is not healthy: consul02 exited after starting \(exit code 1\): it cannot start$/,
     );
     expect(engine.containers).toEqual(['consul02 exited always', 'consul02-before created no']);
   });

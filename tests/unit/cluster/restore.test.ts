@@ -152,7 +152,7 @@ describe('the archive of a restore', () => {
       )
       .catch(String);
     expect(hosts.sent).toEqual(sent);
-    if (sent.length === 0) expect(restored).toContain('never had the keys of this cluster');
+    if (sent.length === 0) expect(restored).toContain('never received the cluster keys');
     else expect(restored).toMatchObject({ tokens: true });
   });
 
@@ -278,7 +278,7 @@ describe('a restore', () => {
     const { found, notes } = await restore();
     expect([found, notes.map((note) => english(note))]).toEqual([
       null,
-      ['The keys were not counted: too large'],
+      ['Could not count the keys: too large'],
     ]);
     expect(hosts.after).toContain('GET /v1/catalog/nodes ');
   });

@@ -271,7 +271,7 @@ describe('a journal that cannot be written', () => {
     const summary = await applyUnderLock(topology, context, { plan: look(hosts, empty), begin });
     expect(summary?.result).toBe('done');
     expect(summary?.notes?.map((note) => english(note))).toEqual([
-      expect.stringMatching(/^the journal .* cannot be written: the disk is full$/),
+      expect.stringMatching(/^cannot write the journal .*: the disk is full$/),
     ]);
     expect(hosts.locked).toEqual([]);
   });

@@ -14,7 +14,7 @@ const content = randomBytes(3_000_000);
 writeFileSync(from, content);
 
 const lost = (): RaftyardError =>
-  new RaftyardError('connection-lost', 'the connection was lost while sh ran', { retryable: true });
+  new RaftyardError('connection-lost', 'the connection was lost while running sh', { retryable: true });
 
 /** A host with one file. Each sending is cut after the next of the numbers of bytes, where there is one. */
 class FakeHost {

@@ -59,8 +59,8 @@ describe('a host', () => {
     expect(await hostProblems(listening('127.0.0.1:8500', '[::1]:2375', '*:8301'))).toEqual([]);
     const both = listening('*:8500', '192.0.2.1:2375');
     expect(await hostProblems(both)).toEqual([
-      'warning docker01 listens on port 8500 beyond its loopback',
-      'warning docker01 listens on port 2375 beyond its loopback',
+      'warning docker01 listens on port 8500 on a non-loopback address',
+      'warning docker01 listens on port 2375 on a non-loopback address',
     ]);
     expect((await signsOf('docker01', hostWith(both), { ...topology, api: 'exposed' })).open).toEqual([2375]);
     const openWith = async (place: string) =>
@@ -103,7 +103,7 @@ describe('a host', () => {
     const never = (hours: number) => [
       { host: 'docker01', vitals: null, gone: [], timerSince: latest(hours) },
     ];
-    expect(told(foundBy(topology, never(49), [], []))).toEqual(['warning no snapshot of dc1 was ever saved']);
+    expect(told(foundBy(topology, never(49), [], []))).toEqual(['warning no snapshot of dc1 has been saved']);
     expect(told(foundBy(topology, never(47), [], []))).toEqual([]);
     const failing = never(49).map((one) => ({ ...one, snapshot: { at: latest(1), failed: true } }));
     expect(told(foundBy(topology, failing, [], []))).toEqual([
@@ -139,7 +139,7 @@ describe('agents', () => {
     ];
     const found = (health: unknown) =>
       told(foundBy(topology, [], [{ seen: seen({}), health: health as AutopilotHealth | null }], []));
-    expect(found({ healthy: false, servers })).toEqual(['warning autopilot calls dc1 unhealthy: node2']);
+    expect(found({ healthy: false, servers })).toEqual(['warning autopilot reports dc1 as unhealthy: node2']);
     const none = [{ healthy: true, servers }, { healthy: false, servers: [] }, null];
     expect(none.map(found)).toEqual([[], [], []]);
   });

@@ -371,7 +371,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
         code: 'consul-api',
         host: 'docker01',
         retryable: false,
-        message: 'gossip of this cluster is not encrypted: it has no keyring',
+        message: 'gossip is not encrypted in this cluster, so it has no keyring',
       });
       return;
     }
@@ -422,7 +422,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     expect(states).toEqual(['alive', 'alive', 'failed', 'failed']);
     await expect(alone.autopilotHealth()).rejects.toMatchObject({
       retryable: true,
-      message: 'Consul answered 500 to /v1/operator/autopilot/health: No cluster leader',
+      message: 'Consul returned 500 for /v1/operator/autopilot/health: No cluster leader',
     });
     // Any server answers what may be stale, and so does the reader ask.
     expect(await alone.kvRead('app/name')).toMatchObject({ base64: 'cmFmdHlhcmQ=' });
@@ -441,7 +441,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
           host: 'docker01',
           retryable: true,
           message: expect.stringMatching(
-            new RegExp(`limits the rate of requests .*HTTP ${status}\\): rate limit exceeded`),
+            new RegExp(`is rate limiting requests .*HTTP ${status}\\): rate limit exceeded`),
           ),
         });
     }
@@ -523,7 +523,7 @@ describe.each(VERSIONS)('ACLs of Consul %s', (version) => {
     expect(await stranger.members()).toEqual([]);
     expect(await stranger.raftConfiguration()).toBeNull();
     await expect(stranger.self()).rejects.toMatchObject({
-      message: expect.stringMatching(/answered 403 .*ermission denied/),
+      message: expect.stringMatching(/returned 403 .*ermission denied/),
     });
     await expect(stranger.kvRead('app/name')).rejects.toMatchObject({ code: 'consul-api' });
     await expect(
@@ -614,7 +614,7 @@ describe('an agent whose version is none', () => {
       .catch((caught: unknown) => caught);
     expect(error).toBeInstanceOf(RaftyardError);
     expect((error as Error).message).toMatch(
-      /DebugConfig\.\S+: it is missing, and Consul 1\.11\.11 is known to have it there$/,
+      /DebugConfig\.\S+: it is missing, although Consul 1\.11\.11 is known to return it$/,
     );
   });
 });

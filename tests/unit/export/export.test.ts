@@ -137,7 +137,7 @@ describe('exportScripts', () => {
         index === 0 ? { ...node, host: name } : node,
       );
       expect(() => exportScripts({ ...topology, hosts, datacenters: [{ name: 'dc1', nodes }] })).toThrow(
-        'name of a folder',
+        'not a valid directory name',
       );
     }
   });

@@ -62,7 +62,7 @@ describe.each(EXPORT_FORMATS)('exportTopology as %s', (format) => {
 
   it('stays below its own folder', () => {
     for (const name of ['..', '../x', 'a/b', '/etc', '', '.hidden', 'a\\b', 'a\nb']) {
-      expect(() => exportTopology(withHostName(name), format)).toThrow('name of a folder');
+      expect(() => exportTopology(withHostName(name), format)).toThrow('not a valid directory name');
     }
   });
 

@@ -61,7 +61,7 @@ describe('openFirewall and closeFirewall', () => {
       host: 'docker01',
       message: 'busctl failed with exit code 1: INVALID_ZONE: x',
       hint: {
-        template: 'By hand, as root: {0}',
+        template: 'Run manually as root: {0}',
         values: ['firewall-cmd --permanent --zone=x --add-port=8500/tcp'],
       },
     });

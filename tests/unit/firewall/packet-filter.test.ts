@@ -45,7 +45,7 @@ describe('rules of iptables', () => {
   });
 
   it('are not written into a file that has no such table', () => {
-    expect(() => withRules('iptables', '*nat\nCOMMIT\n', rules)).toThrow('no table `filter`');
+    expect(() => withRules('iptables', '*nat\nCOMMIT\n', rules)).toThrow('no `filter` table');
     expect(withRules('iptables', '*filter\nCOMMIT\n', rules.slice(0, 1))).toMatch(
       /^\*filter\n-A INPUT .*\nCOMMIT\n$/,
     );

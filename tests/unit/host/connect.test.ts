@@ -176,7 +176,7 @@ describe('a server that has no place at the moment', () => {
     const { port, calls } = await busy(100, 'Not allowed at this time\r\n');
     await expect(connector(trusting).connect(host(port))).rejects.toMatchObject({
       code: 'host-unreachable',
-      message: `127.0.0.1 port ${port}: the server says "Not allowed at this time" and closes the connection`,
+      message: `127.0.0.1 port ${port}: the server sent "Not allowed at this time" and closed the connection`,
       hint: { template: expect.stringContaining('PerSourcePenalties') as string },
     });
     expect(calls()).toBe(1);
@@ -249,7 +249,9 @@ describe('host keys', () => {
     writeFileSync(file, `[127.0.0.1]:${port} ${bare(keys.ed25519.public)}\n`);
     await expect(connector({ knownHosts: [file] }).connect(host(port))).rejects.toMatchObject({
       code: 'host-key-changed',
-      message: expect.stringMatching(/has the ssh-rsa host key \S+, but the ssh-ed25519 key/) as string,
+      message: expect.stringMatching(
+        /presented the ssh-rsa host key \S+, but .+ has the ssh-ed25519 key/,
+      ) as string,
     });
   });
 
@@ -326,7 +328,7 @@ describe('connecting', () => {
       await expect(connector().connect(host(port, { hostKeys: known }))).rejects.toMatchObject({
         code: 'host-unreachable',
         message: expect.stringMatching(
-          new RegExp(`no common ${purpose}: the server has ${theirs}\\S*; Raftyard has .*${ours}`),
+          new RegExp(`no common ${purpose}: the server offers ${theirs}\\S*; Raftyard offers .*${ours}`),
         ) as string,
         hint: { template: expect.stringContaining('OpenSSH 7.2') as string },
       });

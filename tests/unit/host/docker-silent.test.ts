@@ -3,7 +3,7 @@ import { openDocker } from '../../../src/main/host/docker/client.js';
 import type { ExecResult } from '../../../src/main/host/types.js';
 
 it.each([
-  ['cli\nsocket\npermitted\nrunning', 'does not answer'],
+  ['cli\nsocket\npermitted\nrunning', 'does not respond'],
   ['cli\nsocket\npermitted', 'is not running'],
 ])('a host that finds %j has an engine that %s', async (stdout, words) => {
   const refuse = () => Promise.reject(new Error('refused'));

@@ -76,13 +76,13 @@ it('a host that answers every command with its own words: they are the error', a
     code: 'command-failed',
     host: 'box',
     message:
-      'the host runs no commands for this user; it answers: Please login as the user "debian" rather than the user "root".',
+      'the host does not run commands for this user; it responded: Please login as the user "debian" rather than the user "root".',
   };
   await expect(connection.exec(['true'])).rejects.toMatchObject(error);
   await expect(connection.script('true', [], { root: 'if-possible' })).rejects.toMatchObject(error);
   await expect(connection.docker()).rejects.toMatchObject(error);
   const silent = await connectTo('false');
-  await expect(silent.exec(['true'])).rejects.toThrow('it answers: exit code 1');
+  await expect(silent.exec(['true'])).rejects.toThrow('it responded: exit code 1');
 });
 
 describe('sudo-rs', () => {

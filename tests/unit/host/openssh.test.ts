@@ -95,7 +95,7 @@ describe('what ssh is given', () => {
 
   it('is nothing on Windows, whose OpenSSH shares no connection', () => {
     const openssh = new OpenSsh({ platform: 'win32' } as never);
-    expect(() => openssh.check(host())).toThrow(/no ControlMaster/);
+    expect(() => openssh.check(host())).toThrow(/does not support connection sharing/);
   });
 });
 
@@ -127,12 +127,12 @@ describe('what ssh says', () => {
     [
       'kex_exchange_identification: Connection closed by remote host\nConnection closed by 192.0.2.1 port 22',
       'host-unreachable',
-      'closed by the other side',
+      'closed by the remote host',
     ],
     [
       'ssh_exchange_identification: read: Connection reset by peer',
       'host-unreachable',
-      'closed by the other side',
+      'closed by the remote host',
     ],
     [
       '/home/me/.ssh/config: line 3: Bad configuration option: foo',
@@ -360,7 +360,7 @@ describe.runIf(hasSsh)('a server that only ssh reaches', () => {
     const { pool } = person(port, 'given', { sshClient: 'openssh' });
     await expect(pool.connect(box)).rejects.toMatchObject({
       code: 'host-unreachable',
-      message: expect.stringContaining('the server says "Not allowed at this time"') as string,
+      message: expect.stringContaining('the server sent "Not allowed at this time"') as string,
     });
     expect(calls).toBe(1);
   });

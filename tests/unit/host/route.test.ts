@@ -222,7 +222,7 @@ describe('a host behind a jump host', () => {
     await expect(connecting).rejects.toMatchObject({
       code: 'timeout',
       host: 'the box',
-      message: '192.0.2.7 port 22, through gate: no answer',
+      message: '192.0.2.7 port 22, through gate: no response',
     });
     expect(performance.now() - begun).toBeLessThan(15_000);
   });

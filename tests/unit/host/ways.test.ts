@@ -146,7 +146,7 @@ describe('a server that asks for the password itself', () => {
         );
       else context.reject(['keyboard-interactive']);
     });
-    const { pool: one, asked } = pool({ 'Password of': 'open sesame', 'One-time': '42' });
+    const { pool: one, asked } = pool({ 'Password for': 'open sesame', 'One-time': '42' });
     const lease = await one.connect(host(port, { password: 'prompt' }));
     lease.release();
     expect(asked.map(({ kind }) => kind)).toEqual(['password', 'answer']);
@@ -183,15 +183,15 @@ describe('without a key in the document', () => {
     const { pool: one, asked } = pool({ [older]: 'older', [newer]: 'newer' });
     for (const name of ['box', 'other box']) (await one.connect({ ...host(port, {}), name })).release();
     expect(asked.map(({ prompt }) => english(prompt))).toEqual([
-      `Passphrase of ${older}`,
-      `Passphrase of ${newer}`,
+      `Passphrase for ${older}`,
+      `Passphrase for ${newer}`,
     ]);
 
     const { pool: two, asked: again } = pool({ [older]: 'older', [newer]: 'older' });
     for (let count = 0; count < 2; count += 1)
       await expect(two.connect(host(port, {}))).rejects.toMatchObject({
         code: 'auth-failed',
-        message: expect.stringMatching(`tried: key ${older}, .the private key ${newer} cannot be used`),
+        message: expect.stringMatching(`tried: key ${older}, .cannot use the private key ${newer}`),
       });
     expect(
       again.map(({ prompt }) => english(prompt)).filter((prompt) => prompt.includes(newer)),
@@ -211,7 +211,7 @@ describe('without a key in the document', () => {
     await expect(pool({}).pool.connect(host(port, {}))).rejects.toMatchObject({
       code: 'auth-failed',
       message: expect.stringMatching(
-        /tried: key \S+id_ecdsa, \(the private key \S+id_rsa cannot be used: it is not a private key\)/,
+        /tried: key \S+id_ecdsa, \(cannot use the private key \S+id_rsa: it is not a private key\)/,
       ) as string,
     });
   });

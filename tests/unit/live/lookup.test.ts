@@ -283,7 +283,7 @@ describe('what is said', () => {
     { code: 'cut', limit: 2 },
     { code: 'dns-denied' },
     { code: 'not-asked' },
-    { code: 'fault', version: '1.19.0', fault: 'DNS gives wrong answers for SRV records and tags' },
+    { code: 'fault', version: '1.19.0', fault: 'DNS returns wrong answers for SRV records and tags' },
     { code: 'changed' },
   ];
   const notes: readonly LookupNote[] = [

@@ -41,7 +41,7 @@ describe('the status', () => {
   });
 
   it('has no leader as long as one server that answers names another', () => {
-    const problem = 'the servers of dc1 that answer do not agree on a leader';
+    const problem = 'the responding servers of dc1 do not agree on a leader';
     const status = statusAfter(
       inServer(healthy(), 'dc1', 'node3', (view) => sawLeader(view, leaderAt('node3'), 1000)),
     );
@@ -59,11 +59,11 @@ describe('the status', () => {
     seen = inServer(seen, 'dc1', 'node2', (view) => sawSilence(view, 'no route'));
     seen = inServer(seen, 'dc1', 'node1', (view) => sawLeader(view, '', 1500));
     const loss =
-      /^dc1 has lost its quorum: 1 of 3 voters are alive, and Consul needs 2 for a leader\. Missing: node2, node3\./;
+      /^dc1 has lost quorum: 1 of 3 voters are alive, and Consul needs 2 for a leader\. Missing: node2, node3\./;
     expect(said(statusAfter(seen))).toEqual([
       expect.stringMatching(loss),
-      'node2 does not answer: no route',
-      'node3 does not answer: no route',
+      'node2 does not respond: no route',
+      'node3 does not respond: no route',
     ]);
     // An election: the voters are there.
     const voting = NAMES.reduce(
@@ -108,10 +108,10 @@ describe('the status', () => {
     const status = statusAfter(seen);
     expect(status.datacenters[0]?.leader).toBeNull();
     expect(said(status)).toEqual([
-      'no server of dc1 answers, so its leader is unknown',
-      'node1 does not answer: cut off',
-      'node2 does not answer: cut off',
-      'node3 does not answer: cut off',
+      'no server of dc1 responds, so its leader is unknown',
+      'node1 does not respond: cut off',
+      'node2 does not respond: cut off',
+      'node3 does not respond: cut off',
     ]);
   });
 
@@ -127,7 +127,7 @@ describe('the status', () => {
       );
     expect(said(statusAfter(seen))).toEqual(['node4 is not a member of the cluster']);
     const silent = inDatacenter(seen, 'dc1', (entry) => ({ ...entry, silentClients: ['node4'] }));
-    expect(said(statusAfter(silent))).toEqual(['node4 does not answer']);
+    expect(said(statusAfter(silent))).toEqual(['node4 does not respond']);
   });
 
   it('names voters that are none, strangers, and answers that it could not read', () => {

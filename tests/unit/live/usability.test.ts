@@ -93,7 +93,7 @@ describe('a cluster that applications cannot use', () => {
       );
     };
     expect(await found({})).toEqual([
-      expect.stringContaining('the former server node9 still runs on docker09'),
+      expect.stringContaining('the former server node9 is still running on docker09'),
     ]);
     expect(await found({}, true)).toEqual([]);
     expect(await found({ State: 'exited' })).toEqual([]);
@@ -124,7 +124,7 @@ describe('the status', () => {
     const alone = inServer(healthy(), 'dc1', 'node2', (view) => sawLeader(view, '', 1500));
     const status = statusOf(snapshotOf(alone));
     expect(status.datacenters[0]?.leader).toBe('node1');
-    expect(said(status.problems)).toEqual(['node2 knows no leader, although node1 leads']);
+    expect(said(status.problems)).toEqual(['node2 reports no leader, although node1 is the leader']);
     const moved = inServer(alone, 'dc1', 'node2', (view) => ({ ...view, datacenter: 'dc2' }));
     expect(said(statusOf(snapshotOf(moved)).problems)).toEqual([
       'node2 runs in datacenter dc2, but the document has it in dc1',
@@ -137,7 +137,7 @@ describe('the status', () => {
       'node3 runs as a client, but is a server in the document',
     ]);
     expect(problems({ ...member('node4'), address: '10.0.1.4' })).toEqual([
-      'the cluster knows node4 at 10.0.1.4, but the document has 10.0.0.4',
+      'node4 has the address 10.0.1.4 in the cluster, but 10.0.0.4 in the document',
     ]);
     expect(problems(member('node9', 'left'))).toEqual([]);
     expect(problems(member('node9', 'leaving'))).toEqual([]);

@@ -274,11 +274,11 @@ describe('what Docker and Consul write', () => {
     await poller.run(end.signal);
     expect(told).toEqual([
       expect.stringContaining(
-        'node1 does not start: its configuration file /consul/config/c.json is not valid',
+        'node1 cannot start: its configuration file /consul/config/c.json is not valid',
       ),
-      expect.stringContaining('node1 does not start'),
+      expect.stringContaining('node1 cannot start'),
       undefined,
-      expect.stringContaining('node1 does not start'),
+      expect.stringContaining('node1 cannot start'),
     ]);
     expect(reads).toBe(2);
   });

@@ -253,8 +253,8 @@ describe('an exposed API', () => {
       const found = issues.find(({ code }) => code === 'api-exposed-ports');
       return found === undefined ? undefined : english(found.message);
     };
-    expect(said({ image: 'hashicorp/consul:1.21.4' })).toContain('8503 and 8600 are open');
-    expect(said({ image: 'hashicorp/consul:1.13.9' })).toContain('’ 8600 are open');
+    expect(said({ image: 'hashicorp/consul:1.21.4' })).toContain('8503 and 8600 are exposed');
+    expect(said({ image: 'hashicorp/consul:1.13.9' })).toContain('’ 8600 are exposed');
     expect(said({ firewall: 'open' })).toBeUndefined();
   });
 });

@@ -74,11 +74,11 @@ describe('drift', () => {
     const edited = after(({ workdir }) => ({
       workdir: { ...workdir, files: workdir.files.map((file) => ({ ...file, sha256: 'another' })) },
     }));
-    expect(told(driftIn(edited))['file']?.[0]).toMatch(/: edited by hand$/);
+    expect(told(driftIn(edited))['file']?.[0]).toMatch(/: edited manually$/);
     const closed = after(({ firewall }) => ({
       firewall: { ...firewall, runtime: firewall.runtime.slice(1) },
     }));
-    expect(told(driftIn(closed))).toEqual({ firewall: [expect.stringMatching(/^firewalld lacks: /)] });
+    expect(told(driftIn(closed))).toEqual({ firewall: [expect.stringMatching(/^firewalld is missing: /)] });
     const lowered = after(
       ({ agent }) => ({ ...(agent && { agent: { ...agent, autopilot: { minQuorum: 0 } } }) }),
       'docker01',
@@ -99,7 +99,7 @@ describe('drift', () => {
       }),
       'docker01',
     );
-    expect(told(driftIn(joined))).toEqual({ member: ['stray (192.0.2.99) votes in dc1'] });
+    expect(told(driftIn(joined))).toEqual({ member: ['stray (192.0.2.99) is a voter in dc1'] });
   });
 
   it('puts what a removed node left into one group', () => {

@@ -47,8 +47,8 @@ describe('a node that has left the document', () => {
     expect(blockers(plan)).toEqual([
       {
         code: 'node-still-member',
-        message: `node3 (${ADDRESS}) is no longer in the document, and the cluster still has it as a member, on a host that cannot be reached or is not in the document`,
-        hint: 'Keep its host in `hosts`, without a node: the plan then makes it leave. Or make it leave there yourself: docker update --restart=no consul03 && docker exec consul03 consul leave. Then plan again.',
+        message: `node3 (${ADDRESS}) is no longer in the document, but is still a cluster member, on a host that is unreachable or not in the document`,
+        hint: 'Keep its host in `hosts` without a node, so that the plan can remove it from the cluster. Or run this on that host: docker update --restart=no consul03 && docker exec consul03 consul leave. Then plan again.',
       },
     ]);
     expect(steps(plan, 'firewall-close')).toEqual([]);

@@ -64,8 +64,8 @@ it('says first what is restarted, what cannot be undone, and how long it took la
   const next = planApply({ ...topology, image: 'hashicorp/consul:1.20.2' }, now);
   expect(said(outlineOf(next, 72_000))).toEqual([
     'Restarts 12 agents (node1 … node12).',
-    'The upgrade of Consul cannot be undone.',
-    'Last time, this took 1 min 12 s.',
+    'The Consul upgrade cannot be undone.',
+    'The last run took 1 min 12 s.',
   ]);
   expect(said(outlineOf(planDestroy(topology, now, {})))).toEqual([
     'First: Save a snapshot of dc1 on this computer.',

@@ -62,7 +62,7 @@ describe('an option', () => {
     expect(said(plan.issues)).toContainEqual({
       severity: 'warning',
       code: 'option-unknown',
-      message: '-log-json is not used: Consul 0.5.2 does not support it and would not start with it',
+      message: '-log-json is ignored: Consul 0.5.2 does not support it and would not start with it',
     });
   });
 
@@ -75,7 +75,7 @@ describe('an option', () => {
     expect(said(plan('hashicorp/consul:1.9.0').issues)).toContainEqual({
       severity: 'warning',
       code: 'option-value',
-      message: '-raft-protocol=2 is not used: Consul 1.9.0 accepts only 3 and would not start with it',
+      message: '-raft-protocol=2 is ignored: Consul 1.9.0 accepts only 3 and would not start with it',
     });
     expect(JSON.stringify(plan('hashicorp/consul:1.8.7').steps)).toContain('-raft-protocol=2');
   });

@@ -129,7 +129,7 @@ describe('a server on another host than before', () => {
     const [leave, ...others] = of(plan, 'leave');
     expect(others).toEqual([]);
     expect(leave).toMatchObject({ host: 'docker03', action: { member: 'node3', address: '192.0.2.3' } });
-    expect(english(leave?.title ?? '')).toBe('Move node3: let its agent on docker03 leave');
+    expect(english(leave?.title ?? '')).toBe('Move node3: remove its agent on docker03 from the cluster');
     const [run] = of(plan, 'container-run');
     expect(run?.host).toBe('docker04');
     expect(follows(plan, leave, of(plan, 'image-pull')[0])).toBe(true);
@@ -143,7 +143,7 @@ describe('a server on another host than before', () => {
     expect(asked(plan)).toEqual(['confirm node-dead']);
     const [leave] = of(plan, 'leave');
     expect(english(leave?.title ?? '')).toBe(
-      'Replace node3: remove its dead agent (192.0.2.3) from the cluster',
+      'Replace node3: remove its failed agent (192.0.2.3) from the cluster',
     );
     expect([leave?.host, leave?.action]).toMatchObject([
       'docker01',

@@ -79,7 +79,7 @@ describe('without a leader', () => {
     expect([...of(plan, 'file'), ...of(plan, 'image-pull')]).toEqual([]);
     expect(changeCount(plan)).toBe(3);
     expect(said(plan)).toEqual([
-      expect.stringMatching(/^warning: dc1 has no leader, .* re-create node1, node2, node3$/),
+      expect.stringMatching(/^warning: dc1 has no leader, .* recreate node1, node2, node3$/),
     ]);
     expect(isAsWanted(plan)).toBe(false);
   });

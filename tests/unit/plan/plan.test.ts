@@ -160,7 +160,8 @@ describe('a second apply', () => {
     const { agent: _agent, ...rest } = found;
     const agentProblem = {
       code: 'consul-api' as const,
-      message: "Consul's answer to /v1/agent/self has an unexpected form: DebugConfig.TLS: it is not there",
+      message:
+        "Consul's response to /v1/agent/self has an unexpected format: DebugConfig.TLS: it is not there",
       retryable: false,
     };
     const plan = planApply(topology, { ...after, [found.host]: { ...rest, agentProblem } });
@@ -168,7 +169,7 @@ describe('a second apply', () => {
       severity: 'blocker',
       code: 'agent-unreadable',
       host: found.host,
-      message: expect.stringMatching(/^the response of the agent of \S+ cannot be read: .*DebugConfig\.TLS/),
+      message: expect.stringMatching(/^cannot read the response from the agent of \S+: .*DebugConfig\.TLS/),
       hint: expect.any(String),
     });
     // One that does not answer yet stops nothing.

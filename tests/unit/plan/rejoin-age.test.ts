@@ -178,7 +178,7 @@ describe('a server that was off while others were not', () => {
       was.filter((one) => one.off === 10 * DAY).map(() => 'blocker'),
     );
     const last = said(blockers.at(-1));
-    expect(last?.message).toMatch(/^node3 was stopped for 10 days, /);
+    expect(last?.message).toMatch(/^node3 was stopped for 10 days while /);
     expect(last?.hint).toContain('docker volume rm raftyard-11111111-node3');
     expect(plan.steps.some(({ host }) => host === 'docker03')).toBe(false);
   });
@@ -209,7 +209,7 @@ describe('the setting in the document', () => {
 
   it.each([
     ['hashicorp/consul:1.15.2', /Consul 1\.15\.2 does not support it/],
-    ['hashicorp/consul', /the version of Consul in the image is unknown/],
+    ['hashicorp/consul', /the image’s Consul version is unknown/],
   ])('is not sent with %s, and that is said', (image, reason) => {
     const topology = threeServers({ serverRejoinAgeMax: '720h', image });
     expect(settings(topology)).not.toHaveProperty('server_rejoin_age_max');

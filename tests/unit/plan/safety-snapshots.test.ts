@@ -115,7 +115,7 @@ describe('the snapshot before a deletion', () => {
   });
 
   it.each<[string, Plan]>([
-    ['no server with that data answers', planDestroy(five, afterLoss(five, 'stopped', 'stopped', 'lost'))],
+    ['no server with that data responds', planDestroy(five, afterLoss(five, 'stopped', 'stopped', 'lost'))],
     [
       'this computer has no management token, or its vault is locked',
       planDestroy(
@@ -128,7 +128,7 @@ describe('the snapshot before a deletion', () => {
     expect(sources(plan)).toEqual([]);
     expect(stoppers(plan)).toEqual([]);
     expect(plan.issues[0]).toMatchObject({ severity: 'confirm', code: 'no-snapshot' });
-    expect(outline(plan)[0]).toBe(`No snapshot of dc1 can be saved first: ${why}.`);
+    expect(outline(plan)[0]).toBe(`Cannot save a snapshot of dc1 first: ${why}.`);
   });
 
   it('is named in the summary, with the way to restore it', () => {
@@ -178,14 +178,14 @@ describe('servers that return after they were given up and replaced', () => {
     expect(of(plan, 'volume-remove').map(({ host }) => host)).toEqual(['docker02', 'docker03']);
     expect(outline(plan)).toEqual([
       'First: Save a snapshot of the diverged data of node2, node3 on this computer.',
-      'Clears docker02, the old host of node2, and deletes the data there: this cannot be undone.',
-      'Clears docker03, the old host of node3, and deletes the data there: this cannot be undone.',
+      'Cleans up docker02, the old host of node2, and deletes the data there: this cannot be undone.',
+      'Cleans up docker03, the old host of node3, and deletes the data there: this cannot be undone.',
     ]);
   });
 
   it('are named by drift', () => {
     const { groups } = said(driftOf(replaced, back, planApply(replaced, back)));
     const told = groups.flatMap(({ differences }) => differences.map(({ what }) => what));
-    expect(told.filter((what) => what.includes('was given up'))).toHaveLength(2);
+    expect(told.filter((what) => what.includes('was declared permanently lost'))).toHaveLength(2);
   });
 });

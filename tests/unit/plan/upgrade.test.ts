@@ -58,7 +58,7 @@ describe('the way of an upgrade', () => {
     ['1.8.7', 'hashicorp/consul:1.20.1', 'does not support downgrades'],
     ['1.22', 'hashicorp/consul:1.20.1', 'not a full Consul version'],
     ['latest', 'hashicorp/consul:1.20.1', 'not a full Consul version'],
-    ['1.22.7', 'registry.example/tools:7', 'is not the version of its Consul'],
+    ['1.22.7', 'registry.example/tools:7', 'is not its Consul version'],
   ])('refuses %s from %s', (to, image, why) => {
     expect(() => upgradeWay(threeServers({ image }), running('1.20.1'), to)).toThrow(why);
   });

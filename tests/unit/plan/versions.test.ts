@@ -83,7 +83,7 @@ describe('a cluster whose image has no version in its tag', () => {
       expect.objectContaining({
         code: 'option-unknown',
         message:
-          '-auto-reload-config is not used: Consul 1.11.11 does not support it and would not start with it',
+          '-auto-reload-config is ignored: Consul 1.11.11 does not support it and would not start with it',
       }),
     );
   });
@@ -106,7 +106,7 @@ describe('an upgrade', () => {
     expect(notes(upgraded('hashicorp/consul:1.21.4'))).toEqual([
       expect.objectContaining({
         severity: 'note',
-        message: expect.stringContaining('Consul 1.20.1 becomes 1.21.4, and there is no way back'),
+        message: expect.stringContaining('Consul 1.20.1 is upgraded to 1.21.4, which cannot be undone'),
         hint: expect.stringContaining('A snapshot is saved before'),
       }),
     ]);
@@ -214,7 +214,7 @@ describe('an upgrade', () => {
       said(upgraded('hashicorp/consul:1.22.7', old).issues).map(({ message }) => message),
     ).toContainEqual(
       expect.stringContaining(
-        'go through 1.10.12, then 1.12.9, then 1.14.11, then 1.16.6, then 1.18.2, then 1.20.6, then 1.22.7',
+        'upgrade through 1.10.12, then 1.12.9, then 1.14.11, then 1.16.6, then 1.18.2, then 1.20.6, then 1.22.7',
       ),
     );
   });
@@ -294,7 +294,7 @@ describe('a tag that moves', () => {
     expect(said(noted(image))).toEqual([
       expect.objectContaining({
         severity: 'note',
-        message: expect.stringContaining(`${image} does not contain a full version`),
+        message: expect.stringContaining(`${image} is not a full version`),
         hint: expect.stringContaining('raftyard pin'),
       }),
     ]);

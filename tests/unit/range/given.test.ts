@@ -40,10 +40,10 @@ describe('elfProblem', () => {
 
   it('says why another cannot run there', () => {
     expect(english(elfProblem('consul', elf({ machine: 183 }), 500, 'amd64') ?? '')).toBe(
-      'consul is a program for arm64, and the practice hosts are amd64',
+      'consul is built for arm64, but the practice hosts are amd64',
     );
     expect(english(elfProblem('consul', elf({ bits: 1, machine: 3 }), 500, 'amd64') ?? '')).toContain(
-      'another architecture',
+      'not built for the architecture',
     );
     expect(english(elfProblem('consul', elf({ type: 1 }), 500) ?? '')).toContain('object file');
     expect(english(elfProblem('consul', elf(), 499) ?? '')).toBe('consul is truncated');
@@ -87,14 +87,14 @@ describe('readGiven', () => {
   });
 
   it('refuses what no host can run, by name and reason', async () => {
-    expect(await refusal(file('other', elf({ machine: 8 })))).toContain('other is a program for');
+    expect(await refusal(file('other', elf({ machine: 8 })))).toContain('other is not built for');
     expect(await refusal(file('short', elf({ end: 501 })))).toBe('short is truncated');
     expect(await refusal(file('empty', ''))).toContain('neither');
     expect(await refusal(file('text', 'hello'))).toContain('neither');
     expect(await refusal(file('text.gz', gzipSync('hello')))).toContain('neither');
     expect(await refusal(file('consul.zip', 'PK\x03\x04rest'))).toBe('consul.zip is a zip file');
-    expect(await refusal(join(folder, 'none'))).toContain('cannot be read');
-    expect(await refusal(folder)).toContain('cannot be read');
+    expect(await refusal(join(folder, 'none'))).toContain('cannot read');
+    expect(await refusal(folder)).toContain('cannot read');
     expect(await refusal(await archive('arch.tar', 'hashicorp/consul:1.21.4', 's390x'))).toContain('s390x');
     const whole = await archive('whole.tar', 'hashicorp/consul:1.21.4');
     expect(await refusal(file('cut.tar', readFileSync(whole).subarray(0, 1200)))).toContain('neither');
@@ -105,7 +105,7 @@ describe('readGiven', () => {
     chmodSync(path, 0);
     // Root reads everything.
     if (process.getuid?.() === 0) expect(await readGiven([path])).toHaveLength(1);
-    else expect(await refusal(path)).toContain('cannot be read');
+    else expect(await refusal(path)).toContain('cannot read');
   });
 });
 

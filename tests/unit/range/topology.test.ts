@@ -111,7 +111,7 @@ describe('rangeTopology', () => {
     await writeState(state(2));
     expect(() => rangeTopology('t', { servers: 3 })).toThrow(/2 hosts, not 3/);
     await writeState({ ...state(1), hosts: [{ ...host(1), hostKey: '' }] });
-    expect(() => rangeTopology('t')).toThrow(/never up/);
+    expect(() => rangeTopology('t')).toThrow(/never been started/);
     expect(() => rangeTopology('../t')).toThrow(/not a valid name/);
     expect(await rangeNames()).toEqual(['t']);
   });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { checkNode } from '../../../scripts/lib/setup.mjs';
 
-const WORDS = 'Node 20.19 or later of line 20, or 22.12 or newer';
+const WORDS = 'Node 20.19 or a later 20.x, or Node 22.12 or later';
 const enginesOf = (file: string): string =>
   (JSON.parse(readFileSync(file, 'utf8')) as { engines: { node: string } }).engines.node;
 

@@ -65,16 +65,16 @@ describe('a topology file', () => {
     const refused = async (name: string): Promise<string> =>
       await readTopologyFile(at(name)).then(
         () => 'read',
-        (error: Error) => error.message.slice(home.length + 1),
+        (error: Error) => error.message.replace(join(home, '/'), ''),
       );
-    expect(await refused('notes.txt')).toBe('notes.txt is not named .raftyard, .yaml or .yml');
-    expect(await refused('large.yaml')).toBe('large.yaml is too large to be a topology');
-    expect(await refused('huge.yaml')).toBe('huge.yaml is too large to be a topology');
+    expect(await refused('notes.txt')).toBe('notes.txt does not end in .raftyard, .yaml or .yml');
+    expect(await refused('large.yaml')).toBe('large.yaml is too large for a topology document');
+    expect(await refused('huge.yaml')).toBe('huge.yaml is too large for a topology document');
     expect(await refused('wide.yaml')).toBe('wide.yaml is not UTF-8 text');
     expect(await refused('latin.yaml')).toBe('latin.yaml is not UTF-8 text');
-    expect(await refused('folder.yaml')).toBe('folder.yaml cannot be read: it is a directory');
-    expect(await refused('pipe.yaml')).toBe('pipe.yaml cannot be read: it is not a file');
-    expect(await refused('missing.yaml')).toBe('missing.yaml cannot be read: there is no such file');
+    expect(await refused('folder.yaml')).toBe('cannot read folder.yaml: it is a directory');
+    expect(await refused('pipe.yaml')).toBe('cannot read pipe.yaml: it is not a file');
+    expect(await refused('missing.yaml')).toBe('cannot read missing.yaml: no such file');
   });
 });
 

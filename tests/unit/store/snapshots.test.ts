@@ -87,7 +87,7 @@ describe('an archive', () => {
   });
 
   it('that is missing is not called damaged', async () => {
-    await expect(readSnapshot(join(home, 'none.snap'))).rejects.toThrow(/none.snap cannot be read/);
+    await expect(readSnapshot(join(home, 'none.snap'))).rejects.toThrow(/cannot read \S*none.snap/);
   });
 });
 
@@ -139,7 +139,7 @@ describe('the store', () => {
     const path = join(home, 'out', 'cut.snap');
     const record = about('2026-12-22T11:00:00.000Z');
     await expect(keepSnapshot(path, inPieces(bytes.subarray(0, 3000)), record)).rejects.toThrow(
-      `${path} is not a good snapshot: it ends too early`,
+      `${path} is not a valid snapshot: it is truncated`,
     );
     expect(readdirSync(dirname(path))).toEqual([]);
     writeFileSync(path, 'mine');

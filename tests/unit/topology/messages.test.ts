@@ -16,11 +16,11 @@ describe('what findings say', () => {
   it('has the names and numbers of the document, in the quotes of each language', () => {
     expect(both(spoil([...NODES, 1, 'host'], 'a'), 'host-shared')).toEqual([
       '"a" already runs "node1": two agents cannot use the same ports',
-      '“a” 上已运行 “node1”：两个 agent 不能使用相同的端口',
+      '“a”上已运行“node1”：两个 agent 不能使用相同的端口',
     ]);
     expect(both(spoil([...NODES, 2], undefined), 'few-servers')).toEqual([
       '"dc1" has 2 servers: the cluster stops if one fails; with 3 it tolerates one failure',
-      '“dc1” 只有 2 个 server：其中一个发生故障时集群就会停止；3 个可以承受一次故障',
+      '“dc1”只有 2 台 server，任一台故障集群即停止；3 台可容忍 1 台故障',
     ]);
     expect(both(spoil(['raftMultiplier'], 20), 'out-of-range')).toEqual([
       'must be at most 10',
@@ -28,21 +28,21 @@ describe('what findings say', () => {
     ]);
     expect(both(spoil(['hosts', 0, 'name'], undefined), 'missing')).toEqual(['name is missing', '缺少 name']);
     expect(both(spoil(['agentOptions'], ['-server']), 'owned-option')).toEqual([
-      '-server is set by Raftyard from the topology',
-      '-server 由 Raftyard 根据拓扑设置',
+      '-server is set by Raftyard from the document',
+      '-server 由 Raftyard 根据文档设置',
     ]);
   });
 
   it('ends with what was probably meant', () => {
     expect(both(`${GOOD}firewal: open\n`, 'unknown-key')).toEqual([
       'unknown key "firewal" (did you mean "firewall"?)',
-      '未知的键 “firewal”（是否指 “firewall”？）',
+      '未知的键“firewal”（是否指“firewall”？）',
     ]);
     expect(both(spoil(['bootstrap'], 'robst'), 'bad-choice')).toEqual([
       'must be one of: robust, classic (did you mean "robust"?)',
-      '只能是以下之一：robust、classic（是否指 “robust”？）',
+      '只能是以下之一：robust、classic（是否指“robust”？）',
     ]);
-    expect(both(`${GOOD}zzz: 1\n`, 'unknown-key')).toEqual(['unknown key "zzz"', '未知的键 “zzz”']);
+    expect(both(`${GOOD}zzz: 1\n`, 'unknown-key')).toEqual(['unknown key "zzz"', '未知的键“zzz”']);
   });
 
   it('says what a value must be, also of an entry and a mapping', () => {

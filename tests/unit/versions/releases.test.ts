@@ -112,8 +112,8 @@ describe('the way between two versions', () => {
     expect(upgradeProblem('1.15.4', '1.18.2', true)).toBeNull();
     const way = (from: string, to: string): string => english(upgradeProblem(from, to, true) ?? '');
     expect(english(upgradeProblem('1.15.4', '1.18.2') ?? '')).toContain('at most two releases');
-    expect(way('1.21.4', '2.0.3')).toContain('go through 1.21.7, then 2.0.3');
-    expect(way('1.21.4', '2.1.0')).toContain('go through 1.21.7, then 2.0.3, then 2.1.0');
+    expect(way('1.21.4', '2.0.3')).toContain('upgrade through 1.21.7, then 2.0.3');
+    expect(way('1.21.4', '2.1.0')).toContain('upgrade through 1.21.7, then 2.0.3, then 2.1.0');
     expect(upgradeProblem('1.21.7', '2.0.3', true)).toBeNull();
   });
 });
@@ -152,7 +152,7 @@ describe('upgradeProblem', () => {
     ['1.8.7', '1.22', `${WAY.join(', then ')}, then 1.22`],
     ['1.12.0', '1.15.0', 'at most two releases'],
     ['1.20.0', '2.0.0', '1.22.7, then 2.0.0'],
-    ['1.22', '9.0', 'no upgrade path'],
+    ['1.22', '9.0', 'no known upgrade path'],
   ])('%s → %s is refused', (from, to, words) => {
     expect(english(upgradeProblem(from, to) ?? '')).toContain(words);
   });

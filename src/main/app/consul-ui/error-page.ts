@@ -8,8 +8,8 @@ const escapeHtml = (text: string): string =>
   text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 
 export function errorPage(language: Language, detail: Text): Response {
-  const title = format(msg`No server answers`, language);
-  const text = format(msg`The Consul UI reconnects automatically as soon as a server answers.`, language);
+  const title = format(msg`No server is responding`, language);
+  const text = format(msg`The Consul UI reconnects automatically when a server responds.`, language);
   const nonce = randomBytes(16).toString('base64');
   const html = `<!doctype html><html lang="${language}"><head><meta charset="utf-8"><title>${title}</title>
 <meta http-equiv="refresh" content="${AGAIN_SECONDS}">

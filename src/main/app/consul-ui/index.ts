@@ -1,4 +1,4 @@
-/** Shows Consul's own web UI inside the window: through SSH, without an open port (design decision 13). */
+/** Shows Consul's own web UI inside the window: through SSH, without an open port. */
 
 import { Readable } from 'node:stream';
 import { type BrowserWindow, type Session, session, shell, WebContentsView } from 'electron';

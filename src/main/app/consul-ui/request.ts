@@ -56,11 +56,11 @@ export function judge(
   host: string,
   changes: boolean,
 ): Verdict {
-  if (!URL.canParse(request.url)) return { refuse: 400, why: msg`this is not a valid address` };
+  if (!URL.canParse(request.url)) return { refuse: 400, why: msg`invalid address` };
   const url = new URL(request.url);
   if (url.host !== host) return { refuse: 404, why: msg`this address does not belong to the cluster` };
   const method = request.method.toUpperCase();
-  if (!METHODS.has(method)) return { refuse: 405, why: msg`requests of this method are not forwarded` };
+  if (!METHODS.has(method)) return { refuse: 405, why: msg`this request method is not forwarded` };
   const path = url.pathname === '/' ? '/ui/' : url.pathname;
   if (!/^\/(ui|v1)(\/|$)/.test(path))
     return { refuse: 404, why: msg`this address is not part of the Consul UI` };

@@ -8,15 +8,15 @@ function headOf({ document, hosts }: ConsentQuestion): Message {
   const openssh = hosts.some((host) => host.openssh);
   if (!released && openssh)
     return document === undefined
-      ? msg`These hosts are to be reached with this computer’s ssh, whose configuration may run programs for them:`
-      : msg`The document “${document}” has this computer’s ssh connect, whose configuration may run programs for its hosts:`;
+      ? msg`Raftyard will connect to these hosts with this computer’s ssh, whose configuration can run programs:`
+      : msg`The document “${document}” connects to its hosts with this computer’s ssh, whose configuration can run programs:`;
   if (document === undefined)
     return released
       ? msg`Secrets from this computer will be sent to these hosts:`
-      : msg`This computer does not know these hosts yet:`;
+      : msg`These hosts are not trusted on this computer yet:`;
   return released
     ? msg`The document “${document}” sends secrets from this computer to its hosts:`
-    : msg`The document “${document}” contains keys of hosts that this computer does not know yet:`;
+    : msg`The document “${document}” contains host keys that are not trusted on this computer yet:`;
 }
 
 function hostLines({

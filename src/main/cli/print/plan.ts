@@ -125,7 +125,7 @@ export function issueLines(issues: readonly PlanIssue[], style: Style, verbose =
   });
 }
 
-const ONCE = msg`Steps that several hosts have in common are shown once; --verbose shows those of each host.`;
+const ONCE = msg`Steps shared by several hosts are shown once; use --verbose to list them per host.`;
 
 /** Returns what changes on hosts that are in the same state; hosts in another state have a line of their own. */
 function caseLines(cases: readonly StepCase[], style: Style): string[] {

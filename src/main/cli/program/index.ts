@@ -35,9 +35,9 @@ import { type Act, JSON_OPTION } from './options.js';
 /** Runs the selected command. */
 export type Perform = (options: CommonOptions, work: (app: App) => Promise<number>) => Promise<void>;
 
-const EXIT_CODES = msg`Exit codes: 0 good, 1 failed or partly failed, 2 changes or warnings (drift, --detailed-exitcode), 64 wrong usage, 65 invalid topology, 130 cancelled.`;
+const EXIT_CODES = msg`Exit codes: 0 success, 1 failure or partial failure, 2 changes or warnings (drift, --detailed-exitcode), 64 usage error, 65 invalid topology, 130 cancelled.`;
 
-const HELP_COMMAND = ['help [command]', msg`show help of a command`.template] as const;
+const HELP_COMMAND = ['help [command]', msg`Show help for a command`.template] as const;
 
 /** The commands of all features, in the groups and the order of the help. */
 const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => void)[]])[] = [
@@ -70,7 +70,7 @@ function addReferenceCommands(program: Command, act: Act, { stdout }: Io, style:
   const reference = () => import('./reference.js');
   program
     .command('completion')
-    .description(msg`print the script that completes commands and options in a shell`.template)
+    .description(msg`Print a shell completion script`.template)
     .addArgument(new Argument('<shell>', 'bash, zsh, fish').choices(['bash', 'zsh', 'fish']))
     .option(...JSON_OPTION)
     .action((shell: 'bash' | 'zsh' | 'fish', options: object) =>
@@ -84,7 +84,7 @@ function addReferenceCommands(program: Command, act: Act, { stdout }: Io, style:
     });
   program
     .command('man')
-    .description(msg`print the manual page`.template)
+    .description(msg`Print the manual page`.template)
     .option(...JSON_OPTION)
     .action((options: object) =>
       act(options, async (app) => (await reference()).man(app, program, style.say(EXIT_CODES))),
@@ -97,38 +97,35 @@ function addReferenceCommands(program: Command, act: Act, { stdout }: Io, style:
 export function buildProgram(io: Io, style: Style, perform: Perform, version: string): Command {
   const program = new Command('raftyard')
     .description(
-      msg`Deploys HashiCorp Consul clusters to Docker hosts over SSH, from one topology file.`.template,
+      msg`Deploy and manage HashiCorp Consul clusters on Docker hosts over SSH, from one topology document.`
+        .template,
     )
-    .version(version, '-V, --version', msg`show the version`.template)
-    .helpOption('-h, --help', msg`show help`.template)
+    .version(version, '-V, --version', msg`Show the version`.template)
+    .helpOption('-h, --help', msg`Show help`.template)
     .helpCommand(...HELP_COMMAND)
-    .option(
-      '--accept-new-host-keys',
-      msg`trust host keys that are not known yet (changed keys are still refused)`.template,
-    )
+    .option('--accept-new-host-keys', msg`Trust unknown host keys (changed keys are still rejected)`.template)
     .option(
       '--allow-secret-references',
-      msg`send the secrets that the document refers to (env:, file:) to its hosts, and the keys of a cluster to new hosts, without asking`
+      msg`Send referenced secrets (env:, file:) to the document’s hosts, and cluster keys to new hosts, without prompting`
         .template,
     )
     .addOption(
       new Option(
         '--ssh-client <client>',
-        msg`SSH client for hosts whose document names none: the built-in one, or this computer’s ssh with its whole configuration`
+        msg`SSH client for hosts that do not set their own: built-in, or this computer’s ssh with its full configuration`
           .template,
       ).choices(['builtin', 'openssh']),
     )
     .option(
       '--production <name>',
-      msg`name of a cluster with the label production: stop its agents, open ports or destroy without asking for it`
+      msg`Name of a production cluster, to confirm stopping agents, opening ports or destroying it without a prompt`
         .template,
     )
-    .option('--no-color', msg`print without colours`.template)
+    .option('--no-color', msg`Disable colored output`.template)
     .addOption(
-      new Option(
-        '--lang <language>',
-        msg`language of the output, by default that of the locale`.template,
-      ).choices(LANGUAGES),
+      new Option('--lang <language>', msg`Output language (default: from the locale)`.template).choices(
+        LANGUAGES,
+      ),
     )
     .exitOverride()
     .configureOutput({

@@ -76,7 +76,7 @@ export class ArchiveSource {
   async #find(): Promise<ArchiveImage | Message> {
     const file = basename(this.path);
     const images = await this.#read();
-    if (images === null) return msg`${file} cannot be read here as an archive of \`docker save\``;
+    if (images === null) return msg`cannot read ${file} as a \`docker save\` archive`;
     const { digest } = parseImage(this.wanted.image);
     if (digest === undefined) {
       const names = new Set(namesOf(this.wanted).map(plain));
@@ -91,7 +91,8 @@ export class ArchiveSource {
       (image) => image.config === id || (id !== undefined && image.digests.includes(id)),
     );
     return (
-      vouched ?? msg`neither the archive nor Docker on this computer confirms that ${file} contains the image`
+      vouched ??
+      msg`cannot verify that ${file} contains the image, either from the archive or with Docker on this computer`
     );
   }
 

@@ -82,7 +82,7 @@ export async function untilSparable(context: GateContext, node: string, withinMs
   if (reason === null) return;
   throw new RaftyardError(
     'quorum-not-reached',
-    msg`${node} is not stopped, because the cluster needs it: ${reason}`,
+    msg`${node} was not stopped because the cluster needs it: ${reason}`,
     {
       host: context.connection.host.name,
       hint: msg`Restore the other servers first; then apply again.`,
@@ -115,14 +115,14 @@ export async function untilFreeToLeave(
             .catch(() => '');
     const together = states.some((state) => state.address === address || state.address === addressOf(leader));
     if (leader !== '' && !together)
-      return msg`the servers that stay are not in its Raft cluster, and do not have its data`;
+      return msg`the remaining servers are not in its Raft cluster and do not have its data`;
     return neededToStay(states, address);
   };
   const reason = await reportedWait(context, SPARE_MS, () => lacking().catch(inWords));
   if (reason === null) return;
   throw new RaftyardError(
     'quorum-not-reached',
-    msg`${member} does not leave, because the cluster would lose its quorum: ${reason}`,
+    msg`${member} cannot leave because the cluster would lose quorum: ${reason}`,
     {
       host: context.connection.host.name,
       hint: msg`Restore the other servers first; then apply again.`,
@@ -175,7 +175,7 @@ async function lacking(
   const place = context.nodes.get(node);
   if (place === undefined) return null;
   const api = agentApi(context.connection, place.container);
-  if ((await api.leader()) === '') return msg`${node} knows no leader`;
+  if ((await api.leader()) === '') return msg`${node} reports no leader`;
   const own = place.role === 'server' || version !== undefined ? await ownWord(api) : null;
   if (own !== null && version !== undefined && differ(own.version, version))
     throw new RaftyardError(
@@ -190,7 +190,7 @@ async function lacking(
   const raft = own === null ? null : await raftOf(context.connection, place.container, own);
   const applied = raft?.appliedIndex ?? null;
   if (index !== null && applied !== null && applied < index - TRAILING)
-    return msg`${node} is at index ${applied} of the Raft log, and was at ${index} before`;
+    return msg`${node} is at Raft index ${applied}, but was at ${index} before`;
   const states = (await statesNow(context, serversOf(context, node))).filter(
     ({ address }) => address === place.address,
   );
@@ -253,7 +253,7 @@ export async function noteServices(context: GateContext, node: string): Promise<
     if (before.length === 0) return null;
     const [own, now] = await Promise.all([api.agentServices(), serving(api, node)]);
     const late = own.map(({ id }) => id).filter((id) => before.includes(id) && !now.includes(id));
-    return late.length === 0 ? null : msg`services of ${node} are not back yet: ${late}`;
+    return late.length === 0 ? null : msg`services on ${node} have not recovered yet: ${late}`;
   };
   // Refused while ACLs are being enabled: see ownWord.
   return () =>

@@ -76,7 +76,7 @@ export class Journal {
       // A failed write may have left a partial line.
       appendFileSync(this.#path, this.#failure === undefined ? line : `\n${line}`, { mode: 0o600 });
     } catch (error) {
-      this.#failure ??= fileError(msg`the journal ${this.#path} cannot be written`, error);
+      this.#failure ??= fileError(msg`cannot write the journal ${this.#path}`, error);
     }
   }
 

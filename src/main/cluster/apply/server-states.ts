@@ -37,7 +37,7 @@ export function needed(servers: readonly ServerState[], address: string, wanted:
   // With an anonymous volume an agent returns with a new node ID; the old ID stays in the list for a while, and counts.
   const own = servers.filter((server) => server.address === address);
   const voters = servers.filter(({ voter }) => voter);
-  if (voters.length === 0) return msg`no server is known to be a voter`;
+  if (voters.length === 0) return msg`no known voters`;
   const others = voters.filter((server) => !own.includes(server));
   const sick = others.filter(({ healthy }) => !healthy).map(({ name }) => name);
   const well = others.length - sick.length;
@@ -46,9 +46,9 @@ export function needed(servers: readonly ServerState[], address: string, wanted:
   if (well < quorum)
     return sick.length === 0
       ? msg`${well} of ${voters.length} voters would remain healthy, and quorum needs ${quorum}`
-      : msg`${well} of ${voters.length} voters would remain healthy, and quorum needs ${quorum}; not healthy: ${sick}`;
+      : msg`${well} of ${voters.length} voters would remain healthy, and quorum needs ${quorum}; unhealthy: ${sick}`;
   // Re-creating an unhealthy server may repair it, but not while a second one is unhealthy.
-  if (!own.some(({ healthy }) => healthy) && sick.length > 0) return msg`not healthy: ${sick}`;
+  if (!own.some(({ healthy }) => healthy) && sick.length > 0) return msg`unhealthy: ${sick}`;
   return null;
 }
 
@@ -61,7 +61,7 @@ export function neededToStay(servers: readonly ServerState[], address: string): 
   if (well >= quorum) return null;
   return sick.length === 0
     ? msg`no other server is a voter`
-    : msg`${well} of the ${others.length} remaining voters are healthy, and quorum needs ${quorum}; not healthy: ${sick}`;
+    : msg`${well} of the ${others.length} remaining voters are healthy, and quorum needs ${quorum}; unhealthy: ${sick}`;
 }
 
 /**
@@ -77,7 +77,7 @@ export function amiss(servers: readonly ServerState[], wanted: readonly NodePlac
   const voteless = found.find(({ known }) => !known.some(({ voter }) => voter));
   if (voteless !== undefined) return msg`${voteless.name} is not a voter`;
   const sick = found.filter(({ known }) => !known.some(({ voter, healthy }) => voter && healthy));
-  return sick.length === 0 ? null : msg`not healthy: ${sick.map(({ name }) => name)}`;
+  return sick.length === 0 ? null : msg`unhealthy: ${sick.map(({ name }) => name)}`;
 }
 
 /** Returns the servers of the node's datacenter, the node itself last. */

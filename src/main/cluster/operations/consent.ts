@@ -46,8 +46,5 @@ export function refuseNewHolders({ issues }: Plan): void {
  */
 export function refuseOtherName({ name }: Topology, typed: string | undefined): void {
   if (typed === undefined || typed === name) return;
-  throw new RaftyardError(
-    'usage',
-    msg`--without-leader takes the name of the cluster, and this one is ${name}`,
-  );
+  throw new RaftyardError('usage', msg`--without-leader requires the cluster name, which is ${name}`);
 }

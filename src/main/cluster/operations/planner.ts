@@ -122,7 +122,7 @@ export class Planner {
     refuseChange(topology, change);
     const secrets = await this.secrets.of(topology, { create: create && CREATES.has(change.kind) });
     if (change.kind === 'rotate' && secrets === null)
-      throw new RaftyardError('secrets-needed', msg`there is no vault yet, and therefore no key to change`, {
+      throw new RaftyardError('secrets-needed', msg`there is no vault yet, so there is no key to rotate`, {
         hint: msg`Apply the document first, or restore its recovery kit.`,
       });
     return secrets;

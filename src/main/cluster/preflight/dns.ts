@@ -141,7 +141,7 @@ function engineFile(all: Sections, kind: EngineFile, name: string, path: string)
     ? msg`it is larger than 256 KiB`
     : Buffer.from(text, 'utf8').equals(bytes)
       ? undefined
-      : msg`it is not in UTF-8`;
+      : msg`it is not UTF-8 encoded`;
   const read = readEngineFile(kind, text);
   if (problem !== undefined || !read.good)
     return { ...found, state: 'bad', used: true, problem: problem ?? (read.good ? '' : read.problem) };

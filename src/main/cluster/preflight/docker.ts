@@ -296,7 +296,7 @@ async function ask(
 /** Converts an unexpected error to docker-failed: Docker refused the request, or its answer does not match the Engine API. */
 function unusable(error: unknown, problem: ErrorEnvelope): ErrorEnvelope {
   const said = clean(english(problem.message), 300);
-  const message = error instanceof TypeError ? msg`Docker's answer does not match its API: ${said}` : said;
+  const message = error instanceof TypeError ? msg`unexpected response from the Docker API: ${said}` : said;
   return { ...problem, code: 'docker-failed', message };
 }
 
@@ -324,7 +324,7 @@ export async function dockerFacts(
         containers: [],
         dockerProblem: {
           code: 'docker-not-installed',
-          message: msg`\`docker\` is provided by Podman (${clean(version, 60)}), and no Docker Engine answers`,
+          message: msg`\`docker\` is provided by Podman (${clean(version, 60)}), and no Docker Engine responds`,
           host: host.name,
           hint: msg`Replace podman-docker with Docker Engine (package docker.io or docker-ce).`,
           retryable: false,

@@ -51,7 +51,7 @@ const first = (all: Sections, name: string): string => all.get(name)?.[0] ?? '';
 function cannotAnswer(connection: HostConnection, { code, stderr }: ExecResult): RaftyardError {
   return new RaftyardError(
     'command-failed',
-    msg`the shell of the host cannot run the checks: ${parse.clean(stderr, 200) || msg`exit code ${code}`}`,
+    msg`the host’s shell cannot run the checks: ${parse.clean(stderr, 200) || msg`exit code ${code}`}`,
     { host: connection.host.name, hint: msg`The login user needs a POSIX shell.` },
   );
 }

@@ -33,7 +33,7 @@ export interface SecretOptions {
   readonly learn?: (secret: string) => void;
 }
 
-const declined = (): RaftyardError => new RaftyardError('cancelled', msg`no passphrase was given`);
+const declined = (): RaftyardError => new RaftyardError('cancelled', msg`no passphrase was entered`);
 
 /** Rejects a document without TLS. @throws RaftyardError usage */
 export function requireTls({ secure, name }: Topology): void {
@@ -146,7 +146,7 @@ export class SecretAccess {
     if (kit !== null) return (await this.#unlock(kit, 'kit')).seal;
     throw new RaftyardError(
       'secrets-needed',
-      msg`this snapshot is encrypted, and its recovery kit is not beside it`,
+      msg`this snapshot is encrypted, and its recovery kit is not in the same directory`,
       {
         hint: msg`Restore the recovery kit of the cluster first${suggest('restore-kit')}.`,
       },
@@ -168,8 +168,8 @@ export class SecretAccess {
     const secrets = await opened.read('cluster/');
     const of = new Set(Object.keys(secrets).map((name) => name.split('/')[1]));
     if (of.size > 1)
-      throw new RaftyardError('usage', msg`this recovery kit contains keys of several clusters`, {
-        hint: msg`Recovery kits from Raftyard contain the keys of one cluster only: do not use this one.`,
+      throw new RaftyardError('usage', msg`this recovery kit contains keys for several clusters`, {
+        hint: msg`A Raftyard recovery kit contains keys for one cluster only. Do not use this kit.`,
       });
     if (cluster !== undefined && !of.has(cluster))
       throw new RaftyardError('usage', msg`this recovery kit belongs to another cluster`);
@@ -180,8 +180,8 @@ export class SecretAccess {
     );
     if (isOutdatedKit(secrets, there) && !force) throw outdatedKit();
     if (other && !force)
-      throw new RaftyardError('conflict', msg`this computer already has other keys of this cluster`, {
-        hint: msg`If those of the recovery kit are the right ones, replace them with: raftyard secrets restore --force.`,
+      throw new RaftyardError('conflict', msg`this computer already has different keys for this cluster`, {
+        hint: msg`To replace them with the keys in the recovery kit, run: raftyard secrets restore --force.`,
       });
     const seals = [...of].map((id = '') => [sealName(id), opened.seal] as const);
     await store.write({ ...secrets, ...Object.fromEntries(seals) });

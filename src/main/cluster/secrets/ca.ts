@@ -66,13 +66,9 @@ async function signingKey(key: KeyObject) {
     key.asymmetricKeyDetails?.namedCurve ?? ''
   ];
   if (key.asymmetricKeyType !== 'ec' || curve === undefined)
-    throw new RaftyardError(
-      'usage',
-      msg`keys of the type ${key.asymmetricKeyType ?? 'unknown'} are not supported`,
-      {
-        hint: msg`Use a CA with an RSA key, or an ECDSA key on P-256, P-384 or P-521.`,
-      },
-    );
+    throw new RaftyardError('usage', msg`${key.asymmetricKeyType ?? 'unknown'} keys are not supported`, {
+      hint: msg`Use a CA with an RSA key, or an ECDSA key on P-256, P-384 or P-521.`,
+    });
   const algorithm = { name: 'ECDSA', namedCurve: curve };
   return {
     algorithm: ECDSA,
@@ -133,39 +129,36 @@ export async function readCa(certificate: string, key: string, now: number): Pro
   if ((certificate.match(/-----BEGIN CERTIFICATE-----/g) ?? []).length > 1)
     refuse(
       msg`the file contains several certificates`,
-      msg`Give only the root certificate that signs the certificates of the agents.`,
+      msg`Provide only the root certificate that signs the agent certificates.`,
     );
   let parsed: X509Certificate;
   let secret: KeyObject;
   try {
     parsed = new X509Certificate(certificate);
   } catch {
-    return refuse(
-      msg`cannot read the certificate of the CA`,
-      msg`It must be a PEM file (BEGIN CERTIFICATE).`,
-    );
+    return refuse(msg`cannot read the CA certificate`, msg`It must be a PEM file (BEGIN CERTIFICATE).`);
   }
   try {
     secret = createPrivateKey(key);
   } catch {
     return refuse(
-      msg`cannot read the key of the CA`,
+      msg`cannot read the CA key`,
       msg`It must be a PEM file without a passphrase: openssl pkey -in ca-key.pem -out plain.pem.`,
     );
   }
   if (!parsed.ca) refuse(msg`this is not a CA certificate`, msg`Its basic constraints must contain CA:TRUE.`);
   if (!parsed.checkPrivateKey(secret))
-    refuse(msg`the key does not match the certificate`, msg`Give the key that belongs to the certificate.`);
+    refuse(msg`the key does not match the certificate`, msg`Provide the key that matches the certificate.`);
   // Agents trust only the certificate in ca.pem, not its issuers.
   if (!parsed.checkIssued(parsed) || !parsed.verify(parsed.publicKey))
     refuse(
-      msg`this CA is not a root: another CA signed it`,
-      msg`Give the root CA, or create a root CA for Consul.`,
+      msg`this is not a root CA: it is signed by another CA`,
+      msg`Provide the root CA, or create a root CA for Consul.`,
     );
   if (Date.parse(parsed.validTo) - now < RENEW_MS)
     refuse(
       msg`this CA expires at ${parsed.validTo}`,
-      msg`Give a CA that is valid for more than ${RENEW_MS / DAY_MS} days.`,
+      msg`Provide a CA that is valid for more than ${RENEW_MS / DAY_MS} days.`,
     );
   await signingKey(secret);
   return {
@@ -193,7 +186,7 @@ export async function readCaFiles(files: readonly string[], now: number): Promis
       key === undefined
         ? msg`none of these files contains a private key`
         : msg`these files contain several private keys`,
-      { hint: msg`Choose the certificate and the key of the CA together, both as PEM files.` },
+      { hint: msg`Select the CA certificate and its key together, both as PEM files.` },
     );
   return await readCa(blocks(text, 'CERTIFICATE').join('\n'), key, now);
 }

@@ -52,11 +52,11 @@ export function refuseChange(topology: Topology, change: Change): void {
   const rotation = rotationOf(change);
   if (rotation !== undefined) applicationNamed(topology, rotation.application);
   if (kind === 'rotate' && !secure.gossip)
-    throw new RaftyardError('usage', msg`${name} has no gossip key to change`, {
+    throw new RaftyardError('usage', msg`${name} has no gossip key to rotate`, {
       hint: msg`Set secure.gossip to true in the document, and apply it first.`,
     });
   if ((kind === 'reset-acl' || rotation !== undefined) && !secure.acl)
-    throw new RaftyardError('usage', msg`${name} has no ACLs`, {
+    throw new RaftyardError('usage', msg`ACLs are not enabled in ${name}`, {
       hint: msg`Set secure.acl to true in the document, and apply it.`,
     });
 }

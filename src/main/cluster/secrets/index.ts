@@ -239,7 +239,7 @@ export class ClusterSecrets {
   value(name: string): string {
     const value = Object.hasOwn(this.#values, name) ? this.#values[name] : undefined;
     if (value !== undefined) return value;
-    throw new RaftyardError('secrets-needed', msg`${this.#store.place} has no ${name} of this cluster`, {
+    throw new RaftyardError('secrets-needed', msg`${this.#store.place} has no ${name} for this cluster`, {
       hint: msg`Restore the recovery kit of this cluster.`,
     });
   }

@@ -69,10 +69,10 @@ export function registryFor(
       if (password !== undefined && password !== null && password !== '')
         return { username: user, password, serveraddress: name };
       if (!ask)
-        throw new RaftyardError('secrets-needed', msg`the registry ${name} requires the password of ${user}`);
+        throw new RaftyardError('secrets-needed', msg`the registry ${name} requires a password for ${user}`);
       registries?.forget(name);
       throw new RaftyardError('auth-failed', msg`there is no password for ${user} at the registry ${name}`, {
-        hint: msg`Enter it when asked, or set pull.password in the document to env:NAME or file:PATH.`,
+        hint: msg`Enter it when prompted, or set pull.password in the document to env:NAME or file:PATH.`,
       });
     },
     refused: (words) => {

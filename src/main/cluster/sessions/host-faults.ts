@@ -105,7 +105,7 @@ export async function formerServerProblems(
       problem(
         'returned',
         place,
-        msg`the former server ${node} still runs on ${host}, outside the cluster: applications that reach it get outdated data`,
+        msg`the former server ${node} is still running on ${host}, outside the cluster: applications that reach it get stale data`,
         msg`Apply the document to remove the former server from this host${suggest('apply')}.`,
       ),
     ];

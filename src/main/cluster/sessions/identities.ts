@@ -72,7 +72,7 @@ export async function tokenProblems(
 ): Promise<readonly LiveProblem[]> {
   const { node, connection } = server;
   if (!(await secrets.heldBy(connection)))
-    return [tokensUnchecked(topology, msg`${node.host} is not known to have the cluster's secrets`)];
+    return [tokensUnchecked(topology, msg`cannot confirm that ${node.host} has the cluster's secrets`)];
   const rejects = async (name: string): Promise<boolean> =>
     secrets.token(name) !== null &&
     (await provenAgent(connection, node, secrets, name, signal).aclSelf()) === null;

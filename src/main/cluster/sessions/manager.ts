@@ -21,7 +21,7 @@ export interface Manager {
 const tokenNeeded = (cluster: string): RaftyardError =>
   new RaftyardError(
     'secrets-needed',
-    msg`ACLs of ${cluster} are enabled, and this computer does not have its tokens`,
+    msg`ACLs are enabled in ${cluster}, but this computer does not have its tokens`,
     {
       hint: msg`Unlock the vault with the cluster’s keys${suggest('vault')}, or restore its recovery kit${suggest('restore-kit')}.`,
     },

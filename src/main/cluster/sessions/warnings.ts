@@ -122,10 +122,10 @@ function hostProblems(
       problem(
         'port-open',
         place,
-        msg`${host} listens on port ${port} beyond its loopback`,
+        msg`${host} listens on port ${port} on a non-loopback address`,
         port === API_PORT
-          ? msg`The document keeps Consul’s API on the loopback. Unless a firewall blocks the port, other machines reach it.`
-          : msg`This is the port of Docker’s API without TLS: whoever reaches that is root on the host.`,
+          ? msg`The document restricts the Consul API to the loopback address. Other machines can reach this port unless a firewall blocks it.`
+          : msg`This is the port of the Docker API without TLS. Anyone who can reach it has root access to the host.`,
       ),
     ),
     ...(snapshot?.failed === true
@@ -134,7 +134,7 @@ function hostProblems(
             'snapshot-old',
             place,
             msg`${host} could not save its last daily snapshot`,
-            msg`Its journal says why: journalctl -u 'raftyard-snapshot-*'.`,
+            msg`Check the journal: journalctl -u 'raftyard-snapshot-*'.`,
           ),
         ]
       : []),
@@ -182,9 +182,9 @@ function snapshotProblems(
         'snapshot-old',
         { datacenter: name },
         last === undefined
-          ? msg`no snapshot of ${name} was ever saved`
+          ? msg`no snapshot of ${name} has been saved`
           : msg`the last snapshot of ${name} was saved at ${last}`,
-        msg`Save one now, and look why the hosts save none: systemctl list-timers 'raftyard-snapshot-*'.`,
+        msg`Save one now, and check why scheduled snapshots are not running: systemctl list-timers 'raftyard-snapshot-*'.`,
       ),
     ];
   });
@@ -196,7 +196,7 @@ function autopilotProblems(datacenter: string, health: AutopilotHealth | null): 
   // A new leader calls the datacenter unhealthy until it has looked at the servers.
   if (health === null || health.healthy || ill.length === 0) return [];
   return [
-    problem('autopilot-unhealthy', { datacenter }, msg`autopilot calls ${datacenter} unhealthy: ${ill}`),
+    problem('autopilot-unhealthy', { datacenter }, msg`autopilot reports ${datacenter} as unhealthy: ${ill}`),
   ];
 }
 

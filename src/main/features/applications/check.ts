@@ -18,7 +18,7 @@ const AT_ONCE = 8;
 function fileResult(path: string, found: string | undefined, wanted: string): AccessResult {
   const result = { kind: 'file', what: msg`${path} is up to date` } as const;
   if (found === wanted) return { ...result, ok: true };
-  const reason = found === undefined ? msg`absent` : msg`another token or address, or edited by hand`;
+  const reason = found === undefined ? msg`absent` : msg`different token or address, or edited manually`;
   return { ...result, ok: false, problem: msg`${reason} — ${msg`Apply the document.`}` };
 }
 
@@ -38,7 +38,7 @@ async function checkOn(
   const { path, content, bridged } = envOn(subject, facts);
   return await withHost(hostOf(topology, host), context, async (connection) => {
     if (secrets != null && !(await secrets.heldBy(connection)))
-      throw new RaftyardError('blocked', msg`this host never had the keys of this cluster`);
+      throw new RaftyardError('blocked', msg`this host has never received the cluster keys`);
     const env = path === undefined ? content : (await connection.readFile(path))?.toString('utf8');
     const file = path === undefined ? [] : [fileResult(path, env, content)];
     if (env === undefined) return file;

@@ -16,28 +16,29 @@ const commands = () => import('./cli-commands.js');
 
 /** Adds the commands to the program. */
 export function addApplicationCommands(program: Command, act: Act): void {
-  const group = program
-    .command('app')
-    .description(msg`manage the access of applications to the cluster`.template);
+  const group = program.command('app').description(msg`Manage application access to the cluster`.template);
   const command = (name: string, description: Message): Command =>
     vaultOptions(group.command(name))
       .description(description.template)
-      .argument('<file>', msg`topology document`.template)
-      .argument('<name>', msg`name of the application`.template);
-  command('env', msg`print an application’s env file, with its token`)
-    .option('--host <host>', msg`host whose address to print (default: the application’s first)`.template)
+      .argument('<file>', msg`Topology document`.template)
+      .argument('<name>', msg`Application name`.template);
+  command('env', msg`Print an application’s env file, including its token`)
+    .option(
+      '--host <host>',
+      msg`Host whose address to print (default: the application’s first host)`.template,
+    )
     .option(...JSON_OPTION)
     .action((file: string, name: string, options: HostOptions) =>
       act(options, async (app) => (await commands()).printEnv(app, file, name, options)),
     );
-  command('check', msg`try each of an application’s grants from inside a container`)
-    .option('--host <host>', msg`host to try it on (default: all of the application’s)`.template)
+  command('check', msg`Test each of an application’s grants from inside a container`)
+    .option('--host <host>', msg`Host to test on (default: all of the application’s hosts)`.template)
     .option(...JSON_OPTION)
     .action((file: string, name: string, options: HostOptions) =>
       act(options, async (app) => (await commands()).checkAccess(app, file, name, options)),
     );
-  command('rotate', msg`give an application a new token; the previous one stays valid until --finish`)
-    .option('--finish', msg`revoke the previous token`.template)
+  command('rotate', msg`Rotate an application’s token; the previous token stays valid until --finish`)
+    .option('--finish', msg`Revoke the previous token`.template)
     .option(...YES)
     .option(...BREAK_LOCK)
     .option(...VERBOSE)

@@ -32,7 +32,7 @@ function hostsFor(topology: Topology, { hosts }: Application, wanted: string | u
   const placed = placesOf(topology).map(({ host }) => host);
   if (wanted === undefined) return hosts.length > 0 ? hosts : placed.slice(0, 1);
   if (placed.includes(wanted)) return [wanted];
-  throw new RaftyardError('usage', msg`no node of the document runs on ${wanted}`);
+  throw new RaftyardError('usage', msg`no node in the document runs on ${wanted}`);
 }
 
 /**
@@ -67,7 +67,7 @@ export async function lookFor(
 export function reached({ facts }: Subject, host: string): ReachableFacts {
   const found = facts[host];
   if (found?.reachable === true) return found;
-  const { code = 'host-unreachable', message = msg`no facts`, hint } = found?.error ?? {};
+  const { code = 'host-unreachable', message = msg`no host information`, hint } = found?.error ?? {};
   throw new RaftyardError(code, message, { host, hint });
 }
 

@@ -66,7 +66,7 @@ export async function withProbe<T>(
       const { stdout, stderr } = await runInContainer(connection, container.id, argv);
       const response = parseHttp(stdout);
       if (response !== null) return response;
-      throw new RaftyardError('consul-api', stderr.trim().slice(0, 200) || msg`no answer`, { host });
+      throw new RaftyardError('consul-api', stderr.trim().slice(0, 200) || msg`no response`, { host });
     });
   } finally {
     await container.remove({ force: true, v: true }).catch(() => undefined);

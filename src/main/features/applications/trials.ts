@@ -19,7 +19,7 @@ const unique = (): string => `raftyard-check-${randomUUID()}`;
 /** @throws RaftyardError consul-api for another status */
 function expectStatus({ status, body }: HttpResponse, ...good: readonly number[]): void {
   if (good.includes(status)) return;
-  throw new RaftyardError('consul-api', msg`Consul answered ${status}: ${body.trim().slice(0, 200)}`);
+  throw new RaftyardError('consul-api', msg`Consul returned ${status}: ${body.trim().slice(0, 200)}`);
 }
 
 const keyPath = (prefix: string): string =>
@@ -49,7 +49,7 @@ async function tryCatalog(probe: Probe): Promise<void> {
   const response = await probe('GET', '/v1/catalog/service/consul');
   expectStatus(response, 200);
   if (!response.body.includes('"ServiceName"'))
-    throw new RaftyardError('consul-api', msg`Consul shows this token an empty catalog`);
+    throw new RaftyardError('consul-api', msg`Consul returns an empty catalog for this token`);
 }
 
 async function tryGrant(probe: Probe, grant: Grant): Promise<void> {
@@ -74,7 +74,7 @@ async function tryLimit(probe: Probe, prefix: string): Promise<void> {
   if (response.status === 200)
     throw new RaftyardError(
       'consul-api',
-      msg`Consul allows it: the token has more rights than the document gives it`,
+      msg`Consul allowed it: the token has more permissions than the document grants`,
     );
   expectStatus(response, 403);
 }
@@ -99,7 +99,7 @@ function trialsOf(probe: Probe, application: Application, { acl, bridged }: Tria
     kind: 'reach',
     what: bridged
       ? msg`reach the agent from a container on a bridge network`
-      : msg`reach the agent from a container in the host’s network; bridge networks need api: containers`,
+      : msg`reach the agent from a container on the host network; bridge networks need api: containers`,
     attempt: async () => expectStatus(await probe('GET', '/v1/status/leader'), 200),
     essential: msg`Check the status of the agent${suggest('status')}, and apply the document${suggest('apply')}.`,
   };

@@ -31,7 +31,7 @@ export async function setApiGuard(
   if (set.code !== 0)
     throw new RaftyardError(
       'command-failed',
-      msg`the drop rule for the API could not be set: ${set.stderr.trim().slice(0, 400) || msg`exit code ${set.code}`}`,
+      msg`cannot set the drop rule for the API: ${set.stderr.trim().slice(0, 400) || msg`exit code ${set.code}`}`,
       {
         host: connection.host.name,
         hint: msg`Check that nft or iptables works on the host, or use api: loopback.`,
@@ -60,10 +60,10 @@ export async function checkApiAnswer(
   if (problem === null) return 'done';
   throw new RaftyardError(
     'consul-api',
-    msg`the API does not answer on ${endpoint(address, port)}: ${problem}`,
+    msg`the API does not respond on ${endpoint(address, port)}: ${problem}`,
     {
       host: connection.host.name,
-      hint: msg`The agent’s log shows the addresses on which it listens.`,
+      hint: msg`Check the agent log for the addresses it listens on.`,
       retryable: true,
     },
   );

@@ -9,25 +9,28 @@ const commands = () => import('./cli-commands.js');
 /** Adds the commands to the program. */
 export function addDailyCommands(program: Command, act: Act): void {
   vaultOptions(program.command('consul'))
-    .description(msg`run Consul’s own command line against the cluster; read-only without --write`.template)
+    .description(msg`Run the Consul CLI against the cluster; read-only without --write`.template)
     .usage('[options] <file> -- <args...>')
-    .argument('<file>', msg`topology document`.template)
+    .argument('<file>', msg`Topology document`.template)
     .argument(
       '<args...>',
-      msg`arguments for consul, after --. It runs in the agent’s container, so file names refer to that container, not to this computer: pass a file on standard input, as in "kv import - < keys.json"`
+      msg`Arguments for consul, after --. The command runs in the agent’s container, so paths refer to that container. Pass local files on standard input, as in "kv import - < keys.json"`
         .template,
     )
-    .option('--write', msg`allow changes, with a temporary token; recorded in the history`.template)
-    .option('--node <node>', msg`node whose agent is queried (default: a healthy server)`.template)
-    .option('--datacenter <name>', msg`use a server of this datacenter (default: the first)`.template)
+    .option('--write', msg`Allow changes using a temporary token; recorded in the history`.template)
+    .option('--node <node>', msg`Node to query (default: a healthy server)`.template)
+    .option(
+      '--datacenter <name>',
+      msg`Use a server in this datacenter (default: the first datacenter)`.template,
+    )
     .option(...JSON_OPTION)
     .action((file: string, args: string[], options: ConsulOptions) =>
       act(options, async (app) => (await commands()).consul(app, file, args, options)),
     );
   vaultOptions(program.command('token'))
-    .description(msg`create and print a management token that expires`.template)
-    .argument('<file>', msg`topology document`.template)
-    .option('--ttl <duration>', msg`lifetime, from 1m to 24h`.template, '1h')
+    .description(msg`Create and print a temporary management token`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option('--ttl <duration>', msg`Token lifetime, from 1m to 24h`.template, '1h')
     .option(...YES)
     .option(...JSON_OPTION)
     .action((file: string, options: TokenOptions) =>
@@ -35,13 +38,13 @@ export function addDailyCommands(program: Command, act: Act): void {
     );
   program
     .command('logs')
-    .description(msg`print the log of one agent, or of all`.template)
-    .argument('<file>', msg`topology document`.template)
-    .argument('[node]', msg`the node (default: all nodes)`.template)
-    .option('-f, --follow', msg`keep printing new lines, also after the agent restarts`.template)
+    .description(msg`Print the logs of one agent or all agents`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument('[node]', msg`Node name (default: all nodes)`.template)
+    .option('-f, --follow', msg`Follow the log output, including across agent restarts`.template)
     .option(
       '-n, --tail <lines>',
-      msg`number of past lines per node`.template,
+      msg`Number of recent lines to show per node`.template,
       whole('--tail', 0, 100_000),
       100,
     )
@@ -50,10 +53,10 @@ export function addDailyCommands(program: Command, act: Act): void {
       act(options, async (app) => (await commands()).logs(app, file, node, options)),
     );
   vaultOptions(program.command('restart'))
-    .description(msg`restart a node’s agent once the quorum allows it, and wait until it is back`.template)
-    .argument('<file>', msg`topology document`.template)
-    .argument('<node>', msg`the node`.template)
-    .option('--anyway', msg`restart a server even if the cluster loses its quorum`.template)
+    .description(msg`Restart a node’s agent when quorum allows, and wait for it to recover`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument('<node>', msg`Node name`.template)
+    .option('--anyway', msg`Restart a server even if the cluster would lose quorum`.template)
     .option(...JSON_OPTION)
     .action((file: string, node: string, options: RestartOptions) =>
       act(options, async (app) => (await commands()).restart(app, file, node, options)),

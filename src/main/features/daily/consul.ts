@@ -56,7 +56,7 @@ async function withAgent<T>(
   const { place, id, hostNetwork } = await askAgent(topology, whom, context, async (asked) => {
     const { info } = await ownContainer(asked.connection, topology, placeOf(topology, asked.name).node);
     if (!info.State.Running)
-      throw new RaftyardError('conflict', msg`the agent ${asked.name} is not running`, {
+      throw new RaftyardError('conflict', msg`agent ${asked.name} is not running`, {
         host: asked.host,
         hint: msg`Start it with raftyard restart, or select another with --node.`,
       });
@@ -81,7 +81,7 @@ async function prove(
   signal: AbortSignal,
 ): Promise<void> {
   if (!(await secrets.heldBy(connection)))
-    throw new RaftyardError('secrets-needed', msg`this host has not been given the cluster’s tokens`, {
+    throw new RaftyardError('secrets-needed', msg`this host has not received the cluster’s tokens`, {
       host: place.host,
       hint: msg`Apply the document first.`,
     });
@@ -143,7 +143,7 @@ export async function runConsul(
   const command = `consul ${name === '' ? '…' : name}`;
   // Also with ACLs: the document may name them before the cluster enforces them.
   if (!write && !readOnly)
-    throw new RaftyardError('usage', msg`${command} is not on the list of read-only commands`, {
+    throw new RaftyardError('usage', msg`${command} is not a read-only command`, {
       hint: msg`Add --write before the -- to run it.`,
     });
   if (write) await cluster.confirmProduction(topology, [msg`This runs ${command} with write access.`]);

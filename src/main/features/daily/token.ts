@@ -39,7 +39,7 @@ export function createTemporaryToken(
     const expiresAt = await api.aclCreateExpiring({ accessor, secret: token, description, policies }, ttlMs);
     if (expiresAt !== null) return { created: { token, accessor, expiresAt }, host: asked.host };
     await api.aclDeleteToken(accessor);
-    throw new RaftyardError('consul-api', msg`tokens that expire need Consul 1.5 or later`, {
+    throw new RaftyardError('consul-api', msg`expiring tokens require Consul 1.5 or later`, {
       host: asked.host,
     });
   });
@@ -69,7 +69,7 @@ export function revokeTemporaryToken(
 export function checkTokenRequest({ name, secure }: Topology, ttlMs: number): void {
   if (!(ttlMs >= TOKEN_TTL.minMs && ttlMs <= TOKEN_TTL.maxMs))
     throw new RaftyardError('usage', msg`a token’s lifetime must be between 1m and 24h`, {
-      hint: msg`Write it with a unit, as in 15m or 8h.`,
+      hint: msg`Include a unit, such as 15m or 8h.`,
     });
   if (!secure.acl)
     throw new RaftyardError(

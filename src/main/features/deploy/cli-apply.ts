@@ -35,7 +35,7 @@ export async function apply(app: App, file: string, options: ApplyCommandOptions
   };
   if (input.options.archive === true && !chosen.archive)
     throw new RaftyardError('usage', msg`this plan loads images from an archive`, {
-      hint: msg`Use the same --image-archive as when it was created.`,
+      hint: msg`Pass the same --image-archive that was used to create the plan.`,
     });
   const outdated = (plan: Plan): boolean => input.saved !== undefined && !isStillValid(input.saved, plan);
   return await changeCluster(app, topology, options, {

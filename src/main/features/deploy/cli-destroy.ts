@@ -19,7 +19,7 @@ export async function destroy(app: App, file: string, options: DestroyCommandOpt
     comesToNothing: ({ plan, changes, applicable }) => {
       const unreachable = plan.issues.some((issue) => issue.code === 'host-unreachable');
       if (changes > 0 || unreachable || !applicable || app.json) return false;
-      app.out.line(msg`There is nothing of this cluster on its hosts.`);
+      app.out.line(msg`The hosts have nothing that belongs to this cluster.`);
       return true;
     },
   });

@@ -59,7 +59,7 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
   }
   if (options.out !== undefined) {
     await writeFileAtomic(options.out, `${toJson(savedPlan(file, text, chosen, made.plan), 2)}\n`, 0o600);
-    app.tell(msg`The plan is saved in ${options.out}; apply it with: raftyard apply ${options.out}`);
+    app.tell(msg`Saved the plan to ${options.out}. Apply it with: raftyard apply ${options.out}`);
   }
   if (!applicable) return EXIT.failed;
   if (options.detailedExitcode !== true) return EXIT.good;

@@ -24,11 +24,11 @@ import type { PlanCommandOptions } from './cli-plan.js';
 /** Adds `plan`, `apply`, `destroy` to the program. */
 export function addDeployCommands(program: Command, act: Act): void {
   vaultOptions(program.command('plan'))
-    .description(msg`check the hosts and show what apply would change`.template)
-    .argument('<file>', msg`topology document`.template)
-    .option('--out <plan>', msg`save the plan, for raftyard apply PLAN`.template)
-    .option('--host <name>', msg`show only the steps of this host`.template)
-    .option('--detailed-exitcode', msg`exit with code 2 if there are changes`.template)
+    .description(msg`Check the hosts and show what apply would change`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option('--out <plan>', msg`Save the plan to a file for raftyard apply PLAN`.template)
+    .option('--host <name>', msg`Show only the steps for this host`.template)
+    .option('--detailed-exitcode', msg`Exit with code 2 if there are changes`.template)
     .option(...ADOPT)
     .option(...KEEP_DATA)
     .option(...WITHOUT_LEADER)
@@ -40,8 +40,8 @@ export function addDeployCommands(program: Command, act: Act): void {
       act(options, async (app) => (await import('./cli-plan.js')).plan(app, file, options)),
     );
   vaultOptions(program.command('apply'))
-    .description(msg`change the hosts to match the document`.template)
-    .argument('<file>', msg`topology document, or a plan saved by raftyard plan --out`.template)
+    .description(msg`Apply the document to the hosts`.template)
+    .argument('<file>', msg`Topology document, or a plan saved by raftyard plan --out`.template)
     .option(...YES)
     .option(...ADOPT)
     .option(...KEEP_DATA)
@@ -56,9 +56,9 @@ export function addDeployCommands(program: Command, act: Act): void {
       act(options, async (app) => (await import('./cli-apply.js')).apply(app, file, options)),
     );
   vaultOptions(program.command('destroy'))
-    .description(msg`remove everything that Raftyard created on the hosts`.template)
-    .argument('<file>', msg`topology document`.template)
-    .option('--keep-data', msg`keep the data volumes`.template)
+    .description(msg`Remove everything that Raftyard created on the hosts`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option('--keep-data', msg`Keep the data volumes`.template)
     .option(...NO_SNAPSHOT)
     .option(...YES)
     .option(...BREAK_LOCK)
@@ -73,9 +73,9 @@ export function addDeployCommands(program: Command, act: Act): void {
 export function addMinQuorumCommand(program: Command, act: Act): void {
   vaultOptions(program.command('min-quorum'))
     .description(
-      msg`set autopilot’s MinQuorum to the number of servers, now and in every later apply`.template,
+      msg`Set autopilot’s MinQuorum to the number of servers and keep it updated on every apply`.template,
     )
-    .argument('<file>', msg`topology document`.template)
+    .argument('<file>', msg`Topology document`.template)
     .option(...YES)
     .option(...BREAK_LOCK)
     .option(...VERBOSE)

@@ -34,10 +34,10 @@ const printedBy = ({ io, signal }: App, program: string, ...argv: string[]): Pro
 const CHECKS: Readonly<Record<string, (app: App) => Promise<Finding | null>>> = {
   async disk() {
     const home = raftyardHome();
-    const hint = msg`Keys, journals and snapshots are kept there. RAFTYARD_HOME names another folder.`;
+    const hint = msg`Keys, journals and snapshots are stored there. Set RAFTYARD_HOME to use another directory.`;
     let folder = home;
     while (!existsSync(folder) && dirname(folder) !== folder) folder = dirname(folder);
-    const unwritable: Finding = { state: 'problem', message: msg`${home} cannot be written`, hint };
+    const unwritable: Finding = { state: 'problem', message: msg`cannot write to ${home}`, hint };
     try {
       accessSync(folder, constants.W_OK);
       const { bavail, bsize } = statfsSync(folder);
@@ -53,8 +53,8 @@ const CHECKS: Readonly<Record<string, (app: App) => Promise<Finding | null>>> = 
     if (version !== null) return { state: 'ok', message: version };
     return {
       state: 'warning',
-      message: msg`there is no ssh program`,
-      hint: msg`Install the OpenSSH client if your logins use certificates, security keys or ProxyCommand. All others work without it.`,
+      message: msg`ssh is not installed`,
+      hint: msg`Install the OpenSSH client if you log in with certificates, security keys or ProxyCommand. Other methods do not need it.`,
     };
   },
   async docker() {
@@ -63,8 +63,8 @@ const CHECKS: Readonly<Record<string, (app: App) => Promise<Finding | null>>> = 
     } catch {
       return {
         state: 'warning',
-        message: msg`no Docker Engine answers on this computer`,
-        hint: msg`Install or start Docker to fetch images for hosts that reach no registry.`,
+        message: msg`Docker Engine is not responding on this computer`,
+        hint: msg`Install or start Docker to fetch images for hosts without registry access.`,
       };
     }
   },
@@ -86,11 +86,11 @@ const CHECKS: Readonly<Record<string, (app: App) => Promise<Finding | null>>> = 
       ? await Promise.all(['ListNames', 'ListActivatableNames'].map(names))
       : [];
     if (/"org\.(freedesktop\.secrets|kde\.kwalletd\d?)"/.test(listed.join()))
-      return { state: 'ok', message: msg`this session has a keyring` };
+      return { state: 'ok', message: msg`a keyring is available in this session` };
     return {
       state: 'warning',
       message: msg`no keyring was found in this session`,
-      hint: msg`Without GNOME Keyring or KWallet, the app saves no passwords, and keeps keys in a vault with a passphrase, as the command line does.`,
+      hint: msg`Without GNOME Keyring or KWallet, the app does not save passwords. It stores keys in a passphrase-protected vault, as the command line does.`,
     };
   },
 };

@@ -7,7 +7,7 @@ import { type Act, JSON_OPTION } from '../../cli/program/options.js';
 export function addDoctorCommand(program: Command, act: Act): void {
   program
     .command('doctor')
-    .description(msg`show what this computer lacks, and what to do`.template)
+    .description(msg`Check this computer for missing prerequisites`.template)
     .option(...JSON_OPTION)
     .action((options: object) =>
       act(options, async (app) => (await import('./cli-commands.js')).doctor(app)),

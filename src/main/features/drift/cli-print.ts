@@ -4,9 +4,9 @@ import { msg } from '../../../shared/text/index.js';
 import type { Look, Style } from '../../cli/print/style.js';
 
 const STATE: Readonly<Record<Drift['state'], Look>> = {
-  none: ['green', msg`No drift: hosts and cluster are as the document says.`],
-  drift: ['yellow', msg`Not everything is as the document says.`],
-  unknown: ['yellow', msg`No difference was found, but not everything could be checked.`],
+  none: ['green', msg`No drift: the hosts and the cluster match the document.`],
+  drift: ['yellow', msg`Configuration drift detected.`],
+  unknown: ['yellow', msg`No drift found, but some items could not be checked.`],
 };
 
 const line = ({ host, what, hint }: Difference, { say }: Style): readonly string[] => [

@@ -8,10 +8,9 @@ import type { VaultOptions } from '../../cli/vault.js';
 export function addDriftCommand(program: Command, act: Act): void {
   vaultOptions(program.command('drift'))
     .description(
-      msg`show what on the hosts and in Consul is not as the document says; exit code 2 if anything, 1 if unknown`
-        .template,
+      msg`Show configuration drift; exit code 2 if there is drift, 1 if it cannot be determined`.template,
     )
-    .argument('<file>', msg`topology document`.template)
+    .argument('<file>', msg`Topology document`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: VaultOptions) =>
       act(options, async (app) => (await import('./cli-commands.js')).drift(app, file)),

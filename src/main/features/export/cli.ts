@@ -9,21 +9,21 @@ import type { ExportCommandOptions } from './cli-commands.js';
 export function addExportCommand(program: Command, act: Act): void {
   program
     .command('export')
-    .description(msg`write start scripts or files for other tools; connects to no host`.template)
-    .argument('<file>', msg`topology document`.template)
-    .requiredOption('--out <dir>', msg`folder to write`.template)
+    .description(msg`Export start scripts or files for other tools without connecting to the hosts`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--out <dir>', msg`Output directory`.template)
     .addOption(
-      new Option('--format <format>', msg`what to write`.template)
+      new Option('--format <format>', msg`Export format`.template)
         .choices([...EXPORT_FORMATS])
         .default(EXPORT_FORMATS[0]),
     )
     .addOption(
-      new Option('--style <style>', msg`bootstrap style to use instead of the document’s`.template).choices([
+      new Option('--style <style>', msg`Override the document’s bootstrap style`.template).choices([
         'classic',
         'robust',
       ]),
     )
-    .option('--zip', msg`also write DIR.zip`.template)
+    .option('--zip', msg`Also write DIR.zip`.template)
     .option(...FORCE)
     .option(...JSON_OPTION)
     .action((file: string, options: ExportCommandOptions) =>

@@ -39,7 +39,7 @@ export function exportHandlers(dialogs: Dialogs) {
         const path = await dialogs.saveAs(`${name}.zip`, 'zip');
         if (path === null) return null;
         await writeFileAtomic(path, zipOf(name, files)).catch((error: unknown) => {
-          throw fileError(msg`${path} cannot be written`, error);
+          throw fileError(msg`cannot write to ${path}`, error);
         });
         return { path, files: files.length };
       }
@@ -54,7 +54,7 @@ export function exportHandlers(dialogs: Dialogs) {
       if (path === null) return null;
       const content = kind === 'svg' ? data : Buffer.from(data, 'base64');
       await writeFileAtomic(path, content).catch((error: unknown) => {
-        throw fileError(msg`${path} cannot be written`, error);
+        throw fileError(msg`cannot write to ${path}`, error);
       });
       return { path };
     },

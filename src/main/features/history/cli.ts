@@ -7,8 +7,10 @@ import { type Act, JSON_OPTION } from '../../cli/program/options.js';
 export function addHistoryCommand(program: Command, act: Act): void {
   program
     .command('history')
-    .description(msg`show who changed the cluster, when, by which plan, and how that ended`.template)
-    .argument('<file>', msg`topology document`.template)
+    .description(
+      msg`Show run history: who changed the cluster, when, with which plan, and the result`.template,
+    )
+    .argument('<file>', msg`Topology document`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: object) =>
       act(options, async (app) => (await import('./cli-commands.js')).history(app, file)),

@@ -45,9 +45,8 @@ export async function fetchImageFile(
     });
   else
     app.tell(
-      msg`${image} is saved in ${out}; load it on the hosts with: raftyard apply ${file} --image-archive ${out}`,
+      msg`Saved ${image} to ${out}. Load it on the hosts with: raftyard apply ${file} --image-archive ${out}`,
     );
-  if (!app.json && registrar !== undefined)
-    app.tell(msg`It also contains ${registrar}, the image of the registrar.`);
+  if (!app.json && registrar !== undefined) app.tell(msg`It also contains the registrar image ${registrar}.`);
   return EXIT.good;
 }

@@ -9,14 +9,12 @@ import type { PinOptions } from './cli-pin.js';
 export function addImageCommands(program: Command, act: Act): void {
   program
     .command('fetch-image')
-    .description(
-      msg`pull the image once with Docker on this computer, and save it for --image-archive`.template,
-    )
-    .argument('<file>', msg`topology document`.template)
-    .requiredOption('--out <tar>', msg`archive to write`.template)
+    .description(msg`Pull the image with Docker on this computer and save it for --image-archive`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--out <tar>', msg`Output archive`.template)
     .option(
       '--architecture <name>',
-      msg`architecture of the hosts, as Docker names it: amd64, arm64 …`.template,
+      msg`Docker architecture of the hosts: amd64, arm64  …`.template,
       process.arch === 'x64' ? 'amd64' : process.arch,
     )
     .option(...FORCE)
@@ -27,11 +25,11 @@ export function addImageCommands(program: Command, act: Act): void {
   program
     .command('pin')
     .description(
-      msg`pin the image in the document to its current digest, so that every host runs exactly this image; changes no host`
+      msg`Pin the document’s image to its current digest so that all hosts run the same image; does not change the hosts`
         .template,
     )
-    .argument('<file>', msg`topology document`.template)
-    .option('--remove', msg`remove the digest from the document`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option('--remove', msg`Remove the digest from the document`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: PinOptions) =>
       act(options, async (app) => (await import('./cli-pin.js')).pin(app, file, options)),

@@ -41,7 +41,7 @@ export interface FetchOptions {
 
 function refuse(reference: string, reason: Text, cause?: unknown): RaftyardError {
   return new RaftyardError('image-unavailable', msg`cannot fetch ${reference} on this computer: ${reason}`, {
-    hint: msg`Check the name and whether this computer can reach the registry, or choose a file that \`docker save\` wrote on another computer.`,
+    hint: msg`Check the name and that this computer can reach the registry, or use a \`docker save\` archive from another computer.`,
     ...(cause === undefined ? {} : { cause }),
   });
 }
@@ -79,8 +79,8 @@ async function whyMissing(
   const { DriverStatus } = (await docker.info().catch(() => ({}))) as { DriverStatus?: string[][] | null };
   // With containerd's store, the pull itself fails if the registry lacks the architecture.
   return DriverStatus?.flat().includes('io.containerd.snapshotter.v1') === true
-    ? msg`this Docker cannot select ${architecture} among the architectures of an image: upgrade to Docker 28.1 or later, or run docker image rm ${from} first`
-    : msg`the registry does not have it for ${architecture}`;
+    ? msg`this Docker version cannot select ${architecture} from a multi-platform image: upgrade to Docker 28.1 or later, or run docker image rm ${from} first`
+    : msg`the registry has no image for ${architecture}`;
 }
 
 /** Returns the image's ID if Docker has it for this architecture; else null. */

@@ -92,7 +92,7 @@ function oneOf(architectures: readonly string[]): string {
     'image-unavailable',
     msg`the hosts have different architectures: ${architectures}`,
     {
-      hint: msg`Let each host pull the image itself, or load it on them by hand.`,
+      hint: msg`Let each host pull the image itself, or load it on them manually.`,
     },
   );
 }

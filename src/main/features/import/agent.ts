@@ -103,11 +103,11 @@ const outOfReach = (
   new RaftyardError(
     'conflict',
     address === undefined
-      ? msg`the HTTP API of ${name} answers only inside its container`
-      : msg`the HTTP API of ${name} answers only at ${endpoint(address, port)}`,
+      ? msg`the HTTP API of ${name} is reachable only inside its container`
+      : msg`the HTTP API of ${name} is reachable only at ${endpoint(address, port)}`,
     {
       host: host.name,
-      hint: msg`Status and the live view ask at the host’s loopback or at the address that the agent advertises. Let it answer there (in a container with its own network: -client=0.0.0.0, published with -p 127.0.0.1:8500:8500), and import again.`,
+      hint: msg`Status and the live view connect to the host’s loopback address or the agent’s advertise address. Make the API listen there (for a container with its own network: -client=0.0.0.0, published with -p 127.0.0.1:8500:8500), then import again.`,
     },
   );
 
@@ -124,10 +124,10 @@ async function onlyHttps(
   return answer?.status === 400 && answer.body.includes('HTTPS server')
     ? new RaftyardError(
         'conflict',
-        msg`the HTTP API of ${name} answers over HTTPS only, at ${endpoint(address, port)}`,
+        msg`the HTTP API of ${name} accepts only HTTPS, at ${endpoint(address, port)}`,
         {
           host: connection.host.name,
-          hint: msg`Raftyard asks over HTTP, through SSH: let the agent answer on the loopback (ports.http: 8500, addresses.http: 127.0.0.1), and import again.`,
+          hint: msg`Raftyard uses HTTP through SSH. Make the agent listen on the loopback address (ports.http: 8500, addresses.http: 127.0.0.1), then import again.`,
         },
       )
     : undefined;

@@ -22,14 +22,14 @@ export async function importHosts(app: App, options: ImportCommandOptions): Prom
   if (token !== undefined && !isSecretReference(token))
     throw new RaftyardError(
       'usage',
-      msg`--token takes no token, but where it is: env:NAME, file:PATH or prompt`,
+      msg`--token takes a reference, not the token itself: env:NAME, file:PATH or prompt`,
     );
   const hosts = parseHosts(options.host ?? [], options.identity).map((host) => ({
     ...host,
     ...(token === undefined ? {} : { token }),
   }));
   if (hosts.length === 0)
-    throw new RaftyardError('usage', msg`no host given`, {
+    throw new RaftyardError('usage', msg`no host specified`, {
       hint: msg`Use --host USER@ADDRESS once for each host.`,
     });
   const { text, notes, errors } = await importDocument(await app.cluster(), hosts, app.signal);

@@ -14,7 +14,7 @@ import {
 
 function wrong(text: string, why: Message): RaftyardError {
   return new RaftyardError('usage', msg`--host ${JSON.stringify(text)}: ${why}`, {
-    hint: msg`Write it as [NAME=]USER@ADDRESS[:PORT], an IPv6 address in square brackets.`,
+    hint: msg`Use the form [NAME=]USER@ADDRESS[:PORT]. Put an IPv6 address in square brackets.`,
   });
 }
 
@@ -31,14 +31,13 @@ export function parseHosts(given: readonly string[], identity?: string): Host[] 
   return given.map((text, index) => {
     const [, named, written = ''] = /^(?:([^=@\s]+)=)?(.*)$/s.exec(text) ?? [];
     const login = parseLogin(written);
-    if (login === undefined) throw wrong(text, msg`this is not a host`);
+    if (login === undefined) throw wrong(text, msg`invalid host`);
     const { address, user, port } = login;
     if (!isSshAddress(address)) throw wrong(text, msg`neither an IP address nor a host name`);
     if (user !== undefined && !isUserName(user)) throw wrong(text, msg`"${user}" is not a valid user name`);
-    if (port !== undefined && !isPort(port)) throw wrong(text, msg`a port is from 1 to 65535`);
+    if (port !== undefined && !isPort(port)) throw wrong(text, msg`the port must be between 1 and 65535`);
     const name = named ?? nameFor(address, index, taken);
-    if (!isHostEntryName(name))
-      throw wrong(text, msg`${JSON.stringify(name)} is not a valid name for a host`);
+    if (!isHostEntryName(name)) throw wrong(text, msg`${JSON.stringify(name)} is not a valid host name`);
     if (taken.has(name)) throw wrong(text, msg`two hosts are named ${name}`);
     taken.add(name);
     return {

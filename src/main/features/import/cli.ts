@@ -10,19 +10,21 @@ const list = (value: string, before: readonly string[] | undefined): string[] =>
 export function addImportCommand(program: Command, act: Act): void {
   program
     .command('import')
-    .description(msg`write a topology document from running Consul containers; changes no host`.template)
+    .description(
+      msg`Generate a topology document from running Consul containers, without changing the hosts`.template,
+    )
     .addOption(
-      new Option('--host <[name=]user@address[:port]>', msg`a host; repeat the option for each one`.template)
+      new Option('--host <[name=]user@address[:port]>', msg`Host to import; repeat for each host`.template)
         .argParser(list)
         .makeOptionMandatory(),
     )
-    .option('--identity <key>', msg`private key file for all of them`.template)
+    .option('--identity <key>', msg`Private key file for all hosts`.template)
     .option(
       '--token <reference>',
-      msg`ACL token, if the cluster has ACLs: env:NAME, file:PATH or prompt; the document keeps the reference`
+      msg`ACL token, if ACLs are enabled: env:NAME, file:PATH or prompt; the document stores only the reference`
         .template,
     )
-    .option('--out <file>', msg`document to write (standard output by default)`.template)
+    .option('--out <file>', msg`Output file (default: standard output)`.template)
     .option(...FORCE)
     .option(...JSON_OPTION)
     .action((options: ImportCommandOptions) =>

@@ -36,9 +36,9 @@ async function severalOn(connection: HostConnection, all: readonly AgentContaine
       return place === '' ? name : `${name} (${place})`;
     }),
   );
-  return new RaftyardError('conflict', msg`several Consul agents are running here: ${places}`, {
+  return new RaftyardError('conflict', msg`several Consul agents are running on this host: ${places}`, {
     host: connection.host.name,
-    hint: msg`Raftyard manages one agent on each machine: leave this host out. Keep them running: without its servers a cluster loses its quorum. To watch them, write a document with an entry for each under hosts, with its httpApi.`,
+    hint: msg`Raftyard manages one agent per machine, so leave this host out. Keep the agents running: a cluster loses quorum without its servers. To watch them, write a document with one entry per agent under hosts, each with its httpApi.`,
   });
 }
 
@@ -91,7 +91,7 @@ function refuseTwoClusters(agents: readonly Described[]): void {
     if (stranger !== undefined)
       throw new RaftyardError(
         'conflict',
-        msg`${name} and ${stranger.name} are in two clusters, although both are in a datacenter named ${datacenter}`,
+        msg`${name} and ${stranger.name} belong to different clusters, although both are in a datacenter named ${datacenter}`,
         { host: stranger.found.host.name, hint: msg`Import each cluster into its own document.` },
       );
   }

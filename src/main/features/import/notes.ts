@@ -7,7 +7,7 @@ import { distinct, hasClassicStyle } from './document.js';
 
 const dataNote = ({ found, name, dataIn }: Described): Text =>
   dataIn === undefined
-    ? msg`${found.host.name}: the data of ${name} is lost with its container: no volume or directory keeps it`
+    ? msg`${found.host.name}: the data of ${name} is not in a volume or directory and is lost with its container`
     : msg`${found.host.name}: the data of ${name} is in ${dataIn}`;
 
 function containerNotes(described: Described): readonly Text[] {
@@ -18,12 +18,12 @@ function containerNotes(described: Described): readonly Text[] {
     ...(address === undefined
       ? []
       : [
-          msg`${host.name}: ${container.name} does not use the host’s network; other agents know ${name} as ${advertise ?? address}`,
+          msg`${host.name}: ${container.name} does not use the host network; other agents reach ${name} at ${advertise ?? address}`,
         ]),
     ...(manager === undefined
       ? []
       : [
-          msg`${host.name}: ${container.name} belongs to ${manager}, which may re-create it under another name: import it again then`,
+          msg`${host.name}: ${container.name} is managed by ${manager}, which may recreate it under another name; if so, import it again`,
         ]),
     ...(temporary
       ? [msg`${host.name}: ${container.name} was started with --rm and is removed when it stops`]
@@ -31,7 +31,7 @@ function containerNotes(described: Described): readonly Text[] {
     dataNote(described),
     ...(beyond.length === 0
       ? []
-      : [msg`${host.name}: the document does not carry what ${container.name} was started with: ${beyond}`]),
+      : [msg`${host.name}: the document omits these start options of ${container.name}: ${beyond}`]),
   ];
 }
 
@@ -43,13 +43,13 @@ function configNotes({ found: { host, settings }, name }: Described, classic: bo
       ? []
       : [
           classic
-            ? msg`${host.name}: the classic style has no config, so the document lacks these settings of ${name}: ${keys}`
-            : msg`${host.name}: config has these settings of ${name}: ${keys}`,
+            ? msg`${host.name}: the classic style does not support config, so the document omits these settings of ${name}: ${keys}`
+            : msg`${host.name}: config includes these settings of ${name}: ${keys}`,
         ]),
     ...(leftOut.length === 0
       ? []
       : [
-          msg`${host.name}: config lacks these settings of ${name}, which are secrets, run commands or have no place there: ${leftOut}`,
+          msg`${host.name}: config omits these settings of ${name} because they are secrets, run commands or are not allowed there: ${leftOut}`,
         ]),
     ...(unread.length === 0
       ? []
@@ -61,7 +61,7 @@ function agentNotes({ found, name, httpApi }: Described): readonly Text[] {
   const { agent, host } = found;
   if (!answers(agent))
     return [
-      msg`${host.name}: the agent does not say how it runs (${agent.problem}); the document has what its container was started with`,
+      msg`${host.name}: cannot read the agent’s runtime configuration (${agent.problem}); the document uses its container’s start options`,
     ];
   const { serverPort, gossipPort } = agent.setup;
   const moved = [
@@ -71,12 +71,12 @@ function agentNotes({ found, name, httpApi }: Described): readonly Text[] {
   return [
     ...(moved.length === 0
       ? []
-      : [
-          msg`${host.name}: ${name} uses the ports ${moved} instead of Consul’s own; the document has no key for them`,
-        ]),
+      : [msg`${host.name}: ${name} uses the non-default ports ${moved}; the document has no key for them`]),
     ...(httpApi === undefined
       ? []
-      : [msg`${host.name}: the HTTP API of ${name} answers at ${httpApi}, which the document contains`]),
+      : [
+          msg`${host.name}: the HTTP API of ${name} listens on ${httpApi}, which is recorded in the document`,
+        ]),
   ];
 }
 
@@ -98,7 +98,7 @@ function secureNotes(agents: readonly Described[]): readonly Text[] {
     ...(locked ? [msg`ACLs are on: containers that Raftyard creates have no token and cannot register`] : []),
     ...(denied
       ? [
-          msg`import again with an ACL token that may read: --token env:NAME, file:PATH or prompt on the command line, the checkbox below the hosts in the app`,
+          msg`import again with an ACL token that has read access: use --token env:NAME, file:PATH or prompt on the command line, or the checkbox below the hosts in the app`,
         ]
       : []),
   ];
@@ -116,10 +116,10 @@ function missingNotes(agents: readonly Described[]): readonly Text[] {
     const expected = Math.max(...group.map(({ expect }) => expect));
     if (others.length > 0)
       return [
-        msg`${datacenter} also has ${others}, whose hosts were not given: add them, or the document lacks these nodes`,
+        msg`${datacenter} also has ${others}, whose hosts were not specified: add them, or the document will omit these nodes`,
       ];
     return expected > servers
-      ? [msg`the servers of ${datacenter} expect to be ${expected}, and ${servers} were found`]
+      ? [msg`${datacenter} expects ${expected} servers, but ${servers} were found`]
       : [];
   });
 }
@@ -134,7 +134,7 @@ function apartNotes(agents: readonly Described[]): readonly Text[] {
   });
   return apart
     ? [
-        msg`the datacenters ${names} are not joined over WAN gossip, and Raftyard joins those of one document when it next starts an agent: import them separately if they are to stay apart`,
+        msg`the datacenters ${names} are not joined over WAN gossip, but Raftyard joins the datacenters of a document the next time it starts an agent: import them separately to keep them apart`,
       ]
     : [];
 }
@@ -144,7 +144,7 @@ function prometheusNotes(agents: readonly Described[]): readonly Text[] {
   const without = agents.flatMap(({ name, prometheus }) => (prometheus === false ? name : []));
   return without.length > 0 && agents.some(({ prometheus }) => prometheus)
     ? [
-        msg`the document turns on metrics for Prometheus; these agents have none until they are re-created: ${without}`,
+        msg`the document enables Prometheus metrics; these agents serve none until they are recreated: ${without}`,
       ]
     : [];
 }

@@ -38,8 +38,7 @@ export class Keys {
   /** Returns what a file of `consul kv export` changes; it deletes nothing. @throws RaftyardError usage if it is none */
   async planImport(json: string): Promise<readonly KeyChange[]> {
     const keys = importedKeys(json);
-    if (keys === null)
-      throw new RaftyardError('usage', msg`this is not the JSON that consul kv export writes`);
+    if (keys === null) throw new RaftyardError('usage', msg`this is not JSON from consul kv export`);
     return await this.plan([...keys].map(([key, after]) => ({ key, after })));
   }
 
@@ -61,8 +60,7 @@ export class Keys {
               onWritten(some);
               throw error;
             });
-            if (!done)
-              throw new RaftyardError('conflict', msg`a key has changed since the difference was shown`);
+            if (!done) throw new RaftyardError('conflict', msg`a key changed after the preview was shown`);
             written += some.length;
             onWritten(some);
           }
@@ -76,7 +74,7 @@ export class Keys {
     if (failure !== null)
       throw new RaftyardError(failure.code, failure.message, {
         host: failure.host,
-        hint: msg`Changes that Consul has confirmed: ${written} of ${changes.length}. Compare again to see what is left.`,
+        hint: msg`Consul confirmed ${written} of ${changes.length} changes. Compare again to see the rest.`,
       });
   }
 

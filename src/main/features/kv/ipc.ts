@@ -27,10 +27,10 @@ interface Planned {
 
 async function readExport(path: string): Promise<string> {
   const failed = (error: unknown): never => {
-    throw fileError(msg`${path} cannot be read`, error);
+    throw fileError(msg`cannot read ${path}`, error);
   };
   if ((await stat(path).catch(failed)).size > MOST_BYTES)
-    throw new RaftyardError('usage', msg`${path} has more than 32 MiB: use consul kv import`);
+    throw new RaftyardError('usage', msg`${path} is larger than 32 MiB: use consul kv import`);
   return utf8Text(path, await readFile(path).catch(failed));
 }
 

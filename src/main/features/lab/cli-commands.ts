@@ -109,7 +109,7 @@ async function guide(app: App, lab: Lab, name: string, { yes, byHand }: LabOptio
     }
     if (part === 'repair') break;
     print(app, '', app.style('green', msg`${right + 1}. ${answers[right] ?? ''}`), why);
-    if (asks) await app.askText(msg`Press Enter to put it right.`);
+    if (asks) await app.askText(msg`Press Enter to repair the cluster.`);
   }
   return true;
 }
@@ -125,7 +125,7 @@ export async function lab(app: App, names: readonly string[], options: LabOption
   }
   for (const name of names) experimentNamed(name);
   if (options.byHand === true && (app.json || !app.io.interactive))
-    throw new RaftyardError('usage', msg`--by-hand needs a terminal, and has no JSON form`);
+    throw new RaftyardError('usage', msg`--by-hand requires a terminal and does not support JSON output`);
   app.needAnswer(options.yes, 'lab');
   if (options.yes !== true) await agreeToHosts(app);
   return await withLab(twinOptions(app, options), app.services, async (lab) => {

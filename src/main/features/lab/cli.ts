@@ -8,9 +8,9 @@ import type { LabOptions } from './cli-commands.js';
 export function addLabCommand(program: Command, act: Act): void {
   program
     .command('lab')
-    .description(msg`learn Consul by breaking a cluster on practice hosts`.template)
-    .argument('[experiments...]', msg`names of experiments; none: list them`.template)
-    .option('--by-hand', msg`show the commands and how to log in, instead of running them`.template)
+    .description(msg`Learn Consul by breaking a cluster on practice hosts`.template)
+    .argument('[experiments...]', msg`Experiments to run; omit to list them`.template)
+    .option('--by-hand', msg`Print the commands and login details instead of running the commands`.template)
     .option(...CONSUL)
     .option(...CONSUL_IMAGE)
     .option(...YES)

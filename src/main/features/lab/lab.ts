@@ -164,10 +164,10 @@ ${topology.firewall === 'leave' ? '' : 'systemctl enable --now firewalld'}`;
     if (good) return output;
     throw new RaftyardError(
       'command-failed',
-      msg`the host cannot be set up for the experiment: ${output.slice(-500)}`,
+      msg`cannot prepare the host for the experiment: ${output.slice(-500)}`,
       {
         host: step.host,
-        hint: msg`Leave the lab and enter it again: it then has new hosts.`,
+        hint: msg`Leave the lab and enter it again to get new hosts.`,
       },
     );
   }

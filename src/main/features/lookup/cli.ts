@@ -7,16 +7,14 @@ import type { LookupCommandOptions } from './cli-commands.js';
 /** Adds `lookup` to the program. */
 export function addLookupCommand(program: Command, act: Act): void {
   vaultOptions(program.command('lookup'))
-    .description(
-      msg`show which instances a name resolves to, over DNS and HTTP, and why others are excluded`.template,
-    )
-    .argument('<file>', msg`topology document`.template)
+    .description(msg`Resolve a name over DNS and HTTP, and show why any instances are excluded`.template)
+    .argument('<file>', msg`Topology document`.template)
     .argument(
       '<name>',
       'web, v1.web.service.east.consul, _web._tcp.service.consul, node2.node.consul, nearest.query.consul',
     )
-    .option('--node <node>', msg`node whose agent is queried (default: a healthy server)`.template)
-    .option('--datacenter <name>', msg`datacenter to query if the name does not contain one`.template)
+    .option('--node <node>', msg`Node to query (default: a healthy server)`.template)
+    .option('--datacenter <name>', msg`Datacenter to query if the name does not include one`.template)
     .option(...JSON_OPTION)
     .action((file: string, name: string, options: LookupCommandOptions) =>
       act(options, async (app) => (await import('./cli-commands.js')).lookup(app, file, name, options)),

@@ -8,15 +8,14 @@ import type { MaintenanceOptions } from './cli-commands.js';
 export function addMaintenanceCommand(program: Command, act: Act): void {
   vaultOptions(program.command('maintenance'))
     .description(
-      msg`put a node or one of its services into maintenance mode: DNS and health queries exclude it`
-        .template,
+      msg`Set maintenance mode on a node or service, which excludes it from DNS and health queries`.template,
     )
-    .argument('<file>', msg`topology document`.template)
-    .requiredOption('--node <node>', msg`the node`.template)
-    .option('--service <id>', msg`only this service of the node`.template)
-    .option('--on', msg`enable maintenance mode`.template)
-    .option('--off', msg`disable maintenance mode`.template)
-    .option('--reason <text>', msg`reason, visible to others`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--node <node>', msg`Node name`.template)
+    .option('--service <id>', msg`Limit to this service on the node`.template)
+    .option('--on', msg`Enable maintenance mode`.template)
+    .option('--off', msg`Disable maintenance mode`.template)
+    .option('--reason <text>', msg`Reason, visible to other operators`.template)
     .option(...YES)
     .option(...JSON_OPTION)
     .action((file: string, options: MaintenanceOptions) =>

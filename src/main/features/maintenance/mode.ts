@@ -64,7 +64,7 @@ async function serviceOf(
     'usage',
     named.length > 1
       ? msg`${node} has several instances of ${wanted}: ${ids}`
-      : msg`${node} has registered no service ${wanted}`,
+      : msg`no service ${wanted} is registered on ${node}`,
     { hint: ids.length === 0 ? msg`It has no services.` : msg`Use one of these ids: ${ids}.` },
   );
 }

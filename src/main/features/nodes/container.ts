@@ -40,7 +40,7 @@ export async function namedContainer(connection: HostConnection, node: Node): Pr
     if (dockerStatus(error) !== 404) throw dockerError(host, msg`cannot inspect ${node.container}`, error);
     throw new RaftyardError('conflict', msg`there is no container ${node.container}`, {
       host,
-      hint: msg`Apply the topology to create it.`,
+      hint: msg`Apply the document to create it.`,
     });
   }
   return { container: docker.getContainer(info.Id), info };

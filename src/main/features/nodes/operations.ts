@@ -8,9 +8,9 @@ import { type ContainerOperation, containerOperation, type OperationOptions } fr
 
 /** Titles of the operations on an agent. */
 const AGENT_TITLES: Readonly<Record<ContainerOperation, (node: string) => Message>> = {
-  start: (node) => msg`Start the agent ${node}`,
-  stop: (node) => msg`Stop the agent ${node}`,
-  restart: (node) => msg`Restart the agent ${node}`,
+  start: (node) => msg`Start agent ${node}`,
+  stop: (node) => msg`Stop agent ${node}`,
+  restart: (node) => msg`Restart agent ${node}`,
 };
 
 /** Starts, stops or restarts a node's agent: see {@link containerOperation}. */

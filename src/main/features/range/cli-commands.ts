@@ -22,10 +22,10 @@ export interface RangeUpCommandOptions extends RangeOptions {
 
 const ABOUT = [
   msg`Practice hosts are containers on this computer that run systemd, sshd, a Docker Engine and firewalld.`,
-  msg`They need extensive privileges: nearly all capabilities, no seccomp or AppArmor confinement, and the cgroups of this computer.`,
+  msg`They need extensive privileges: nearly all capabilities, no seccomp or AppArmor confinement, and access to this computer’s cgroups.`,
   msg`Programs in them can do almost everything that root can do on this computer.`,
   msg`Use them for practice only, and remove them afterwards (raftyard range down).`,
-  msg`The first start installs what is missing and builds an image.`,
+  msg`The first start installs missing packages and builds an image.`,
 ];
 
 function rangeLines(raw: RangeStatus, style: Style): string[] {
@@ -101,7 +101,7 @@ export async function rangeDown(app: App, options: RangeOptions): Promise<number
   else
     app.out.line(
       removed
-        ? msg`The practice range ${options.name} is removed.`
+        ? msg`Removed the practice range ${options.name}.`
         : msg`There is no practice range named ${options.name}.`,
     );
   return EXIT.good;

@@ -14,7 +14,7 @@ import {
 } from '../../cli/program/options.js';
 import type { RangeOptions, RangeTopologyCommandOptions, RangeUpCommandOptions } from './cli-commands.js';
 
-const NAME = () => new Option('--name <name>', msg`name of the range`.template).default('default');
+const NAME = () => new Option('--name <name>', msg`Practice range name`.template).default('default');
 
 /** Adds the commands to the program. */
 export function addRangeCommands(program: Command, act: Act): void {
@@ -22,18 +22,18 @@ export function addRangeCommands(program: Command, act: Act): void {
     new Option(flags, about).choices(values);
   const range = program
     .command('range')
-    .description(msg`practice hosts: disposable containers on this computer`.template);
+    .description(msg`Manage practice hosts: disposable containers on this computer`.template);
   range
     .command('up')
-    .description(msg`start practice hosts; installs and builds what is missing`.template)
+    .description(msg`Start practice hosts, installing and building anything missing`.template)
     .addOption(NAME())
-    .option('--hosts <n>', msg`how many, 1 to 16 (default: 3)`.template, whole('--hosts', 1, 16))
+    .option('--hosts <n>', msg`Number of hosts, 1 to 16 (default: 3)`.template, whole('--hosts', 1, 16))
     .option(...CONSUL)
     .option(...CONSUL_IMAGE)
     .addOption(
       choice(
         '--suite <release>',
-        msg`Debian release of the hosts; newest: Docker, OpenSSH and firewalld of sid`.template,
+        msg`Debian release for the hosts; newest uses Docker, OpenSSH and firewalld from sid`.template,
         'bullseye',
         'bookworm',
         'trixie',
@@ -47,7 +47,7 @@ export function addRangeCommands(program: Command, act: Act): void {
     );
   range
     .command('status')
-    .description(msg`show the hosts and how to log in; exit code 1 if they are not running`.template)
+    .description(msg`Show the hosts and their login details; exit code 1 if they are not running`.template)
     .addOption(NAME())
     .option(...JSON_OPTION)
     .action((options: RangeOptions) =>
@@ -55,7 +55,7 @@ export function addRangeCommands(program: Command, act: Act): void {
     );
   range
     .command('down')
-    .description(msg`remove the hosts and everything on them`.template)
+    .description(msg`Remove the hosts and everything on them`.template)
     .addOption(NAME())
     .option(...JSON_LINES)
     .action((options: RangeOptions) =>
@@ -63,34 +63,32 @@ export function addRangeCommands(program: Command, act: Act): void {
     );
   range
     .command('tidy')
-    .description(msg`remove what a killed rehearsal, drill or lab left behind`.template)
+    .description(msg`Clean up after an interrupted rehearsal, drill or lab`.template)
     .option(...JSON_OPTION)
     .action((options: object) =>
       act(options, async (app) => (await import('../rehearsal/cli-commands.js')).tidy(app)),
     );
   range
     .command('topology')
-    .description(msg`write a topology document for the running hosts`.template)
+    .description(msg`Generate a topology document for the running hosts`.template)
     .addOption(NAME())
-    .option('--out <file>', msg`document to write (standard output by default)`.template)
-    .option('--image <reference>', msg`image to use instead of the range’s first one`.template)
-    .addOption(choice('--bootstrap <style>', msg`bootstrap style`.template, 'robust', 'classic'))
+    .option('--out <file>', msg`Output file (default: standard output)`.template)
+    .option('--image <reference>', msg`Image to use (default: the range’s first image)`.template)
+    .addOption(choice('--bootstrap <style>', msg`Bootstrap style`.template, 'robust', 'classic'))
     .addOption(
       choice(
         '--api <exposure>',
-        msg`who can reach Consul’s HTTP API`.template,
+        msg`Who can reach the Consul HTTP API`.template,
         'loopback',
         'containers',
         'exposed',
       ),
     )
-    .addOption(
-      choice('--firewall <mode>', msg`how to handle the firewall`.template, 'open', 'disable', 'leave'),
-    )
-    .addOption(choice('--data <mode>', msg`kind of data volume`.template, 'volume', 'anonymous'))
-    .addOption(choice('--user <user>', msg`login user`.template, 'root', 'op', 'nodocker', 'pw'))
-    .option('--servers <n>', msg`how many servers (default: 3)`.template, whole('--servers', 1, 16))
-    .option('--clients <n>', msg`how many clients (default: none)`.template, whole('--clients', 0, 15))
+    .addOption(choice('--firewall <mode>', msg`Firewall mode`.template, 'open', 'disable', 'leave'))
+    .addOption(choice('--data <mode>', msg`Data volume type`.template, 'volume', 'anonymous'))
+    .addOption(choice('--user <user>', msg`Login user`.template, 'root', 'op', 'nodocker', 'pw'))
+    .option('--servers <n>', msg`Number of servers (default: 3)`.template, whole('--servers', 1, 16))
+    .option('--clients <n>', msg`Number of clients (default: 0)`.template, whole('--clients', 0, 15))
     .option(...FORCE)
     .option(...JSON_OPTION)
     .action((options: RangeTopologyCommandOptions) =>

@@ -25,10 +25,10 @@ async function askWhoIsGone(
   const missing = missingServers(topology, facts, given).map(({ name }) => name);
   if (missing.length > 0)
     app.err.line(
-      msg`${missing} cannot be asked. If they only cannot be reached, wait for them: servers that return together would elect a second leader, and the data would diverge.`,
+      msg`Cannot reach ${missing}. If the outage is temporary, wait: servers that return together would elect a second leader, and the data would diverge.`,
     );
   for (const name of missing)
-    if ((await app.askText(msg`If ${name} is gone for good, type its name:`))?.trim() !== name)
+    if ((await app.askText(msg`If ${name} is permanently lost, type its name:`))?.trim() !== name)
       throw declined();
   return missing;
 }
@@ -48,7 +48,7 @@ export async function recover(app: App, file: string, options: RecoverCommandOpt
   let copies: readonly string[] = [];
   const code = await changeCluster(app, topology, options, {
     change: { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } },
-    question: msg`Recover the cluster like this?`,
+    question: msg`Recover the cluster with this plan?`,
     shown: (plan) => {
       copies = copiesIn(plan);
     },
@@ -56,8 +56,8 @@ export async function recover(app: App, file: string, options: RecoverCommandOpt
   if (copies.length > 0)
     app.tell(
       code === EXIT.good
-        ? msg`Copies of the data, for you to delete once all is well: ${copies}`
-        : msg`Nothing was deleted. Copies of the data, as far as they were made: ${copies}`,
+        ? msg`Data copies, which you can delete after verifying the cluster: ${copies}`
+        : msg`Nothing was deleted. Data copies made so far: ${copies}`,
     );
   return code;
 }

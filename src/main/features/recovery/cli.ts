@@ -16,13 +16,13 @@ import type { RecoverCommandOptions } from './cli-commands.js';
 export function addRecoverCommand(program: Command, act: Act): void {
   vaultOptions(program.command('recover'))
     .description(
-      msg`let the remaining servers continue after most servers were lost for good; keeps a copy of their data`
+      msg`Recover from the permanent loss of most servers; keeps a copy of the remaining servers’ data`
         .template,
     )
-    .argument('<file>', msg`topology document`.template)
+    .argument('<file>', msg`Topology document`.template)
     .option(
       '--gone <node...>',
-      msg`servers that are gone for good; on a terminal, Raftyard asks for each. --yes does not cover this`
+      msg`Servers that are permanently lost; in a terminal, Raftyard prompts for each. --yes does not cover this`
         .template,
     )
     .option(...NO_SNAPSHOT)

@@ -78,7 +78,7 @@ export async function stopServer(
     if (leader !== '')
       throw new RaftyardError('conflict', msg`${name} has a leader again, at ${leader}`, {
         host: connection.host.name,
-        hint: msg`Nothing was changed in its data. Plan again.`,
+        hint: msg`Its data was not changed. Plan again.`,
       });
     await stopped(container);
     return 'done';
@@ -96,7 +96,7 @@ async function refuseRunning(
   if (State.Running)
     throw new RaftyardError('conflict', msg`${name} was started by someone else in the meantime`, {
       host: connection.host.name,
-      hint: msg`Nothing was changed in its data. Plan again.`,
+      hint: msg`Its data was not changed. Plan again.`,
     });
 }
 
@@ -159,10 +159,10 @@ export async function checkIndex(
   if (last >= index) return 'done';
   throw new RaftyardError(
     'consul-api',
-    msg`the leader of ${datacenter} has a Raft log up to index ${last}, and one server had ${index} before`,
+    msg`the leader of ${datacenter} has a Raft log up to index ${last}, but one server was at ${index} before`,
     {
       host: context.connection.host.name,
-      hint: msg`The copies of the Raft data are kept beside raft, in the data directory of each server.`,
+      hint: msg`The copies of the Raft data are kept next to the raft directory in each server’s data directory.`,
     },
   );
 }

@@ -70,12 +70,12 @@ async function deregister(
   options: ContainersOptions,
 ): Promise<number> {
   const { node, yes } = options;
-  if (node === undefined) throw new RaftyardError('usage', msg`--deregister needs --node`);
+  if (node === undefined) throw new RaftyardError('usage', msg`--deregister requires --node`);
   app.needAnswer(yes, 'containers --deregister');
   if (yes !== true && !(await app.confirm(msg`Deregister ${id} on ${node}?`))) throw declined();
   const { removed } = await removeInstance(await app.cluster(), topology, { node, id }, app.signal);
   if (app.json) app.result<'containers'>({ node, id, removed });
-  else app.out.line(removed ? msg`${id} is deregistered on ${node}.` : msg`${node} has no instance ${id}.`);
+  else app.out.line(removed ? msg`Deregistered ${id} on ${node}.` : msg`${node} has no instance ${id}.`);
   return removed ? EXIT.good : EXIT.failed;
 }
 

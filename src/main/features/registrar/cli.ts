@@ -7,10 +7,15 @@ import type { ContainersOptions } from './cli-containers.js';
 /** Adds the command to the program. */
 export function addContainersCommand(program: Command, act: Act): void {
   vaultOptions(program.command('containers'))
-    .description(msg`list the containers of every host with their services, or the reason for none`.template)
-    .argument('<file>', msg`topology document`.template)
-    .option('--node <node>', msg`only the host of this node`.template)
-    .option('--deregister <id>', msg`remove this stale instance at the agent of --node`.template)
+    .description(
+      msg`List the containers on each host with their services, or why they are not registered`.template,
+    )
+    .argument('<file>', msg`Topology document`.template)
+    .option('--node <node>', msg`List only this node’s host`.template)
+    .option(
+      '--deregister <id>',
+      msg`Deregister this stale instance from the agent selected by --node`.template,
+    )
     .option(...YES)
     .option(...JSON_OPTION)
     .action((file: string, options: ContainersOptions) =>

@@ -72,7 +72,7 @@ async function onHost(
   ]);
   const problem =
     'message' in answer
-      ? msg`the agent of ${node.name} does not answer: ${answer.message}`
+      ? msg`the agent of ${node.name} does not respond: ${answer.message}`
       : health?.state === 'running'
         ? undefined
         : health?.problem;

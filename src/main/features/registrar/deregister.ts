@@ -48,7 +48,10 @@ export async function removeInstance(
   const { node, id } = wish;
   const place = placeOf(topology, node);
   if (id.toLowerCase() === 'consul')
-    throw new RaftyardError('usage', msg`consul is the service of Consul's servers, and cannot be removed`);
+    throw new RaftyardError(
+      'usage',
+      msg`the consul service belongs to the Consul servers and cannot be removed`,
+    );
   if (place.node.services?.some((service) => service.id === id) === true)
     throw new RaftyardError('usage', msg`${id} is a service of ${node} in the document`, {
       hint: msg`Remove it from the document, and apply.`,

@@ -46,7 +46,7 @@ export async function registrarHealth(
   if (!Running || Restarting || Paused)
     return {
       state: 'stopped',
-      problem: msg`the registrar of ${node} does not run: the catalog no longer follows its containers`,
+      problem: msg`the registrar of ${node} is not running: container changes no longer reach the catalog`,
     };
   const [status, clock] = await Promise.all([
     readStatus(docker, info.Id, workdir),

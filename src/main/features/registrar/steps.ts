@@ -38,7 +38,7 @@ async function removePrevious(docker: Docker, name: string, context: StepContext
   const existing = await inspectOrNull(docker, name);
   if (existing === null) return;
   if (existing.Config.Labels?.[REGISTRAR_LABEL] !== context.topology.id)
-    throw new RaftyardError('conflict', msg`a container named ${name} was created since the plan`, {
+    throw new RaftyardError('conflict', msg`a container named ${name} was created after the plan`, {
       host: context.connection.host.name,
       hint: msg`Plan again.`,
     });
@@ -79,7 +79,7 @@ export async function runRegistrar(
   const { container: wanted, allowed } = action;
   const program = readRegistrarProgram();
   if (sha256Hex(program) !== action.program)
-    throw new RaftyardError('plan-outdated', msg`Raftyard was updated since the plan`, {
+    throw new RaftyardError('plan-outdated', msg`Raftyard was updated after the plan was created`, {
       hint: msg`Plan again.`,
     });
   const paths = registrarPaths(topology.workdir);

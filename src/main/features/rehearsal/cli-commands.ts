@@ -45,7 +45,7 @@ function show(app: App, report: DrillReport): void {
   ))
     out.line(row);
   out.line(msg`Services: ${report.services}`);
-  for (const what of report.notDrilled) app.note(msg`not drilled: ${what}`);
+  for (const what of report.notDrilled) app.note(msg`not covered by the drill: ${what}`);
   out.line(drillVerdict(report));
 }
 
@@ -58,7 +58,7 @@ export async function drillSnapshot(app: App, file: string, options: DrillOption
     throw new RaftyardError('usage', msg`this computer has no snapshot of ${cluster.name}`, {
       hint: msg`Save one first: raftyard snapshot save ${file}`,
     });
-  app.tell(msg`Restoring ${wanted} on practice hosts, which are removed afterwards with everything on them.`);
+  app.tell(msg`Restoring ${wanted} on practice hosts. The hosts and their data are removed afterwards.`);
   if (options.yes !== true) await agreeToHosts(app);
   const operations = await app.cluster();
   const original = await snapshots.placeOf(wanted);
@@ -116,6 +116,6 @@ export async function tidy(app: App): Promise<number> {
   const removed = await removeLeftovers((await app.services.range()).rangeDown);
   if (app.json) app.result<'range tidy'>({ removed });
   else if (removed.length === 0) app.out.line(msg`No practice hosts were left behind.`);
-  else for (const name of removed) app.out.line(msg`The practice range ${name} is removed.`);
+  else for (const name of removed) app.out.line(msg`Removed the practice range ${name}.`);
   return EXIT.good;
 }

@@ -6,10 +6,8 @@ import { type Act, CONSUL, CONSUL_IMAGE, JSON_LINES, vaultOptions, YES } from '.
 /** Adds `rehearse` to the program. */
 export function addRehearseCommand(program: Command, act: Act): void {
   vaultOptions(program.command('rehearse'))
-    .description(
-      msg`run the plan on a twin of the cluster first; exit code 1 if it does not end well`.template,
-    )
-    .argument('<file>', msg`topology document`.template)
+    .description(msg`Rehearse the plan on a twin of the cluster; exit code 1 if the rehearsal fails`.template)
+    .argument('<file>', msg`Topology document`.template)
     .option(...CONSUL)
     .option(...CONSUL_IMAGE)
     .option(...YES)

@@ -68,14 +68,12 @@ export function compare(archived: SnapshotContent, restored: SnapshotContent): r
 export function leftOut({ services, records, caProvider = 'consul' }: SnapshotContent): readonly Message[] {
   return [
     ...(Object.keys(services).some((name) => name !== 'consul')
-      ? [msg`health checks: agents run them beside the services; here they keep the state that they had`]
+      ? [msg`health checks: agents run them next to the services, so in a drill they keep their saved state`]
       : []),
     ...((records?.['Peering'] ?? 0) > 0
-      ? [msg`peerings: the other clusters cannot be reached from here`]
+      ? [msg`peerings: the other clusters are not reachable in a drill`]
       : []),
-    ...(caProvider === 'consul'
-      ? []
-      : [msg`the CA of the service mesh: ${caProvider} cannot be reached from here`]),
+    ...(caProvider === 'consul' ? [] : [msg`the service mesh CA: ${caProvider} is not reachable in a drill`]),
   ];
 }
 

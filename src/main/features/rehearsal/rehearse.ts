@@ -73,13 +73,13 @@ function standIns(images: readonly string[], twin: Twin): readonly Message[] {
   if (lacking.length > 0 && new Set(images.map((image) => imageFamily(image).version)).size > 1)
     throw new RaftyardError(
       'blocked',
-      msg`an upgrade is rehearsed with both versions, and this computer cannot get ${lacking}`,
+      msg`rehearsing an upgrade requires both versions, and this computer cannot get ${lacking}`,
       {
-        hint: msg`Select their programs or image archives as files${suggest('rehearsal-consul')}.`,
+        hint: msg`Select both versions as binaries or image archives${suggest('rehearsal-consul')}.`,
       },
     );
   const [first = '', second] = images.map(twin.imageFor);
-  if (first === second) return [msg`the change of the image: the twin ran ${first} before and after`];
+  if (first === second) return [msg`the image change: the twin ran ${first} before and after`];
   return lacking.map(
     (image) => msg`${image}, which this computer cannot get: the twin ran ${twin.imageFor(image)}`,
   );
@@ -181,7 +181,7 @@ async function onTwin(
     await twin.apply(before);
     // A snapshot has all keys and tokens, and a rehearsal is where a doubtful document is tried.
     if (new Set(images.map(withoutTag)).size > 1)
-      limits.push(msg`the cluster’s data, which an image of another repository does not get`);
+      limits.push(msg`the cluster’s data, which is not given to an image from another repository`);
     else limits.push(...(await restoreLatest(twin, before, miniature.datacenter, wish)));
   }
   const change: Change =
@@ -193,13 +193,13 @@ async function onTwin(
       : planned.change;
   const { plan, applicable } = await operations.plan(after, change, { signal });
   if (applicable && changeCount(plan) === 0)
-    throw new RaftyardError('blocked', msg`this plan changes nothing that a twin has`);
+    throw new RaftyardError('blocked', msg`none of this plan’s changes apply to a twin`);
   const hosts = after.hosts.map(({ name }) => name);
   const [missing, extra] = [
     titlesOf(stepsBeyond(planned.plan, plan, hosts)),
     titlesOf(stepsBeyond(plan, planned.plan, hosts)),
   ];
-  if (missing.length > 0) limits.push(msg`these steps of the plan: ${missing}`);
+  if (missing.length > 0) limits.push(msg`these plan steps: ${missing}`);
   if (extra.length > 0) limits.push(msg`the plan without these steps, which only the twin needed: ${extra}`);
   const run = () => cutAndContinued(twin, after, change, plan, wish);
   const name = `${clusterPrefix(ID)}${MANAGEMENT_TOKEN}`;
@@ -223,10 +223,7 @@ async function onTwin(
 export async function rehearse(wish: RehearsalWish, services: TwinServices): Promise<Rehearsal> {
   const { topology, facts, plan, applicable, changes, change } = wish.planned;
   if (!applicable || changes === 0 || change.kind !== 'apply')
-    throw new RaftyardError(
-      'blocked',
-      msg`only a plan of apply that has changes and nothing in its way can be rehearsed`,
-    );
+    throw new RaftyardError('blocked', msg`rehearsal requires an apply plan with changes and no blockers`);
   const miniature = miniatureOf(topology, facts, plan);
   const { before, after, datacenter } = miniature;
   const images = [...new Set([(before ?? after).image, after.image])];

@@ -60,7 +60,7 @@ export async function writeCertificates(
   }
   for (const { path } of files) app.out.line(clean(`${options.out}/${path}`));
   app.tell(
-    msg`${filesIn(files.length)}, including private keys: delete the folder once each host has its own files.`,
+    msg`${filesIn(files.length)}, including private keys. Delete the directory once each host has its files.`,
   );
   return EXIT.good;
 }

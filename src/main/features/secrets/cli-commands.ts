@@ -30,7 +30,7 @@ export async function exportKit(app: App, file: string, { out }: KitOptions): Pr
   if (app.json) app.result<'secrets kit'>({ kit: out, secrets: count });
   else
     app.out.line(
-      msg`Saved ${secretsIn(count)} of ${topology.name} in ${out}. Keep the file on another computer, and its passphrase in a different place.`,
+      msg`Saved ${secretsIn(count)} of ${topology.name} to ${out}. Keep the file on another computer, and store its passphrase separately.`,
     );
   return EXIT.good;
 }
@@ -59,6 +59,6 @@ export async function writeScrapeCredentials(
   if (app.json)
     app.result<'secrets prometheus'>({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
   else for (const { path } of files) app.out.foreign(`${out}/${path}`);
-  app.tell(msg`Move these files beside each prometheus.yml that names them.`);
+  app.tell(msg`Move these files next to each prometheus.yml that references them.`);
   return EXIT.good;
 }

@@ -13,6 +13,6 @@ export async function rotate(
   app.needAnswer(options.yes, 'rotate');
   return await changeCluster(app, await loadTopology(file), options, {
     change: { kind: 'rotate' },
-    question: msg`Change the gossip key?`,
+    question: msg`Rotate the gossip key?`,
   });
 }

@@ -24,7 +24,7 @@ export function addSecretCommands(program: Command, act: Act): void {
   const change = (name: string, description: Message, load: () => Promise<Change>): void => {
     vaultOptions(program.command(name))
       .description(description.template)
-      .argument('<file>', msg`topology document`.template)
+      .argument('<file>', msg`Topology document`.template)
       .option(...YES)
       .option(...BREAK_LOCK)
       .option(...VERBOSE)
@@ -35,40 +35,38 @@ export function addSecretCommands(program: Command, act: Act): void {
   };
   change(
     'rotate',
-    msg`change the gossip key of a secured cluster, without a restart`,
+    msg`Rotate the gossip key of a secured cluster without restarting agents`,
     async () => (await import('./cli-rotate.js')).rotate,
   );
   change(
     'acl-reset',
-    msg`create new tokens if the management token is lost`,
+    msg`Create new tokens if the management token is lost`,
     async () => (await import('./cli-acl-reset.js')).resetAcl,
   );
   const secrets = program
     .command('secrets')
-    .description(msg`manage the keys that Raftyard created for clusters`.template);
+    .description(msg`Manage the cluster keys that Raftyard created`.template);
   kitOptions(vaultOptions(secrets.command('kit')))
-    .description(msg`save a cluster’s keys in a recovery kit`.template)
-    .argument('<file>', msg`topology document`.template)
-    .requiredOption('--out <kit>', msg`file to write`.template)
+    .description(msg`Export a cluster’s keys to a recovery kit`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--out <kit>', msg`Output file`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: KitOptions) =>
       act(options, async (app) => (await import('./cli-commands.js')).exportKit(app, file, options)),
     );
   kitOptions(vaultOptions(secrets.command('restore')))
-    .description(msg`restore the keys of a recovery kit to the vault`.template)
-    .argument('<kit>', msg`recovery kit`.template)
-    .option('--force', msg`replace the keys of this cluster in the vault`.template)
+    .description(msg`Import keys from a recovery kit into the vault`.template)
+    .argument('<kit>', msg`Recovery kit`.template)
+    .option('--force', msg`Replace this cluster’s keys in the vault`.template)
     .option(...JSON_OPTION)
     .action((kit: string, options: RestoreOptions) =>
       act(options, async (app) => (await import('./cli-commands.js')).restoreKit(app, kit, options)),
     );
   vaultOptions(secrets.command('prometheus'))
-    .description(
-      msg`create a token that reads metrics, and write it into a folder with the CA’s certificate`.template,
-    )
-    .argument('<file>', msg`topology document`.template)
-    .requiredOption('--out <folder>', msg`folder to write`.template)
-    .option('--renew', msg`revoke the present token, and overwrite its file`.template)
+    .description(msg`Create a metrics token and write it to a directory with the CA certificate`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--out <folder>', msg`Output directory`.template)
+    .option('--renew', msg`Revoke the current token and overwrite its file`.template)
     .option(...FORCE)
     .option(...JSON_OPTION)
     .action((file: string, options: ScrapeOptions) =>
@@ -78,23 +76,22 @@ export function addSecretCommands(program: Command, act: Act): void {
     );
   vaultOptions(secrets.command('ca'))
     .description(
-      msg`issue the cluster’s certificates from your own CA, before TLS is applied for the first time`
-        .template,
+      msg`Use your own CA for the cluster’s certificates; run before TLS is first applied`.template,
     )
-    .argument('<file>', msg`topology document`.template)
-    .requiredOption('--cert <pem>', msg`the CA’s certificate`.template)
-    .requiredOption('--key <pem>', msg`its key, without a passphrase`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--cert <pem>', msg`CA certificate`.template)
+    .requiredOption('--key <pem>', msg`CA private key, without a passphrase`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: CaOptions) =>
       act(options, async (app) => (await import('./cli-certificates.js')).importOwnCa(app, file, options)),
     );
   vaultOptions(secrets.command('certificates'))
     .description(
-      msg`write each host’s certificates into a folder, for exported scripts and playbooks`.template,
+      msg`Write each host’s certificates to a directory, for exported scripts and playbooks`.template,
     )
-    .argument('<file>', msg`topology document`.template)
-    .requiredOption('--out <folder>', msg`folder to write`.template)
-    .option('--force', msg`overwrite files of the same names`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--out <folder>', msg`Output directory`.template)
+    .option('--force', msg`Overwrite existing files`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: CertificatesOptions) =>
       act(options, async (app) =>

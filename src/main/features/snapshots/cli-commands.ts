@@ -37,7 +37,7 @@ export interface DeleteOptions extends WhereOptions {
   readonly yes?: boolean;
 }
 
-const KEEP_SAFE = msg`It contains all keys and tokens of the cluster: keep it where only you can read it.`;
+const KEEP_SAFE = msg`It contains all of the cluster’s keys and tokens. Store it where only you can read it.`;
 
 const documentOf = async (file: string | undefined): Promise<Topology | undefined> =>
   file === undefined ? undefined : await loadTopology(file);
@@ -53,7 +53,7 @@ function accessTo({ io: { env } }: App, url: string): BucketAccess {
   if (!accessKeyId || !secretAccessKey)
     throw new RaftyardError(
       'usage',
-      msg`a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment`,
+      msg`bucket access requires AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment`,
     );
   return {
     url,
@@ -87,7 +87,7 @@ export async function saveSnapshot(app: App, file: string, options: SaveOptions)
   if (keep !== undefined && out !== undefined)
     throw new RaftyardError(
       'usage',
-      msg`--keep is for the snapshots in Raftyard’s own folder, not for --out`,
+      msg`--keep applies to snapshots in the Raftyard data directory and cannot be used with --out`,
     );
   const wish = { datacenter, stale, encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
   const cluster = await app.cluster();
@@ -120,11 +120,11 @@ export async function listOfSnapshots(app: App, file: string, { bucket }: Downlo
     const names = await snapshots.inBucket(topology, accessTo(app, bucket), app.signal);
     if (app.json) app.result<'snapshot list'>(names.map((name) => ({ name })));
     else for (const name of names) app.out.line(name);
-    if (names.length === 0) app.tell(msg`There is no snapshot of ${topology.name}.`);
+    if (names.length === 0) app.tell(msg`No snapshots of ${topology.name}.`);
     return EXIT.good;
   }
   const { snapshots: all, unread } = await snapshots.find(await app.cluster(), topology, app.signal);
-  if (unread.length > 0) app.note(msg`These hosts could not be asked for snapshots: ${unread}.`);
+  if (unread.length > 0) app.note(msg`Could not list snapshots on these hosts: ${unread}.`);
   if (app.json) {
     app.result<'snapshot list'>(all);
     return EXIT.good;
@@ -143,8 +143,8 @@ export async function listOfSnapshots(app: App, file: string, { bucket }: Downlo
     app.out.line(row);
   const [latest] = all;
   const here = all.find(({ host }) => host === undefined);
-  if (latest === undefined) app.tell(msg`There is no snapshot of ${topology.name}.`);
-  if (here !== undefined) app.tell(msg`Those of this computer are in ${dirname(here.path)}.`);
+  if (latest === undefined) app.tell(msg`No snapshots of ${topology.name}.`);
+  if (here !== undefined) app.tell(msg`Local snapshots are in ${dirname(here.path)}.`);
   if (latest !== undefined && savesDaily(topology) && isTooOld(latest.takenAt, now))
     app.note(msg`The latest snapshot was taken ${ago(latest.takenAt, now, app.language)}: save a new one.`);
   return EXIT.good;
@@ -209,8 +209,8 @@ export async function inspectSnapshot(app: App, wanted: string, { of }: WhereOpt
             ? []
             : [
                 [
-                  say(msg`keys of the cluster`),
-                  say(kit ? msg`in the recovery kit beside it` : msg`in no recovery kit beside it`),
+                  say(msg`cluster keys`),
+                  say(kit ? msg`in the recovery kit next to it` : msg`no recovery kit next to it`),
                 ],
               ]),
         ]),
@@ -222,7 +222,7 @@ export async function inspectSnapshot(app: App, wanted: string, { of }: WhereOpt
   ];
   for (const row of table(rows)) app.out.line(row);
   if (record === null)
-    app.note(msg`Raftyard did not save this archive: its Consul version and its datacenter are not known.`);
+    app.note(msg`This archive was not saved by Raftyard, so its Consul version and datacenter are unknown.`);
   return EXIT.good;
 }
 
@@ -245,7 +245,7 @@ export async function verifySnapshots(
       );
     results.push(result);
     if (app.json) continue;
-    if (result.good) app.out.line(msg`${one} is good: index ${result.index}`);
+    if (result.good) app.out.line(msg`${one} is valid: index ${result.index}`);
     else app.err.line(`${app.errStyle('red', msg`error:`)} ${app.errStyle.say(result.error.message)}`);
   }
   if (app.json) app.result<'snapshot verify'>(results);

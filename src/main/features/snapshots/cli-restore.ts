@@ -27,13 +27,17 @@ function show(app: App, topology: Topology, planned: PlannedRestore): void {
 /** Asks for the cluster's name unless it was given. @throws RaftyardError usage, cancelled */
 async function confirm(app: App, { name }: Topology, given: string | undefined): Promise<void> {
   if (given === undefined && !app.io.interactive)
-    throw new RaftyardError('usage', msg`snapshot restore needs confirmation, and there is no terminal`, {
-      hint: msg`Confirm in advance with the name of the cluster: --replace NAME.`,
-    });
-  const typed = given ?? (await app.askText(msg`Type the name of the cluster to restore the snapshot:`));
+    throw new RaftyardError(
+      'usage',
+      msg`snapshot restore requires confirmation, but no terminal is attached`,
+      {
+        hint: msg`Confirm in advance with the cluster name: --replace NAME.`,
+      },
+    );
+  const typed = given ?? (await app.askText(msg`Type the cluster name to restore the snapshot:`));
   if (typed?.trim() === name) return;
   if (given === undefined) throw declined();
-  throw new RaftyardError('usage', msg`the cluster is called ${name}, not ${given}`);
+  throw new RaftyardError('usage', msg`the cluster is named ${name}, not ${given}`);
 }
 
 /** Replaces the state of a running cluster with that of a snapshot, and reports what Consul has afterwards. */
@@ -53,9 +57,9 @@ export async function restoreSnapshot(
     const restored = await snapshots.restore(cluster, topology, planned, {
       signal,
       breakLock: options.breakLock === true,
-      onPart: (what) => app.tell(msg`${what} …`),
+      onPart: (what) => app.tell(msg`${what}…`),
       onSend: ({ path }) => {
-        app.err.line(msg`The present state is in ${path}`);
+        app.err.line(msg`The current state is saved in ${path}`);
         app.completing = true;
       },
     });

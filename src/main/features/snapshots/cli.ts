@@ -22,43 +22,43 @@ export function addSnapshotCommands(program: Command, act: Act): void {
   const snapshot = program
     .command('snapshot')
     .description(
-      msg`save, check and restore snapshots of Consul’s state: keys, services, ACLs, sessions`.template,
+      msg`Save, verify and restore snapshots of Consul’s state: keys, services, ACLs and sessions`.template,
     );
-  const archive = msg`path of a snapshot, or its name in the list`.template;
-  const encrypt = ['--encrypt', msg`encrypt it for the cluster’s recovery kit`.template] as const;
+  const archive = msg`Snapshot path, or its name in the list`.template;
+  const encrypt = ['--encrypt', msg`Encrypt the snapshot with the cluster’s recovery kit`.template] as const;
   const bucket = [
     '--bucket <url>',
     msg`S3-compatible storage for encrypted copies: https://SERVER/BUCKET`.template,
   ] as const;
-  const of = ['--of <file>', msg`topology document, for snapshots on its hosts`.template] as const;
+  const of = ['--of <file>', msg`Topology document, for snapshots stored on its hosts`.template] as const;
   vaultOptions(snapshot.command('save'))
-    .description(msg`save a verified snapshot on this computer`.template)
-    .argument('<file>', msg`topology document`.template)
-    .option('--out <file>', msg`archive to write (default: in Raftyard’s own folder)`.template)
-    .option('--datacenter <name>', msg`datacenter to save (default: the first one)`.template)
+    .description(msg`Save and verify a snapshot on this computer`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option('--out <file>', msg`Output archive (default: in the Raftyard data directory)`.template)
+    .option('--datacenter <name>', msg`Datacenter to save (default: the first)`.template)
     .option(...encrypt)
     .option(
       '--keep <n>',
-      msg`then delete older snapshots of the datacenter, except the latest ones`.template,
+      msg`Keep only this many of the datacenter’s latest snapshots, and delete older ones`.template,
       whole('--keep', 1, 9999),
     )
     .option(...bucket)
-    .option('--stale', msg`without a leader: save the state of the server that is furthest`.template)
+    .option('--stale', msg`Save from the most up-to-date server when there is no leader`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: SaveOptions) =>
       act(options, async (app) => (await import('./cli-commands.js')).saveSnapshot(app, file, options)),
     );
   vaultOptions(snapshot.command('list'))
-    .description(msg`show the snapshots of a cluster, on this computer and on its hosts`.template)
-    .argument('<file>', msg`topology document`.template)
+    .description(msg`List a cluster’s snapshots on this computer and on its hosts`.template)
+    .argument('<file>', msg`Topology document`.template)
     .option(...bucket)
     .option(...JSON_OPTION)
     .action((file: string, options: DownloadOptions) =>
       act(options, async (app) => (await import('./cli-commands.js')).listOfSnapshots(app, file, options)),
     );
   kitOptions(vaultOptions(snapshot.command('upload')))
-    .description(msg`copy a snapshot to a bucket, encrypted for the cluster’s recovery kit`.template)
-    .argument('<file>', msg`topology document`.template)
+    .description(msg`Upload a snapshot to a bucket, encrypted with the cluster’s recovery kit`.template)
+    .argument('<file>', msg`Topology document`.template)
     .argument('<archive>', archive)
     .requiredOption(...bucket)
     .option(...JSON_OPTION)
@@ -68,10 +68,10 @@ export function addSnapshotCommands(program: Command, act: Act): void {
       ),
     );
   kitOptions(vaultOptions(snapshot.command('download')))
-    .description(msg`copy a snapshot from a host or a bucket to this computer, and verify it`.template)
-    .argument('<file>', msg`topology document`.template)
-    .argument('<name>', msg`its name in the list`.template)
-    .option('--out <file>', msg`archive to write (default: in Raftyard’s own folder)`.template)
+    .description(msg`Download a snapshot from a host or bucket and verify it`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument('<name>', msg`Snapshot name in the list`.template)
+    .option('--out <file>', msg`Output archive (default: in the Raftyard data directory)`.template)
     .option(...encrypt)
     .option(...bucket)
     .option(...JSON_OPTION)
@@ -81,7 +81,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
       ),
     );
   kitOptions(vaultOptions(snapshot.command('inspect')))
-    .description(msg`verify a snapshot and show what it contains`.template)
+    .description(msg`Verify a snapshot and show its contents`.template)
     .argument('<archive>', archive)
     .option(...of)
     .option(...JSON_OPTION)
@@ -89,7 +89,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
       act(options, async (app) => (await import('./cli-commands.js')).inspectSnapshot(app, wanted, options)),
     );
   kitOptions(vaultOptions(snapshot.command('verify')))
-    .description(msg`verify the checksums of snapshots; exit code 1 if one is damaged`.template)
+    .description(msg`Verify snapshot checksums; exit code 1 if any snapshot is damaged`.template)
     .argument('<archive...>', archive)
     .option(...of)
     .option(...JSON_OPTION)
@@ -97,13 +97,13 @@ export function addSnapshotCommands(program: Command, act: Act): void {
       act(options, async (app) => (await import('./cli-commands.js')).verifySnapshots(app, wanted, options)),
     );
   kitOptions(vaultOptions(snapshot.command('restore')))
-    .description(msg`replace the state of a running cluster with that of a snapshot`.template)
-    .argument('<file>', msg`topology document`.template)
+    .description(msg`Replace the state of a running cluster with a snapshot`.template)
+    .argument('<file>', msg`Topology document`.template)
     .argument('<archive>', archive)
-    .option('--datacenter <name>', msg`datacenter to restore (default: that of the snapshot)`.template)
+    .option('--datacenter <name>', msg`Datacenter to restore (default: the snapshot’s datacenter)`.template)
     .option(
       '--replace <name>',
-      msg`name of the cluster, to confirm without a terminal; there is no --yes`.template,
+      msg`Cluster name, to confirm without a terminal; --yes is not available`.template,
     )
     .option(...BREAK_LOCK)
     .option(...JSON_LINES)
@@ -114,11 +114,11 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     );
   kitOptions(vaultOptions(snapshot.command('drill')))
     .description(
-      msg`restore a snapshot on practice hosts, and compare what came back; exit code 1 if anything is missing`
+      msg`Restore a snapshot on practice hosts and verify the data; exit code 1 if anything is missing`
         .template,
     )
-    .argument('<file>', msg`topology document`.template)
-    .option('--snapshot <archive>', msg`snapshot to restore (default: the latest one)`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option('--snapshot <archive>', msg`Snapshot to restore (default: the latest)`.template)
     .option(...CONSUL)
     .option(...CONSUL_IMAGE)
     .option(...YES)
@@ -130,7 +130,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     );
   snapshot
     .command('delete')
-    .description(msg`delete snapshots`.template)
+    .description(msg`Delete snapshots`.template)
     .argument('<archive...>', archive)
     .option(...of)
     .option(...YES)

@@ -42,7 +42,7 @@ import { inFolder } from './store/temporary.js';
 /** Returns the document that says where a host is. @throws RaftyardError usage */
 function documentOf(wanted: string, topology: Topology | undefined): Topology {
   if (topology !== undefined) return topology;
-  throw new RaftyardError('usage', msg`${wanted} is on a host: name its document with --of FILE`);
+  throw new RaftyardError('usage', msg`${wanted} is on a host: specify its document with --of FILE`);
 }
 
 /** Returns the record of a cluster's archive, whose values become the name of a file. @throws RaftyardError usage for any other archive */
@@ -52,7 +52,7 @@ function ownRecord({ id, name }: Topology, archive: string): SnapshotRecord {
     return record;
   throw new RaftyardError(
     'usage',
-    msg`${basename(archive)} is not a snapshot that Raftyard saved of ${name}`,
+    msg`${basename(archive)} is not a snapshot that Raftyard saved for ${name}`,
   );
 }
 
@@ -174,7 +174,7 @@ export function fromBucket(
     const record = ownRecord(topology, archive);
     const encryption = await encryptionOf(archive);
     if (encryption === null)
-      throw new RaftyardError('io', msg`${name} was changed, or is encrypted for another recovery kit`);
+      throw new RaftyardError('io', msg`${name} was modified, or is encrypted with another recovery kit`);
     const seal = await cluster.secrets.sealOf(encryption.kit, kitPath(archive));
     const kit = readFileSync(kitPath(archive), 'utf8');
     return await keepSnapshot(out ?? newSnapshotPath(record, true), decrypted(archive, seal), record, {

@@ -90,7 +90,9 @@ export async function reconnectAgents(
   return [
     ...(restarted.length === 0
       ? []
-      : [msg`The snapshot has another Connect CA. Restarted for a new certificate: ${restarted.toSorted()}`]),
+      : [
+          msg`The snapshot has a different Connect CA. Restarted to get a new certificate: ${restarted.toSorted()}`,
+        ]),
     ...failures.flat(),
   ];
 }

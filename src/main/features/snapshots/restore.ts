@@ -84,7 +84,7 @@ export async function planRestore(
   );
   if (leader === '')
     throw new RaftyardError('blocked', msg`the servers of ${datacenter} have no leader`, {
-      hint: msg`A restore needs one: apply the document first, which starts the servers.`,
+      hint: msg`A restore requires a leader. Apply the document first to start the servers.`,
     });
   // A server of a later version reads the state as it does after an upgrade.
   const problem = record === null || record.consul === '' ? null : upgradeProblem(record.consul, consul);
@@ -107,13 +107,13 @@ async function refuseStranger(
   const host = connection.host.name;
   if (to === null) {
     if ((await secrets?.heldBy(connection)) === true) return;
-    throw new RaftyardError('blocked', msg`this host never had the keys of this cluster`, {
+    throw new RaftyardError('blocked', msg`this host has never received the cluster keys`, {
       host,
-      hint: msg`A snapshot contains all of them. If the host is yours, apply the document first, and confirm it.`,
+      hint: msg`A snapshot contains all cluster keys. If you trust the host, apply the document first and confirm it.`,
     });
   }
   if (connection.hostKey !== to.hostKey)
-    throw new RaftyardError('host-key-changed', msg`its host key is not the one that was confirmed`, {
+    throw new RaftyardError('host-key-changed', msg`its host key differs from the confirmed one`, {
       host,
     });
 }
@@ -181,7 +181,7 @@ async function settle(
       let tokens: boolean | null = null;
       if (carried !== null) {
         await refuseStranger(connection, null, secrets);
-        onPart(msg`Restoring the tokens of this computer`);
+        onPart(msg`Restoring this computer’s tokens`);
         const other = datacenter === primaryDatacenter(topology) && record?.cluster.id !== topology.id;
         tokens = await restoreTokens(reach, apiWith, needManagement(topology, secrets), carried, other);
       }
@@ -202,13 +202,13 @@ async function settle(
         secrets,
         roots.some((id) => !now.includes(id)),
       );
-      onPart(msg`Asking Consul what came back`);
+      onPart(msg`Verifying the restored data`);
       // Only for the report: a store with very many keys cannot be listed.
       try {
         const services = Object.keys((await reader.catalogServices(undefined, place)).value).sort();
         return { tokens, notes, found: { services, keys: await reader.countKeys(place) } };
       } catch (error) {
-        return { tokens, notes: [...notes, msg`The keys were not counted: ${inWords(error)}`], found: null };
+        return { tokens, notes: [...notes, msg`Could not count the keys: ${inWords(error)}`], found: null };
       }
     }),
   );
@@ -234,7 +234,7 @@ export async function restoreSnapshot(
     await locks.take(hosts);
     // Without its lock, as for a user who cannot become root, another run could be changing the host.
     for (const error of locks.refusedOn(hosts).values()) if (!DOWN.has(error.code)) throw error;
-    onPart(msg`Saving the present state`);
+    onPart(msg`Saving the current state`);
     const present = await readPresent(topology, datacenter, context, secrets);
     const before = await saveSnapshot(topology, { datacenter, out, keys }, context, secrets);
     onPart(msg`Restoring`);

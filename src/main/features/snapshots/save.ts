@@ -32,7 +32,7 @@ export interface SnapshotWish {
 /** Returns what encrypts for the cluster's recovery kit. @throws RaftyardError secrets-needed if there is none */
 export function needKit({ name }: Topology, keys: SnapshotKeys | undefined): SnapshotKeys {
   if (keys?.seal !== undefined) return keys;
-  throw new RaftyardError('secrets-needed', msg`this computer knows no recovery kit of ${name}`, {
+  throw new RaftyardError('secrets-needed', msg`this computer has no recovery kit for ${name}`, {
     hint: msg`Create a recovery kit${suggest('make-kit')}, or restore one on this computer${suggest('restore-kit')}.`,
   });
 }
@@ -82,7 +82,7 @@ export async function saveSnapshot(
   return await askManager(topology, { datacenter, node }, context, secrets, async ({ api, place }) => {
     if (!stale && (await api.leader(place)) === '')
       throw new RaftyardError('consul-api', msg`the servers of ${datacenter} have no leader`, {
-        hint: msg`Without a leader, the state that one server has can be saved: raftyard snapshot save --stale.`,
+        hint: msg`Without a leader, you can save the state of a single server: raftyard snapshot save --stale.`,
       });
     const record = {
       cluster: { id: topology.id, name: topology.name },

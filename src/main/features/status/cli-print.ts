@@ -42,7 +42,7 @@ function leaderOf({ leader, nodes }: ClusterStatus['datacenters'][number], style
 export function statusLines(raw: ClusterStatus, style: Style): string[] {
   const { say } = style;
   const status = say(raw);
-  const health = status.healthy ? style('green', msg`healthy`) : style('red', msg`not healthy`);
+  const health = status.healthy ? style('green', msg`healthy`) : style('red', msg`unhealthy`);
   const lines = [`${status.cluster}: ${health}`];
   for (const datacenter of status.datacenters) {
     lines.push('', `${style('cyan', datacenter.name)}  ${leaderOf(datacenter, style)}`);

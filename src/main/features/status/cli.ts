@@ -7,12 +7,9 @@ import type { StatusOptions } from './cli-commands.js';
 /** Adds `status` to the program. */
 export function addStatusCommand(program: Command, act: Act): void {
   vaultOptions(program.command('status'))
-    .description(msg`show the state that Consul reports; exit code 1 if the cluster is not healthy`.template)
-    .argument('<file>', msg`topology document`.template)
-    .option(
-      '--detailed-exitcode',
-      msg`exit with code 2 if the cluster is healthy and there are warnings`.template,
-    )
+    .description(msg`Show cluster status; exit code 1 if the cluster is unhealthy`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option('--detailed-exitcode', msg`Exit with code 2 if the cluster is healthy but has warnings`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: StatusOptions) =>
       act(options, async (app) => (await import('./cli-commands.js')).status(app, file, options)),

@@ -33,7 +33,7 @@ const terminalUi = (app: App, file: string, options: UpgradeOptions): UpgradeUi 
           { ...options, yes: true },
           {
             change: { kind, options: {} },
-            question: msg`Get the images?`,
+            question: msg`Fetch the images?`,
             comesToNothing: ({ changes, applicable }) => applicable && changes === 0,
           },
         )
@@ -47,7 +47,7 @@ const terminalUi = (app: App, file: string, options: UpgradeOptions): UpgradeUi 
   verify: async (version) => {
     const topology = await loadTopology(file);
     await verifyUpgrade(await app.cluster(), topology, version, app.signal);
-    app.tell(msg`${topology.name} runs Consul ${version}, and ${file} says so.`);
+    app.tell(msg`${topology.name} now runs Consul ${version}, and ${file} is up to date.`);
   },
 });
 
@@ -68,11 +68,14 @@ export async function upgrade(app: App, file: string, options: UpgradeOptions): 
     imageArchive: options.imageArchive,
     signal,
   });
-  if (options.yes !== true && !(await app.confirm(msg`Get these images on all hosts, and begin?`)))
+  if (
+    options.yes !== true &&
+    !(await app.confirm(msg`Fetch these images on all hosts and start the upgrade?`))
+  )
     throw declined();
   const stopped = await runUpgrade(path, tasks, terminalUi(app, file, options));
   if (stopped === null) return EXIT.good;
   if (stopped.task.kind === 'apply')
-    app.note(msg`the upgrade ended at Consul ${stopped.task.version}. The same command continues it.`);
+    app.note(msg`the upgrade stopped at Consul ${stopped.task.version}. Run the same command to continue.`);
   return RESULT_CODES[stopped.result];
 }

@@ -14,7 +14,7 @@ export function wayLines(way: ClusterWay, cluster: string, style: Style): string
   const { from, to, stops, last } = way;
   const { say } = style;
   const leftOut = leftOutText(way);
-  if (stops.length === 0) return [say(msg`${cluster} runs Consul ${to} already.`)];
+  if (stops.length === 0) return [say(msg`${cluster} already runs Consul ${to}.`)];
   return [
     say(msg`${cluster}: from Consul ${from} to ${to}`),
     ...stops.flatMap(({ version, image, changes, warnings }, index) => [

@@ -17,11 +17,12 @@ import type { UpgradeOptions } from './cli-commands.js';
 export function addUpgradeCommand(program: Command, act: Act): void {
   vaultOptions(program.command('upgrade'))
     .description(
-      msg`upgrade Consul through every version that the way needs; writes each into the document`.template,
+      msg`Upgrade Consul, including required intermediate versions, and update the document at each one`
+        .template,
     )
-    .argument('<file>', msg`topology document`.template)
-    .requiredOption('--to <version>', msg`version to reach, as in 1.18.2`.template)
-    .option('--plan', msg`only show the way`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .requiredOption('--to <version>', msg`Target version, such as 1.18.2`.template)
+    .option('--plan', msg`Show the upgrade path without upgrading`.template)
     .option(...NO_SNAPSHOT)
     .option(...YES)
     .option(...ARCHIVE)

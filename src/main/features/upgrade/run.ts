@@ -55,8 +55,8 @@ export async function tokensEnding(
 }
 
 function runs({ node, version, away }: Behind): Message {
-  if (away !== undefined) return msg`${node} was left out, because ${away} cannot be reached`;
-  return version === undefined ? msg`${node} does not answer` : msg`${node} runs Consul ${version}`;
+  if (away !== undefined) return msg`${node} was skipped because ${away} is unreachable`;
+  return version === undefined ? msg`${node} does not respond` : msg`${node} runs Consul ${version}`;
 }
 
 /**
@@ -70,7 +70,7 @@ export function refuseKept({ behind }: ClusterWay): void {
     'blocked',
     msg`Raftyard did not create the containers of these agents, so it does not upgrade them: ${kept.map(runs)}`,
     {
-      hint: msg`Re-create them yourself with the new image, one at a time; or remove one container at a time and apply, so that Raftyard creates its own. Then upgrade again.`,
+      hint: msg`Recreate them yourself with the new image, one at a time. Or remove one container at a time and apply, so that Raftyard replaces it. Then upgrade again.`,
     },
   );
 }
@@ -78,7 +78,7 @@ export function refuseKept({ behind }: ClusterWay): void {
 /** Requires that every agent says that it runs the version. @throws RaftyardError conflict */
 export function proveUpgraded(to: string, behind: readonly Behind[]): void {
   if (behind.length === 0) return;
-  throw new RaftyardError('conflict', msg`Consul ${to} does not run everywhere: ${behind.map(runs)}`, {
+  throw new RaftyardError('conflict', msg`not all agents run Consul ${to}: ${behind.map(runs)}`, {
     hint: msg`Restore these agents; then upgrade again.`,
   });
 }
@@ -100,7 +100,7 @@ export async function upgradeTasks(
     throw new RaftyardError(
       'usage',
       msg`--image-archive has one image, and this upgrade needs ${way.stops.length}`,
-      { hint: msg`Upgrade to one stop at a time, or load the images on the hosts first.` },
+      { hint: msg`Upgrade one version at a time, or load the images on the hosts first.` },
     );
   // A pinned document stays pinned: to what the registry has for this version now.
   const pinned = parseImage(topology.image).digest !== undefined;

@@ -16,7 +16,7 @@ export async function validate(app: App, file: string): Promise<number> {
     app.result<'validate'>({ file, valid, errors, warnings, findings });
   } else {
     for (const finding of findings) app.out.line(findingLine(file, finding, app.style));
-    const verdict = valid ? app.style('green', msg`valid`) : app.style('red', msg`not valid`);
+    const verdict = valid ? app.style('green', msg`valid`) : app.style('red', msg`invalid`);
     const counts = [
       errors === 1 ? msg`1 error` : msg`${errors} errors`,
       warnings === 1 ? msg`1 warning` : msg`${warnings} warnings`,

@@ -7,8 +7,8 @@ import { type Act, JSON_OPTION } from '../../cli/program/options.js';
 export function addValidateCommand(program: Command, act: Act): void {
   program
     .command('validate')
-    .description(msg`validate a topology document; connects to no host`.template)
-    .argument('<file>', msg`topology document (.raftyard)`.template)
+    .description(msg`Validate a topology document without connecting to the hosts`.template)
+    .argument('<file>', msg`Topology document (.raftyard)`.template)
     .option(...JSON_OPTION)
     .action((file: string, options: object) =>
       act(options, async (app) => (await import('./cli-commands.js')).validate(app, file)),

@@ -31,7 +31,7 @@ const COMMAND_MS = 60_000;
 const MOST_SUMMARY = 4000;
 
 const linesOf = ({ cluster, healthy, began, ended }: Change, style: Style): string[] => [
-  `${style.say(cluster)}: ${healthy ? style('green', msg`healthy`) : style('red', msg`not healthy`)}`,
+  `${style.say(cluster)}: ${healthy ? style('green', msg`healthy`) : style('red', msg`unhealthy`)}`,
   ...began.flatMap(({ severity, message, hint }) => [
     `  ${severity === 'error' ? style('red', msg`problem:`) : style('yellow', msg`warning:`)} ${style.say(message)}`,
     ...(hint === undefined ? [] : [`    ${style.say(hint)}`]),
@@ -60,9 +60,9 @@ async function runCommand(app: App, command: string, change: Change): Promise<vo
     // The command need not read it.
     child.stdin?.on('error', () => undefined).end(`${toJson(change)}\n`);
     const [code, signal] = await once(child, 'exit');
-    if (code !== 0) app.note(msg`the command of --on-change failed: ${signal ?? msg`exit code ${code}`}`);
+    if (code !== 0) app.note(msg`the --on-change command failed: ${signal ?? msg`exit code ${code}`}`);
   } catch (error) {
-    if (!app.signal.aborted) app.note(msg`the command of --on-change failed: ${toEnvelope(error).message}`);
+    if (!app.signal.aborted) app.note(msg`the --on-change command failed: ${toEnvelope(error).message}`);
   }
 }
 

@@ -70,7 +70,7 @@ export class HostLink {
       const timer = setTimeout(
         () =>
           late(
-            new RaftyardError('timeout', msg`Docker did not answer within ${timeoutMs / 1000} s`, {
+            new RaftyardError('timeout', msg`Docker did not respond within ${timeoutMs / 1000} s`, {
               host: this.host.name,
               retryable: true,
             }),

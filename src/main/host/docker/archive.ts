@@ -196,7 +196,7 @@ export async function withEntry(
   use: (content: Readable) => Promise<void>,
 ): Promise<void> {
   const tar = await openTar(archive);
-  if (tar === null) throw new RaftyardError('io', msg`the archive cannot be read`);
+  if (tar === null) throw new RaftyardError('io', msg`cannot read the archive`);
   const entries = extract();
   const reading = pipeline(tar, entries);
   // The loop below throws read errors.
@@ -216,7 +216,7 @@ type Rewrites = ReadonlyMap<string, ((content: Buffer) => string) | null>;
 
 async function rewrite(from: string, changes: Rewrites, to: string, signal?: AbortSignal): Promise<void> {
   const tar = await openTar(from);
-  if (tar === null) throw new RaftyardError('io', msg`the archive cannot be read`);
+  if (tar === null) throw new RaftyardError('io', msg`cannot read the archive`);
   const entries = extract();
   const made = pack();
   const options = signal === undefined ? {} : { signal };

@@ -94,7 +94,7 @@ async function diagnose(ways: DockerWays): Promise<RaftyardError> {
       },
     );
   if (said.has('running') && said.has('socket'))
-    return new RaftyardError('docker-not-running', msg`Docker Engine has started, but does not answer`, {
+    return new RaftyardError('docker-not-running', msg`Docker Engine has started, but does not respond`, {
       host,
       hint: msg`The host may be overloaded. Try again, or see \`journalctl -u docker\`.`,
       retryable: true,

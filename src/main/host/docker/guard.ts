@@ -47,7 +47,7 @@ function bound(
   let received = 0;
   const timer = setTimeout(() => {
     end(
-      new RaftyardError('timeout', msg`Docker did not answer within ${silenceMs / 1000} s`, {
+      new RaftyardError('timeout', msg`Docker did not respond within ${silenceMs / 1000} s`, {
         host,
         retryable: true,
         hint: msg`See \`journalctl -u docker\` on the host.`,
@@ -62,7 +62,7 @@ function bound(
       end(
         new RaftyardError(
           'docker-failed',
-          msg`Docker's answer is larger than ${MOST_BYTES / 1024 / 1024} MB`,
+          msg`Docker's response is larger than ${MOST_BYTES / 1024 / 1024} MB`,
           { host },
         ),
       );

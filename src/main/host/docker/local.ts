@@ -19,8 +19,8 @@ export async function localDocker(): Promise<Docker> {
       throw new Error(`no answer within ${ANSWER_MS / 1000} s`);
     return docker;
   } catch (cause) {
-    throw new RaftyardError('docker-not-running', msg`no Docker Engine answers on this computer`, {
-      hint: msg`Start Docker (Docker Desktop, or \`systemctl start docker\`), or choose a file that \`docker save\` wrote on another computer.`,
+    throw new RaftyardError('docker-not-running', msg`Docker Engine is not responding on this computer`, {
+      hint: msg`Start Docker (Docker Desktop, or \`systemctl start docker\`), or use a \`docker save\` archive from another computer.`,
       cause,
     });
   }

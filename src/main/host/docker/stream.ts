@@ -181,7 +181,7 @@ function parseProgress(line: string, host: string | undefined): ProgressLine {
   if (parsed.success) return parsed.data;
   throw new RaftyardError(
     'docker-failed',
-    msg`Docker's answer is not understood: ${line.slice(0, 200)}`,
+    msg`cannot parse Docker's response: ${line.slice(0, 200)}`,
     host === undefined ? {} : { host },
   );
 }

@@ -47,7 +47,7 @@ function refused(
     msg`${program} failed with exit code ${result.code}: ${reason}`,
     {
       host: connection.host.name,
-      hint: msg`By hand, as root: ${byHand.join(' ').slice(0, 300)}`,
+      hint: msg`Run manually as root: ${byHand.join(' ').slice(0, 300)}`,
     },
   );
 }

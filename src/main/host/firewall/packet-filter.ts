@@ -35,7 +35,7 @@ async function must(connection: HostConnection, argv: readonly string[], options
   throw new RaftyardError(
     'command-failed',
     msg`${argv[0] ?? ''} failed with exit code ${result.code}: ${why(result)}`,
-    { host: connection.host.name, hint: msg`By hand, as root: ${argv.join(' ').slice(0, 300)}` },
+    { host: connection.host.name, hint: msg`Run manually as root: ${argv.join(' ').slice(0, 300)}` },
   );
 }
 
@@ -64,7 +64,7 @@ async function edit(
     const own = rules.filter((rule) => fileOf(kind, rule, { [program]: path }) !== undefined);
     if (own.length === 0) continue;
     const fail = (reason: Text): RaftyardError =>
-      new RaftyardError('command-failed', msg`${path} cannot be changed: ${reason}`, {
+      new RaftyardError('command-failed', msg`cannot change ${path}: ${reason}`, {
         host: connection.host.name,
         hint: msg`The file was not changed. Correct it, then apply again.`,
       });

@@ -48,7 +48,7 @@ export class Answers {
     if (this.secrets.consents.provenKey(this.host) === '') return await this.#ask(question);
     const { user } = this.host.ssh;
     return (
-      (await this.secrets.get(this.host, 'password', msg`Password of ${user}@${this.host.address}`)) ?? ''
+      (await this.secrets.get(this.host, 'password', msg`Password for ${user}@${this.host.address}`)) ?? ''
     );
   }
 

@@ -19,12 +19,12 @@ export const SAID: readonly Row[] = [
   {
     said: /Too many authentication failures/,
     code: 'auth-failed',
-    hint: msg`The host closed the connection after too many keys: name the right one with ssh.identity, or with IdentityFile and IdentitiesOnly in ~/.ssh/config.`,
+    hint: msg`The host closed the connection after too many key attempts. Specify the key with ssh.identity, or with IdentityFile and IdentitiesOnly in ~/.ssh/config.`,
   },
   {
     said: /Permission denied \(/,
     code: 'auth-failed',
-    hint: msg`Check the user, the key and the password; the log of sshd on the host says why it refused.`,
+    hint: msg`Check the user, key and password. The sshd log on the host shows why the login was rejected.`,
   },
   { said: /REMOTE HOST IDENTIFICATION HAS CHANGED/, code: 'host-key-changed' },
   { said: /REVOKED HOST KEY/, code: 'host-key-revoked' },
@@ -42,7 +42,7 @@ export const SAID: readonly Row[] = [
   },
 ];
 
-const KEY_HINT = msg`Compare it with \`ssh-keygen -lf\` on the host. OpenSSH checks host keys on this way, with its own known_hosts.`;
+const KEY_HINT = msg`Compare it with \`ssh-keygen -lf\` on the host. With this client, OpenSSH verifies host keys against its own known_hosts.`;
 
 /** A jump host or ProxyCommand ended: what it said itself is on standard error. */
 const THROUGH = /UNKNOWN port 65535/;
@@ -66,7 +66,7 @@ export function loginError(
   const code = row?.code ?? 'host-unreachable';
   if (hello !== '' && row?.socket === 'ECONNRESET')
     return closedWithWords(host, placeOf(host), hello, new Error(lines.join('\n')));
-  const words: Text = line === '' ? msg`ssh ended without a word` : line;
+  const words: Text = line === '' ? msg`ssh exited without output` : line;
   if (code === 'auth-failed')
     return new RaftyardError(code, msg`${host.ssh.user} could not log in: ${words}`, {
       host: host.name,

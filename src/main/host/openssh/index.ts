@@ -33,14 +33,14 @@ export class OpenSsh {
     if ((this.options.platform ?? process.platform) === 'win32')
       throw new RaftyardError(
         'host-unreachable',
-        msg`OpenSSH for Windows cannot share one connection (it has no ControlMaster), so Raftyard cannot use it`,
+        msg`OpenSSH for Windows does not support connection sharing (ControlMaster), so Raftyard cannot use it`,
         { host: host.name, hint: BUILT_IN },
       );
     const unsafe = unsafeName(host);
     if (unsafe === 'address')
-      throw refuse(msg`the address ${host.address} is not given to ssh: a shell could interpret it`);
+      throw refuse(msg`the address ${host.address} is not passed to ssh because a shell could interpret it`);
     if (unsafe === 'user')
-      throw refuse(msg`the user ${host.ssh.user} is not given to ssh: a shell could interpret it`);
+      throw refuse(msg`the user ${host.ssh.user} is not passed to ssh because a shell could interpret it`);
   }
 
   /**
@@ -87,9 +87,9 @@ export class OpenSsh {
     } catch (cause) {
       const { code, stderr = '' } = cause as { readonly code?: unknown; readonly stderr?: string };
       if (code === 'ENOENT')
-        throw new RaftyardError('host-unreachable', msg`this computer has no program ssh`, {
+        throw new RaftyardError('host-unreachable', msg`ssh is not installed on this computer`, {
           host: host.name,
-          hint: msg`Install OpenSSH’s client, or use the built-in one (ssh.client: builtin).`,
+          hint: msg`Install the OpenSSH client, or use the built-in client (ssh.client: builtin).`,
           cause,
         });
       throw loginError(

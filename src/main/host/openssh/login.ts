@@ -175,7 +175,7 @@ class Login {
     clearTimeout(this.#clock);
     const { timeoutMs } = this.options;
     this.#clock = setTimeout(() => {
-      const late = msg`${placeOf(this.host)}: no SSH server answered in time`;
+      const late = msg`${placeOf(this.host)}: timed out waiting for the SSH server`;
       this.#stop(new RaftyardError('timeout', late, { host: this.host.name, retryable: true }));
     }, timeoutMs);
   }
@@ -193,7 +193,7 @@ class Login {
 
   #notShared(cause: unknown): RaftyardError {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    return new RaftyardError('host-unreachable', msg`ssh does not share its connection: ${reason}`, {
+    return new RaftyardError('host-unreachable', msg`ssh connection sharing failed: ${reason}`, {
       host: this.host.name,
       hint: msg`Raftyard needs OpenSSH 7.4 or later on this computer.`,
       cause,

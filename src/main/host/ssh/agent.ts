@@ -20,7 +20,7 @@ const LIMITS = new WeakMap<IncomingMessage, number>();
 /** The response exceeds its size limit; repeating the request would download as much again. */
 export class TooLarge extends RaftyardError {
   constructor(maxBytes: number, host: string) {
-    super('consul-api', msg`the answer is larger than ${maxBytes / 1024 / 1024} MB`, { host });
+    super('consul-api', msg`the response is larger than ${maxBytes / 1024 / 1024} MB`, { host });
   }
 }
 
@@ -99,7 +99,7 @@ export function sendHttp(
         fail(
           new RaftyardError(
             'timeout',
-            msg`port ${request.port} did not answer within ${timeoutMs / 1000} s`,
+            msg`port ${request.port} did not respond within ${timeoutMs / 1000} s`,
             {
               host,
               retryable: true,
@@ -113,7 +113,7 @@ export function sendHttp(
       fail(
         error instanceof RaftyardError
           ? error
-          : new RaftyardError('consul-api', msg`port ${request.port} does not answer: ${error.message}`, {
+          : new RaftyardError('consul-api', msg`port ${request.port} does not respond: ${error.message}`, {
               host,
               retryable: true,
               cause: error,
@@ -138,7 +138,7 @@ export function sendHttp(
 
 /** Returns the error for a response that ended too early. */
 export const answerLost = (host: string, cause: unknown): RaftyardError =>
-  new RaftyardError('connection-lost', msg`the connection was lost in the middle of the answer`, {
+  new RaftyardError('connection-lost', msg`the connection was lost during the response`, {
     host,
     retryable: true,
     cause,

@@ -38,7 +38,7 @@ export function disagreement(ours: Offer, theirs: Offer): Message | null {
   for (const purpose of ['kex', 'serverHostKey', 'cipher', 'hmac'] as const) {
     const [own, other] = [ours[purpose], theirs[purpose]];
     if (!own.some((name) => other.includes(name)))
-      return msg`no common ${PURPOSES[purpose]}: the server has ${other}; Raftyard has ${own}`;
+      return msg`no common ${PURPOSES[purpose]}: the server offers ${other}; Raftyard offers ${own}`;
   }
   return null;
 }

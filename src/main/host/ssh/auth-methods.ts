@@ -39,8 +39,8 @@ async function keyMethod(host: Host, path: string, secrets: Secrets): Promise<An
   try {
     key = await readFile(path);
   } catch (cause) {
-    throw fail(msg`the private key ${path} cannot be read`, {
-      hint: msg`Check ssh.identity in the topology.`,
+    throw fail(msg`cannot read the private key ${path}`, {
+      hint: msg`Check ssh.identity in the document.`,
       cause,
     });
   }
@@ -53,7 +53,7 @@ async function keyMethod(host: Host, path: string, secrets: Secrets): Promise<An
     opened = secrets.opened(key) ?? (await openKey(key, passphrase));
     if ('why' in opened) secrets.forgetPassphrase(path);
   }
-  if ('why' in opened) throw fail(msg`the private key ${path} cannot be used: ${opened.why}`);
+  if ('why' in opened) throw fail(msg`cannot use the private key ${path}: ${opened.why}`);
   // A public key only selects one of the agent.
   if (!opened.isPrivateKey()) return null;
   secrets.keepOpened(key, opened);
@@ -172,7 +172,7 @@ export function waysIn(route: Route, secrets: Secrets, folder = join(homedir(), 
       });
   if (identity === undefined) ways.push(...ownKeys(host, own, secrets));
   const password = (): Promise<string | null> =>
-    secrets.get(host, 'password', msg`Password of ${username}@${host.address}`);
+    secrets.get(host, 'password', msg`Password for ${username}@${host.address}`);
   if (host.ssh.password !== undefined)
     ways.push({
       name: msg`password`,

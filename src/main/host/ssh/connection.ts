@@ -203,14 +203,14 @@ export class SshConnection implements HostConnection {
       });
     if (terminal.terminal === true && (silent.code === 127 || wantsTerminal(silent.stderr)))
       throw deny(
-        msg`sudo requires a terminal (requiretty), and the host has no program \`script\` that provides one`,
+        msg`sudo requires a terminal (requiretty), and the \`script\` program that provides one is not installed on the host`,
       );
     if (/not found|no such file/i.test(silent.stderr)) throw deny(msg`sudo is not installed on this host`);
     const password = wantsPassword(silent.stderr)
       ? await this.secrets.get(
           this.host,
           'sudo-password',
-          msg`sudo password of ${this.user}@${this.host.name}`,
+          msg`sudo password for ${this.user}@${this.host.name}`,
         )
       : null;
     if (password === null) throw deny(msg`${this.user} cannot use sudo without a password`);
@@ -244,7 +244,7 @@ export class SshConnection implements HostConnection {
     }
     throw new RaftyardError(
       'io',
-      msg`${path} cannot be written: ${result.stderr.trim() || msg`exit code ${result.code}`}`,
+      msg`cannot write ${path}: ${result.stderr.trim() || msg`exit code ${result.code}`}`,
       { host: this.host.name },
     );
   }
@@ -256,11 +256,9 @@ export class SshConnection implements HostConnection {
     });
     if (result.code === 3) return null;
     if (result.code === 0 && !result.truncated) return Buffer.from(result.stdout, 'base64');
-    throw new RaftyardError(
-      'io',
-      msg`${path} cannot be read: ${result.stderr.trim() || msg`it is too large`}`,
-      { host: this.host.name },
-    );
+    throw new RaftyardError('io', msg`cannot read ${path}: ${result.stderr.trim() || msg`it is too large`}`, {
+      host: this.host.name,
+    });
   }
 
   async docker(): Promise<Docker> {
@@ -322,7 +320,7 @@ export class SshConnection implements HostConnection {
             refused ? 'forwarding-refused' : 'connection-lost',
             // SSH itself works then: this is how an agent that does not run looks.
             place !== undefined && message.endsWith('Connection refused')
-              ? msg`${place} refuses the connection`
+              ? msg`${place} refused the connection`
               : msg`cannot open an SSH channel: ${message}`,
             {
               host: this.host.name,

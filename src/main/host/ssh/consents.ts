@@ -146,7 +146,7 @@ export class Consents implements KeyConsents {
       msg`the document uses this computer’s ssh to connect, which needs confirmation`,
       {
         host: host.name,
-        hint: msg`Agree once, in a terminal or in the app, or select OpenSSH yourself${suggest('openssh')}.`,
+        hint: msg`Confirm once, in a terminal or in the app, or select OpenSSH yourself${suggest('openssh')}.`,
       },
     );
   }

@@ -55,7 +55,7 @@ export async function curlRequest(
   if (result.code !== 0)
     throw new RaftyardError(
       'consul-api',
-      msg`port ${request.port} does not answer: ${result.stderr.trim()}`,
+      msg`port ${request.port} does not respond: ${result.stderr.trim()}`,
       {
         host,
         retryable: true,

@@ -29,17 +29,17 @@ function loginFailed(error: SshError, { route, tried }: Attempt, tooMany: boolea
   if (tried.length === 0)
     return new RaftyardError('auth-failed', msg`there is no key, agent or password to log in with`, {
       host: host.name,
-      hint: msg`Give ssh.identity or ssh.password in the topology, or start an SSH agent (SSH_AUTH_SOCK).`,
+      hint: msg`Set ssh.identity or ssh.password in the document, or start an SSH agent (SSH_AUTH_SOCK).`,
       cause: error,
     });
   return new RaftyardError('auth-failed', msg`${host.ssh.user} could not log in; tried: ${tried}`, {
     host: host.name,
     hint: tooMany
-      ? msg`The host closed the connection after too many keys: name the right one with ssh.identity, or with IdentityFile and IdentitiesOnly in ~/.ssh/config.`
+      ? msg`The host closed the connection after too many key attempts. Specify the key with ssh.identity, or with IdentityFile and IdentitiesOnly in ~/.ssh/config.`
       : certificate
         ? msg`${certificate} is an SSH certificate, which the built-in client cannot use: connect with this computer’s ssh (ssh.client: openssh), or add a plain public key to authorized_keys on the host.`
         : (hint ??
-          msg`Check the user, the key and the password; the log of sshd on the host says why it refused.`),
+          msg`Check the user, key and password. The sshd log on the host shows why the login was rejected.`),
     cause: error,
   });
 }
@@ -59,10 +59,10 @@ class HungUp extends Error {
 export function closedWithWords(host: Host, place: Message, words: string, cause: Error): RaftyardError {
   return new RaftyardError(
     'host-unreachable',
-    msg`${place}: the server says "${words}" and closes the connection`,
+    msg`${place}: the server sent "${words}" and closed the connection`,
     {
       host: host.name,
-      hint: msg`sshd refuses connections after failed logins (PerSourcePenalties) and when too many log in at once (MaxStartups): wait some minutes, and see its log. If these are the words of another program, check the port.`,
+      hint: msg`sshd refuses connections after failed logins (PerSourcePenalties) and during too many concurrent logins (MaxStartups). Wait a few minutes and check its log. If the message is from another program, check the port.`,
       retryable: true,
       cause: new HungUp(words, cause),
     },
@@ -81,7 +81,7 @@ export function explain(error: SshError, attempt: Attempt): RaftyardError {
   const unreachable = (message: Message, hint: Message): RaftyardError =>
     new RaftyardError('host-unreachable', message, { host, hint, cause: error });
   if (error.level === 'client-timeout')
-    return new RaftyardError('timeout', msg`${place}: no SSH server answered in time`, {
+    return new RaftyardError('timeout', msg`${place}: timed out waiting for the SSH server`, {
       host,
       ...(route.hint === undefined ? {} : { hint: route.hint }),
       retryable: true,
@@ -89,14 +89,14 @@ export function explain(error: SshError, attempt: Attempt): RaftyardError {
     });
   if (/^Bad packet length/.test(error.message))
     return unreachable(
-      msg`${place}: the server sends more than 35000 bytes at once before the login`,
-      msg`Its banner is too long: shorten the file that Banner names in sshd_config to less than 32 KB.`,
+      msg`${place}: the server sent more than 35000 bytes at once before login`,
+      msg`The login banner is too long. Shorten the Banner file in sshd_config to less than 32 KB.`,
     );
   const missing = hello.offer === null ? null : disagreement(offer, hello.offer);
   if (missing !== null)
     return unreachable(
       msg`${place}: ${missing}`,
-      msg`Allow one of Raftyard’s in sshd_config, or update the server (releases before OpenSSH 7.2 have only algorithms that are no longer safe, such as those with SHA-1). This computer’s ssh may have others (ssh.client: openssh).`,
+      msg`Enable one of Raftyard’s algorithms in sshd_config, or update the server (releases before OpenSSH 7.2 offer only insecure algorithms, such as SHA-1 variants). This computer’s ssh may support others (ssh.client: openssh).`,
     );
   if (hello.words !== '') return closedWithWords(route.host, place, hello.words, error);
   const hungUp = isHangUp(error);

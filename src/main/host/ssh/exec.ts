@@ -163,7 +163,7 @@ function notRun(host: string, output: Buffer, code: number | null): RaftyardErro
   const words = oneLine(output.toString('utf8')) || msg`exit code ${code ?? -1}`;
   return new RaftyardError(
     'command-failed',
-    msg`the host runs no commands for this user; it answers: ${words}`,
+    msg`the host does not run commands for this user; it responded: ${words}`,
     {
       host,
       hint: msg`Log in as another user (ssh.user), or give this one a POSIX shell.`,
@@ -218,7 +218,7 @@ export async function runCommand(
     const abort = (): void => finish(new RaftyardError('cancelled', msg`cancelled`, { host }));
     const lost = (): void =>
       finish(
-        new RaftyardError('connection-lost', msg`the connection was lost while ${argv[0] ?? ''} ran`, {
+        new RaftyardError('connection-lost', msg`the connection was lost while running ${argv[0] ?? ''}`, {
           host,
           retryable: true,
         }),

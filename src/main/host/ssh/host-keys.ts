@@ -43,7 +43,7 @@ export function knownKeys({ address, ssh }: Host, files: KeyFiles): HostKeys {
     const [type, key] = entry.trim().split(/\s+/);
     return type === undefined || key === undefined || revoked.some((one) => one.key === key)
       ? []
-      : [{ type, key, revoked: false, from: msg`the topology` }];
+      : [{ type, key, revoked: false, from: msg`the document` }];
   });
   return { stored: all.filter((key) => !key.revoked), pinned, revoked };
 }
@@ -113,7 +113,7 @@ export function keyConflict(host: Host, presented: PresentedKey, known: HostKeys
       msg`the host key ${shown} of ${address} port ${port} is revoked`,
       {
         host: host.name,
-        hint: msg`Do not connect; ask the administrator of the host for its new key.`,
+        hint: msg`Do not connect. Ask the host’s administrator for its new key.`,
       },
     );
   const expected = contradicting(presented, known);
@@ -121,10 +121,10 @@ export function keyConflict(host: Host, presented: PresentedKey, known: HostKeys
     ? null
     : new RaftyardError(
         'host-key-changed',
-        msg`${address} port ${port} has the ${type} host key ${shown}, but the ${expected.type} key ${printOf(expected)} is known from ${expected.from}`,
+        msg`${address} port ${port} presented the ${type} host key ${shown}, but ${expected.from} has the ${expected.type} key ${printOf(expected)}`,
         {
           host: host.name,
-          hint: msg`The host may have been reinstalled, or someone intercepts the connection. Check the fingerprint on the host itself before you remove the old key.`,
+          hint: msg`The host may have been reinstalled, or someone may be intercepting the connection. Verify the fingerprint on the host itself before you remove the old key.`,
         },
       );
 }
@@ -159,7 +159,7 @@ export async function verifyHostKey(
   }
   return new RaftyardError(
     'host-key-unknown',
-    msg`the ${type} host key ${shown} of ${address} port ${port} is not known`,
+    msg`the ${type} host key ${shown} of ${address} port ${port} is unknown`,
     {
       host: host.name,
       hint: msg`Compare it with \`ssh-keygen -lf\` on the host, then accept it, or all new keys at once${suggest('accept-host-keys')}.`,

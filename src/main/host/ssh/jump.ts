@@ -53,7 +53,7 @@ export async function openThrough(
     signal: AbortSignal.any([over.signal, ...(signal === undefined ? [] : [signal])]),
     host,
   }).then(() => {
-    throw new RaftyardError('timeout', msg`${placeOf(target, via)}: no answer`, { host, retryable: true });
+    throw new RaftyardError('timeout', msg`${placeOf(target, via)}: no response`, { host, retryable: true });
   });
   const opening = gate.forward(address, ssh.port);
   try {

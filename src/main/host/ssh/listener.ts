@@ -45,7 +45,7 @@ async function whereProven(
   if (result.code !== STRANGER) return result;
   throw new RaftyardError('consul-api', msg`port ${port} does not belong to the container ${container}`, {
     host: connection.host.name,
-    hint: msg`Its agent may be starting. If not, find out which program listens there; no token or key was sent to it.`,
+    hint: msg`The agent may still be starting. If not, check which program is listening on that port. No token or key was sent to it.`,
     retryable: true,
   });
 }
@@ -63,7 +63,7 @@ async function secured(
     );
     socket.once('error', (cause) =>
       reject(
-        new RaftyardError('consul-api', msg`the server does not prove that it is ${name}: ${cause.message}`, {
+        new RaftyardError('consul-api', msg`cannot verify that the server is ${name}: ${cause.message}`, {
           host,
           retryable: true,
           cause,

@@ -14,9 +14,9 @@ export interface Unopened {
 
 const LOCKED: Unopened = { why: msg`it is encrypted`, locked: true };
 const WRONG: Unopened = { why: msg`the passphrase is wrong` };
-const UNSUPPORTED: Unopened = { why: msg`it is damaged, or of a type that is not supported` };
+const UNSUPPORTED: Unopened = { why: msg`it is damaged or of an unsupported type` };
 const OTHER_CIPHER: Unopened = {
-  why: msg`its encryption is not supported; \`ssh-keygen -p -f\` saves it with another`,
+  why: msg`its encryption is not supported; re-encrypt it with \`ssh-keygen -p -f\``,
 };
 
 const PEM = /-----BEGIN ((?:[A-Z0-9]+ )*)PRIVATE KEY-----[\s\S]+?-----END \1PRIVATE KEY-----/;

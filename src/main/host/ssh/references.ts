@@ -31,15 +31,15 @@ function fromVariable(name: string, host: string): string {
   if (value !== undefined && value !== '') return value;
   throw new RaftyardError('auth-failed', msg`the environment variable ${name} is not set`, {
     host,
-    hint: msg`The topology refers to it for a secret: set ${name} and try again.`,
+    hint: msg`The document references it as a secret. Set ${name} and try again.`,
   });
 }
 
 async function fromFile(path: string, host: string): Promise<string> {
   const refuse = (why: Message): RaftyardError =>
-    new RaftyardError('auth-failed', msg`the secret file ${path} is not used: ${why}`, {
+    new RaftyardError('auth-failed', msg`cannot use the secret file ${path}: ${why}`, {
       host,
-      hint: msg`file: reads a password: a regular file with one line of at most ${MOST_BYTES} bytes.`,
+      hint: msg`file: expects a password in a regular file with one line of at most ${MOST_BYTES} bytes.`,
     });
   let text: string;
   try {
@@ -57,7 +57,7 @@ async function fromFile(path: string, host: string): Promise<string> {
     }
   } catch (cause) {
     if (cause instanceof RaftyardError) throw cause;
-    throw new RaftyardError('auth-failed', msg`the secret file ${path} cannot be read`, { host, cause });
+    throw new RaftyardError('auth-failed', msg`cannot read the secret file ${path}`, { host, cause });
   }
   const line = text.replace(/\r?\n$/, '');
   if (/[\r\n]/.test(line)) throw refuse(msg`it has more than one line`);

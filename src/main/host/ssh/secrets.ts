@@ -46,7 +46,7 @@ export class Secrets {
 
   /** Returns the passphrase of a key file: the one that the document references, else one that the user types once. */
   passphrase(host: Host, path: string): Promise<string | null> {
-    const prompt = msg`Passphrase of ${path}`;
+    const prompt = msg`Passphrase for ${path}`;
     if (host.ssh.passphrase !== undefined) return this.get(host, 'passphrase', prompt);
     const known = this.#passphrases.get(path);
     if (known !== undefined) return known;
@@ -101,7 +101,7 @@ export class Secrets {
     const value = this.prompts.secret({
       host: registry,
       kind: 'registry',
-      prompt: msg`Password of ${user} at the registry ${registry}`,
+      prompt: msg`Password for ${user} at the registry ${registry}`,
       boundTo: `${user}@${registry} ${this.consents.everyHost}`,
     });
     this.#known.set(key, value);
@@ -127,7 +127,7 @@ export class Secrets {
     const value = this.prompts.secret({
       host: host.name,
       kind: 'token',
-      prompt: msg`ACL token of the cluster`,
+      prompt: msg`Cluster ACL token`,
       boundTo: `token ${this.consents.everyHost}`,
     });
     this.#known.set(TYPED_TOKEN, value);

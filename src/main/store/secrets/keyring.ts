@@ -16,7 +16,7 @@ export interface Encryption {
 
 /** Secrets in a file that is encrypted with a key of the system's keyring. */
 export class KeyringStore implements SecretStore {
-  readonly place = msg`the keyring of this computer`;
+  readonly place = msg`this computer’s keyring`;
   readonly #path: string;
   readonly #encryption: Encryption;
 
@@ -51,7 +51,7 @@ export class KeyringStore implements SecretStore {
       try {
         await replaceFile(this.#path, JSON.stringify(Object.fromEntries(kept)), 0o600);
       } catch (error) {
-        throw fileError(msg`${this.#path} cannot be written`, error);
+        throw fileError(msg`cannot write to ${this.#path}`, error);
       }
     });
   }
@@ -67,9 +67,9 @@ export class KeyringStore implements SecretStore {
     } catch (cause) {
       throw new RaftyardError(
         'secrets-needed',
-        msg`the keyring of this computer cannot decrypt what it stored`,
+        msg`this computer’s keyring cannot decrypt the stored secrets`,
         {
-          hint: msg`Unlock the keyring; if it was re-created, restore the recovery kit of the cluster.`,
+          hint: msg`Unlock the keyring. If it was recreated, restore the cluster’s recovery kit.`,
           cause,
         },
       );

@@ -6,7 +6,7 @@ export function memoryStore(): SecretStore & { readonly kept: Map<string, string
   const kept = new Map<string, string>();
   return {
     kept,
-    place: msg`the memory of Raftyard`,
+    place: msg`Raftyard’s memory`,
     read: async (prefix) => Object.fromEntries([...kept].filter(([name]) => name.startsWith(prefix))),
     write: async (changes) => {
       for (const [name, value] of Object.entries(changes))

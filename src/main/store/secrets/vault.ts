@@ -93,8 +93,8 @@ function unseal(path: string, key: Buffer, file: VaultFile): Secrets {
     const text = Buffer.concat([decipher.update(Buffer.from(file.data, 'base64')), decipher.final()]);
     return secrets.parse(JSON.parse(text.toString('utf8')));
   } catch (cause) {
-    throw new RaftyardError('secrets-needed', msg`${path} does not open with this passphrase`, {
-      hint: msg`Try again; if the passphrase is right, the file was changed: use a backup of it or a recovery kit.`,
+    throw new RaftyardError('secrets-needed', msg`cannot open ${path} with this passphrase`, {
+      hint: msg`Try again. If the passphrase is correct, the file was modified: use a backup or a recovery kit.`,
       cause,
     });
   }
@@ -105,7 +105,7 @@ function readVault(path: string): VaultFile {
   try {
     text = readFileSync(path, 'utf8');
   } catch (error) {
-    throw fileError(msg`${path} cannot be read`, error);
+    throw fileError(msg`cannot read ${path}`, error);
   }
   try {
     if (text.length > MAX_BYTES) throw new Error('too large');
@@ -214,6 +214,6 @@ async function save(path: string, text: string): Promise<void> {
   try {
     await replaceFile(path, text, 0o600);
   } catch (error) {
-    throw fileError(msg`${path} cannot be written`, error);
+    throw fileError(msg`cannot write to ${path}`, error);
   }
 }

@@ -52,5 +52,5 @@ export function readLine(text: string): Line | Message | null {
   if (keyword === undefined || keyword === '') return msg`no keyword`;
   if (rest === '') return msg`no value`;
   const words = wordsOf(rest);
-  return words === null ? msg`a quote is not closed` : { keyword, words, rest };
+  return words === null ? msg`unclosed quote` : { keyword, words, rest };
 }

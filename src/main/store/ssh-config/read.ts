@@ -115,8 +115,7 @@ class Reader {
         continue;
       }
       const problem = isMessage(line) ? line : this.line(line, block);
-      if (problem !== null)
-        section.problem ??= msg`${place} cannot be read (${problem}): its block is ignored`;
+      if (problem !== null) section.problem ??= msg`cannot parse ${place} (${problem}): its block is ignored`;
       if (isMessage(line) || line.keyword !== 'include') continue;
       this.include(line, block.sections, depth);
       // The first value is used, so lines after an Include go into a new block.
@@ -140,7 +139,7 @@ class Reader {
     if (keyword !== 'match') return null;
     const criteria = criteriaOf(words);
     if (!isMessage(criteria)) return { condition: { criteria }, place };
-    const problem = msg`${place} cannot be read (${criteria}): its block is ignored`;
+    const problem = msg`cannot parse ${place} (${criteria}): its block is ignored`;
     return { condition: { criteria: [] }, place, problem };
   }
 

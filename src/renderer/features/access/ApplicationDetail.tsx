@@ -100,7 +100,7 @@ function Rotation({ application, overlap }: { readonly application: string; read
       <p className={overlap ? styles.warning : 'muted'}>
         {say(
           overlap
-            ? msg`The previous token is still valid. Re-create the application’s containers with the new env file, then end the overlap to revoke it.`
+            ? msg`The previous token is still valid. Recreate the application’s containers with the new env file, then end the overlap to revoke it.`
             : msg`Rotating writes a new token to the env files. The old token stays valid until you end the overlap.`,
         )}
       </p>

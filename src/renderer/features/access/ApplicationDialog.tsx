@@ -185,7 +185,7 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
                 label={say(msg`Serve the API to containers`)}
                 description={say(
                   secure.acl
-                    ? msg`Running agents restart one at a time. Without this, the application needs the host’s network.`
+                    ? msg`Running agents restart one at a time. Without this, the application must use the host network.`
                     : msg`Without ACLs, every container on a host can then change the cluster.`,
                 )}
                 checked={serve}
@@ -207,7 +207,7 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
                 {say(
                   form.hosts.length === 0
                     ? msg`Choose at least one host: these examples need the env file there.`
-                    : msg`After the apply, start the application like this. Replace the words in capitals.`,
+                    : msg`After you apply, start the application like this. Replace the uppercase placeholders.`,
                 )}
               </p>
               <Snippets

@@ -66,7 +66,7 @@ export function PresetChoice({ value, size = 'sm', onChoose }: PresetChoiceProps
   return (
     <SegmentedControl
       size={size}
-      aria-label={say(msg`Kind of application`)}
+      aria-label={say(msg`Application type`)}
       value={value}
       onChange={(next) => onChoose(next as Preset)}
       data={PRESETS.map((preset) => ({ value: preset, label: say(PRESET_NAMES[preset]) }))}

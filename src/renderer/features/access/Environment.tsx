@@ -103,7 +103,7 @@ export function Environment({ topology, application: { name, hosts, group } }: E
       {current?.env.bridged === false && (
         <p className={styles.warning}>
           {say(
-            msg`Only programs in the host’s network can reach this address. Start containers with --network host.`,
+            msg`Only programs on the host network can reach this address. Start containers with --network host.`,
           )}
         </p>
       )}

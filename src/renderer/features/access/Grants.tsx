@@ -74,7 +74,7 @@ export function Grants({ application, acl }: { readonly application: Application
           </div>
         </>
       )}
-      <TaskState task={task} title={msg`Trying each grant from a container`} />
+      <TaskState task={task} title={msg`Testing each grant from a container`} />
     </Part>
   );
 }

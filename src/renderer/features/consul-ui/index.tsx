@@ -35,7 +35,7 @@ export function ConsulUiView() {
       <EmptyState
         icon={<PanelsTopLeft size={26} />}
         title={say(msg`No server`)}
-        text={say(msg`The Consul UI is shown here once the topology is valid and has a server.`)}
+        text={say(msg`The Consul UI appears here once the document is valid and has a server.`)}
       >
         <Button onClick={() => runCommand('view-topology')}>{say(msg`Open the topology`)}</Button>
       </EmptyState>
@@ -98,7 +98,7 @@ export function ConsulUiView() {
             </ErrorNote>
           </div>
         ) : (
-          <p className={styles.waiting}>{say(msg`Connecting to the cluster over SSH …`)}</p>
+          <p className={styles.waiting}>{say(msg`Connecting to the cluster over SSH…`)}</p>
         )}
       </div>
     </div>

@@ -45,7 +45,7 @@ export function Preview({ files }: { readonly files: readonly ExportedFile[] }) 
           size="compact-sm"
           className={styles.copy}
           leftSection={<Copy size={13} />}
-          onClick={() => copyText(content, say(msg`${path ?? ''} was copied.`))}
+          onClick={() => copyText(content, say(msg`Copied ${path ?? ''}.`))}
           data-testid="copy-file"
         >
           {say(msg`Copy`)}
@@ -76,7 +76,7 @@ export function Picture({ kind }: { readonly kind: PictureFormat }) {
       mutationFn: async () => {
         const data = kind === 'svg' ? svg : await pngOf(svg);
         const saved = await call('export:save-image', { kind, name: name || 'cluster', data });
-        if (saved !== null) tell(say(msg`The picture was saved to ${saved.path}.`));
+        if (saved !== null) tell(say(msg`Saved the picture to ${saved.path}.`));
       },
       onError: tellError,
     },
@@ -91,7 +91,7 @@ export function Picture({ kind }: { readonly kind: PictureFormat }) {
         onClick={() => save()}
         data-testid="save-image"
       >
-        {say(msg`Save the picture …`)}
+        {say(msg`Save the picture…`)}
       </Button>
     </div>
   );

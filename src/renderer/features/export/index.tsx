@@ -30,23 +30,23 @@ import { Picture, Preview } from './Preview.js';
 const FORMAT_TEXTS = {
   scripts: {
     title: msg`Start scripts`,
-    text: msg`consul-start.sh for each host, as in the tutorial; safe to run again.`,
+    text: msg`A consul-start.sh for each host that is safe to run again.`,
   },
   compose: {
     title: msg`Docker Compose`,
     text: msg`A compose.yaml for each host, with the files that its container needs.`,
   },
-  ansible: { title: msg`Ansible`, text: msg`Inventory and playbook with the same result as Apply.` },
+  ansible: { title: msg`Ansible`, text: msg`An inventory and playbook that give the same result as Apply.` },
   config: {
     title: msg`Consul configuration`,
-    text: msg`consul.json for each node, for Consul without Docker.`,
+    text: msg`A consul.json for each node, to run Consul without Docker.`,
   },
   prometheus: {
     title: msg`Prometheus`,
     text: msg`Scrape configuration, alert rules and a Grafana dashboard. Tokens are not included.`,
   },
-  png: { title: msg`Picture (PNG)`, text: msg`The topology as it is on the canvas now.` },
-  svg: { title: msg`Picture (SVG)`, text: msg`The topology as it is on the canvas now, scalable.` },
+  png: { title: msg`Picture (PNG)`, text: msg`The current canvas as an image.` },
+  svg: { title: msg`Picture (SVG)`, text: msg`The current canvas as a scalable image.` },
 };
 
 /** Exports the cluster for use without Raftyard: scripts, Compose, Ansible, Consul configuration files, a picture. */
@@ -66,8 +66,8 @@ export function ExportView() {
     return (
       <EmptyState
         icon={<FileUp size={26} />}
-        title={say(msg`The topology has errors`)}
-        text={say(msg`Exports contain the whole cluster, which has to be valid first.`)}
+        title={say(msg`The document has errors`)}
+        text={say(msg`An export contains the whole cluster, so the document must be valid first.`)}
       >
         <Button
           onClick={() => {
@@ -75,7 +75,7 @@ export function ExportView() {
             runCommand('toggle-problems');
           }}
         >
-          {say(msg`Show the problems`)}
+          {say(msg`Show problems`)}
         </Button>
       </EmptyState>
     );
@@ -90,7 +90,7 @@ export function ExportView() {
           </div>
           {format === 'prometheus' && topology.prometheus !== true && (
             <Button variant="default" onClick={() => goToField(['prometheus'])}>
-              {say(msg`Turn on metrics first …`)}
+              {say(msg`Turn on metrics first…`)}
             </Button>
           )}
           {!isPicture(format) && format !== 'prometheus' && (
@@ -182,7 +182,7 @@ function SaveFiles({ format, style }: SaveFilesProps) {
         onClick={() => save(true)}
         data-testid="save-zip"
       >
-        {say(msg`Save as zip …`)}
+        {say(msg`Save as zip…`)}
       </Button>
       <Button
         disabled={busy}
@@ -190,7 +190,7 @@ function SaveFiles({ format, style }: SaveFilesProps) {
         onClick={() => save(false)}
         data-testid="save-folder"
       >
-        {say(msg`Save to folder …`)}
+        {say(msg`Save to folder…`)}
       </Button>
     </>
   );

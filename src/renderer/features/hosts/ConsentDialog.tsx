@@ -12,15 +12,15 @@ interface ConsentDialogProps {
 }
 
 const consentTitles = (document: string) => ({
-  secrets: msg`May “${document}” send these secrets?`,
-  keys: msg`Do you know the hosts of “${document}”?`,
-  openssh: msg`May “${document}” use this computer’s ssh?`,
+  secrets: msg`Allow “${document}” to send these secrets?`,
+  keys: msg`Trust the hosts in “${document}”?`,
+  openssh: msg`Allow “${document}” to use this computer’s ssh?`,
 });
 
 const CONSENT_TEXT = {
-  secrets: msg`The document refers to secrets on this computer. They are sent to the hosts below only. Agree only if you trust the source of the document.`,
-  keys: msg`This computer does not know these hosts yet; the document contains their keys. Trust them only if you trust the source of the document.`,
-  openssh: msg`The document has this computer’s ssh connect to these hosts. Your SSH configuration may run programs for them. Agree only if you trust where the document comes from.`,
+  secrets: msg`The document references secrets on this computer. They are sent only to the hosts below. Allow this only if you trust the source of the document.`,
+  keys: msg`These hosts are not trusted on this computer yet, and the document supplies their keys. Trust them only if you trust the source of the document.`,
+  openssh: msg`The document connects to these hosts with this computer’s ssh, and your SSH configuration can run programs. Allow this only if you trust the source of the document.`,
 };
 
 /** Asks once per document for secrets, this computer's `ssh` and new host keys. Enter and Escape refuse. */
@@ -37,7 +37,7 @@ export function ConsentDialog({ question, more, onAnswer }: ConsentDialogProps) 
       size="lg"
       title={consentTitles(document)[about]}
       more={more}
-      confirm={{ label: msg`Agree and remember`, testId: 'give-consent' }}
+      confirm={{ label: msg`Allow and remember`, testId: 'give-consent' }}
       refuse={{ label: msg`Do not connect`, testId: 'refuse-consent' }}
       onConfirm={() => onAnswer(true)}
       onCancel={() => onAnswer(false)}

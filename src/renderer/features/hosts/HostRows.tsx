@@ -22,7 +22,7 @@ export function HostRows({ hosts, tests }: HostRowsProps) {
   const say = useSay();
   if (hosts.length === 0) return null;
   return (
-    <ul className={styles.rows} aria-label={say(msg`What will be added`)} data-testid="host-rows">
+    <ul className={styles.rows} aria-label={say(msg`Hosts to add`)} data-testid="host-rows">
       {hosts.slice(0, SHOWN).map((host) => {
         const test = tests.get(testKey(host));
         return (
@@ -50,7 +50,7 @@ function Result({ test }: { readonly test: TestState }) {
     return (
       <span className={styles.state} role="status">
         {test.state === 'running' && <Loader size={12} />}
-        {say(test.state === 'running' ? msg`connecting …` : msg`waiting`)}
+        {say(test.state === 'running' ? msg`connecting…` : msg`waiting`)}
       </span>
     );
   const { result } = test;

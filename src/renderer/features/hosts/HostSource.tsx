@@ -42,16 +42,16 @@ export function HostSource({ first, taken, onHosts }: SourceProps & { readonly f
 }
 
 const FIELD_ERRORS = {
-  address: msg`This is neither an IP address nor a host name.`,
-  port: msg`A port is a number from 1 to 65535.`,
-  name: msg`Letters, digits, inner dots, dashes and underscores.`,
+  address: msg`Enter an IP address or a host name.`,
+  port: msg`Enter a port from 1 to 65535.`,
+  name: msg`Use letters, digits, and inner dots, dashes and underscores.`,
   user: msg`This is not a valid user name.`,
   duplicate: msg`This host already exists.`,
   known: msg`A host with this address already exists.`,
-  loopback: msg`This is this computer.`,
+  loopback: msg`This address refers to this computer.`,
   nameTaken: msg`A host with this name already exists.`,
-  advertise: msg`Consul advertises an IP address.`,
-  reference: msg`The name is missing.`,
+  advertise: msg`The advertise address must be an IP address.`,
+  reference: msg`Enter a name.`,
 };
 
 /** Form for a single host. */
@@ -80,7 +80,7 @@ function HostForm({ taken, onHosts }: SourceProps) {
         <TextInput
           data-autofocus
           label={say(msg`Address`)}
-          description={say(msg`Also as root@192.0.2.11:22`)}
+          description={say(msg`You can also enter root@192.0.2.11:22`)}
           placeholder="192.0.2.11"
           classNames={{ input: 'mono' }}
           {...input('address')}
@@ -88,7 +88,7 @@ function HostForm({ taken, onHosts }: SourceProps) {
         />
         <TextInput
           label={say(msg`Name`)}
-          description={say(msg`Its name in the topology`)}
+          description={say(msg`Name of the host in the document`)}
           placeholder={read.name}
           {...input('name')}
           data-testid="host-name"
@@ -104,7 +104,7 @@ function HostForm({ taken, onHosts }: SourceProps) {
       <TextInput
         mt="sm"
         label={say(msg`Private key`)}
-        description={say(msg`Path on this computer. Without it, the SSH agent is used.`)}
+        description={say(msg`A path on this computer. If empty, the SSH agent is used.`)}
         placeholder="~/.ssh/id_ed25519"
         classNames={{ input: 'mono' }}
         {...input('identity')}
@@ -129,7 +129,7 @@ function HostForm({ taken, onHosts }: SourceProps) {
           />
           <TextInput
             label={say(msg`Advertise address`)}
-            description={say(msg`If Consul should use another address than SSH`)}
+            description={say(msg`Set this if Consul should use a different address than SSH`)}
             placeholder={read.advertise}
             classNames={{ input: 'mono' }}
             {...input('advertise')}
@@ -187,8 +187,8 @@ function SecretChoice({ label, value, onChange }: SecretChoiceProps) {
       />
       {named && (
         <TextInput
-          aria-label={say(kind === 'env' ? msg`Name of the variable` : msg`Path of the file`)}
-          placeholder={say(kind === 'env' ? msg`Name of the variable` : msg`Path of the file`)}
+          aria-label={say(kind === 'env' ? msg`Variable name` : msg`File path`)}
+          placeholder={say(kind === 'env' ? msg`Variable name` : msg`File path`)}
           classNames={{ input: 'mono' }}
           value={value.slice(colon + 1)}
           onChange={(event) => onChange(`${kind}:${event.currentTarget.value}`)}
@@ -205,11 +205,11 @@ const SHOWN = 5;
 
 const PROBLEM_LABELS = {
   address: msg`neither an IP address nor a host name`,
-  port: msg`no port`,
-  name: msg`not a valid name for a host`,
-  user: msg`no user name`,
+  port: msg`invalid port`,
+  name: msg`invalid host name`,
+  user: msg`invalid user name`,
   duplicate: msg`is already listed above`,
-  known: msg`is already one of the hosts`,
+  known: msg`is already in the host list`,
   loopback: msg`is this computer; ignored`,
 };
 
@@ -232,9 +232,7 @@ function PasteList({ taken, onHosts }: SourceProps) {
       <Textarea
         data-autofocus
         label={say(msg`One host per line`)}
-        description={say(
-          msg`user@address:port name, a table with commas, /etc/hosts, an Ansible inventory, ssh commands`,
-        )}
+        description={say(msg`user@address:port name, CSV, /etc/hosts, an Ansible inventory or ssh commands`)}
         placeholder={EXAMPLE}
         autosize
         minRows={4}

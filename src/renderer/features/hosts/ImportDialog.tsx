@@ -68,18 +68,18 @@ export function ImportDialog() {
         <Checkbox
           mt="sm"
           className={styles.text}
-          label={say(msg`The cluster has ACLs: ask me for a token`)}
+          label={say(msg`The cluster uses ACLs: prompt for a token`)}
           checked={token}
           disabled={running}
           onChange={(event) => setToken(event.currentTarget.checked)}
           data-testid="import-token"
         />
-        {hosts.length > MOST && <p className={styles.hint}>{say(msg`64 hosts at most.`)}</p>}
+        {hosts.length > MOST && <p className={styles.hint}>{say(msg`Up to 64 hosts.`)}</p>}
         {running && (
           <p className={styles.reading} role="status">
             <Loader size={14} />{' '}
             {note === null
-              ? say(plural(hosts.length, msg`Checking 1 host …`, msg`Checking ${hosts.length} hosts …`))
+              ? say(plural(hosts.length, msg`Checking 1 host…`, msg`Checking ${hosts.length} hosts…`))
               : say(note.title)}
             {note?.detail === undefined ? '' : ` · ${say(note.detail)}`}
           </p>
@@ -134,11 +134,11 @@ function ImportedNotes({ found, onOpen, onClose }: ImportedNotesProps) {
       </p>
       {found.errors.length > 0 && (
         <>
-          <p className={styles.text}>{say(msg`To be corrected in the document:`)}</p>
-          {list(found.errors, say(msg`To be corrected in the document:`), 'import-errors')}
+          <p className={styles.text}>{say(msg`Correct these in the document:`)}</p>
+          {list(found.errors, say(msg`Correct these in the document:`), 'import-errors')}
         </>
       )}
-      {found.notes.length > 0 && list(found.notes, say(msg`What was found`), 'import-notes')}
+      {found.notes.length > 0 && list(found.notes, say(msg`Import notes`), 'import-notes')}
       <div className="dialog-buttons">
         <Button variant="default" onClick={onClose}>
           {say(msg`Cancel`)}

@@ -76,7 +76,7 @@ function ProductionDialog({ question: { cluster: name, effects }, onAnswer }: Pr
   const [typed, setTyped] = useState('');
   return (
     <PromptDialog
-      title={msg`“${name}” is in production`}
+      title={msg`“${name}” is a production cluster`}
       confirm={{ color: 'red', disabled: typed !== name }}
       onConfirm={() => onAnswer(true)}
       onCancel={() => onAnswer(false)}
@@ -114,10 +114,10 @@ function HostKeyDialog({ question, more, onAnswer }: HostKeyDialogProps) {
   );
   return (
     <PromptDialog
-      title={msg`Do you know this key of ${host}?`}
+      title={msg`Trust the host key of ${host}?`}
       more={more}
       confirm={{ label: msg`Trust and continue`, testId: 'trust-key' }}
-      refuse={{ label: msg`Refuse`, testId: 'refuse-key' }}
+      refuse={{ label: msg`Reject`, testId: 'refuse-key' }}
       onConfirm={() => onAnswer(true)}
       onCancel={() => onAnswer(false)}
     >
@@ -148,14 +148,14 @@ const PASSPHRASE_TITLE = {
   vault: msg`Unlock your vault`,
   'new-vault': msg`Create a vault for your keys`,
   kit: msg`Open the recovery kit`,
-  'new-kit': msg`A passphrase for the recovery kit`,
+  'new-kit': msg`Set a passphrase for the recovery kit`,
 };
 
 const PASSPHRASE_TEXT = {
-  vault: msg`The keys of your clusters are in this file.`,
-  'new-vault': msg`Raftyard creates a key for this cluster, and this system has no keyring to store it. It is kept in this file, encrypted; without its passphrase the key is lost.`,
+  vault: msg`This file stores your cluster keys.`,
+  'new-vault': msg`Raftyard creates a key for this cluster, and this system has no keyring to store it. The key is stored encrypted in this file. If you lose the passphrase, you lose the key.`,
   kit: msg`The kit contains the keys of a cluster.`,
-  'new-kit': msg`The kit contains the keys of this cluster. Keep it on another computer, and its passphrase in a different place.`,
+  'new-kit': msg`The kit contains this cluster’s keys. Keep it on another computer, and store its passphrase separately.`,
 };
 
 /**
@@ -216,11 +216,11 @@ interface SecretDialogProps {
 
 const secretLabels = (host: string) => ({
   password: msg`Password for ${host}`,
-  passphrase: msg`Passphrase of the key for ${host}`,
-  'sudo-password': msg`Password for sudo on ${host}`,
+  passphrase: msg`Key passphrase for ${host}`,
+  'sudo-password': msg`sudo password for ${host}`,
   registry: msg`Password for the registry ${host}`,
-  token: msg`ACL token of the cluster`,
-  answer: msg`${host} asks`,
+  token: msg`Cluster ACL token`,
+  answer: msg`Prompt from ${host}`,
 });
 
 /** Asks for a password or passphrase. It is sent to the main process and kept nowhere else: not in the document, not in a store. */
@@ -248,7 +248,7 @@ function SecretDialog({ question, more, onAnswer }: SecretDialogProps) {
       {question.canKeep ? (
         <Checkbox
           mt="md"
-          label={say(msg`Keep in this system’s keyring`)}
+          label={say(msg`Save in the system keyring`)}
           checked={keep}
           onChange={(event) => setKeep(event.currentTarget.checked)}
         />

@@ -49,7 +49,7 @@ export function SshConfigList({ taken, onHosts }: SourceProps) {
   if (config === null)
     return (
       <p className={styles.reading} role="status">
-        <Loader size={14} /> {say(msg`Reading ~/.ssh/config …`)}
+        <Loader size={14} /> {say(msg`Reading ~/.ssh/config…`)}
       </p>
     );
   if (config.hosts.length === 0)
@@ -157,7 +157,7 @@ function SshConfigRows({ hosts, present, chosen, onToggle }: SshConfigRowsProps)
       )}
       data-testid="ssh-hosts"
     >
-      {hosts.length === 0 && <p className={styles.nothing}>{say(msg`No host matches.`)}</p>}
+      {hosts.length === 0 && <p className={styles.nothing}>{say(msg`No matching hosts.`)}</p>}
       <div style={{ height: hosts.length * ROW, position: 'relative' }}>
         {visible.map((host, index) => (
           <Row

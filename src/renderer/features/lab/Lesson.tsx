@@ -46,7 +46,7 @@ export function Lesson() {
       <Part experiment={experiment} part="trial" />
       {setup !== null && guess !== null && parts.trial === undefined && (
         <Button variant="default" onClick={() => useLab.setState({ parts: { trial: 'by-hand' } })}>
-          {say(msg`I did it by hand: show the answer`)}
+          {say(msg`I ran it myself: show the answer`)}
         </Button>
       )}
       {answered && (
@@ -60,8 +60,8 @@ export function Lesson() {
               <p className="muted">
                 {say(
                   guess === experiment.right
-                    ? msg`Just as you thought.`
-                    : msg`You thought: ${experiment.answers[guess] ?? ''}.`,
+                    ? msg`Correct.`
+                    : msg`Your answer: ${experiment.answers[guess] ?? ''}.`,
                 )}
               </p>
             )}
@@ -72,7 +72,7 @@ export function Lesson() {
       )}
       {parts.repair === 'seen' && (
         <div className={styles.partHead} ref={reveal} role="status" data-testid="lab-whole">
-          <strong>{say(msg`The cluster is in order again.`)}</strong>
+          <strong>{say(msg`The cluster is healthy again.`)}</strong>
           {next !== undefined && (
             <Button rightSection={<ArrowRight size={15} aria-hidden />} onClick={() => begin(next)}>
               {say(msg`Next experiment`)}
@@ -85,8 +85,8 @@ export function Lesson() {
 }
 
 const PART_TEXTS = {
-  trial: { title: msg`The experiment`, run: msg`Run it` },
-  repair: { title: msg`The repair`, run: msg`Put it right` },
+  trial: { title: msg`Experiment steps`, run: msg`Run the experiment` },
+  repair: { title: msg`Repair steps`, run: msg`Repair` },
 };
 
 function Part({ experiment, part }: { readonly experiment: Experiment; readonly part: LabPart }) {
@@ -115,8 +115,8 @@ function Part({ experiment, part }: { readonly experiment: Experiment; readonly 
             hidden
               ? msg`Choose an answer to see the steps and their commands.`
               : setup === null
-                ? msg`Its commands appear when the hosts are ready.`
-                : msg`The button runs exactly these commands. Or run them yourself in the hosts’ terminals, and repeat a query until it shows what its step says.`,
+                ? msg`The commands appear when the hosts are ready.`
+                : msg`The button runs exactly these commands. You can also run them in the hosts’ terminals; repeat a query until it shows the result that its step describes.`,
           )}
         </p>
       )}
@@ -167,8 +167,8 @@ function Step({
         variant="subtle"
         color="gray"
         size="sm"
-        title={say(msg`Put this into the terminal of ${host}`)}
-        aria-label={say(msg`Put this into the terminal of ${host}`)}
+        title={say(msg`Paste into the terminal of ${host}`)}
+        aria-label={say(msg`Paste into the terminal of ${host}`)}
         onClick={() => useLab.setState({ tab: host, typing: command })}
       >
         <SquareTerminal size={16} />

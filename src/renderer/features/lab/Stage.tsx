@@ -29,7 +29,7 @@ export function Stage() {
         ) : setup === null ? (
           <EmptyState
             icon={<Loader size={24} />}
-            title={say(msg`Setting the hosts up for this experiment …`)}
+            title={say(msg`Preparing the hosts for this experiment…`)}
           />
         ) : (
           <Picture text={setup.text} />
@@ -74,7 +74,7 @@ function Picture({ text }: { readonly text: string }) {
   useEffect(() => {
     frame.current?.replaceChildren(new DOMParser().parseFromString(svg, 'image/svg+xml').documentElement);
   }, [svg]);
-  return <figure ref={frame} aria-label={say(msg`The cluster now`)} data-testid="lab-picture" />;
+  return <figure ref={frame} aria-label={say(msg`Cluster status`)} data-testid="lab-picture" />;
 }
 
 /** A list that grows at its end, and stays there unless the person scrolls up. */
@@ -101,7 +101,7 @@ function Timeline() {
   const time = useTime();
   const events = useLab((state) => state.events);
   return (
-    <Feed title={say(msg`Timeline`)} empty={say(msg`Nothing has happened yet.`)}>
+    <Feed title={say(msg`Timeline`)} empty={say(msg`No events yet.`)}>
       {events.map((event) => (
         <li key={JSON.stringify(event)} className={styles.event}>
           <time dateTime={event.at}>{time(event.at)}</time>
@@ -129,7 +129,7 @@ function Logs() {
   const say = useSay();
   const lines = useLab((state) => state.lines);
   return (
-    <Feed title={say(msg`What Consul logs`)} empty={say(msg`No agent has logged anything yet.`)}>
+    <Feed title={say(msg`Consul logs`)} empty={say(msg`No agent logs yet.`)}>
       {[...lines]
         .sort((a, b) => a.at.localeCompare(b.at))
         .map(({ number, at, node, text }) => (

@@ -34,7 +34,7 @@ function attach(host: string, element: HTMLElement): () => void {
   };
   const ended = (): void => {
     terminal = null;
-    screen.writeln(`\r\n${sayNow(msg`The shell has ended. Press a key for a new one.`)}`);
+    screen.writeln(`\r\n${sayNow(msg`The shell has exited. Press any key to start a new one.`)}`);
   };
   const connect = (): void => {
     terminal = newTask('terminal');
@@ -96,7 +96,7 @@ export function HostTerminal({ host }: { readonly host: string }) {
   return (
     <section
       ref={element}
-      aria-label={say(msg`Terminal of ${host}. Shift+Tab leaves it.`)}
+      aria-label={say(msg`Terminal of ${host}. Press Shift+Tab to leave it.`)}
       data-testid={`terminal-${host}`}
     />
   );

@@ -130,7 +130,7 @@ function Entrance({ visit, leaving }: { readonly visit: Task; readonly leaving: 
       icon={<FlaskConical size={26} />}
       title={say(msg`Three hosts to break`)}
       text={say(
-        msg`Experiments run on practice hosts only: containers on this computer with no route to other machines. They have extensive privileges: root in them can do almost everything that root can do here. They are removed when you leave. The first start builds an image, which takes a few minutes.`,
+        msg`Experiments run only on practice hosts: containers on this computer with no route to other machines. They have extensive privileges: root in them can do almost everything that root can do on this computer. They are removed when you leave. The first start builds an image, which takes a few minutes.`,
       )}
     >
       <div className={styles.entrance}>
@@ -138,7 +138,7 @@ function Entrance({ visit, leaving }: { readonly visit: Task; readonly leaving: 
           <div role="status">
             <TaskProgress
               note={leaving ? null : visit.note}
-              title={say(leaving ? msg`Removing the hosts …` : msg`Starting`)}
+              title={say(leaving ? msg`Removing the hosts…` : msg`Starting`)}
             />
           </div>
         ) : (

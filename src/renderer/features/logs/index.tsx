@@ -31,7 +31,7 @@ export function LogsView() {
       <EmptyState
         icon={<ScrollText size={26} />}
         title={say(msg`No agent`)}
-        text={say(msg`Logs are shown once the topology is valid and has a node.`)}
+        text={say(msg`Logs appear here once the document is valid and has a node.`)}
       />
     );
   if (!watched) return <NotWatching />;
@@ -88,7 +88,7 @@ export function LogsView() {
       )}
       {ended && error === null && (
         <p className={styles.ended}>
-          {say(msg`The log has ended: the container was stopped or re-created.`)}
+          {say(msg`The log has ended: the container was stopped or recreated.`)}
           <Button size="compact-sm" variant="default" onClick={again}>
             {say(msg`Reconnect`)}
           </Button>
@@ -105,7 +105,7 @@ export function LogsView() {
               ? say(msg`No line contains all of these words.`)
               : ended
                 ? ''
-                : say(msg`Waiting for log lines …`)
+                : say(msg`Waiting for log lines…`)
           }
         />
       )}
@@ -149,7 +149,7 @@ function LogLines({ lines, words, wrap, follow, empty }: LogLinesProps) {
       data-wrap={wrap}
       // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard
       tabIndex={0}
-      aria-label={say(msg`Log of the agent`)}
+      aria-label={say(msg`Agent log`)}
       data-testid="log-lines"
       onScroll={({ currentTarget: { scrollHeight, scrollTop, clientHeight } }) =>
         setAtEnd(scrollHeight - scrollTop - clientHeight < NEAR_END_PX)

@@ -95,7 +95,7 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
 }
 
 const LEVEL_LABELS = {
-  ok: msg`good`,
+  ok: msg`OK`,
   note: msg`note`,
   warning: msg`warning`,
   blocker: msg`blocker`,

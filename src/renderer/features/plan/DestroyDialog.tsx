@@ -53,7 +53,7 @@ export function DestroyDialog() {
           </li>
           <li>
             {keepData
-              ? say(msg`the data volumes stay on the hosts`)
+              ? say(msg`the data volumes are kept on the hosts`)
               : say(msg`the data volumes: every key, service and session in Consul is lost`)}
           </li>
           <li>{say(msg`start scripts, configuration and the firewall rules that Raftyard added`)}</li>
@@ -78,7 +78,7 @@ export function DestroyDialog() {
         />
         <p className="muted">
           {say(
-            msg`You will see the plan first. Nothing is removed until you run it, and it is discarded if you leave its page.`,
+            msg`You will see the plan first. Nothing is removed until you run it. The plan is discarded if you leave its page.`,
           )}
         </p>
         <div className="dialog-buttons">

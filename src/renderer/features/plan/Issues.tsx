@@ -43,7 +43,7 @@ export function Issues({ issues }: { readonly issues: readonly PlanIssue[] }) {
   if (issues.length === 0) return null;
   const sorted = [...issues].sort((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity));
   return (
-    <ul className={styles.issues} aria-label={say(msg`Notes on the plan`)}>
+    <ul className={styles.issues} aria-label={say(msg`Plan notes`)}>
       {folded(sorted, causeOf).map(([issue, ...others]) => (
         <IssueRow key={`${issueKey(issue)}/${english(issue.message)}`} issue={issue} others={others} />
       ))}
@@ -145,7 +145,7 @@ function IssueChoice({ issue, others }: IssueProps) {
     return (
       <TypedName
         name={documentName(useDocument.getState())}
-        label={say(msg`Plan the re-creation without a leader`)}
+        label={say(msg`Plan to recreate without a leader`)}
         id="without-leader"
         disabled={busy}
         go={(typed) => plan({ ...options, withoutLeader: typed })}
@@ -156,7 +156,7 @@ function IssueChoice({ issue, others }: IssueProps) {
     return (
       <TypedName
         name={name}
-        label={say(msg`It is gone for good`)}
+        label={say(msg`It is permanently lost`)}
         id={`gone-${name}`}
         disabled={busy}
         go={(typed) => plan({ recover: [...(options.recover ?? []), typed] })}
@@ -192,7 +192,7 @@ export function OtherImageWays() {
   return (
     <>
       <Button mt={6} size="compact-xs" variant="default" disabled={busy} onClick={() => void choose()}>
-        {say(msg`Load the image from a file …`)}
+        {say(msg`Load the image from a file…`)}
       </Button>
       <FetchImage disabled={busy} />
     </>
@@ -256,7 +256,7 @@ function FetchImage({ disabled }: { readonly disabled: boolean }) {
   if (running)
     return (
       <div className={styles.fetching} role="status" data-testid="fetching-image">
-        <TaskProgress note={note} title={say(msg`Pulling with Docker on this computer …`)} />
+        <TaskProgress note={note} title={say(msg`Pulling with Docker on this computer…`)} />
         <Button size="compact-xs" variant="default" onClick={cancel}>
           {say(msg`Cancel`)}
         </Button>

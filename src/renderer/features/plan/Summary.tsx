@@ -19,7 +19,7 @@ import { resultKey } from './steps.js';
 const resultLabels = (name: string) => ({
   created: msg`The cluster is up`,
   apply: msg`The changes were applied`,
-  unchanged: msg`Nothing needed to change`,
+  unchanged: msg`No changes were needed`,
   destroy: msg`${name} was destroyed`,
   recovery: msg`The recovery is complete`,
   upgrade: msg`Consul was upgraded`,
@@ -79,7 +79,7 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
         <div className={styles.buttons}>
           {good && !destroyed && (
             <>
-              <Button onClick={() => useUi.getState().show('topology')}>{say(msg`Watch it live`)}</Button>
+              <Button onClick={() => useUi.getState().show('topology')}>{say(msg`View live status`)}</Button>
               <Button variant="default" onClick={() => useUi.getState().show('consul-ui')}>
                 {say(msg`Open the Consul UI`)}
               </Button>

@@ -39,7 +39,9 @@ export function UpgradeSection({ upgrade }: { readonly upgrade: Upgrade }) {
                 <StateIcon state={state} />
                 <span className={styles.stepTitle}>
                   <span className="visually-hidden">{`${say(STEP_STATES[state])}: `}</span>
-                  {stop === null ? say(msg`Images of all versions on all hosts`) : `Consul ${stop.version}`}
+                  {stop === null
+                    ? say(msg`Fetch the images for all versions on all hosts`)
+                    : `Consul ${stop.version}`}
                 </span>
               </div>
               {stop?.changes.map((text) => (
@@ -57,8 +59,7 @@ export function UpgradeSection({ upgrade }: { readonly upgrade: Upgrade }) {
         </ol>
       </div>
       <p className="muted">
-        {say(UPGRADE_ORDER)}{' '}
-        {say(msg`Edits of the document that are not applied yet are applied with the first version.`)}{' '}
+        {say(UPGRADE_ORDER)} {say(msg`Unapplied edits in the document are applied with the first version.`)}{' '}
         {last !== undefined && say(lastUpgradeText(last))}
       </p>
       {leftOut !== null && <p>{say(leftOut)}</p>}

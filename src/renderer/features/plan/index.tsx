@@ -53,8 +53,8 @@ export function PlanPage() {
     return (
       <EmptyState
         icon={<ListChecks size={26} />}
-        title={say(msg`The topology has errors`)}
-        text={say(msg`Hosts are checked and planned once the topology is valid.`)}
+        title={say(msg`The document has errors`)}
+        text={say(msg`Fix the errors in the document to check the hosts and create a plan.`)}
       >
         <Button
           onClick={() => {
@@ -62,7 +62,7 @@ export function PlanPage() {
             useUi.getState().openDrawer('problems');
           }}
         >
-          {say(msg`Show the problems`)}
+          {say(msg`Show problems`)}
         </Button>
       </EmptyState>
     );
@@ -72,7 +72,7 @@ export function PlanPage() {
     <div className={styles.page} ref={top} tabIndex={-1}>
       {outdated && phase === 'idle' && (
         <Note>
-          {say(msg`The topology has changed since this plan was created.`)}
+          {say(msg`The document has changed since this plan was created.`)}
           <Button
             size="compact-sm"
             disabled={!valid}
@@ -116,7 +116,7 @@ function WithoutChanges({ plan }: { readonly plan: Plan }) {
   const say = useSay();
   const inTheWay = stoppers(plan).length;
   if (isAsWanted(plan))
-    return <p className={styles.allGood}>{say(msg`0 changes: the hosts match the topology.`)}</p>;
+    return <p className={styles.allGood}>{say(msg`0 changes: the hosts match the document.`)}</p>;
   return (
     <p className={styles.notGood} data-testid="plan-not-good">
       {inTheWay > 0
@@ -159,9 +159,9 @@ function Nothing() {
   return (
     <EmptyState
       icon={<ListChecks size={26} />}
-      title={say(msg`Nothing is planned yet`)}
+      title={say(msg`No plan yet`)}
       text={say(
-        msg`A check reads the state of every host and changes nothing. A plan shows each step with its changes and the exact command, before anything runs.`,
+        msg`Checking reads the state of every host and changes nothing. A plan shows each step, its changes and its exact command before anything runs.`,
       )}
     >
       <Button variant="default" onClick={() => runCommand('check-hosts')}>
@@ -176,7 +176,7 @@ function Looking() {
   const say = useSay();
   const { cancel, cancelling } = useRun();
   const count = useDocument((state) => state.shown.draft.hosts.length);
-  const words = say(plural(count, msg`Checking 1 host …`, msg`Checking ${count} hosts …`));
+  const words = say(plural(count, msg`Checking 1 host…`, msg`Checking ${count} hosts…`));
   return (
     <div className={styles.looking} role="status" data-testid="looking">
       <div className={styles.lookingText}>
@@ -196,7 +196,7 @@ function Rehearse({ plan }: { readonly plan: string }) {
   return (
     <>
       <Button variant="default" onClick={() => setOpen(true)}>
-        {say(msg`Rehearse …`)}
+        {say(msg`Rehearse…`)}
       </Button>
       {open && (
         <TwinDialog
@@ -244,7 +244,7 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
           <Progress
             value={progressOf(view.plan.steps, run.steps) * 100}
             size="sm"
-            aria-label={say(msg`Progress of the run`)}
+            aria-label={say(msg`Run progress`)}
           />
         )}
       </span>

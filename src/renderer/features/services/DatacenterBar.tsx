@@ -73,7 +73,7 @@ export function PathLine({ path, label }: { readonly path: readonly Hop[]; reado
   return (
     <p className={styles.path} data-forwarded={isForwarded(path) || undefined} data-testid="path">
       <Route size={14} aria-hidden />
-      <span>{label ?? say(msg`Asked`)}</span>
+      <span>{label ?? say(msg`Query path`)}</span>
       {path.map((hop, index) => (
         <Fragment key={index}>
           {index > 0 && <ArrowRight size={13} role="img" aria-label={say(msg`then`)} />}

@@ -125,7 +125,7 @@ function Editor({
       />
       <div className="dialog-buttons">
         <Button type="submit" disabled={key.split('/').some((part) => /^\.{0,2}$/.test(part))}>
-          {say(msg`Show the difference`)}
+          {say(msg`Review change`)}
         </Button>
       </div>
     </form>
@@ -140,21 +140,21 @@ function Edits({ datacenter, onWish }: Place & { onWish(wish: Wish): void }) {
     <>
       <p className="muted">
         {say(
-          msg`What you write here can be undone until you quit Raftyard. Values are not stored on this computer.`,
+          msg`Changes made here can be undone until you quit Raftyard. Values are not stored on this computer.`,
         )}
       </p>
       <Table
         data={{
           body: edits.map(({ id, at, key, count }) => [
             time(at),
-            count === 1 ? cleaned(key) : say(msg`${count} keys: ${cleaned(key)} …`),
+            count === 1 ? cleaned(key) : say(msg`${count} keys: ${cleaned(key)}…`),
             <Button
               key={id}
               size="compact-xs"
               variant="default"
               onClick={() => onWish({ kind: 'undo', edit: id })}
             >
-              {say(msg`Undo …`)}
+              {say(msg`Undo…`)}
             </Button>,
           ]),
         }}
@@ -171,12 +171,12 @@ function Sessions({ datacenter, prefix }: Place) {
   if (error !== null) return <ErrorNote error={error} />;
   if (answer === undefined) return <Loader size="sm" />;
   if (answer.length === 0)
-    return <p className="muted">{say(msg`There is no session, so no key is locked.`)}</p>;
+    return <p className="muted">{say(msg`There are no sessions, so no keys are locked.`)}</p>;
   return (
     <Table
       fz="xs"
       data={{
-        head: [say(msg`Name`), say(msg`Node`), 'TTL', say(msg`Locks below /${prefix}`), 'ID'],
+        head: [say(msg`Name`), say(msg`Node`), 'TTL', say(msg`Locks under /${prefix}`), 'ID'],
         body: cleaned(answer).map(({ id, name, node, ttl, locks }) =>
           [name, node, ttl, locks.join(', '), id].map((cell) => cell || '–'),
         ),

@@ -92,7 +92,7 @@ function Planned({
   };
   return (
     <>
-      {count === 0 && <p className="muted">{say(msg`Nothing would change.`)}</p>}
+      {count === 0 && <p className="muted">{say(msg`No changes.`)}</p>}
       {changes
         .toSorted((a, b) => Number(b.overtaken) - Number(a.overtaken))
         .slice((page - 1) * PAGE, page * PAGE)
@@ -158,7 +158,7 @@ function Difference({ change }: { readonly change: KeyChange }) {
       </header>
       {overtaken && (
         <p className={styles.caution}>
-          {say(msg`This key is not as you last saw it. The difference is to what it has now.`)}
+          {say(msg`This key has changed since you last viewed it. The comparison is with its current value.`)}
         </p>
       )}
       {before?.session !== undefined && (
@@ -169,7 +169,9 @@ function Difference({ change }: { readonly change: KeyChange }) {
           <div key={number} data-sign={text[0]}>
             {text}
           </div>
-        )) ?? <div className="muted">{say(msg`Not text, or too different to show line by line.`)}</div>}
+        )) ?? (
+          <div className="muted">{say(msg`Binary data, or too many differences to show line by line.`)}</div>
+        )}
       </pre>
     </section>
   );

@@ -66,13 +66,13 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
       <Group gap={8} className={styles.bar}>
         <AllowChanges until={until} onAllow={allow} testId="kv-changes" />
         <Button {...SMALL} disabled={locked} onClick={() => setDialog({ kind: 'edit', value: null })}>
-          {say(msg`New key …`)}
+          {say(msg`New key…`)}
         </Button>
         <Button {...SMALL} disabled={locked} onClick={() => setDialog({ kind: 'import' })}>
-          {say(msg`Import …`)}
+          {say(msg`Import…`)}
         </Button>
         <Button {...SMALL} onClick={() => void save().catch(tellError)}>
-          {say(msg`Export folder …`)}
+          {say(msg`Export folder…`)}
         </Button>
         <Button {...SMALL} ml="auto" onClick={() => setDialog({ kind: 'edits' })}>
           {say(msg`Your edits`)}
@@ -147,8 +147,8 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
               listing?.keys.length === 0
                 ? say(
                     search === ''
-                      ? msg`This folder of Consul’s key/value store is empty.`
-                      : msg`No key below this folder has that in its name.`,
+                      ? msg`This KV store folder is empty.`
+                      : msg`No key in this folder matches the search.`,
                   )
                 : say(msg`Its value is shown here.`)
             }
@@ -175,7 +175,7 @@ function KvValueView({ name, value, locked, open }: ValueProps) {
     <section className={styles.detail} aria-label={name}>
       <h2 className="mono">{name}</h2>
       {value === null || shown === null ? (
-        <p className="muted">{say(msg`Reading …`)}</p>
+        <p className="muted">{say(msg`Reading…`)}</p>
       ) : (
         <>
           <p className="muted">
@@ -188,7 +188,7 @@ function KvValueView({ name, value, locked, open }: ValueProps) {
             <Button
               {...SMALL}
               leftSection={<Copy size={13} />}
-              onClick={() => copyText(shown, say(msg`The value was copied.`))}
+              onClick={() => copyText(shown, say(msg`Copied the value.`))}
             >
               {say(msg`Copy`)}
             </Button>
@@ -197,14 +197,14 @@ function KvValueView({ name, value, locked, open }: ValueProps) {
               disabled={locked || value.text === null || value.truncated}
               onClick={() => open({ kind: 'edit', value })}
             >
-              {say(msg`Edit …`)}
+              {say(msg`Edit…`)}
             </Button>
             <Button
               {...SMALL}
               disabled={locked}
               onClick={() => open({ kind: 'set', key: name, text: null, seen: value.base64 })}
             >
-              {say(msg`Delete …`)}
+              {say(msg`Delete…`)}
             </Button>
           </Group>
           <pre className={styles.value} data-testid="kv-value">

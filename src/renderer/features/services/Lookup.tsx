@@ -93,9 +93,9 @@ export function LookupPanel({ snapshot }: { readonly snapshot: LiveSnapshot }) {
       ) : result === null ? (
         <EmptyState
           icon={<SearchCheck size={26} />}
-          title={say(msg`Which instances answer now?`)}
+          title={say(msg`Which instances does a name resolve to?`)}
           text={say(
-            msg`Enter a service or a node. Raftyard queries the agent over DNS and HTTP, and shows for every registered instance whether it is in the response, and why not.`,
+            msg`Enter a service or a node. Raftyard queries the agent over DNS and HTTP, and shows whether each registered instance is in the response, and if not, why.`,
           )}
         />
       ) : (
@@ -177,8 +177,8 @@ function Answer({ result }: { readonly result: LookupResult }) {
           {say(noteText(note))}
         </p>
       ))}
-      <section aria-label={say(msg`Command for the same query`)}>
-        <h3 className={styles.heading}>{say(msg`Command for the same query, on ${result.asked.host}`)}</h3>
+      <section aria-label={say(msg`Equivalent command`)}>
+        <h3 className={styles.heading}>{say(msg`Equivalent command on ${result.asked.host}`)}</h3>
         <ul className={styles.commands}>
           {result.commands.map((command) => (
             <Command key={command} command={command} />
@@ -229,7 +229,7 @@ function Mark({ name, is }: { readonly name: string; readonly is: boolean }) {
   return (
     <span className={styles.mark} data-is={is}>
       <Icon size={14} aria-hidden /> {name}
-      <span className="visually-hidden">{say(is ? msg`answers` : msg`does not answer`)}</span>
+      <span className="visually-hidden">{say(is ? msg`included` : msg`does not respond`)}</span>
     </span>
   );
 }
@@ -244,7 +244,7 @@ function Command({ command }: { readonly command: string }) {
           variant="subtle"
           size="sm"
           aria-label={say(msg`Copy the command`)}
-          onClick={() => copyText(command, say(msg`The command was copied.`))}
+          onClick={() => copyText(command, say(msg`Copied the command.`))}
         >
           <Copy size={13} />
         </ActionIcon>

@@ -60,7 +60,7 @@ export function Metrics({ snapshot }: { readonly snapshot: LiveSnapshot }) {
       ))}
       <p className="muted">
         {say(
-          msg`Read every ten seconds while this window is connected and visible, and kept for an hour. A gap means that nothing was read or reported.`,
+          msg`Sampled every ten seconds while this window is connected and visible, and kept for an hour. A gap means that no data was read or reported.`,
         )}
       </p>
       <div>
@@ -69,7 +69,7 @@ export function Metrics({ snapshot }: { readonly snapshot: LiveSnapshot }) {
           size="xs"
           onClick={() => (scraped ? showExport('prometheus') : goToField(['prometheus']))}
         >
-          {say(scraped ? msg`Export for Prometheus and Grafana …` : msg`Keep them longer with Prometheus …`)}
+          {say(scraped ? msg`Export for Prometheus and Grafana…` : msg`Keep them longer with Prometheus…`)}
         </Button>
       </div>
     </div>
@@ -137,7 +137,7 @@ function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: Live
           onChange={choose}
           data={[
             { value: SERVERS, label: say(msg`All servers`) },
-            ...(clients.length === 0 ? [] : [{ value: CLIENTS, label: say(msg`Clients together`) }]),
+            ...(clients.length === 0 ? [] : [{ value: CLIENTS, label: say(msg`Compare clients`) }]),
             ...servers,
             ...clients,
           ]}
@@ -160,35 +160,35 @@ function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: Live
 const CHART_TEXTS = {
   commitMs: {
     title: msg`Commit time, ms`,
-    text: msg`How long the leader needs for a write, on average. If it keeps rising, look at the servers’ disks and network.`,
+    text: msg`Average time the leader takes to commit a write. If it keeps rising, check the servers’ disks and network.`,
   },
   lastContactMs: {
     title: msg`Last contact, ms`,
-    text: msg`The longest that the leader heard nothing of a follower. Worry above 200 ms: late contact leads to elections.`,
+    text: msg`Longest time since the leader last reached a follower. Investigate values above 200 ms, because delays trigger elections.`,
   },
   appliedIndex: {
     title: msg`Applied index`,
-    text: msg`How far each server has applied the Raft log. Worry if one stays behind the others.`,
+    text: msg`How far each server has applied the Raft log. Investigate a server that stays behind the others.`,
   },
   rpcPerS: {
-    title: msg`RPC requests a second`,
-    text: msg`What a server receives, or a client sends. A sudden rise is often a program that polls in a loop.`,
+    title: msg`RPC requests per second`,
+    text: msg`Requests that a server receives or a client sends. A sudden rise is often a program polling in a loop.`,
   },
   memoryMiB: {
     title: msg`Memory, MiB`,
-    text: msg`Consul’s heap, which holds all its data. A sawtooth is normal; worry if its low points keep rising.`,
+    text: msg`Consul’s heap, which holds all its data. A sawtooth pattern is normal; investigate if its low points keep rising.`,
   },
   leaderChanges: {
     title: msg`Leader changes`,
-    text: msg`One follows each stop of the leader. Any others mean overloaded servers or an unsteady network.`,
+    text: msg`Expect one each time the leader stops. Any others indicate overloaded servers or an unstable network.`,
   },
   members: {
     title: msg`Members`,
-    text: msg`As LAN gossip sees them. Members that fail and return suggest that UDP port 8301 is blocked.`,
+    text: msg`Member status in LAN gossip. Members that repeatedly fail and return suggest that UDP port 8301 is blocked.`,
   },
   checks: {
     title: msg`Health checks`,
-    text: msg`Of nodes and services. DNS leaves out an instance with a critical check.`,
+    text: msg`Node and service checks. DNS omits instances with a critical check.`,
   },
 };
 

@@ -158,7 +158,7 @@ function Datacenter({ datacenter }: { readonly datacenter: LiveDatacenter }) {
       </h2>
       {raft === null ? (
         <p className="muted">
-          {say(msg`This version of Consul does not report its Raft configuration (available from 0.7 on).`)}
+          {say(msg`This version of Consul does not report its Raft configuration (requires 0.7 or later).`)}
         </p>
       ) : (
         <table className={styles.table} data-testid={`raft-${datacenter.name}`}>
@@ -180,7 +180,7 @@ function Datacenter({ datacenter }: { readonly datacenter: LiveDatacenter }) {
                 <tr key={server.id}>
                   <th scope="row">{server.node}</th>
                   <td className="mono">{server.address}</td>
-                  <td>{say(server.leader ? msg`leader` : server.voter ? msg`voter` : msg`does not vote`)}</td>
+                  <td>{say(server.leader ? msg`leader` : server.voter ? msg`voter` : msg`non-voter`)}</td>
                   <td>{server.protocol === '' ? '–' : server.protocol}</td>
                   <td>{progress?.lastContactMs === undefined ? '–' : `${progress.lastContactMs} ms`}</td>
                   <td>{number(progress?.lastIndex)}</td>

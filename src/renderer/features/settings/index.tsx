@@ -60,7 +60,7 @@ function SettingsDialog() {
       <Row
         label={say(msg`SSH client`)}
         text={say(
-          msg`For hosts whose document names none. This computer’s ssh uses its whole configuration, and remembers host keys itself.`,
+          msg`Used unless a host sets its own. This computer’s ssh uses its full configuration and keeps its own host keys.`,
         )}
       >
         <SegmentedControl
@@ -79,15 +79,15 @@ function SettingsDialog() {
         label={say(msg`Passwords and passphrases`)}
         text={say(
           info.secrets === 'keyring'
-            ? msg`Kept in this system’s keyring if you chose so; never in a topology file.`
-            : msg`This system has no keyring that Raftyard can use: they are forgotten when you quit the app.`,
+            ? msg`Saved in the system keyring if you choose to; never in a topology document.`
+            : msg`This system has no keyring that Raftyard can use, so they are cleared when you quit the app.`,
         )}
       >
         <Button variant="default" onClick={forget}>
-          {say(msg`Forget all`)}
+          {say(msg`Clear all`)}
         </Button>
       </Row>
-      <Row label={say(msg`Log files`)} text={say(msg`Without passwords, keys and tokens.`)}>
+      <Row label={say(msg`Log files`)} text={say(msg`Logs contain no passwords, keys or tokens.`)}>
         <Button variant="default" onClick={() => call('app:reveal-logs').catch(tellError)}>
           {say(msg`Show in folder`)}
         </Button>
@@ -124,13 +124,13 @@ function UpdateRow() {
   if (info === null) return null;
   const { update, version, settings } = info;
   const words = {
-    off: () => say(msg`This is ${version}. This package does not check for updates.`),
-    checking: () => say(msg`This is ${version}. Checking for updates.`),
-    current: () => say(msg`This is ${version}, the latest version.`),
+    off: () => say(msg`Version ${version}. This package does not check for updates.`),
+    checking: () => say(msg`Version ${version}. Checking for updates.`),
+    current: () => say(msg`Version ${version} is up to date.`),
     available: () => say(msg`${'version' in update ? update.version : ''} is available.`),
     downloading: () =>
       say(
-        msg`Downloading ${'version' in update ? update.version : ''}: ${'percent' in update ? update.percent : 0} %`,
+        msg`Downloading ${'version' in update ? update.version : ''}: ${'percent' in update ? update.percent : 0}%`,
       ),
     ready: () =>
       say(
@@ -143,7 +143,7 @@ function UpdateRow() {
       <NextStep update={update} />
       {update.kind !== 'off' && (
         <Switch
-          label={say(msg`Check at every start`)}
+          label={say(msg`Check at startup`)}
           checked={settings.lookForUpdates}
           onChange={(event) =>
             call('app:set-settings', { lookForUpdates: event.currentTarget.checked }).catch(tellError)
@@ -219,7 +219,7 @@ const SHORTCUT_LABELS = {
   delete: msg`Delete`,
   selectAll: msg`Select all`,
   find: msg`Find a node or host`,
-  fit: msg`Show everything`,
+  fit: msg`Fit to window`,
   rename: msg`Rename`,
   check: msg`Check hosts`,
   plan: msg`Plan{#verb}`,
@@ -264,8 +264,8 @@ function AboutDialog() {
       <div className={styles.about}>
         <Logo size={52} />
         <strong className={styles.product}>Raftyard {info?.version}</strong>
-        <p className="muted">{say(msg`Draws, deploys and watches Consul clusters on Docker hosts.`)}</p>
-        <p className="muted">{`Electron ${info?.electron ?? ''} · ${say(msg`MIT licence`)}`}</p>
+        <p className="muted">{say(msg`Design, deploy and monitor Consul clusters on Docker hosts.`)}</p>
+        <p className="muted">{`Electron ${info?.electron ?? ''} · ${say(msg`MIT license`)}`}</p>
         <Anchor
           component="button"
           type="button"

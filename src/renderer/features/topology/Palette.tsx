@@ -20,9 +20,9 @@ import { RoleMark, ShortName } from './canvas/NodeCard.js';
 import styles from './topology.module.css';
 
 const PALETTE_HELP = {
-  bootstrap: msg`The first server in the classic style; takes the flag from the server that has it`,
+  bootstrap: msg`The server that starts first in the classic style; replaces the current bootstrap server`,
   server: msg`Stores the cluster’s state and votes in Raft`,
-  client: msg`Runs beside services and forwards requests to the servers`,
+  client: msg`Runs next to services and forwards requests to the servers`,
   datacenter: msg`A network with its own servers and leader`,
 };
 
@@ -150,7 +150,7 @@ const TONE: Readonly<Record<HostReach, Tone>> = { reachable: 'good', unreachable
 const REACH_LABELS = {
   reachable: msg`reachable`,
   unreachable: msg`unreachable`,
-  noDocker: msg`Docker does not answer`,
+  noDocker: msg`Docker is not responding`,
   unknownHost: msg`not checked yet`,
 };
 
@@ -170,7 +170,7 @@ const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: Hos
   const address = host.address === undefined || host.address === '' ? say(msg`no address yet`) : host.address;
   const title = say(
     free
-      ? msg`${address} · ${state} · free: drag it onto the canvas or onto a card`
+      ? msg`${address} · ${state} · unassigned: drag it onto the canvas or a node`
       : msg`${address} · ${state}`,
   );
   const openMenu = (event: MouseEvent): void => {
@@ -199,7 +199,7 @@ const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: Hos
         name={name === '' ? say(msg`no name`) : name}
         title={name === '' ? title : `${name} · ${title}`}
       />
-      {free && <span className="visually-hidden">{say(msg`free`)}</span>}
+      {free && <span className="visually-hidden">{say(msg`unassigned`)}</span>}
     </button>
   );
 });
@@ -219,8 +219,8 @@ interface HostMenuProps {
 }
 
 const PLACE_AS_LABELS = {
-  server: msg`Put on the canvas as a server`,
-  client: msg`Put on the canvas as a client`,
+  server: msg`Add to the canvas as a server`,
+  client: msg`Add to the canvas as a client`,
 };
 
 /** Renders the context menu of a host in the inventory. */

@@ -74,7 +74,7 @@ function Unreadable() {
     <EmptyState
       title={say(msg`This file cannot be displayed`)}
       text={say(
-        msg`It is not a readable topology. The panel below shows the problems, and YAML shows the text.`,
+        msg`It is not a valid topology document. See the problems in the panel below, or the text under YAML.`,
       )}
     />
   );

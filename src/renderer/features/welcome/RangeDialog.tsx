@@ -44,7 +44,7 @@ export function RangeDialog() {
   };
   const chosen = [...(consul ?? []).map(baseName), ...images].join(', ');
   const kept = consul === null ? status?.consul : null;
-  const consulName = chosen || (kept ?? say(msg`the default of the range`));
+  const consulName = chosen || (kept ?? say(msg`the practice range’s default`));
   const ownAgain = (): void => {
     setConsul([]);
     setTyped('');
@@ -67,7 +67,7 @@ export function RangeDialog() {
       closeOnClickOutside={!running}
       closeOnEscape={!running}
       withCloseButton={!running}
-      title={<strong>{say(msg`Try on this computer …`)}</strong>}
+      title={<strong>{say(msg`Try on this computer…`)}</strong>}
       size="md"
     >
       <p className={styles.dialogText}>
@@ -82,17 +82,17 @@ export function RangeDialog() {
       </p>
       <p className={styles.dialogText}>
         {say(
-          msg`Practise with the Consul that you use: a Linux binary, an archive from docker save, or an image that this computer pulls. The new topology uses the first one.`,
+          msg`Practice with the Consul version that you use: a Linux binary, a docker save archive, or an image that this computer pulls. The new topology uses the first one.`,
         )}
       </p>
       <div className={styles.rangeConsul}>
         <span data-testid="range-consul">{say(msg`Consul: ${consulName}`)}</span>
         <Button size="compact-xs" variant="default" disabled={running} onClick={() => void choose()}>
-          {say(msg`From files …`)}
+          {say(msg`From files…`)}
         </Button>
         {(chosen !== '' || kept != null) && (
           <Button size="compact-xs" variant="subtle" disabled={running} onClick={ownAgain}>
-            {say(msg`Default of the range`)}
+            {say(msg`Use the default`)}
           </Button>
         )}
       </div>
@@ -115,7 +115,7 @@ export function RangeDialog() {
       <div className="dialog-buttons">
         {isUp && !running && (
           <Button variant="subtle" color="red" className="first-button" onClick={() => void down()}>
-            {say(msg`Remove them`)}
+            {say(msg`Remove the practice hosts`)}
           </Button>
         )}
         <Button variant="default" onClick={close}>

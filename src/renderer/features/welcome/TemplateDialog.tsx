@@ -58,7 +58,7 @@ export function TemplateDialog({ initial }: { readonly initial: TemplateName | u
           if (!addresses.some(wrong)) create();
         }}
       >
-        <div className={styles.choices} role="radiogroup" aria-label={say(msg`Shape`)}>
+        <div className={styles.choices} role="radiogroup" aria-label={say(msg`Template`)}>
           {TEMPLATES.map((choice) => (
             <label key={choice} className={styles.choice} data-checked={choice === template}>
               <input
@@ -77,7 +77,7 @@ export function TemplateDialog({ initial }: { readonly initial: TemplateName | u
         <SimpleGrid cols={2} mt="md">
           <TextInput
             data-autofocus
-            label={say(msg`Name of the cluster`)}
+            label={say(msg`Cluster name`)}
             placeholder={say(msg`my cluster`)}
             value={name}
             onChange={(event) => setName(event.currentTarget.value)}
@@ -89,7 +89,7 @@ export function TemplateDialog({ initial }: { readonly initial: TemplateName | u
           />
         </SimpleGrid>
         <fieldset className={styles.addresses}>
-          <legend>{say(msg`Addresses of the hosts`)}</legend>
+          <legend>{say(msg`Host addresses`)}</legend>
           <SimpleGrid cols={3} spacing="xs">
             {Array.from({ length: count }, (_, i) => i).map((i) => {
               const value = addresses[i] ?? '';
@@ -112,7 +112,7 @@ export function TemplateDialog({ initial }: { readonly initial: TemplateName | u
               );
             })}
           </SimpleGrid>
-          <p className="muted">{say(msg`Can be entered later. A pasted list fills all fields.`)}</p>
+          <p className="muted">{say(msg`You can enter these later. Paste a list to fill all fields.`)}</p>
         </fieldset>
         <Switch
           mt="md"
@@ -121,8 +121,8 @@ export function TemplateDialog({ initial }: { readonly initial: TemplateName | u
             possible
               ? secure
                 ? msg`Traffic is encrypted, servers prove their identity, and every request needs a token. Keys are created on this computer and kept in your keyring or vault. Requires Consul ${firstWith('feature', 'secure.acl')}.`
-                : msg`Nothing is encrypted and everything is allowed. You can turn it on later, while the cluster runs.`
-              : msg`Not available in the tutorial’s classic style: nothing is encrypted and everything is allowed.`,
+                : msg`No encryption or access control. You can enable security later, while the cluster is running.`
+              : msg`Not available in the classic style: there is no encryption or access control.`,
           )}
           disabled={!possible}
           checked={possible && secure}

@@ -66,26 +66,26 @@ export function Welcome() {
         </section>
         <section aria-labelledby="existing">
           <h2 id="existing" className={styles.section}>
-            {say(msg`Continue with`)}
+            {say(msg`Other ways to start`)}
           </h2>
           <div className={styles.starts}>
             <Start
               icon={<FolderOpen size={18} />}
-              title={say(msg`Open a file …`)}
-              text={say(msg`A .raftyard or .yaml topology`)}
+              title={say(msg`Open a file…`)}
+              text={say(msg`A .raftyard or .yaml document`)}
               onClick={() => void openFile()}
               testid="open"
             />
             <Start
               icon={<Import size={18} />}
-              title={say(msg`From running hosts …`)}
+              title={say(msg`From running hosts…`)}
               text={say(msg`Adopt running Consul containers`)}
               onClick={() => openDialog({ kind: 'import' })}
               testid="import"
             />
             <Start
               icon={<Laptop size={18} />}
-              title={say(msg`Try on this computer …`)}
+              title={say(msg`Try on this computer…`)}
               text={say(msg`Three disposable practice hosts`)}
               onClick={() => openDialog({ kind: 'range' })}
               testid="range"

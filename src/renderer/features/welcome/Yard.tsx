@@ -54,7 +54,7 @@ function Card({ cluster }: { readonly cluster: KnownCluster }) {
     if (on)
       tell(
         say(
-          msg`${name} is watched in the background, also when the window is closed, until you quit Raftyard.`,
+          msg`${name} is watched in the background until you quit Raftyard, even when the window is closed.`,
         ),
       );
   };

@@ -34,7 +34,12 @@ function CopyDialog({ original }: { readonly original: string }) {
     closeDialog();
   };
   return (
-    <Modal opened onClose={closeDialog} title={<strong>{say(msg`A copy of a topology`)}</strong>} size="md">
+    <Modal
+      opened
+      onClose={closeDialog}
+      title={<strong>{say(msg`This document is a copy`)}</strong>}
+      size="md"
+    >
       <p className={styles.dialogText}>
         {say(
           msg`This file has the same cluster ID as ${original}, so both describe the same cluster: applying one changes what the other describes.`,
@@ -42,10 +47,10 @@ function CopyDialog({ original }: { readonly original: string }) {
       </p>
       <div className="dialog-buttons">
         <Button variant="default" onClick={closeDialog}>
-          {say(msg`It is the same cluster`)}
+          {say(msg`Keep as the same cluster`)}
         </Button>
         <Button data-autofocus onClick={renew} data-testid="new-id">
-          {say(msg`Make it another cluster`)}
+          {say(msg`Make it a separate cluster`)}
         </Button>
       </div>
     </Modal>
@@ -87,7 +92,7 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
       )}
       <div className="dialog-buttons">
         <Button variant="subtle" color="red" className="first-button" onClick={go} data-testid="discard">
-          {dirty ? say(msg`Do not save`) : say(msg`Cancel it and close`)}
+          {dirty ? say(msg`Do not save`) : say(msg`Cancel the run and close`)}
         </Button>
         <Button variant="default" onClick={stay}>
           {say(msg`Keep open`)}

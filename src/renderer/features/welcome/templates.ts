@@ -3,18 +3,18 @@ import { msg } from '../../../shared/text/index.js';
 
 export const TEMPLATE_TEXTS = {
   one: { title: msg`One server`, text: msg`For learning and development. No redundancy.` },
-  three: { title: msg`Three servers`, text: msg`The usual cluster. Tolerates the loss of one server.` },
+  three: { title: msg`Three servers`, text: msg`The standard cluster. Tolerates the loss of one server.` },
   tutorial: {
-    title: msg`As in the tutorial`,
-    text: msg`Three servers, classic flags: one bootstrap server, the others join it.`,
+    title: msg`Classic bootstrap`,
+    text: msg`Three servers in the classic style: one bootstrap server, which the others join.`,
   },
   five: { title: msg`Five servers`, text: msg`Tolerates the loss of two servers.` },
   clients: {
     title: msg`Servers and clients`,
-    text: msg`Three servers, and two clients beside your services.`,
+    text: msg`Three servers, and two clients for your services.`,
   },
   services: {
-    title: msg`Services and names`,
+    title: msg`Service discovery and DNS`,
     text: msg`Two clients, each with a web service on port 80 and its check; containers find it through DNS.`,
   },
   'two-datacenters': { title: msg`Two datacenters`, text: msg`Three servers in each, for WAN federation.` },

@@ -175,7 +175,7 @@ function desired(input: ExportInput, node: DesiredNode): Variables {
 function hostOf({ topology }: ExportInput, node: DesiredNode): Host {
   const host = topology.hosts.find((entry) => entry.name === node.host);
   if (host === undefined)
-    throw new RaftyardError('internal', msg`the topology has no host "${show(node.host)}"`);
+    throw new RaftyardError('internal', msg`the document has no host "${show(node.host)}"`);
   return host;
 }
 

@@ -129,7 +129,7 @@ export function readServiceFile(text: string): ServiceFile {
     return {
       services,
       notes: [
-        ...(secrets.size === 0 ? [] : [msg`secrets were left out: ${[...secrets].slice(0, 20).map(show)}`]),
+        ...(secrets.size === 0 ? [] : [msg`secrets were omitted: ${[...secrets].slice(0, 20).map(show)}`]),
         ...(others.length === 0
           ? []
           : [msg`only services were read; these keys belong in config: ${others.slice(0, 20).map(show)}`]),

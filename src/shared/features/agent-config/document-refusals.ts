@@ -20,12 +20,12 @@ const fixed: Refusal = (key) => ({
 const weakens =
   (why: Message): Refusal =>
   (key) => ({ code: 'unsafe-key', message: msg`${key} is not allowed: ${why}` });
-const ofNode = (key: string): Refusal => owned(msg`${key} of the node`);
-const ofHost = (key: string): Refusal => owned(msg`${key} of the host`);
+const ofNode = (key: string): Refusal => owned(msg`the node’s ${key}`);
+const ofHost = (key: string): Refusal => owned(msg`the host’s ${key}`);
 
 /** Keys, separated by spaces; `*` at the end stands for any ending. A key covers everything below it. */
 const REFUSED: readonly (readonly [keys: string, Refusal])[] = [
-  ['datacenter dc', owned(msg`name of the datacenter`)],
+  ['datacenter dc', owned(msg`the datacenter’s name`)],
   ['primary_datacenter acl_datacenter', owned(msg`the order of datacenters (the first is the primary)`)],
   ['node_name', ofNode('name')],
   ['server', ofNode('role')],
@@ -67,7 +67,7 @@ const REFUSED: readonly (readonly [keys: string, Refusal])[] = [
   ['disable_remote_exec', weakens(msg`consul exec would run commands on every agent`)],
   [
     'ui_dir ui_config.dir ui_config.metrics_provider_files',
-    weakens(msg`the agent would serve files of its container, such as its keys, without a token`),
+    weakens(msg`the agent would serve files from its container, such as its keys, without a token`),
   ],
   ['cloud atlas*', weakens(msg`it gives an outside service access to the cluster`)],
   ['disable_http_unprintable_char_filter', weakens(msg`it turns off a protection of the HTTP API`)],

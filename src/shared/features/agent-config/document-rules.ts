@@ -102,7 +102,7 @@ export function checkConfigs(document: unknown, report: Report): boolean {
       report.add(
         'config-classic',
         path,
-        msg`the classic style gives the agents no configuration files; use robust, or agentOptions`,
+        msg`the classic style does not support configuration files; use robust, or agentOptions`,
         { at: 'key' },
       );
     for (const { code, message, path: below } of configProblems(config))

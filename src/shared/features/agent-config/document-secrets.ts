@@ -14,7 +14,7 @@ const SECRET_TEXT =
 
 const SECRET: Problem = {
   code: SECRET_VALUE,
-  message: msg`this would store a secret in the document; for ACL tokens use secure.acl and applications, and put other secrets in a file of your own in the config folder on the host`,
+  message: msg`this would store a secret in the document; use secure.acl and applications for ACL tokens, and put other secrets in your own file in the config directory on the host`,
 };
 
 /** Returns whether an entry holds a credential. */

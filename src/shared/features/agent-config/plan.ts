@@ -103,14 +103,14 @@ export function settingsIssues(topology: Topology, nodes: readonly DesiredNode[]
     issues.push({
       severity: 'note',
       code: 'config-adopted',
-      message: msg`Raftyard does not change adopted containers: config applies to ${named(adopted)} once Raftyard creates the container`,
+      message: msg`Raftyard does not change adopted containers: config applies to ${named(adopted)} only after Raftyard creates the container`,
     });
   if (topology.logLimit === undefined && unlimited.length > 0)
     issues.push({
       severity: 'warning',
       code: 'log-unlimited',
       message: msg`The log of ${named(unlimited)} has no size limit and can fill the disk`,
-      hint: msg`Set logLimit: ${DEFAULT_LOG_LIMIT} in the document; the agents are then re-created one at a time.`,
+      hint: msg`Set logLimit: ${DEFAULT_LOG_LIMIT} in the document; the agents are then recreated one at a time.`,
     });
   return issues;
 }

@@ -29,7 +29,7 @@ export function applicationNamed({ applications = [] }: Topology, wanted: string
     hint:
       applications.length === 0
         ? msg`Add it under applications, and apply the document.`
-        : msg`It has these: ${applications.map(({ name }) => name)}.`,
+        : msg`Available applications: ${applications.map(({ name }) => name)}.`,
   });
 }
 

@@ -53,7 +53,11 @@ function checkGrants(written: Fields, at: Path, report: Report): void {
       msg`this application can change and delete the keys of all others`,
     );
   if (written['locks'] === true && writable.length === 0)
-    report.warn('locks-without-keys', [...at, 'locks'], msg`a lock is a key: add its prefix to keys.write`);
+    report.warn(
+      'locks-without-keys',
+      [...at, 'locks'],
+      msg`locks are stored as keys: add their prefix to keys.write`,
+    );
 }
 
 /** Checks the applications of a document; wrong types and single values are reported by the schema. */

@@ -31,7 +31,7 @@ const applicationName: rule.Rule = (value) =>
     ? undefined
     : {
         code: 'bad-application-name',
-        message: msg`"${show(value)}" is not a valid application name: use lower-case letters, digits and inner - and _, at most 63 characters`,
+        message: msg`"${show(value)}" is not a valid application name: use lowercase letters, digits and inner - and _, at most 63 characters`,
       };
 
 /** Refuses what could end a string in Consul's rule language, and the wildcard that the language does not have. */
@@ -44,7 +44,7 @@ const ruleText: rule.Rule = (value) => {
   return value.includes('*')
     ? {
         code: 'bad-grant',
-        message: msg`"${show(value)}" contains *, but ACL rules have no wildcards: list each service, and give keys as a prefix such as config/`,
+        message: msg`"${show(value)}" contains *, but ACL rules have no wildcards: list each service, and specify keys as a prefix such as config/`,
       }
     : undefined;
 };

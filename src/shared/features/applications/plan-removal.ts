@@ -24,7 +24,7 @@ export function addEnvRemoval(
       { kind: 'file-remove', path, sha256, directory: false },
       {
         title: msg`Remove ${path}`,
-        before: msg`a file of Raftyard`,
+        before: msg`a file managed by Raftyard`,
         after: msg`absent`,
         needsRoot: true,
         commands: [commandLine(['rm', '-f', path])],
@@ -37,7 +37,7 @@ export function addEnvRemoval(
     { kind: 'file-remove', path, directory: true },
     {
       title: msg`Remove ${path}`,
-      before: msg`a directory of Raftyard`,
+      before: msg`a directory managed by Raftyard`,
       after: msg`deleted if it is empty`,
       needsRoot: true,
       commands: [commandLine(['rmdir', path])],

@@ -69,7 +69,7 @@ function sayOverlap(
         users.length === 0
           ? msg`Containers of ${application} that still have the previous token lose their access`
           : msg`Containers of ${application} that still have the previous token lose their access. These instances are registered with it, and their health would no longer be updated: ${users}`,
-      hint: msg`Re-create the containers first: docker restart does not read the env file again.`,
+      hint: msg`Recreate the containers first: docker restart does not read the env file again.`,
     });
   else
     builder.issue({
@@ -107,7 +107,7 @@ export function addDeregistrations(builder: PlanBuilder, { topology, nodes }: Dr
         node,
         title: msg`Deregister the services of ${application}`,
         before: msg`registered: ${instancesInWords(instances)}`,
-        after: msg`neither their agents nor the catalog have them; their containers keep running`,
+        after: msg`removed from their agents and the catalog; their containers keep running`,
         risk: 'medium',
         commands: instances.map(
           (one) => `${commandLine(['consul', 'services', 'deregister', `-id=${one.id}`])}   # on ${one.node}`,
@@ -124,8 +124,8 @@ export function addDeregistrations(builder: PlanBuilder, { topology, nodes }: Dr
     builder.issue({
       severity: 'warning',
       code: 'application-services-left',
-      message: msg`The agents on ${unread} cannot be asked: instances of ${services} that ${application} registered there stay`,
-      hint: msg`Bring these agents back first, so that they can be deregistered.`,
+      message: msg`Cannot reach the agents on ${unread}: instances of ${services} that ${application} registered there stay registered`,
+      hint: msg`Restore these agents first so that the instances can be deregistered.`,
     });
 }
 
@@ -180,11 +180,10 @@ export function addRevocations(builder: PlanBuilder, draft: Draft, asked: Asked)
     { kind: 'application-revoke', container, tokens, policies },
     {
       node,
-      title:
-        gone.length === owners.size ? msg`Revoke the access of ${gone}` : msg`Revoke the tokens ${tokens}`,
+      title: gone.length === owners.size ? msg`Revoke access for ${gone}` : msg`Revoke the tokens ${tokens}`,
       before: msg`no longer needed: ${[...tokens, ...policies]}`,
       after: msg`these tokens no longer have any permissions`,
-      note: msg`Keys that the applications wrote stay.`,
+      note: msg`Keys written by the applications are kept.`,
       risk: 'medium',
       commands: [
         ...tokens.map((name) => `consul acl token delete -id …   # ${name}`),

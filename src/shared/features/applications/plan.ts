@@ -21,10 +21,10 @@ function differenceOf(
   gid: number | undefined,
 ): Message | null {
   if (have === undefined) return msg`absent`;
-  if (have.sha256 !== sha256) return msg`another token or address, or edited by hand`;
+  if (have.sha256 !== sha256) return msg`different token or address, or edited manually`;
   const isProtected =
     have.uid === 0 && (gid === undefined ? have.mode === 0o600 : have.mode === 0o640 && have.gid === gid);
-  return isProtected ? null : msg`another owner, group or mode`;
+  return isProtected ? null : msg`different owner, group or mode`;
 }
 
 /** Reports what keeps an env file from being written. Returns whether there is something. */
@@ -40,14 +40,14 @@ function isRefused(
       code: 'foreign-file',
       host,
       message: msg`${envPath(workdir, name)} already exists and was not created by Raftyard`,
-      hint: msg`Move it elsewhere, or choose another working directory in the topology.`,
+      hint: msg`Move it elsewhere, or choose another working directory in the document.`,
     });
   if (group !== undefined && !Object.hasOwn(found?.groups ?? {}, group))
     builder.issue({
       severity: 'blocker',
       code: 'application-group',
       host,
-      message: msg`${host} has no group ${group}, which is to read the env file of ${name}`,
+      message: msg`${host} has no group ${group}, which is set to read the env file of ${name}`,
       hint: msg`Create the group on the host, or change group in the document.`,
     });
   return builder.issues.length > before;
@@ -105,7 +105,7 @@ function addEnvFiles(lane: Lane, draft: Draft, facts: ReachableFacts): void {
       code: 'workdir-changeable',
       host,
       message: msg`Another user can change ${changeable}, and could get the tokens in ${envDirectory(workdir)}`,
-      hint: msg`Correct owner and mode of ${changeable}, check the files, and run this again.`,
+      hint: msg`Correct the owner and mode of ${changeable}, check the files, then try again.`,
     });
     return;
   }
@@ -127,7 +127,7 @@ function sayAccess(builder: PlanBuilder, { topology, facts }: Draft): void {
       builder.issue({
         severity: 'note',
         code: 'application-access',
-        message: msg`The token of ${application.name} may: ${grantsOf(application).map(describeGrant)}`,
+        message: msg`The token of ${application.name} can: ${grantsOf(application).map(describeGrant)}`,
       });
   }
 }
@@ -168,6 +168,6 @@ export function addApplications(builder: PlanBuilder, draft: Draft): void {
       severity: 'warning',
       code: 'application-host-network',
       message: msg`The env files have an address that containers on a bridge network cannot reach`,
-      hint: msg`Set api: containers, or run the applications in the host’s network.`,
+      hint: msg`Set api: containers, or run the applications on the host network.`,
     });
 }

@@ -40,7 +40,7 @@ function unguarded({ node, facts }: OnHost, bridge: Bridge): Finding | undefined
   if (facts.containerApi?.guard === 'impossible')
     return {
       ...issue,
-      message: msg`No drop rule can be set, because neither nft nor iptables works here: a machine that routes ${bridge.address} to this host can reach the API`,
+      message: msg`Cannot set a drop rule because neither nft nor iptables works on this host: a machine that routes ${bridge.address} to this host can reach the API`,
       hint: msg`Install nftables or iptables, or use api: loopback.`,
     };
   if (facts.systemd) return undefined;
@@ -60,7 +60,7 @@ function firewallLeft(input: OnHost): Finding | undefined {
     severity: 'note',
     code: 'api-firewall-left',
     message: msg`With firewall: leave, containers reach the API only if ${facts.firewall.kind} accepts port ${API_PORT} from Docker’s bridges`,
-    hint: msg`These rules do that: ${rules}`,
+    hint: msg`Add these rules: ${rules}`,
   };
 }
 
@@ -83,7 +83,7 @@ function findings(input: OnHost, adopted: boolean, stays: boolean): readonly (Fi
       {
         severity: 'warning',
         code: 'api-adopted',
-        message: msg`${node.node} runs in an adopted container, which is not changed: api: containers neither sets where it listens nor keeps other machines out`,
+        message: msg`${node.node} runs in an adopted container, which is not changed: api: containers does not set its listen address or block other machines`,
       },
     ];
   if (!has(node.version, 'feature', CONTAINER_API))
@@ -100,7 +100,7 @@ function findings(input: OnHost, adopted: boolean, stays: boolean): readonly (Fi
       {
         severity: 'blocker',
         code: 'api-no-bridge',
-        message: msg`Docker has no default bridge with an IPv4 address, on which containers could reach Consul`,
+        message: msg`Docker has no default bridge with an IPv4 address for containers to reach Consul on`,
         hint: msg`Remove \`"bridge": "none"\` from daemon.json, or use api: loopback.`,
       },
     ];

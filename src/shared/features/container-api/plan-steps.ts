@@ -31,10 +31,10 @@ export function addGuard(lane: Lane, facts: OnHost['facts'], need: GuardNeed): v
   lane.add(
     { kind: 'api-guard', on: true, guard: name, script, ...(facts.systemd ? { unit } : {}) },
     {
-      title: msg`Keep other machines from the API on ${lane.node.host}`,
+      title: msg`Block API access from other machines on ${lane.node.host}`,
       before:
         facts.containerApi?.guard === 'set'
-          ? msg`the drop rule for port ${API_PORT} may not last`
+          ? msg`the drop rule for port ${API_PORT} may not persist`
           : msg`the drop rule for port ${API_PORT} is missing or incomplete`,
       after: msg`port ${API_PORT} accepts connections from this host and its containers only`,
       needsRoot: true,
@@ -57,7 +57,7 @@ export function addGuardRemoval(lane: Lane, facts: OnHost['facts'], needs: reado
     {
       title: msg`Remove the drop rule for the API from ${node.host}`,
       before: msg`port ${API_PORT} accepts connections from this host and its containers only`,
-      after: msg`as before Raftyard`,
+      after: msg`restored to its original state`,
       needsRoot: true,
       needs,
       commands: [
@@ -73,7 +73,7 @@ export function addGuardRemoval(lane: Lane, facts: OnHost['facts'], needs: reado
       { kind: 'file-remove', path, directory: false, sha256 },
       {
         title: msg`Remove ${path}`,
-        before: msg`a file of Raftyard`,
+        before: msg`a file managed by Raftyard`,
         after: msg`absent`,
         needsRoot: true,
         commands: [commandLine(['rm', '-f', path])],
@@ -90,7 +90,7 @@ export function addApiCheck(lane: Lane, address: string, startAfter: readonly st
     {
       title: msg`Check the API for containers on ${lane.node.host}`,
       before: msg`not used yet`,
-      after: msg`${at} answers`,
+      after: msg`${at} responds`,
       risk: 'none',
       commands: [`curl http://${at}/v1/status/leader`],
       startAfter,

@@ -64,7 +64,7 @@ export function reasonMessage(reason: Reason): Message {
     case 'ignored':
       return msg`${reason.key} is set.`;
     case 'no-ports':
-      return msg`It publishes no port. Publish one with -p, or in host networking name it with SERVICE_<port>_NAME.`;
+      return msg`It publishes no ports. Publish one with -p, or with host networking, specify it with SERVICE_<port>_NAME.`;
     case 'port-not-published':
       return msg`Port ${reason.port} is not published. SERVICE_<port>_* takes the container's port, not the host's.`;
     case 'port-local':
@@ -90,17 +90,17 @@ export function reasonMessage(reason: Reason): Message {
     case 'too-large':
       return msg`Its tags and metadata exceed ${MAX_SERVICE_BYTES / 1024} KiB.`;
     case 'credentials':
-      return msg`${reason.key} seems to hold a credential, which was left out: the catalog is readable without a token.`;
+      return msg`${reason.key} appears to contain a credential and was omitted: the catalog is readable without a token.`;
     case 'credentials-required':
-      return msg`${reason.key} seems to hold a credential and cannot be left out. Remove the credential: the catalog is readable without a token.`;
+      return msg`${reason.key} appears to contain a credential and cannot be omitted. Remove the credential: the catalog is readable without a token.`;
     case 'meta-key':
-      return msg`${reason.key} was left out: a metadata key has up to 128 letters, digits, dashes and underscores, and does not start with "consul-" or "raftyard-".`;
+      return msg`${reason.key} was omitted: a metadata key has up to 128 letters, digits, dashes and underscores, and does not start with "consul-" or "raftyard-".`;
     case 'meta-value':
-      return msg`${reason.key} was left out: a metadata value has at most ${MAX_META_VALUE_BYTES} bytes.`;
+      return msg`${reason.key} was omitted: a metadata value has at most ${MAX_META_VALUE_BYTES} bytes.`;
     case 'meta-count':
-      return msg`${reason.key} was left out: at most ${MAX_META_LABELS} labels become metadata.`;
+      return msg`${reason.key} was omitted: at most ${MAX_META_LABELS} labels become metadata.`;
     case 'traefik-port':
-      return msg`The traefik.* labels were left out: ${reason.key} names a port that is not published to other hosts.`;
+      return msg`The traefik.* labels were omitted: ${reason.key} refers to a port that is not published to other hosts.`;
     case 'unreadable':
       return msg`Docker could not inspect it: ${reason.detail}`;
     case 'refused':
@@ -116,7 +116,7 @@ export function problemMessage(node: string, problem: RegistrarProblem): Message
     case 'no-status':
       return msg`The registrar on ${node} has not reported its status.`;
     case 'lagging':
-      return msg`The registrar on ${node} has not synchronised for ${problem.seconds} s.`;
+      return msg`The registrar on ${node} has not synchronized for ${problem.seconds} s.`;
     case 'settings-invalid':
       return msg`The registrar on ${node} cannot read its settings: ${problem.detail}`;
     case 'engine-unreachable':
@@ -124,6 +124,6 @@ export function problemMessage(node: string, problem: RegistrarProblem): Message
     case 'agent-unreachable':
       return msg`The registrar on ${node} cannot use its agent: ${problem.detail}`;
     case 'token-refused':
-      return msg`Consul refuses the token of the registrar on ${node}: ${problem.detail}`;
+      return msg`Consul rejects the token of the registrar on ${node}: ${problem.detail}`;
   }
 }

@@ -45,7 +45,7 @@ export function claims({ registerContainers, secure }: Topology): Message {
 export const socketIssue = (topology: Topology, hosts: readonly string[]): PlanIssue => ({
   severity: 'confirm',
   code: 'registrar-socket',
-  message: msg`The registrar gets the Docker socket of ${named(hosts)}, which is root access to the host. From then on, ${claims(topology)}.`,
+  message: msg`The registrar mounts the Docker socket on ${named(hosts)}, which gives it root access to the host. From then on, ${claims(topology)}.`,
   ...(topology.registerContainers?.services === undefined
     ? {
         hint: msg`A container that claims a name receives its traffic, and images can carry labels too. To limit the names, set registerContainers.services.`,

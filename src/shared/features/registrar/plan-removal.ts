@@ -55,7 +55,7 @@ export function addRegistrarRemoval(
     },
     {
       title: msg`Remove the registrar of ${node.node}`,
-      before: msg`labelled containers are registered as services`,
+      before: msg`labeled containers are registered as services`,
       after: msg`no registrar, and none of the services that it registered`,
       note: msg`The containers keep running, but their names no longer resolve.`,
       risk: 'medium',

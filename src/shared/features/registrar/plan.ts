@@ -26,8 +26,8 @@ const SETTINGS_MODE = 0o600;
 
 const BEFORE: Readonly<Record<Cause, Message>> = {
   missing: msg`there is no registrar`,
-  stopped: msg`the registrar does not run`,
-  differs: msg`the registrar has another image, program or settings`,
+  stopped: msg`the registrar is not running`,
+  differs: msg`the registrar has a different image, program or settings`,
   settings: msg`the registrar has its previous settings`,
 };
 
@@ -120,11 +120,11 @@ function addRun(lane: Lane, topology: Topology, need: Need, needs: readonly stri
     { kind: 'registrar-run', container, program, cause, ...(allowed === undefined ? {} : { allowed }) },
     {
       title: replaces
-        ? msg`Re-create the registrar of ${node.node}`
+        ? msg`Recreate the registrar of ${node.node}`
         : msg`Start the registrar of ${node.node}`,
       before: BEFORE[cause],
-      after: msg`labelled containers are registered as services; ${claims(topology)}`,
-      ...(replaces ? { note: msg`Services with allowed names stay registered meanwhile.` } : {}),
+      after: msg`labeled containers are registered as services; ${claims(topology)}`,
+      ...(replaces ? { note: msg`Services with allowed names stay registered during the change.` } : {}),
       risk: need.first === undefined ? 'low' : 'medium',
       needsRoot: true,
       commands: [
@@ -135,7 +135,7 @@ function addRun(lane: Lane, topology: Topology, need: Need, needs: readonly stri
         `install -D -m 644 /dev/stdin ${commandLine([registrarPaths(node.workdir).program])}   # SHA-256 ${program}`,
         commandLine(runCommand(container)),
       ],
-      undo: msg`destroy removes it, and so does an apply without registerContainers`,
+      undo: msg`destroy removes it, as does applying without registerContainers`,
       needs,
     },
   );

@@ -22,7 +22,7 @@ export function docker({ facts, add }: Subject): void {
       add(
         'docker',
         'blocker',
-        msg`\`docker\` is Podman here, not Docker Engine`,
+        msg`\`docker\` on this host is Podman, not Docker Engine`,
         msg`Install Docker Engine, or choose another host. Podman’s Docker API cannot change restart policies, which safe upgrades require.`,
       );
       break;
@@ -30,7 +30,7 @@ export function docker({ facts, add }: Subject): void {
       add(
         'docker',
         'blocker',
-        msg`Docker runs rootless here: the host network of its containers is not the host’s own`,
+        msg`Docker runs in rootless mode: its containers cannot use the real host network`,
         msg`Use a system-wide Docker Engine.`,
       );
       break;
@@ -38,7 +38,7 @@ export function docker({ facts, add }: Subject): void {
       add(
         'docker',
         'warning',
-        msg`${words}, from snap: it sees only parts of the file system`,
+        msg`${words}, installed from snap: it can access only parts of the file system`,
         msg`Prefer the distribution’s or Docker’s own package; a working directory outside /home may not be visible.`,
       );
       break;
@@ -49,7 +49,7 @@ export function docker({ facts, add }: Subject): void {
     add(
       'docker',
       'note',
-      msg`There is no \`docker\` program here: apply does not need it, consul-start.sh does`,
+      msg`The \`docker\` CLI is not installed: consul-start.sh needs it, apply does not`,
       msg`To run start scripts, install it: on Debian 13 and later, \`apt-get install docker-cli\`.`,
     );
   }
@@ -63,7 +63,7 @@ export function docker({ facts, add }: Subject): void {
   if (engine.enabledAtBoot === false) {
     add('docker-boot', 'warning', msg`Docker does not start at boot`, msg`${'systemctl enable docker'}`);
   } else if (engine.enabledAtBoot === null) {
-    add('docker-boot', 'note', msg`Cannot tell whether Docker starts at boot`);
+    add('docker-boot', 'note', msg`Cannot determine whether Docker starts at boot`);
   } else {
     add('docker-boot', 'ok', msg`Docker starts at boot`);
   }

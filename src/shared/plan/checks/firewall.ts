@@ -69,7 +69,7 @@ function packetFilter(
     add(
       'firewall',
       'warning',
-      msg`${kind} rules filter incoming traffic, and no service loads them at boot: the required ports are open only until the host restarts`,
+      msg`${kind} rules filter incoming traffic, and no service loads them at boot: the required ports stay open only until the host restarts`,
       kind === 'iptables'
         ? msg`The packages iptables-persistent (Debian) or iptables-services (Red Hat) load the rules again after a restart.`
         : msg`Enable nftables.service, which loads /etc/nftables.conf or /etc/sysconfig/nftables.conf.`,

@@ -23,7 +23,7 @@ function system({ facts, add }: Subject): void {
   add('reachable', 'ok', msg`${os.pretty} (${os.architecture}) as ${facts.user}, ${facts.latencyMs} ms`);
   const init = facts.systemd ? 'systemd' : msg`no systemd`;
   if (facts.selinux === 'enforcing') {
-    add('system', 'note', msg`${init}, SELinux enforcing: mounts are relabelled for containers (:Z)`);
+    add('system', 'note', msg`${init}, SELinux enforcing: mounts are relabeled for containers (:Z)`);
   } else {
     const selinux = facts.selinux === 'permissive' ? msg`permissive` : msg`disabled`;
     add('system', facts.systemd ? 'ok' : 'note', msg`${init}, SELinux ${selinux}`);
@@ -145,7 +145,7 @@ function containers({ facts, topology, node, adopted, add }: Subject): void {
         'container',
         container.restarting ? 'warning' : 'ok',
         container.restarting
-          ? msg`${container.name} belongs to this cluster and restarts repeatedly`
+          ? msg`${container.name} belongs to this cluster and keeps restarting`
           : msg`${container.name} belongs to this cluster and is ${state}`,
       );
     } else if (container.name === node?.container && adopted) {

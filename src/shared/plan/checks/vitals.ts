@@ -21,7 +21,7 @@ export function clockOf({
 }: Pick<Vitals, 'clockOffsetMs' | 'latencyMs'>): Finding & { readonly shown: string } {
   const offset = Math.abs(clockOffsetMs);
   const shown = offset < 10_000 ? `${offset} ms` : `${Math.round(offset / 1000)} s`;
-  const hint = msg`Turn on time synchronisation (chrony, systemd-timesyncd).`;
+  const hint = msg`Turn on time synchronization (chrony, systemd-timesyncd).`;
   // The clock was read at some point within the round trip: half of it is uncertainty, not offset.
   if (offset - latencyMs / 2 <= CLOCK_LIMIT_MS) return { shown, hint };
   const problem =

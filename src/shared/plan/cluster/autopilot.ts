@@ -100,8 +100,8 @@ export function addSettings(
     builder.issue({
       severity: 'warning',
       code: 'autopilot-unknown',
-      message: msg`Autopilot’s settings in ${datacenter} cannot be read, and stay as they are`,
-      hint: msg`This needs a leader, the cluster’s tokens if it has ACLs, and Consul ${firstWith('key', 'autopilot.min_quorum')} or later.`,
+      message: msg`Cannot read the autopilot settings in ${datacenter}; they are left unchanged`,
+      hint: msg`This requires a leader, the cluster’s tokens if ACLs are enabled, and Consul ${firstWith('key', 'autopilot.min_quorum')} or later.`,
     });
     return;
   }
@@ -111,7 +111,7 @@ export function addSettings(
     { kind: 'autopilot', datacenter, ...values },
     {
       node,
-      title: msg`Change autopilot’s settings in ${datacenter}`,
+      title: msg`Update the autopilot settings in ${datacenter}`,
       before:
         now === undefined
           ? msg`Consul’s defaults`
@@ -146,7 +146,7 @@ export function addMinQuorum(
   const { datacenter, host, node, container } = work.node;
   if (!servers.every(({ version }) => has(version, 'key', 'autopilot.min_quorum'))) {
     cannot(
-      msg`not every server of ${datacenter} is known to have MinQuorum, which Consul ${firstWith('key', 'autopilot.min_quorum')} introduced`,
+      msg`cannot confirm that every server of ${datacenter} supports MinQuorum, which requires Consul ${firstWith('key', 'autopilot.min_quorum')}`,
       msg`Upgrade Consul first.`,
     );
     return;
@@ -169,7 +169,7 @@ export function addMinQuorum(
   const raised = works.some((other) => servers.includes(other.node) && other.need === 'run');
   if (now === undefined && (lifeOf(nodes, facts) !== 'new' || !raised)) {
     cannot(
-      msg`no server of ${datacenter} says which MinQuorum is set`,
+      msg`no server of ${datacenter} reports the current MinQuorum`,
       msg`Check that the cluster has a leader, and that this computer has its tokens${suggest('vault')}; then plan again.`,
     );
     return;

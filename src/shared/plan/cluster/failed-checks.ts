@@ -14,8 +14,8 @@ import { addFederation, addMembers, addNetworkChecks } from './steps.js';
 
 const NAMES = {
   'network-check': msg`the network check`,
-  members: msg`the check of the members`,
-  federation: msg`the check of the federation`,
+  members: msg`the membership check`,
+  federation: msg`the federation check`,
 } as const;
 
 /** Adds a check, and returns the IDs of its steps; none if the cluster is now too small for it. */

@@ -227,7 +227,7 @@ export function addTokenRemoval(
     { kind: 'acl-token-remove', tokens },
     {
       node: server.node.node,
-      title: msg`Delete tokens of ${names}`,
+      title: msg`Delete the tokens of ${names}`,
       before: msg`the document no longer needs them`,
       after: msg`these tokens no longer have any permissions`,
       commands: tokens.map((name) => `consul acl token delete -id …   # ${name}, if it exists`),

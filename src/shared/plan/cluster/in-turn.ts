@@ -61,16 +61,16 @@ export function groupsInTurn(works: readonly NodeWork[], atOnce: AtOnce): NodeWo
 }
 
 /** Note for agents of a running cluster that are stopped one at a time. */
-export const ONE_AT_A_TIME = msg`One agent at a time: servers first, the leader last, then clients. A server is stopped only if the others have quorum without it, are healthy and up to date; the next one waits until it has recovered.`;
+export const ONE_AT_A_TIME = msg`One agent at a time: servers first with the leader last, then clients. A server is stopped only if the others are healthy, up to date and have quorum without it. The next one waits until it has recovered.`;
 
 /** Note for clients, if the document lets several be stopped at the same time. */
-const SEVERAL_CLIENTS = msg`Clients follow the servers, clientsAtOnce at a time; the next ones wait until these have recovered.`;
+const SEVERAL_CLIENTS = msg`Clients follow the servers in batches of clientsAtOnce. Each batch waits until the previous one has recovered.`;
 
 /** Returns the note for agents that are stopped together. */
 export const turnNote = (group: readonly NodeWork[]): Message =>
   group.length > 1 ? SEVERAL_CLIENTS : ONE_AT_A_TIME;
 
-const WITHOUT_LEADER = msg`One server after another, without a leader that could confirm that it may be stopped: you requested this with the cluster’s name.`;
+const WITHOUT_LEADER = msg`One server at a time, with no leader to confirm that stopping it is safe. You requested this by entering the cluster name.`;
 
 /**
  * Adds the re-creations of agents.
@@ -110,7 +110,7 @@ export function addReplacements(
             ...(promoted ? { promoted } : {}),
           },
           {
-            title: msg`Re-create ${node.role} ${node.node}`,
+            title: msg`Recreate ${node.role} ${node.node}`,
             before: msg`${existing.name} (${existing.image})`,
             after: msg`${node.container.name}: ${work.why}`,
             risk: life === 'leaderless' ? 'high' : 'medium',

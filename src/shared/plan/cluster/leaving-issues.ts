@@ -26,9 +26,9 @@ function stuckIssue(
     node: name,
     address,
     message: moved
-      ? msg`${name} is to run on another host, and the cluster still has it as a member at ${address}, on a host that cannot be reached or is not in the document`
-      : msg`${name} (${address}) is no longer in the document, and the cluster still has it as a member, on a host that cannot be reached or is not in the document`,
-    hint: msg`Keep its host in \`hosts\`, without a node: the plan then makes it leave. Or make it leave there yourself: ${leaveCommands(container).join(' && ')}. Then plan again.`,
+      ? msg`${name} is moving to another host, but is still a cluster member at ${address}, on a host that is unreachable or not in the document`
+      : msg`${name} (${address}) is no longer in the document, but is still a cluster member, on a host that is unreachable or not in the document`,
+    hint: msg`Keep its host in \`hosts\` without a node, so that the plan can remove it from the cluster. Or run this on that host: ${leaveCommands(container).join(' && ')}. Then plan again.`,
   });
 }
 
@@ -36,11 +36,11 @@ function stuckIssue(
 function removalMessage(places: readonly string[], former: readonly string[], keepData: boolean): Message {
   if (former.length === 0)
     return keepData
-      ? msg`The document has no node on ${places} any more: containers and files there are removed; data volumes stay`
-      : msg`The document has no node on ${places} any more: containers, files and data there are removed`;
+      ? msg`The document no longer has a node on ${places}: its containers and files are removed; data volumes are kept`
+      : msg`The document no longer has a node on ${places}: its containers, files and data are removed`;
   return keepData
-    ? msg`The document has no node on ${places} any more: ${former} will leave the cluster, and containers and files there are removed; data volumes stay`
-    : msg`The document has no node on ${places} any more: ${former} will leave the cluster, and containers, files and data there are removed`;
+    ? msg`The document no longer has a node on ${places}: ${former} will leave the cluster, and the containers and files there are removed; data volumes are kept`
+    : msg`The document no longer has a node on ${places}: ${former} will leave the cluster, and the containers, files and data there are removed`;
 }
 
 /** Asks before anything is removed from hosts, and names what stays on hosts that cannot be reached. */
@@ -63,8 +63,8 @@ function removalIssues(builder: PlanBuilder, { topology, membership, options }: 
     builder.issue({
       severity: 'confirm',
       code: 'node-dead',
-      message: msg`${name} (${address}) is dead, and its host cannot be reached or is not in the document: the other servers remove it, and what is on that host stays there`,
-      hint: msg`Agree only if that machine is gone for good, or its container is removed: an agent that starts there again would try to join.`,
+      message: msg`${name} (${address}) has failed, and its host is unreachable or not in the document: the other servers remove it from the cluster, and its host is not cleaned up`,
+      hint: msg`Confirm only if that machine is permanently lost or its container has been removed. An agent that starts there again would try to rejoin.`,
     });
   const { gossip, tls } = topology.secure;
   const left = [...gone.filter(({ name }) => !hosts.some(({ node }) => node.node === name)), ...away];
@@ -95,13 +95,13 @@ function datacenterIssues(builder: PlanBuilder, { topology, facts, membership }:
         severity: 'blocker',
         code: 'primary-leaves',
         message: msg`${datacenter} is no longer in the document, and it is the primary datacenter: the others get their ACL tokens from it`,
-        hint: msg`Put it back into the document. To give it up, move data and services to a new cluster.`,
+        hint: msg`Add it back to the document. To retire it, move its data and services to a new cluster.`,
       });
     else
       builder.issue({
         severity: 'confirm',
         code: 'datacenter-leaves',
-        message: msg`The document no longer has ${datacenter}: with its last server, its KV store, catalog and configuration are gone`,
+        message: msg`${datacenter} is no longer in the document: its KV store, catalog and configuration are lost with its last server`,
       });
   }
 }
@@ -138,14 +138,14 @@ function quorumIssues(
     builder.issue({
       severity: 'blocker',
       code: 'quorum-at-risk',
-      message: msg`${datacenter} would lose its quorum: ${well} of the ${servers.length} servers that stay are alive, and it needs ${quorum}`,
-      hint: msg`Restore them first, or take the dead ones out of the document instead.`,
+      message: msg`${datacenter} would lose quorum: ${well} of the ${servers.length} remaining servers are alive, and it needs ${quorum}`,
+      hint: msg`Restore them first, or remove the failed servers from the document instead.`,
     });
   else if (after < before)
     builder.issue({
       severity: 'confirm',
       code: 'tolerance-falls',
-      message: msg`${datacenter} has ${serversIn(servers.length)} after this, and tolerates ${failuresIn(after)} instead of ${before}`,
+      message: msg`${datacenter} will have ${serversIn(servers.length)} and tolerate ${failuresIn(after)} instead of ${before}`,
     });
 }
 
@@ -164,8 +164,8 @@ export function leavingIssues(builder: PlanBuilder, given: Given): void {
       builder.issue({
         severity: 'warning',
         code: 'leave-waits',
-        message: msg`${silent.map(({ name }) => name)} has no leader, or none of its agents answers: ${[...waiting]} cannot leave the cluster now`,
-        hint: msg`Bring its servers back, and apply again. If they need a server that was taken out of the document, put it back.`,
+        message: msg`${silent.map(({ name }) => name)} has no leader, or none of its agents responds: ${[...waiting]} cannot leave the cluster now`,
+        hint: msg`Restore its servers, then apply again. If they need a server that was removed from the document, add it back.`,
       });
     return;
   }

@@ -25,9 +25,11 @@ const removePeer = (address: string): string =>
 function titleOf(member: string, host: string | undefined, address: string, moved: boolean): Message {
   if (host === undefined)
     return moved
-      ? msg`Replace ${member}: remove its dead agent (${address}) from the cluster`
+      ? msg`Replace ${member}: remove its failed agent (${address}) from the cluster`
       : msg`Remove ${member} (${address}) from the cluster`;
-  return moved ? msg`Move ${member}: let its agent on ${host} leave` : msg`Let ${member} leave the cluster`;
+  return moved
+    ? msg`Move ${member}: remove its agent on ${host} from the cluster`
+    : msg`Remove ${member} from the cluster`;
 }
 
 /**
@@ -56,13 +58,13 @@ export function addLeave(
   };
   const words = {
     title: titleOf(member, at?.node.host, address, moved),
-    before: at === undefined ? msg`dead, and still a member` : msg`a member, at ${address}`,
+    before: at === undefined ? msg`failed, but still a member` : msg`a member, at ${address}`,
     after: server ? msg`neither in the gossip pool nor in Raft` : msg`not in the gossip pool`,
     risk: 'medium' as const,
     note: server
-      ? msg`One server at a time, and only while the others hold quorum without it.`
+      ? msg`One server at a time, and only while the others keep quorum without it.`
       : moved
-        ? msg`Its name is free for the new agent then.`
+        ? msg`This frees its name for the new agent.`
         : msg``,
     needs,
   };
@@ -97,7 +99,7 @@ function addPreviousRemoval(lane: Lane, { at, server }: FormerMember, keepData: 
   addRemoval(lane, at.container, {
     risk: 'medium',
     note: server
-      ? msg`The server joins again under its new name, and gets the data from the others.`
+      ? msg`The server rejoins under its new name and replicates the data from the others.`
       : msg`Services that applications registered through this agent must be registered again.`,
   });
   const volume = dataVolumeOf(at.container);

@@ -87,14 +87,14 @@ export function sayLeaderless(
     builder.issue({
       severity,
       code: NO_LEADER,
-      message: msg`${name} has no leader, or none of its agents answers: Raftyard only starts agents there. Remaining: re-create ${held}`,
-      hint: msg`Restore its servers, and apply again. If they cannot recover without this change, enter the cluster’s name: ${commandLine(['raftyard', 'apply', '--without-leader', cluster])} re-creates them one after another, without a check that the cluster can do without them.`,
+      message: msg`${name} has no leader, or none of its agents responds, so Raftyard only starts agents there. Remaining: recreate ${held}`,
+      hint: msg`Restore its servers, then apply again. If they cannot recover without this change, confirm with the cluster name: ${commandLine(['raftyard', 'apply', '--without-leader', cluster])} recreates them one at a time, without checking that they are safe to stop.`,
     });
   if (restarts)
     builder.issue({
       severity,
       code: 'restarts-wait',
-      message: msg`${name} has no leader, or none of its agents answers: Raftyard only starts agents there. Remaining: change the keys of all agents`,
+      message: msg`${name} has no leader, or none of its agents responds, so Raftyard only starts agents there. Remaining: change the keys of all agents`,
       hint: msg`Restore its servers, and apply again.`,
     });
 }

@@ -12,7 +12,7 @@ import { formerServers, lifeOf } from './life.js';
 import { allServersNew, joinTargets, votersOf } from './migration.js';
 import { soleServerOf } from './sole-server.js';
 
-const RESTORE = msg`Bring them back and apply again. If they are lost, put them back into the document and recover those that are left${suggest('recover')}; if none is left, remove their hosts from the document, apply, and restore a snapshot${suggest('snapshot-restore')}.`;
+const RESTORE = msg`Restore them and apply again. If some are lost, add them back to the document and recover the rest${suggest('recover')}. If all are lost, remove their hosts from the document, apply, and restore a snapshot${suggest('snapshot-restore')}.`;
 
 /** Reports hosts without a node that cannot be reached, and may have the servers of a datacenter that looks new. */
 function unseenServers(builder: PlanBuilder, draft: Draft, own: readonly DesiredNode[], name: string): void {
@@ -68,10 +68,10 @@ function migrationIssues(builder: PlanBuilder, draft: Draft, name: string): void
       severity: 'blocker',
       code: 'sole-server',
       node: sole.name,
-      message: msg`${sole.name} would be the only server of ${name}, and would have to leave before its successor can join`,
+      message: msg`${sole.name} would be the only server of ${name}, and would have to leave before its replacement can join`,
       hint: sole.moved
-        ? msg`Gossip accepts a name only once. Give the server a temporary name on its new host, and apply: the data moves with it.`
-        : msg`A host runs one agent. Give the server its new name together with another host, or add a second server first.`,
+        ? msg`Node names must be unique in gossip. Give the server a temporary name on its new host and apply. The data moves with it.`
+        : msg`A host runs one agent. Rename the server and move it to another host together, or add a second server first.`,
     });
   if (!allServersNew(own, facts)) return;
   const life = lifeOf(own, facts);
@@ -81,14 +81,14 @@ function migrationIssues(builder: PlanBuilder, draft: Draft, name: string): void
     builder.issue({
       severity: 'blocker',
       code: 'old-servers-unavailable',
-      message: msg`The new servers of ${name} would start without its data: the old servers on ${former.map((one) => one.facts.host)} have no leader, or do not answer`,
+      message: msg`The new servers of ${name} would start without its data: the old servers on ${former.map((one) => one.facts.host)} have no leader or do not respond`,
       hint: RESTORE,
     });
   else if (life === 'led' && !membership.known)
     builder.issue({
       severity: 'blocker',
       code: 'old-servers-unavailable',
-      message: msg`The new servers of ${name} cannot take over its data: its leader is on a host that cannot be reached or is not in the document`,
+      message: msg`The new servers of ${name} cannot replicate its data: its leader is on a host that is unreachable or not in the document`,
       hint: msg`Keep the hosts of the old servers in \`hosts\`, without a node, until the migration is done.`,
     });
   const change = life === 'led' ? otherChange(draft, own) : undefined;
@@ -97,7 +97,7 @@ function migrationIssues(builder: PlanBuilder, draft: Draft, name: string): void
       severity: 'blocker',
       code: 'migration-with-change',
       message: msg`The document replaces all servers of ${name} and also changes ${change}`,
-      hint: msg`Apply one change after the other.`,
+      hint: msg`Apply the two changes separately.`,
     });
 }
 

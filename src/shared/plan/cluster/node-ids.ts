@@ -29,7 +29,7 @@ export function addNodeRegistration(
       {
         node: server.node,
         title: msg`Register ${names} in the catalog again`,
-        before: msg`the catalog has other node IDs for ${names}, so their services and health are not updated`,
+        before: msg`the catalog has different node IDs for ${names}, so their services and health are not updated`,
         after: msg`the catalog has the agents’ own IDs`,
         risk: 'medium',
         note: msg`The services of these nodes are missing from the catalog until their agents have registered them again.`,

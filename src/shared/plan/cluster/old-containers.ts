@@ -15,7 +15,7 @@ export function addAsideRemovals(builder: PlanBuilder, works: readonly NodeWork[
     if (aside !== undefined)
       addRemoval(builder.lane(node), aside, {
         risk: 'low',
-        note: msg`It remains from an interrupted re-creation, and is removed only once its replacement is healthy.`,
+        note: msg`It is left over from an interrupted update, and is removed only after its replacement is healthy.`,
         successor: node.container.name,
         needs,
       });

@@ -22,7 +22,7 @@ export function noteOldHosts(builder: PlanBuilder, topology: Topology): void {
       code: OLD_HOST,
       host,
       node,
-      message: msg`${node} now belongs on ${current}: only what it left on ${host} is removed`,
+      message: msg`${node} has moved to ${current}: only its leftovers on ${host} are removed`,
     });
   }
 }

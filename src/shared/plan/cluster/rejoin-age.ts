@@ -94,8 +94,8 @@ export function unsentAge(
     code: 'option-unknown',
     message:
       server.version === undefined
-        ? msg`serverRejoinAgeMax is not used: the version of Consul in the image is unknown, and versions before 1.15.3 would not start with it`
-        : msg`serverRejoinAgeMax is not used: Consul ${server.version} does not support it and would not start with it`,
+        ? msg`serverRejoinAgeMax is ignored: the image’s Consul version is unknown, and versions before 1.15.3 would not start with it`
+        : msg`serverRejoinAgeMax is ignored: Consul ${server.version} does not support it and would not start with it`,
   });
 }
 
@@ -109,8 +109,8 @@ export function refusedBlocker(node: DesiredNode, refused: Refused): PlanIssue[]
       severity: 'blocker',
       code: 'off-too-long',
       host: node.host,
-      message: msg`${node.node} was stopped for ${howLong(seconds)}, and other servers were not, or may not have been: its data is older than theirs, and Consul refuses to start it after ${refused.hours} hours (server_rejoin_age_max)`,
-      hint: msg`Let it join with new data: run docker rm -f -v ${node.container.name}${data} on its host, and apply again. Only if no other server has newer data: set serverRejoinAgeMax in the document to a longer time.`,
+      message: msg`${node.node} was stopped for ${howLong(seconds)} while other servers were or may have been running: its data is older than theirs, and Consul refuses to start it after ${refused.hours} hours (server_rejoin_age_max)`,
+      hint: msg`To rejoin it with fresh data, run docker rm -f -v ${node.container.name}${data} on its host and apply again. Only if no other server has newer data, increase serverRejoinAgeMax in the document.`,
     },
   ];
 }

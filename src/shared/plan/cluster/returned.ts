@@ -17,7 +17,7 @@ import { addRemoval } from './steps.js';
 
 /** Says that a server must not go on with its old data. */
 export const hasReturned = ({ node, since }: Pick<GoneServer, 'node' | 'since'>): Message =>
-  msg`${node} was given up for good by the recovery of ${since}, and is back with its old data: together with others like it, it can elect a second leader`;
+  msg`${node} was declared permanently lost in the recovery of ${since}, but is back with its old data: with other such servers, it can elect a second leader`;
 
 /** What to do about it. */
 export const WIPE_HINT = msg`Run a recovery to delete its old data${suggest('recover')}. Then apply again.`;

@@ -60,14 +60,14 @@ function addRename(builder: PlanBuilder, server: SoleServer, to: string, facts: 
     { kind: 'server-rename', container: { id, name }, from, to, path, join: otherMembers(server, facts) },
     {
       title: server.moved
-        ? msg`Give ${from} the temporary name ${to}`
-        : msg`Rename ${from} to ${to}, with its data`,
+        ? msg`Temporarily rename ${from} to ${to}`
+        : msg`Rename ${from} to ${to} and keep its data`,
       before: msg`the only server of ${datacenter}`,
       after: server.moved
         ? msg`the name ${from} is free for the new server`
         : msg`the leader of ${datacenter} under its new name`,
       risk: 'medium',
-      note: msg`${datacenter} has no leader for some seconds while the server restarts.`,
+      note: msg`${datacenter} has no leader for a few seconds while the server restarts.`,
       commands: [
         `${commandLine(['docker', 'cp', '-', `${name}:${server.configDir}`])}   # node_name = "${to}"`,
         commandLine(['docker', 'exec', name, 'consul', 'leave']),

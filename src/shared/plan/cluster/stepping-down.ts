@@ -17,11 +17,11 @@ export function addStepDown(lane: Lane, existing: ContainerFacts, needs: readonl
   lane.add(
     { kind: 'leave', datacenter, member, address, server: true, container: { id, name } },
     {
-      title: msg`Take ${member} out of Raft`,
+      title: msg`Remove ${member} from Raft`,
       before: msg`a server`,
-      after: msg`stopped; it joins again as a client`,
+      after: msg`stopped; it rejoins as a client`,
       risk: 'medium',
-      note: msg`One server at a time, and only while the others hold quorum without it.`,
+      note: msg`One server at a time, and only while the others keep quorum without it.`,
       commands: leaveCommands(name),
       needs,
     },

@@ -224,11 +224,11 @@ export function addJoin(
     { kind: 'join', addresses: others },
     {
       node: first.node.node,
-      title: msg`Join the others as soon as the agent answers`,
+      title: msg`Join the cluster as soon as the agent responds`,
       before: msg`agents not joined`,
       after: msg`one LAN gossip pool: ${others}`,
       risk: 'none',
-      note: msg`-retry-join does the same a little later; this saves its first interval.`,
+      note: msg`Joins immediately instead of waiting for -retry-join.`,
       commands: [commandLine(['docker', 'exec', first.node.container.name, 'consul', 'join', ...others])],
       startAfter,
     },
@@ -264,7 +264,7 @@ export function addFederation(
         before: msg`datacenters not joined`,
         after: msg`one WAN gossip pool: ${datacenters}`,
         risk: 'none',
-        note: msg`-retry-join-wan does the same a little later; this saves its first interval.`,
+        note: msg`Joins immediately instead of waiting for -retry-join-wan.`,
         commands: [
           commandLine(['docker', 'exec', own.container.name, 'consul', 'join', '-wan', ...addresses]),
         ],
@@ -300,7 +300,7 @@ export function addNetworkChecks(
         node: node.node,
         title: msg`Test the ports from ${node.node} to every other node`,
         before: msg`untested`,
-        after: msg`8300/tcp, 8301/tcp and 8301/udp answer`,
+        after: msg`8300/tcp, 8301/tcp and 8301/udp are reachable`,
         risk: 'none',
         commands: works
           .filter((other) => other.node !== node)

@@ -18,9 +18,9 @@ const ROOM: Readonly<Record<string, (address: string) => Message>> = {
   dnsmasq: (address) =>
     msg`Set \`bind-interfaces\` and \`except-interface=${address}\` in dnsmasq and restart it, or stop it.`,
   unbound: (address) =>
-    msg`List the addresses of unbound with \`interface:\`, without that of ${address}, and restart it, or stop it.`,
+    msg`List unbound’s addresses with \`interface:\`, excluding that of ${address}, and restart it. Or stop it.`,
   named: (address) =>
-    msg`Set \`listen-on\` of named to addresses without that of ${address}, and restart it, or stop it.`,
+    msg`Set \`listen-on\` in named to exclude the address of ${address}, and restart it. Or stop it.`,
   'systemd-resolve': () =>
     msg`Remove DNSStubListenerExtra for this address from resolved.conf, and restart systemd-resolved.`,
 };
@@ -59,7 +59,7 @@ function rightIssue({ dns, container }: DesiredNode, { listeners }: ReachableFac
   if (dns === undefined || dns.port >= 1024 || !isUbi(container.image) || answers) return;
   block(
     'dns-ubi',
-    msg`Consul's DNS needs port ${dns.port}, but in images for Red Hat (UBI) Consul cannot listen on ports below 1024`,
+    msg`Consul's DNS needs port ${dns.port}, but Red Hat (UBI) images do not allow Consul to listen on ports below 1024`,
     msg`Use the same version without ubi in its tag, or turn dns.containers off.`,
   );
 }
@@ -79,7 +79,7 @@ function engineIssues(facts: ReachableFacts, dns: DnsFacts, block: Block): void 
   if (dns.bridge === undefined)
     block(
       'dns-no-bridge',
-      msg`Docker has no default bridge with an IPv4 address, on which containers could reach Consul`,
+      msg`Docker has no default bridge with an IPv4 address for containers to reach Consul on`,
       msg`Remove \`"bridge": "none"\` from daemon.json, or turn dns.containers off.`,
     );
   const file = engineFile(dns, facts.workdir.state?.dns);
@@ -87,14 +87,14 @@ function engineIssues(facts: ReachableFacts, dns: DnsFacts, block: Block): void 
   if (now.state === 'bad')
     block(
       'dns-engine-file',
-      msg`${now.path} cannot be changed: ${now.problem ?? msg`it cannot be read`}`,
-      msg`Correct the file by hand, then plan again; nothing was changed.`,
+      msg`cannot change ${now.path}: ${now.problem ?? msg`it cannot be read`}`,
+      msg`Correct the file manually, then plan again; nothing was changed.`,
     );
   // dockerd refuses to start with the same setting in both places.
   if (file === 'daemon-json' && dns.flags.dns.length + dns.flags.search.length > 0)
     block(
       'dns-flags',
-      msg`the service of Docker Engine sets --dns or --dns-search, and dockerd does not start if daemon.json sets them too`,
+      msg`the Docker Engine service sets --dns or --dns-search, and dockerd does not start if daemon.json sets them too`,
       msg`Move these options from the service to daemon.json and restart Docker, then plan again.`,
     );
 }
@@ -104,7 +104,7 @@ function resolvedIssues(node: DesiredNode, dns: DnsFacts, block: Block): void {
   if (resolved?.active !== true) {
     block(
       'dns-no-resolved',
-      msg`systemd-resolved is not running on this host, and only with it can a single domain be forwarded to Consul`,
+      msg`systemd-resolved is not running on this host, and it is required to forward a single domain to Consul`,
       msg`Install and start systemd-resolved, or turn dns.hosts off.`,
     );
     return;
@@ -124,8 +124,8 @@ function resolvedIssues(node: DesiredNode, dns: DnsFacts, block: Block): void {
   if (node.dns?.port !== 53 && resolved.version > 0 && resolved.version < RESOLVED_PORTS)
     block(
       'dns-resolved-old',
-      msg`systemd ${resolved.version} can query DNS servers on port 53 only, and Consul answers on port ${node.dns?.port ?? 8600}`,
-      msg`Turn dns.containers on, with which Consul answers on port 53, or turn dns.hosts off.`,
+      msg`systemd ${resolved.version} can query DNS servers on port 53 only, but Consul listens on port ${node.dns?.port ?? 8600}`,
+      msg`Turn dns.containers on, which makes Consul listen on port 53, or turn dns.hosts off.`,
     );
 }
 
@@ -139,17 +139,13 @@ export function dnsBlockers(node: DesiredNode, facts: ReachableFacts, adopted: b
   if (dns === undefined) {
     // A host without Docker has its own blocker.
     if (facts.docker !== undefined && facts.root !== 'none')
-      block(
-        'dns-unknown',
-        msg`the name resolution of this host was not checked`,
-        msg`Check the hosts again.`,
-      );
+      block('dns-unknown', msg`name resolution on this host was not checked`, msg`Check the hosts again.`);
     return issues;
   }
   if (adopted) {
     block(
       'dns-adopted',
-      msg`${node.node} runs in an adopted container, which Raftyard does not change, so the address of its DNS cannot be set`,
+      msg`${node.node} runs in an adopted container, which Raftyard does not change, so its DNS address cannot be set`,
       msg`Turn dns off, or remove the container so that Raftyard creates its own.`,
     );
     return issues;
@@ -161,7 +157,7 @@ export function dnsBlockers(node: DesiredNode, facts: ReachableFacts, adopted: b
   if (upstreamOf(node.dns.upstream, facts).length === 0)
     block(
       'dns-no-upstream',
-      msg`this host has no DNS server that could resolve all other names: only loopback addresses, or none`,
+      msg`this host has no upstream DNS server for other names: it lists only loopback addresses, or none`,
       msg`Set the servers in dns.upstream.`,
     );
   return issues;
@@ -227,7 +223,7 @@ export function dnsNotes(node: DesiredNode, facts: ReachableFacts, need: DnsNeed
             severity: 'note' as const,
             code: 'dns-existing' as const,
             host: node.host,
-            message: msg`Containers get their DNS settings when they start: running containers use Consul from their next start on.`,
+            message: msg`Containers get their DNS settings at startup: running containers use Consul after their next restart.`,
           },
         ]
       : []),

@@ -23,7 +23,7 @@ const RESTART = 'systemctl restart docker';
 /** Returns the resolver lists as a plan shows them. */
 const listed = ({ dns, search }: EngineDns): Message =>
   dns.length + search.length === 0
-    ? msg`no DNS settings: containers use those of the host`
+    ? msg`no DNS settings: containers use the host’s`
     : msg`dns ${dns.length === 0 ? '–' : dns}; search ${search.length === 0 ? '–' : search}`;
 
 /** Returns the lists as they appear in daemon.json. */
@@ -70,7 +70,7 @@ function addEngine(lane: Lane, { node, facts }: Place, need: EngineNeed, order: 
       ours,
     },
     {
-      title: msg`Set Consul as DNS server of the containers on ${node.host}, and restart Docker`,
+      title: msg`Set Consul as the DNS server for containers on ${node.host}, and restart Docker`,
       before: listed(now),
       after: listed(need),
       risk: 'medium',
@@ -111,7 +111,7 @@ export function addEngineUndo(
     {
       title: msg`Restore Docker’s DNS settings on ${node.host}, and restart it`,
       before: listed({ dns, search }),
-      after: msg`as before Raftyard; changes that others made since are kept`,
+      after: msg`restored to its original state; later changes by others are kept`,
       risk: 'medium',
       note: restartWords(node, facts),
       needsRoot: true,
@@ -133,7 +133,7 @@ export function addResolverUndo(lane: Lane, { path, sha256 }: NonNullable<DnsRec
   lane.add(
     { kind: 'host-resolver', path, content: null, sha256 },
     {
-      title: msg`Restore the name resolution of ${lane.node.host}`,
+      title: msg`Restore name resolution on ${lane.node.host}`,
       before: msg`systemd-resolved forwards .consul to Consul`,
       after: msg`${path} is deleted`,
       needsRoot: true,
@@ -171,7 +171,7 @@ function addCheck(lane: Lane, { address, port }: NonNullable<DnsNeed['check']>, 
     {
       title: msg`Query Consul's DNS on ${lane.node.host}`,
       before: msg`not used yet`,
-      after: msg`${address}:${port} answers for ${name}`,
+      after: msg`${address}:${port} resolves ${name}`,
       risk: 'none',
       commands: [`dig +tcp @${address} -p ${port} ${name}`],
       ...order,
@@ -187,7 +187,7 @@ function addAfter(lane: Lane, { node, names }: NodeWork): void {
   lane.add(
     { kind: 'record', statePath: path, state: after === null ? rest : { ...rest, dns: after } },
     {
-      title: msg`Record what Raftyard manages from now on`,
+      title: msg`Record the resources that Raftyard manages`,
       before: msg`recorded earlier`,
       after: msg`${path} records the previous state and what Raftyard creates`,
       needsRoot: true,

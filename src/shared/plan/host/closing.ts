@@ -29,7 +29,7 @@ export function addClosing(
       {
         title: title(there.length, kind),
         before: msg`${there.join('\n')}`,
-        after: msg`as before Raftyard`,
+        after: msg`restored to its original state`,
         needsRoot: true,
         commands: closing(kind, there, at),
         needs,

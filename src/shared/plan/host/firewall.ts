@@ -61,7 +61,7 @@ export function addFirewall(lane: Lane, { facts }: HostInput, need: FirewallNeed
         risk: 'low',
         needsRoot: true,
         ...(unkept
-          ? { note: msg`No service loads the rules at boot: apply again after a restart of the host.` }
+          ? { note: msg`No service loads the rules at boot: apply again after the host restarts.` }
           : {}),
         commands: opening(kind, need.missing, at),
         undo: msg`destroy removes exactly these rules`,
@@ -100,11 +100,11 @@ function addChains(lane: Lane, facts: ReachableFacts): void {
   lane.add(
     { kind: 'docker-chains', containers },
     {
-      title: msg`Check Docker's firewall chains, and restore them where they were flushed`,
+      title: msg`Check Docker's firewall chains, and restore them if they were flushed`,
       before: msg`starting or stopping firewalld can flush Docker's chains`,
       after:
         containers.length === 0
-          ? msg`no container publishes ports here`
+          ? msg`no container on this host publishes ports`
           : msg`published ports work again for ${containers}`,
       risk: containers.length === 0 ? 'low' : 'medium',
       note:

@@ -31,7 +31,7 @@ export function noRoot({ user, docker }: ReachableFacts): {
       }
     : {
         message: msg`${user} can use Docker, but is not root and cannot use sudo`,
-        hint: msg`That is enough to check the hosts, watch the cluster, and start and stop nodes. Steps marked as root need more: allow the user to use sudo, or log in as root.`,
+        hint: msg`That is enough to check the hosts, watch the cluster, and start and stop nodes. For steps marked as root, allow the user to use sudo, or log in as root.`,
       };
 }
 
@@ -40,7 +40,7 @@ export const unreachableHost = (host: string, found: UnreachableFacts | undefine
   severity: 'confirm',
   code: 'host-unreachable',
   host,
-  message: msg`${host} is unreachable: ${found?.error.message ?? msg`no facts`}; nothing is changed there`,
+  message: msg`${host} is unreachable: ${found?.error.message ?? msg`no host information`}; nothing is changed there`,
   ...(found?.error.hint === undefined ? {} : { hint: msg`${found.error.hint}` }),
 });
 
@@ -56,7 +56,7 @@ export const changeableWorkdir = (
   changeable: string,
 ): { readonly message: Message; readonly hint: Message } => ({
   message: msg`Another user can change ${changeable}, and could redirect what root writes to ${workdir}`,
-  hint: msg`Choose a working directory that only root can change, or correct owner and mode of ${changeable}.`,
+  hint: msg`Choose a working directory that only root can change, or correct the owner and mode of ${changeable}.`,
 });
 
 /** Returns the blocker for a host whose working directory another user can change; none if only root can. */
@@ -92,13 +92,13 @@ export function hostBlockers(
   } else if (facts.docker.kind === 'podman') {
     block(
       'podman',
-      msg`\`docker\` is Podman here, not Docker Engine`,
+      msg`\`docker\` on this host is Podman, not Docker Engine`,
       msg`Install Docker Engine, or choose another host. Podman’s Docker API cannot change restart policies, which safe upgrades require.`,
     );
   } else if (facts.docker.kind === 'rootless') {
     block(
       'rootless',
-      msg`Docker runs rootless here: the host network of its containers is not the host’s own`,
+      msg`Docker runs in rootless mode: its containers cannot use the real host network`,
       msg`Use a system-wide Docker Engine.`,
     );
   }
@@ -115,8 +115,8 @@ export function hostBlockers(
   if (facts.agentProblem !== undefined && own?.running === true)
     block(
       'agent-unreadable',
-      msg`the response of the agent of ${node.node} cannot be read: ${facts.agentProblem.message}`,
-      msg`${facts.agentProblem.hint ?? msg`Check whether Consul answers there, and which version.`}`,
+      msg`cannot read the response from the agent of ${node.node}: ${facts.agentProblem.message}`,
+      msg`${facts.agentProblem.hint ?? msg`Check that Consul is what responds at that address, and which version it is.`}`,
     );
   return issues;
 }
@@ -139,7 +139,7 @@ export function adoptedTelemetry(node: DesiredNode): PlanIssue | null {
     severity: 'note',
     code: 'prometheus-adopted',
     host: node.host,
-    message: msg`an adopted container is not changed: it serves metrics for Prometheus only if its own configuration says so, and alerts on gauges fire only with disable_hostname = true there`,
+    message: msg`an adopted container is not changed: it serves Prometheus metrics only if its own configuration enables them, and alerts on gauges fire only if it sets disable_hostname = true`,
   };
 }
 
@@ -153,8 +153,8 @@ export function adoptedStays(node: DesiredNode, existing: ContainerFacts | undef
     severity: 'warning',
     code: ADOPTED_STAYS,
     host: node.host,
-    message: msg`${node.node} keeps running ${existing.image}: its container was adopted and is not changed, although the document contains ${node.container.image}`,
-    hint: msg`To change the image, re-create the container yourself, or remove it and let Raftyard create one.`,
+    message: msg`${node.node} keeps running ${existing.image}: its container was adopted and is not changed, although the document specifies ${node.container.image}`,
+    hint: msg`To change the image, recreate the container yourself, or remove it and let Raftyard create one.`,
   };
 }
 
@@ -208,8 +208,8 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
   if (other !== undefined)
     conflict(
       'other-node',
-      msg`This host has the container ${other.name} of ${other.labels[NODE_LABEL] ?? other.hostname}, but the document has ${node.node} here`,
-      msg`If the host is a copy of another one, remove the copied agent: ${commandLine(['docker', 'rm', '-f', other.name])}. A node can be renamed while its datacenter has a leader; to give its host to another node, move or remove it first.`,
+      msg`This host has the container ${other.name} of ${other.labels[NODE_LABEL] ?? other.hostname}, but the document assigns it ${node.node}`,
+      msg`If the host is a clone, remove the cloned agent: ${commandLine(['docker', 'rm', '-f', other.name])}. A node can be renamed while its datacenter has a leader. To assign its host to another node, move or remove it first.`,
     );
   const holder = facts.containers.find((container) => container.name === node.container.name);
   if (!adopted && holder !== undefined && holder.labels[CLUSTER_LABEL] !== node.clusterId) {
@@ -232,7 +232,7 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
     conflict(
       'foreign-file',
       msg`${path} already exists and was not created by Raftyard`,
-      msg`Move it elsewhere, or choose another working directory in the topology.`,
+      msg`Move it elsewhere, or choose another working directory in the document.`,
     );
   for (const path of foreignTimerFiles(input)) foreignFile(path);
   for (const { file, state } of fileNeeds(input)) {
@@ -243,7 +243,7 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
         severity: 'confirm',
         code: 'edited-file',
         host: node.host,
-        message: msg`${file.path} was edited by hand since Raftyard wrote it; the edit would be lost`,
+        message: msg`${file.path} was edited manually after Raftyard wrote it; the edit would be lost`,
       });
     }
   }
@@ -304,7 +304,7 @@ export function upgradeBlocker(
     return null;
   const reason =
     from.dataDir !== to.dataDir
-      ? msg`the data of ${existing.image} has another location and format than ${node.container.image} expects`
+      ? msg`the data of ${existing.image} has a different location and format than ${node.container.image} expects`
       : upgradeProblem(version ?? '', next ?? '', enterprise);
   if (reason === null) return null;
   return {

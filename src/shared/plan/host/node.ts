@@ -138,7 +138,7 @@ const orphans = (
       severity: 'warning',
       code: 'orphan',
       host: node.host,
-      message: msg`${name} belongs to this cluster, but not to a node of the document; destroy removes it`,
+      message: msg`${name} belongs to this cluster, but not to any node in the document; destroy removes it`,
     }));
 
 /** Returns the issues of a container that is re-created now, or only later. */
@@ -149,7 +149,7 @@ function containerIssues(node: DesiredNode, need: Need): readonly PlanIssue[] {
         severity: 'note',
         code: 'at-next-re-creation',
         host: node.host,
-        message: msg`${node.node}: the bootstrap flags differ from the document; they take effect when the container is next re-created, and do not matter until then`,
+        message: msg`${node.node}: the bootstrap flags differ from the document; this has no effect until the container is next recreated`,
       },
     ];
   if (need === 'replace' && node.volume === undefined)
@@ -158,7 +158,7 @@ function containerIssues(node: DesiredNode, need: Need): readonly PlanIssue[] {
         severity: 'confirm',
         code: 'data-loss',
         host: node.host,
-        message: msg`${node.node} is re-created with an anonymous volume: its Raft state is lost, and it gets a new node ID`,
+        message: msg`${node.node} is recreated with an anonymous volume: its Raft state is lost, and it gets a new node ID`,
       },
     ];
   return [];
@@ -264,7 +264,7 @@ export function planNode(
   const found = containerNeed(node, facts, existing, adopted, life !== 'new');
   const wanted: Wanted =
     losesServers(input, existing) && found.need === 'later'
-      ? { need: 'replace', why: [msg`addresses of the servers`] }
+      ? { need: 'replace', why: [msg`server addresses`] }
       : found;
   const { need, why, held } = allowed(node, existing, wanted, options);
   const issues = firstIssues(input, existing, foreign, options, need);

@@ -109,8 +109,8 @@ export function removeNode(
     severity: 'warning',
     code: 'workdir-changeable',
     host: node.host,
-    message: msg`Another user can change ${changeable}: the files in ${node.workdir} stay, and so do the firewall rules, DNS settings and daily snapshots that are recorded there`,
-    hint: msg`Correct owner and mode of ${changeable}, check the files, and run this again.`,
+    message: msg`Another user can change ${changeable}: the files in ${node.workdir} are kept, along with the firewall rules, DNS settings and daily snapshots recorded there`,
+    hint: msg`Correct the owner and mode of ${changeable}, check the files, then try again.`,
   });
 }
 
@@ -122,7 +122,7 @@ function undoFirewall(node: DesiredNode, facts: ReachableFacts, lane: Lane): voi
     lane,
     facts.firewall,
     state.rules,
-    (count, from) => msg`Remove ${rulesIn(count)} of Raftyard from ${from}`,
+    (count, from) => msg`Remove ${rulesIn(count)} added by Raftyard from ${from}`,
   );
   const before = state.firewallBefore;
   if (!state.firewallDisabled || before === undefined || !isManaged(before.kind)) return;
@@ -132,7 +132,7 @@ function undoFirewall(node: DesiredNode, facts: ReachableFacts, lane: Lane): voi
       severity: 'note',
       code: 'firewall-changed',
       host: node.host,
-      message: msg`${before.kind} was changed since Raftyard stopped it, and is left unchanged`,
+      message: msg`${before.kind} was changed after Raftyard stopped it, and is left as is`,
     });
     return;
   }
@@ -154,11 +154,11 @@ function undoFirewall(node: DesiredNode, facts: ReachableFacts, lane: Lane): voi
   lane.add(
     { kind: 'docker-chains', containers },
     {
-      title: msg`Check Docker's firewall chains, and restore them where they were flushed`,
+      title: msg`Check Docker's firewall chains, and restore them if they were flushed`,
       before: msg`starting firewalld can flush Docker's chains`,
       after:
         containers.length === 0
-          ? msg`no container publishes ports here`
+          ? msg`no container on this host publishes ports`
           : msg`published ports work again for ${containers}`,
       risk: containers.length === 0 ? 'low' : 'medium',
       needsRoot: true,
@@ -214,7 +214,7 @@ function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane): void
       { kind: 'file-remove', path, directory, ...(sha256 === undefined ? {} : { sha256 }) },
       {
         title: msg`Remove ${path}`,
-        before: directory ? msg`a directory of Raftyard` : msg`a file of Raftyard`,
+        before: directory ? msg`a directory managed by Raftyard` : msg`a file managed by Raftyard`,
         after: directory ? msg`deleted if it is empty` : msg`absent`,
         needsRoot: true,
         commands: [commandLine(directory ? ['rmdir', path] : ['rm', '-f', path])],
@@ -228,7 +228,7 @@ function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane): void
         severity: 'note',
         code: 'edited-file',
         host: node.host,
-        message: msg`${file.path} was edited by hand since Raftyard wrote it, and is kept`,
+        message: msg`${file.path} was edited manually after Raftyard wrote it, and is kept`,
       });
       continue;
     }

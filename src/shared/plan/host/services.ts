@@ -61,7 +61,7 @@ export function addServiceFiles(lane: Lane, { secret, unwanted }: ServicesNeed):
       { kind: 'file-remove', path, sha256, directory: false },
       {
         title: msg`Remove ${path}`,
-        before: msg`a file of Raftyard`,
+        before: msg`a file managed by Raftyard`,
         after: msg`absent`,
         needsRoot: true,
         commands: [commandLine(['rm', '-f', path])],
@@ -69,7 +69,7 @@ export function addServiceFiles(lane: Lane, { secret, unwanted }: ServicesNeed):
     );
   if (secret !== undefined && lane.node.secret !== undefined)
     addSecretFile(lane, lane.node.secret, secret, {
-      after: msg`contains the services of this node, and the agent’s token with which they are registered`,
+      after: msg`contains this node’s services and the agent token used to register them`,
     });
 }
 
@@ -81,12 +81,12 @@ function addReload(lane: Lane, settings: boolean, needs: readonly string[]): voi
         ? {
             title: msg`Reload the configuration of ${lane.node.node}`,
             before: msg`the previous configuration is in use`,
-            after: msg`the configuration of the document is in use; nothing is restarted`,
+            after: msg`the document’s configuration is in use; nothing is restarted`,
           }
         : {
             title: msg`Reload the services of ${lane.node.node}`,
             before: msg`the previous services are registered`,
-            after: msg`the services of the document are registered; nothing is restarted`,
+            after: msg`the document’s services are registered; nothing is restarted`,
           }),
       needs,
       commands: [commandLine(['docker', 'exec', lane.node.container.name, 'consul', 'reload'])],
@@ -105,7 +105,7 @@ function addCheck(lane: Lane, { node, services: { gone } }: NodeWork, needs: rea
       before: msg`checked with Consul`,
       after:
         registered.length === 0
-          ? msg`no longer there: ${gone}`
+          ? msg`deregistered: ${gone}`
           : msg`registered: ${registered.map(({ id }) => id)}`,
       risk: 'none',
       needs,
@@ -195,7 +195,7 @@ export function serviceIssues(
       severity: 'warning',
       code: 'docker-check-image',
       host,
-      message: msg`The docker checks of ${node.node} may get no access to Docker: that depends on the entrypoint of ${container.image}, which the host does not have yet`,
+      message: msg`The docker checks of ${node.node} may not have access to Docker: this depends on the entrypoint of ${container.image}, which is not on the host yet`,
       hint: msg`Load the image on the hosts first, and plan again.`,
     });
   if (facts.selinux === 'enforcing')

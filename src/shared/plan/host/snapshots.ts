@@ -89,13 +89,13 @@ export function timerIssue({ host, snapshots }: DesiredNode, facts: ReachableFac
   if (!facts.systemd)
     return {
       ...warning,
-      message: msg`${host} has no systemd: it saves no daily snapshots`,
+      message: msg`${host} has no systemd, so it cannot save daily snapshots`,
       hint: msg`Save them from another computer, for example with cron: raftyard snapshot save FILE.`,
     };
   if (facts.docker?.noProgram !== true) return null;
   return {
     ...warning,
-    message: msg`${host} has no \`docker\` program: its daily snapshots fail without it`,
+    message: msg`${host} has no \`docker\` CLI, so its daily snapshots will fail`,
     hint: msg`Install it: on Debian 13 and later, \`apt-get install docker-cli\`.`,
   };
 }
@@ -139,7 +139,7 @@ export function addTimers(
     builder.issue({
       severity: 'confirm',
       code: 'snapshot-token',
-      message: msg`For daily snapshots, a token with acl:write is stored on ${first}. Only root can read it there; whoever has it can create a token with all rights`,
+      message: msg`For daily snapshots, a token with acl:write is stored on ${first}. Only root can read it; anyone who has it can create a token with full permissions`,
     });
 }
 
@@ -164,9 +164,9 @@ export function addRevocation(builder: PlanBuilder, hosts: readonly OnHost[]): r
     { kind: 'snapshot-timer', unit, on: false, revoke },
     {
       title: msg`Revoke the tokens for daily snapshots`,
-      before: msg`they can create a token with all rights`,
+      before: msg`they can create a token with full permissions`,
       after: msg`these tokens no longer have any permissions`,
-      note: msg`Without a leader this is skipped, and the tokens stay valid in data that is kept.`,
+      note: msg`Without a leader, this step is skipped and the tokens stay valid in any data that is kept.`,
       needsRoot: true,
       commands: [
         `systemctl disable --now ${unit}.timer`,
@@ -214,8 +214,8 @@ function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed, needs: rea
     { kind: 'snapshot-timer', unit, on: true },
     {
       title: msg`Save a snapshot on ${node.host} every day at ${at}`,
-      before: msg`no timer, or another one`,
-      after: msg`the ${keep} latest are in ${folder}, on at most a tenth of the disk, with the document and the encrypted recovery kit; only root can read them: they contain all keys`,
+      before: msg`no timer, or a different one`,
+      after: msg`the latest ${keep} are kept in ${folder}, using at most a tenth of the disk, with the document and the encrypted recovery kit; they contain all keys, so only root can read them`,
       needsRoot: true,
       commands: [
         'systemctl daemon-reload',
@@ -247,8 +247,10 @@ export function addTimerRemoval(
       title: archives
         ? msg`Remove the daily snapshots from ${node.host}`
         : msg`Stop the daily snapshots on ${node.host}`,
-      before: runs ? msg`a timer saves snapshots in ${folder}` : msg`a former timer saved them in ${folder}`,
-      after: archives ? msg`no timer, and no snapshots` : msg`no timer; the snapshots stay`,
+      before: runs
+        ? msg`a timer saves snapshots in ${folder}`
+        : msg`an earlier timer saved snapshots in ${folder}`,
+      after: archives ? msg`no timer, and no snapshots` : msg`no timer; the snapshots are kept`,
       risk: archives ? 'high' : 'low',
       needs,
       needsRoot: true,
@@ -265,7 +267,7 @@ export function addTimerRemoval(
       { kind: 'file-remove', path, directory: false, sha256 },
       {
         title: msg`Remove ${path}`,
-        before: msg`a file of Raftyard`,
+        before: msg`a file managed by Raftyard`,
         after: msg`absent`,
         needsRoot: true,
         commands: [commandLine(['rm', '-f', path])],

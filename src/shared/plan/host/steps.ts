@@ -348,7 +348,7 @@ export function addFiles(lane: Lane, input: HostInput): void {
       {
         title: msg`Write ${file.path}`,
         before:
-          state === 'new' ? msg`absent` : state === 'edited' ? msg`edited by hand` : msg`an earlier version`,
+          state === 'new' ? msg`absent` : state === 'edited' ? msg`edited manually` : msg`an earlier version`,
         after: msg`${file.path}, mode ${octal(file.mode)}`,
         risk: state === 'edited' ? 'medium' : 'low',
         needsRoot: true,

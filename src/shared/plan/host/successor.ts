@@ -34,7 +34,7 @@ function keyless(node: DesiredNode, all: Facts): PlanIssue[] {
       severity: 'blocker',
       code: 'keyless',
       host: node.host,
-      message: msg`${node.node} could not join ${node.datacenter}: its agents require ${lacking.map(([, , name]) => name)}, which Raftyard does not have`,
+      message: msg`${node.node} would be unable to join ${node.datacenter}: its agents require ${lacking.map(([, , name]) => name)}, which Raftyard does not have`,
       hint: msg`Start this agent yourself, configured like the others, and adopt it.`,
     },
   ];
@@ -61,7 +61,7 @@ function formerData(node: DesiredNode, workdir: ReachableFacts['workdir'], life:
         {
           ...issue,
           severity: 'blocker',
-          hint: msg`Start it again as it was: without a leader, a new server cannot get the data from others. If the cluster may begin empty, remove ${statePath(node.workdir)} on the host.`,
+          hint: msg`Start it again as it was: without a leader, a new server cannot get the data from the others. To start with an empty cluster instead, remove ${statePath(node.workdir)} on the host.`,
         },
       ];
 }
@@ -82,8 +82,8 @@ export function newcomerIssues(
             severity: 'blocker' as const,
             code: 'adopted-beyond' as const,
             host: node.host,
-            message: msg`The adopted container of ${node.node} is gone, and a new one would lack what it was started with: ${beyond}`,
-            hint: msg`Start it again as it was. If the node can do without this, remove ${statePath(node.workdir)} on the host.`,
+            message: msg`The adopted container of ${node.node} is gone, and a new one would lack these start options: ${beyond}`,
+            hint: msg`Start it again as it was. If the node does not need these options, remove ${statePath(node.workdir)} on the host.`,
           },
         ]),
     ...formerData(node, workdir, life),
@@ -100,7 +100,7 @@ export const apiElsewhere = (node: DesiredNode): PlanIssue[] =>
           severity: 'blocker',
           code: 'http-api-elsewhere',
           host: node.host,
-          message: msg`The document says that the HTTP API of ${node.node} answers at ${node.httpApi}, as that of an adopted agent; one that Raftyard starts answers at port 8500 of the loopback`,
+          message: msg`The document sets the HTTP API of ${node.node} to ${node.httpApi}, which applies only to adopted agents; agents that Raftyard starts listen on loopback port 8500`,
           hint: msg`Remove httpApi from the host in the document.`,
         },
       ];

@@ -23,7 +23,7 @@ import { hasTls } from './ports.js';
 import type { NodeWork } from './work.js';
 
 /** Hint on how to make the version known. */
-const NAME_IT = msg`Use a version in the tag (also with a digest, as in ${DEFAULT_IMAGE}@sha256:…), or load the image on the hosts first: Raftyard then reads the version from it.`;
+const NAME_IT = msg`Include a version in the tag (even with a digest, as in ${DEFAULT_IMAGE}@sha256:…), or load the image on the hosts first so that Raftyard can read the version from it.`;
 
 /**
  * Returns a blocker if the version is unknown and TLS is on, otherwise null: TLS settings depend on the version. Agents of 1.11 do not
@@ -35,13 +35,13 @@ export function versionBlocker(node: DesiredNode): PlanIssue | null {
     severity: 'blocker',
     code: 'version-unknown',
     host: node.host,
-    message: msg`the version of Consul in ${node.container.image} cannot be determined on ${node.host}, and the TLS configuration depends on it`,
+    message: msg`cannot determine the Consul version in ${node.container.image} on ${node.host}, and the TLS configuration depends on it`,
     hint: NAME_IT,
   };
 }
 
 /** Hint for a version that may come from a tag of someone's own numbering. */
-export const TAG_MAY_MISLEAD = msg`If the tag of the image is not Consul’s version, load the image on the hosts first: Raftyard then reads the version from it.`;
+export const TAG_MAY_MISLEAD = msg`If the image tag is not the Consul version, load the image on the hosts first so that Raftyard can read the version from it.`;
 
 /** Returns the blocker for a Consul that cannot be secured, otherwise null. Documents are checked only where the image's name tells. */
 export function securedBlocker({ host, secret, version }: DesiredNode): PlanIssue | null {
@@ -63,7 +63,7 @@ function unknownIssue(nodes: readonly DesiredNode[]): PlanIssue[] {
     {
       severity: 'warning',
       code: 'version-unknown',
-      message: msg`${nodes.map(({ host }) => host)}: the version of Consul in ${first.container.image} cannot be determined from its tag, an agent or the image; Raftyard uses the options of the newest version, which an older one may reject`,
+      message: msg`${nodes.map(({ host }) => host)}: cannot determine the Consul version in ${first.container.image} from its tag, an agent or the image; Raftyard uses the options of the newest version, which an older one may reject`,
       hint: NAME_IT,
     },
   ];
@@ -76,8 +76,8 @@ function releaseIssues(image: string, version: string): PlanIssue[] {
       ({ reason }): PlanIssue => ({
         severity: 'warning',
         code: 'version-fault',
-        message: msg`Consul ${version} has a known fault: ${reason}`,
-        hint: msg`docs/consul-versions.md lists the patches to avoid.`,
+        message: msg`Consul ${version} has a known issue: ${reason}`,
+        hint: msg`docs/reference/consul-versions.md lists the patches to avoid.`,
       }),
     ),
     // Some Enterprise releases are supported for longer than the community edition.
@@ -95,7 +95,7 @@ function releaseIssues(image: string, version: string): PlanIssue[] {
           {
             severity: 'note' as const,
             code: 'version-untried' as const,
-            message: msg`Raftyard was not tested with Consul ${version}, and knows it from its documentation only`,
+            message: msg`Raftyard has not been tested with Consul ${version}; support is based on its documentation only`,
           },
         ]
       : []),
@@ -109,7 +109,7 @@ function floatingIssue(image: string): PlanIssue[] {
     {
       severity: 'note',
       code: 'floating-tag',
-      message: msg`${image} does not contain a full version and changes with Consul’s releases: hosts that pull it on different days run different versions, and a later pull is an upgrade that no plan shows`,
+      message: msg`${image} is not a full version and changes with each Consul release: hosts that pull it on different days run different versions, and a later pull is an unplanned upgrade`,
       hint: msg`Use a full version in the tag, as in ${DEFAULT_IMAGE}, or pin the current image${suggest('pin')}.`,
     },
   ];
@@ -196,7 +196,7 @@ export function upgradeNote(builder: PlanBuilder, works: readonly NodeWork[]): v
   builder.issue({
     severity: 'note',
     code: 'upgrade',
-    message: msg`Consul ${known.from ?? ''} becomes ${known.to ?? ''}, and there is no way back: an earlier Consul may not read the data`,
+    message: msg`Consul ${known.from ?? ''} is upgraded to ${known.to ?? ''}, which cannot be undone: an earlier Consul may not be able to read the data`,
     hint: saves
       ? msg`A snapshot is saved before the first agent is stopped. A guided upgrade also shows what changes in each version${suggest('upgrade')}.`
       : msg`No snapshot is saved first. A guided upgrade shows what changes in each version${suggest('upgrade')}.`,

@@ -41,7 +41,7 @@ function addBootstrap(
       before: reset ? msg`the management token is lost or exposed` : msg`ACLs without a management token`,
       after: msg`the management token is stored in your secret store only`,
       note: reset
-        ? msg`Management tokens that Raftyard created earlier are revoked; those that people created are kept.`
+        ? msg`Management tokens that Raftyard created earlier are revoked; tokens created by users are kept.`
         : msg`If Consul’s response is lost, the token can be created once more.`,
       risk: reset ? 'medium' : 'low',
       commands: [
@@ -69,10 +69,10 @@ function differences({ policies, tokens, renew = [] }: Writes, found: TokenFacts
   const unlinked = kept.filter((name) => !rejected.includes(name));
   const names = policies.map(({ name }) => name);
   return [
-    ...(rejected.length === 0 ? [] : [msg`tokens that Consul does not know: ${rejected}`]),
-    ...(renew.length === 0 ? [] : [msg`tokens that a replaced machine has: ${renew}`]),
+    ...(rejected.length === 0 ? [] : [msg`tokens that Consul rejects: ${rejected}`]),
+    ...(renew.length === 0 ? [] : [msg`tokens still held by a replaced machine: ${renew}`]),
     ...(unlinked.length === 0 ? [] : [msg`tokens without their policy: ${unlinked}`]),
-    ...(names.length === 0 ? [] : [msg`policies that are missing or have other rules: ${names}`]),
+    ...(names.length === 0 ? [] : [msg`policies that are missing or have different rules: ${names}`]),
     ...(found.dns ? [] : [msg`the anonymous token lacks the DNS policy`]),
   ];
 }
@@ -83,7 +83,7 @@ function titleOf({ policies, tokens, reset }: Writes, found: TokenFacts | undefi
   if (tokens.length > 0) return msg`Write the ACL tokens ${tokens.map(({ secret }) => secret)}`;
   return policies.length > 0
     ? msg`Write the ACL policies ${policies.map(({ name }) => name)}`
-    : msg`Give the anonymous token the DNS policy`;
+    : msg`Attach the DNS policy to the anonymous token`;
 }
 
 /** Adds the step that writes policies and tokens, and returns its ID. @param found undefined if all of them are written */
@@ -106,7 +106,7 @@ export function addTokenWrites(
       after:
         found === undefined
           ? msg`${policies.map(({ name }) => name).join('\n')}`
-          : msg`as the document and your secret store have them`,
+          : msg`matching the document and your secret store`,
       note:
         reset === true
           ? msg`For a few seconds, until it has its new token, an agent cannot update the catalog.`

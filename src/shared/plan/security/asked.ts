@@ -12,12 +12,12 @@ const DOES: Readonly<Record<Asked, StepKind>> = { rotate: 'secret-promote', 'res
 
 const ROLLING: Readonly<Record<Asked, { readonly message: Message; readonly hint: Message }>> = {
   rotate: {
-    message: msg`the agents do not use all security settings of the document yet, and the gossip key can be changed only after that`,
-    hint: msg`Apply the document first, then change the key.`,
+    message: msg`the gossip key cannot be rotated until the agents use all of the document’s security settings`,
+    hint: msg`Apply the document first, then rotate the key.`,
   },
   'reset-acl': {
-    message: msg`the agents do not use all security settings of the document yet, and the management token can be replaced only after that`,
-    hint: msg`Apply the document first. If a lost token blocks that, set the parts that are being turned on to false in the document, reset the ACLs, and turn them on again.`,
+    message: msg`the management token cannot be replaced until the agents use all of the document’s security settings`,
+    hint: msg`Apply the document first. If a lost token prevents that, set the security options being enabled back to false, reset the ACLs, then enable them again.`,
   },
 };
 

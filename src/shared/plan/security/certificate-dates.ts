@@ -36,7 +36,7 @@ export function caIssue(builder: PlanBuilder, dates: CertificateDates | undefine
     code: expired ? 'ca-expired' : 'ca-expires',
     message: expired
       ? msg`the CA of this cluster expired at ${ends}: it cannot issue valid certificates`
-      : msg`the CA of this cluster expires at ${ends}, and all certificates with it`,
+      : msg`the CA of this cluster expires at ${ends}, along with all its certificates`,
     hint: msg`Create a new CA, import it${suggest('import-ca')}, and apply. See “Replace the CA” in the guide.`,
   });
 }

@@ -51,7 +51,7 @@ export function addReload(lane: Lane, { certificate: presented }: ReachableFacts
       before:
         presented?.expired === true
           ? msg`its certificate expired at ${presented.ends}`
-          : msg`the previous certificate is used`,
+          : msg`the previous certificate is still in use`,
       after: msg`new connections use the new certificate; nothing is restarted`,
       commands: [commandLine(['docker', 'exec', node.container.name, 'consul', 'reload'])],
     },

@@ -26,7 +26,7 @@ export function legacyBlocker(legacy: LegacyTokens): PlanIssue | null {
     message,
     hint:
       'problem' in legacy
-        ? msg`Solve this, and plan again.`
-        : msg`Delete those that nobody uses, and give the others policies; they keep their secrets: consul acl token update -id ID -upgrade-legacy -policy-name POLICY. See https://developer.hashicorp.com/consul/docs/secure/acl/legacy`,
+        ? msg`Fix this and plan again.`
+        : msg`Delete unused tokens, and attach policies to the others, which keep their secrets: consul acl token update -id ID -upgrade-legacy -policy-name POLICY. See https://developer.hashicorp.com/consul/docs/secure/acl/legacy`,
   };
 }

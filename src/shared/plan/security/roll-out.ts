@@ -22,14 +22,14 @@ const ACL_WORDS: Readonly<Record<0 | Stage, Message>> = {
   0: msg`ACLs are off`,
   1: msg`ACLs are on, and still allow everything`,
   2: msg`has its token, still allows everything`,
-  3: msg`denies what no token allows`,
+  3: msg`denies requests that no token allows`,
 };
 
 const BOTH_WORDS: Readonly<Record<0 | Stage, Message>> = {
   0: msg`unencrypted, without ACLs`,
   1: msg`accepts encrypted traffic and tokens, requires neither yet`,
   2: msg`sends encrypted traffic and has its token, still accepts unencrypted traffic and allows everything`,
-  3: msg`accepts encrypted traffic only, and denies what no token allows`,
+  3: msg`accepts encrypted traffic only, and denies requests that no token allows`,
 };
 
 function wordsOf({ active }: RollOut): Readonly<Record<0 | Stage, Message>> {

@@ -62,7 +62,7 @@ export function addRotation(
     'use',
     GOSSIP_KEY_NEXT,
     {
-      title: msg`Use the new gossip key for sending`,
+      title: msg`Make the new gossip key the primary key`,
       before: msg`the old key is used`,
       after: msg`the new key is used`,
     },

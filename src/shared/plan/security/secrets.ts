@@ -69,18 +69,18 @@ const OFF: Readonly<
 > = {
   gossip: {
     code: 'gossip-off',
-    message: msg`gossip of this cluster is encrypted, and the document turns encryption off: agents keep the key with their data, and could not communicate with agents without one`,
-    hint: msg`Set secure.gossip to true again. To go without encryption, destroy the cluster and create it again.`,
+    message: msg`gossip is encrypted in this cluster, but the document turns encryption off: agents store the key with their data, and could not communicate with agents that have none`,
+    hint: msg`Set secure.gossip to true again. To run without encryption, destroy the cluster and create it again.`,
   },
   tls: {
     code: 'tls-off',
     message: msg`the agents of this cluster use TLS, and the document turns it off: those that are restarted first could not communicate with the others`,
-    hint: msg`Set secure.tls to true again. To go without TLS, destroy the cluster and create it again.`,
+    hint: msg`Set secure.tls to true again. To run without TLS, destroy the cluster and create it again.`,
   },
   acl: {
     code: 'acl-off',
     message: msg`this cluster requires ACL tokens, and the document turns ACLs off: anyone who can reach it would then have full access`,
-    hint: msg`Set secure.acl to true again. To go without ACLs, destroy the cluster and create it again.`,
+    hint: msg`Set secure.acl to true again. To run without ACLs, destroy the cluster and create it again.`,
   },
 };
 
@@ -111,7 +111,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
   if (lost('acl', READ_TOKEN) && secrets.asked !== 'reset-acl')
     block(
       'secrets-missing',
-      msg`this host has a token of the cluster, and this computer has none`,
+      msg`this host has a cluster token, and this computer has none`,
       msg`Restore the recovery kit of this cluster${suggest('restore-kit')}, or create new tokens${suggest('acl-reset')}.`,
       node.host,
     );
@@ -128,8 +128,8 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
   if (key !== undefined && known[0] !== undefined && !known.includes(key))
     block(
       'other-key',
-      msg`this host has another gossip key than this computer: the secret store here, or the recovery kit from which it was restored, is outdated`,
-      msg`Restore a newer recovery kit, or use the computer on which the key was changed last.`,
+      msg`this host has a different gossip key than this computer: the local secret store, or the recovery kit it was restored from, is outdated`,
+      msg`Restore a newer recovery kit, or use the computer that last rotated the key.`,
       node.host,
     );
   const ca = secret.files.find((file) => file.template === placeOf(CA_CERTIFICATE));
@@ -139,7 +139,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
   if (kept === undefined)
     block(
       'secrets-missing',
-      msg`this host has a certificate of the cluster’s CA, and this computer does not have that CA`,
+      msg`this host has a certificate from the cluster’s CA, and this computer does not have that CA`,
       msg`Restore the recovery kit of this cluster, or use the computer on which it was created.`,
       node.host,
     );
@@ -147,7 +147,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
   else if (![kept, secrets.digest(placeOf(FORMER_CA)), sha256Hex('')].includes(have))
     block(
       'other-ca',
-      msg`the agent on this host trusts another CA than the one stored for this cluster; certificates of the stored one would disconnect it`,
+      msg`the agent on this host trusts a different CA than the one stored for this cluster; certificates from the stored CA would disconnect it`,
       msg`Restore the recovery kit of this cluster, or use the computer on which it was created.`,
       node.host,
     );
@@ -190,7 +190,7 @@ export function secretIssues(
     builder.issue({
       severity: 'note',
       code: 'kits-outdated',
-      message: msg`Existing recovery kits become outdated when the gossip key is changed`,
+      message: msg`Existing recovery kits become outdated when the gossip key is rotated`,
       hint: msg`Create a new one afterwards, and delete the others.`,
     });
   const rolling = rollOut.change === 'roll-out';
@@ -202,7 +202,7 @@ export function secretIssues(
           severity: 'note',
           code: 'restart-due',
           host,
-          message: msg`${node} was not restarted since its file was written: the interrupted round is repeated`,
+          message: msg`${node} has not restarted since its file was written: the interrupted round is repeated`,
         });
     }
   for (const node of nodes) {
@@ -210,8 +210,8 @@ export function secretIssues(
     block(
       'everyone-needed',
       rolling
-        ? msg`all agents must be running when encryption is turned on, and ${node.node} does not answer`
-        : msg`all agents must be running when the gossip key is changed, and ${node.node} does not answer`,
+        ? msg`all agents must be running when encryption is turned on, and ${node.node} does not respond`
+        : msg`all agents must be running when the gossip key is rotated, and ${node.node} does not respond`,
       msg`Restore it, or remove it from the document; then plan again.`,
       node.host,
     );
@@ -262,7 +262,7 @@ export function secretNeeds(
 function whatItHolds(secret: SecretFile, { path }: SecretNeed, parts: readonly SecurePart[]): Message {
   if (path !== secret.path)
     return path.endsWith('-key.pem')
-      ? msg`${path}: the key of its certificate, readable by root only`
+      ? msg`${path}: the certificate’s private key, readable by root only`
       : msg`${path}: a certificate`;
   return parts.includes('gossip')
     ? msg`${path}, which contains the gossip key and is readable by root only`
@@ -303,7 +303,7 @@ export function addSecretFile(
     },
     {
       title: msg`Write ${path}`,
-      before: msg`absent, or with other content`,
+      before: msg`absent, or with different content`,
       after: more.after ?? whatItHolds(secret, need, parts),
       needsRoot: true,
       commands: [

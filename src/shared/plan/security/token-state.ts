@@ -11,9 +11,9 @@ import type { PlanSecrets } from './secrets.js';
 
 /** What is said wherever the secret store turns out to be older than the cluster's tokens. */
 export const OUTDATED_STORE = {
-  management: msg`Consul rejects the management token of this computer: the vault, or the recovery kit from which it was restored, is outdated`,
+  management: msg`Consul rejects this computer’s management token: the vault, or the recovery kit it was restored from, is outdated`,
   tokens: (names: readonly string[]): Message =>
-    msg`the cluster has tokens that this computer does not have (${names}): the vault, or the recovery kit from which it was restored, is outdated`,
+    msg`the cluster has tokens that this computer does not have (${names}): the vault, or the recovery kit it was restored from, is outdated`,
   hint: msg`Restore a newer recovery kit${suggest('replace-kit')}. If there is none, replace all tokens${suggest('acl-reset')}.`,
 } as const;
 

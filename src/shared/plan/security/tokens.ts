@@ -65,7 +65,7 @@ function sayAffected(builder: PlanBuilder, { topology, nodes, facts }: Draft): v
   warn(
     'kits-outdated',
     msg`Every token that Raftyard created is replaced. Agents and snapshot timers get their new ones; other computers and existing recovery kits do not`,
-    msg`Create a new recovery kit afterwards, and restore it on the other computers. Tokens that people created stay valid: check them with consul acl token list.`,
+    msg`Create a new recovery kit afterwards, and restore it on the other computers. Tokens created by users stay valid: check them with consul acl token list.`,
   );
   if (found === undefined || found.tokens[PROMETHEUS_POLICY.name] !== undefined)
     warn(
@@ -80,7 +80,7 @@ function sayAffected(builder: PlanBuilder, { topology, nodes, facts }: Draft): v
     warn(
       'token-waits',
       msg`${away} cannot be reached, and will have no valid token`,
-      msg`Apply when their hosts are back.`,
+      msg`Apply again when their hosts are reachable.`,
     );
 }
 

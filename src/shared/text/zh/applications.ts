@@ -2,7 +2,7 @@ import type { Sentences } from './types.js';
 
 export const applications: Sentences = [
   [
-    '"{0}" is not a valid application name: use lower-case letters, digits and inner - and _, at most 63 characters',
+    '"{0}" is not a valid application name: use lowercase letters, digits and inner - and _, at most 63 characters',
     '“{0}”不是有效的应用名称：请使用小写字母、数字，中间可以有 - 和 _，最多 63 个字符',
   ],
   [
@@ -10,7 +10,7 @@ export const applications: Sentences = [
     '“{0}”不能用于 ACL 规则：请去掉引号、反斜杠和 {1}',
   ],
   [
-    '"{0}" contains *, but ACL rules have no wildcards: list each service, and give keys as a prefix such as config/',
+    '"{0}" contains *, but ACL rules have no wildcards: list each service, and specify keys as a prefix such as config/',
     '“{0}”含有 *，但 ACL 规则不支持通配符：请逐个列出服务，键则写成 config/ 这样的前缀',
   ],
   [
@@ -33,15 +33,15 @@ export const applications: Sentences = [
   ],
   [
     'group has no effect without hosts: no env file is written',
-    '没有 hosts 时不会写入环境变量文件，group 不起作用',
+    '没有 hosts 时不会写入 env 文件，group 不起作用',
   ],
   ['this application can change and delete the keys of all others', '此应用可以修改和删除其他所有应用的键'],
-  ['a lock is a key: add its prefix to keys.write', '锁保存在键中：请把它的前缀加入 keys.write'],
+  ['locks are stored as keys: add their prefix to keys.write', '锁保存在键中：请把它的前缀加入 keys.write'],
   ['another application is already named "{0}"', '已有名为“{0}”的应用'],
   ['the document has no such application', '文档中没有这个应用'],
   ['{0} is up to date', '{0} 是最新的'],
-  ['another token or address, or edited by hand', '令牌或地址不同，或被手动修改过'],
-  ['Apply the document.', '请执行文档。'],
+  ['different token or address, or edited manually', '令牌或地址不同，或被手动修改过'],
+  ['Apply the document.', '请执行变更。'],
   ['this host has no agent yet', '此主机上还没有 agent'],
   ['start a container on the host', '在主机上启动容器'],
   [
@@ -50,32 +50,32 @@ export const applications: Sentences = [
   ],
   ['Revoke the previous token of {0}?', '吊销 {0} 的旧令牌？'],
   ['Create a new token for {0}?', '为 {0} 创建新令牌？'],
-  ['manage the access of applications to the cluster', '管理应用对集群的访问权限'],
-  ['name of the application', '应用名称'],
-  ['print an application’s env file, with its token', '输出应用的环境变量文件（含令牌）'],
+  ['Manage application access to the cluster', '管理应用对集群的访问权限'],
+  ['Application name', '应用名称'],
+  ['Print an application’s env file, including its token', '输出应用的 env 文件（含令牌）'],
   [
-    'host whose address to print (default: the application’s first)',
+    'Host whose address to print (default: the application’s first host)',
     '输出哪台主机的地址（默认：应用的第一台主机）',
   ],
-  ['try each of an application’s grants from inside a container', '在容器内逐项验证应用的权限'],
-  ['host to try it on (default: all of the application’s)', '在哪台主机上验证（默认：应用的所有主机）'],
+  ['Test each of an application’s grants from inside a container', '在容器内逐项验证应用的权限'],
+  ['Host to test on (default: all of the application’s hosts)', '在哪台主机上验证（默认：应用的所有主机）'],
   [
-    'give an application a new token; the previous one stays valid until --finish',
-    '为应用创建新令牌；旧令牌在执行 --finish 之前仍然有效',
+    'Rotate an application’s token; the previous token stays valid until --finish',
+    '轮换应用的令牌；执行 --finish 之前旧令牌仍然有效',
   ],
-  ['revoke the previous token', '吊销旧令牌'],
-  ['no node of the document runs on {0}', '文档中没有节点运行在 {0} 上'],
+  ['Revoke the previous token', '吊销旧令牌'],
+  ['no node in the document runs on {0}', '文档中没有节点运行在 {0} 上'],
   ['{0} has no token yet', '{0} 还没有令牌'],
   ['cannot start a container for the check', '无法启动用于验证的容器'],
-  ['Consul answered {0}: {1}', 'Consul 返回 {0}：{1}'],
-  ['Consul shows this token an empty catalog', '使用此令牌时，Consul 返回的服务目录为空'],
+  ['Consul returned {0}: {1}', 'Consul 返回 {0}：{1}'],
+  ['Consul returns an empty catalog for this token', '使用此令牌时，Consul 返回的服务目录为空'],
   [
-    'Consul allows it: the token has more rights than the document gives it',
+    'Consul allowed it: the token has more permissions than the document grants',
     'Consul 允许了此操作：令牌的权限超出了文档授予的范围',
   ],
   ['reach the agent from a container on a bridge network', '从桥接网络中的容器访问 agent'],
   [
-    'reach the agent from a container in the host’s network; bridge networks need api: containers',
+    'reach the agent from a container on the host network; bridge networks need api: containers',
     '从使用主机网络的容器访问 agent；桥接网络需要设置 api: containers',
   ],
   [
@@ -85,8 +85,8 @@ export const applications: Sentences = [
   ['Consul accepts the token', 'Consul 接受此令牌'],
   ['cannot write other keys', '不能写入其他键'],
   ['the document has no application {0}', '文档中没有应用 {0}'],
-  ['Add it under applications, and apply the document.', '请把它加入 applications，然后执行文档。'],
-  ['It has these: {0}.', '现有的应用：{0}。'],
+  ['Add it under applications, and apply the document.', '请把它加入 applications，然后执行变更。'],
+  ['Available applications: {0}.', '现有的应用：{0}。'],
   ['Consul does not have the current token of {0} yet', 'Consul 中还没有 {0} 的当前令牌'],
   ['the previous token of {0} is still valid', '{0} 的旧令牌仍然有效'],
   ['Finish that rotation first{0}.', '请先完成该次轮换{0}。'],
@@ -104,8 +104,8 @@ export const applications: Sentences = [
     '仍在使用旧令牌的 {0} 容器将失去访问权限。以下实例是用旧令牌注册的，其健康状态将不再更新：{1}',
   ],
   [
-    'Re-create the containers first: docker restart does not read the env file again.',
-    '请先重新创建容器：docker restart 不会重新读取环境变量文件。',
+    'Recreate the containers first: docker restart does not read the env file again.',
+    '请先重建容器：docker restart 不会重新读取 env 文件。',
   ],
   ['The previous token of {0} stays valid', '{0} 的旧令牌仍然有效'],
   [
@@ -114,29 +114,29 @@ export const applications: Sentences = [
   ],
   [
     'Recreate its containers with the new env file, then finish the rotation{0}.',
-    '请用新的环境变量文件重建其容器，然后完成轮换{0}。',
+    '请用新的 env 文件重建其容器，然后完成轮换{0}。',
   ],
   ['Deregister the services of {0}', '注销 {0} 的服务'],
   [
-    'neither their agents nor the catalog have them; their containers keep running',
+    'removed from their agents and the catalog; their containers keep running',
     '已从 agent 和服务目录中移除；容器继续运行',
   ],
   [
-    'The agents on {0} cannot be asked: instances of {1} that {2} registered there stay',
+    'Cannot reach the agents on {0}: instances of {1} that {2} registered there stay registered',
     '无法查询 {0} 上的 agent：{2} 在那里注册的 {1} 实例会保留',
   ],
   [
-    'Bring these agents back first, so that they can be deregistered.',
+    'Restore these agents first so that the instances can be deregistered.',
     '请先恢复这些 agent，以便注销这些实例。',
   ],
-  ['Revoke the access of {0}', '撤销 {0} 的访问权限'],
+  ['Revoke access for {0}', '撤销 {0} 的访问权限'],
   ['Revoke the tokens {0}', '吊销令牌 {0}'],
   ['no longer needed: {0}', '不再需要：{0}'],
-  ['Keys that the applications wrote stay.', '应用写入的键会保留。'],
-  ['another owner, group or mode', '属主、属组或权限不同'],
+  ['Keys written by the applications are kept.', '应用写入的键会保留。'],
+  ['different owner, group or mode', '属主、属组或权限不同'],
   [
-    '{0} has no group {1}, which is to read the env file of {2}',
-    '{0} 上没有用户组 {1}，无法授权它读取 {2} 的环境变量文件',
+    '{0} has no group {1}, which is set to read the env file of {2}',
+    '{0} 上没有用户组 {1}，无法授权它读取 {2} 的 env 文件',
   ],
   [
     'Create the group on the host, or change group in the document.',
@@ -151,14 +151,14 @@ export const applications: Sentences = [
     'Another user can change {0}, and could get the tokens in {1}',
     '其他用户可以修改 {0}，从而获取 {1} 中的令牌',
   ],
-  ['The token of {0} may: {1}', '{0} 的令牌可以：{1}'],
+  ['The token of {0} can: {1}', '{0} 的令牌可以：{1}'],
   [
     'These applications lose their access until they have their new token: {0}',
     '以下应用在换用新令牌之前将无法访问集群：{0}',
   ],
   [
     'Their env files are rewritten: recreate their containers. Wherever else the token is used, copy the new one{0}.',
-    '其环境变量文件会被重写，请重建相应容器。其他用到该令牌的地方需要复制新令牌{0}。',
+    '其 env 文件会被重写，请重建相应容器。其他用到该令牌的地方需要复制新令牌{0}。',
   ],
   [
     'Other computers and existing recovery kits do not have the new tokens of {0}',
@@ -166,10 +166,10 @@ export const applications: Sentences = [
   ],
   [
     'The env files have an address that containers on a bridge network cannot reach',
-    '桥接网络中的容器无法访问环境变量文件中的地址',
+    '桥接网络中的容器无法访问 env 文件中的地址',
   ],
   [
-    'Set api: containers, or run the applications in the host’s network.',
+    'Set api: containers, or run the applications on the host network.',
     '请设置 api: containers，或让应用使用主机网络。',
   ],
   [

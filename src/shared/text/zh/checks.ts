@@ -37,7 +37,7 @@ export const checks: Sentences = [
     '请选择防火墙模式 `open`，或自行开放端口。',
   ],
   [
-    '{0} rules filter incoming traffic, and no service loads them at boot: the required ports are open only until the host restarts',
+    '{0} rules filter incoming traffic, and no service loads them at boot: the required ports stay open only until the host restarts',
     '{0} 规则过滤传入流量，但开机时没有服务加载它们：所需端口只开放到主机下次重启',
   ],
   [
@@ -62,7 +62,7 @@ export const checks: Sentences = [
   ['{0} ({1}) as {2}, {3} ms', '{0}（{1}），用户 {2}，{3} ms'],
   ['no systemd', '没有 systemd'],
   [
-    '{0}, SELinux enforcing: mounts are relabelled for containers (:Z)',
+    '{0}, SELinux enforcing: mounts are relabeled for containers (:Z)',
     '{0}，SELinux 强制模式：挂载会为容器重新打标签（:Z）',
   ],
   ['permissive', '宽容模式'],
@@ -71,7 +71,7 @@ export const checks: Sentences = [
   ["Its clock is {0} behind this computer's", '主机时钟比本机慢 {0}'],
   ["Its clock is {0} ahead of this computer's", '主机时钟比本机快 {0}'],
   [
-    'Turn on time synchronisation (chrony, systemd-timesyncd).',
+    'Turn on time synchronization (chrony, systemd-timesyncd).',
     '请开启时间同步（chrony、systemd-timesyncd）。',
   ],
   ["Clock within {0} of this computer's", '时钟与本机相差不超过 {0}'],
@@ -79,24 +79,30 @@ export const checks: Sentences = [
   ['sudo without password', '免密码 sudo'],
   ['sudo with password', '需要密码的 sudo'],
   ['Docker cannot be used', '无法使用 Docker'],
-  ['`docker` is Podman here, not Docker Engine', '这里的 `docker` 是 Podman，而不是 Docker Engine'],
+  [
+    '`docker` on this host is Podman, not Docker Engine',
+    '此主机上的 `docker` 是 Podman，而不是 Docker Engine',
+  ],
   [
     'Install Docker Engine, or choose another host. Podman’s Docker API cannot change restart policies, which safe upgrades require.',
     '请安装 Docker Engine，或选择其他主机。Podman 的 Docker API 不能更改重启策略，而安全升级需要这一点。',
   ],
   [
-    'Docker runs rootless here: the host network of its containers is not the host’s own',
-    '这里的 Docker 以 rootless 方式运行：容器的 host 网络并不是主机自己的网络',
+    'Docker runs in rootless mode: its containers cannot use the real host network',
+    'Docker 以 rootless 模式运行：容器无法使用真正的主机网络',
   ],
   ['Use a system-wide Docker Engine.', '请使用系统级的 Docker Engine。'],
-  ['{0}, from snap: it sees only parts of the file system', '{0}，来自 snap：只能看到部分文件系统'],
+  [
+    '{0}, installed from snap: it can access only parts of the file system',
+    '{0}，通过 snap 安装：只能访问部分文件系统',
+  ],
   [
     'Prefer the distribution’s or Docker’s own package; a working directory outside /home may not be visible.',
     '建议使用发行版或 Docker 官方的软件包；/home 之外的工作目录可能不可见。',
   ],
   [
-    'There is no `docker` program here: apply does not need it, consul-start.sh does',
-    '这里没有 `docker` 程序：应用计划不需要它，但 consul-start.sh 需要',
+    'The `docker` CLI is not installed: consul-start.sh needs it, apply does not',
+    '未安装 `docker` 命令：apply 不需要，但 consul-start.sh 需要',
   ],
   [
     'To run start scripts, install it: on Debian 13 and later, `apt-get install docker-cli`.',
@@ -107,7 +113,7 @@ export const checks: Sentences = [
     'Docker 启用了用户映射（userns-remap）；Consul 容器以 --userns=host 运行，这是使用 host 网络的前提',
   ],
   ['Docker does not start at boot', 'Docker 不会随系统启动'],
-  ['Cannot tell whether Docker starts at boot', '无法判断 Docker 是否随系统启动'],
+  ['Cannot determine whether Docker starts at boot', '无法判断 Docker 是否随系统启动'],
   ['Docker starts at boot', 'Docker 随系统启动'],
   ['{0} is present', '{0} 已存在'],
   ['{0} is present (Consul {1})', '{0} 已存在（Consul {1}）'],
@@ -143,7 +149,7 @@ export const checks: Sentences = [
   ],
   [
     'Set `advertise` to an address that the other hosts can reach: {0}.',
-    '请将 `advertise` 设为其他主机能到达的地址：{0}。',
+    '请将 `advertise` 设为其他主机能访问的地址：{0}。',
   ],
   [
     'The host has several private addresses ({0}) and advertises {1}',
@@ -167,7 +173,7 @@ export const checks: Sentences = [
   ['{0} exists', '{0} 已存在'],
   ['{0} will be created', '将创建 {0}'],
   ['stopped', '已停止'],
-  ['{0} belongs to this cluster and restarts repeatedly', '{0} 属于本集群，正在反复重启'],
+  ['{0} belongs to this cluster and keeps restarting', '{0} 属于本集群，正在反复重启'],
   [
     'A container named {0} ({1}, {2}) already exists and does not belong to this cluster',
     '已有名为 {0} 的容器（{1}，{2}），它不属于本集群',

@@ -19,7 +19,7 @@ export const containerApi: Sentences = [
   ],
   [
     'Until ACLs are enforced at the end of this run, every container on these hosts can use the API without a token.',
-    'ACL 要到本次运行结束时才生效，在此之前，这些主机上的任何容器无需令牌即可使用 API。',
+    'ACL 在本次执行结束时才生效；在此之前，这些主机上的任何容器无需令牌即可使用 API。',
   ],
   [
     '{0} listens on {1}:{2}, and api: containers reserves that port for the agent',
@@ -35,7 +35,7 @@ export const containerApi: Sentences = [
     '请为 Docker 配置独立的网桥，或改用 api: loopback。',
   ],
   [
-    'No drop rule can be set, because neither nft nor iptables works here: a machine that routes {0} to this host can reach the API',
+    'Cannot set a drop rule because neither nft nor iptables works on this host: a machine that routes {0} to this host can reach the API',
     '此主机上 nft 和 iptables 均不可用，无法设置拦截规则：把 {0} 路由到此主机的机器能够访问 API',
   ],
   [
@@ -51,32 +51,32 @@ export const containerApi: Sentences = [
     'With firewall: leave, containers reach the API only if {0} accepts port {1} from Docker’s bridges',
     '设置为 firewall: leave 时，只有 {0} 放行来自 Docker 网桥的 {1} 端口流量，容器才能访问 API',
   ],
-  ['These rules do that: {0}', '可添加以下规则：{0}'],
+  ['Add these rules: {0}', '可添加以下规则：{0}'],
   ['{0} does not listen on {1}:{2}: containers cannot reach it', '{0} 没有监听 {1}:{2}：容器无法访问它'],
   [
     'The agent reads the bridge’s address when it starts. Restart it.',
     'agent 只在启动时读取网桥地址，请重启它。',
   ],
   [
-    '{0} runs in an adopted container, which is not changed: api: containers neither sets where it listens nor keeps other machines out',
+    '{0} runs in an adopted container, which is not changed: api: containers does not set its listen address or block other machines',
     '{0} 运行在接管的容器中，该容器不会被更改：api: containers 既不设置它的监听地址，也不拦截其他机器',
   ],
   [
     'Remove `"bridge": "none"` from daemon.json, or use api: loopback.',
     '请从 daemon.json 中删除 `"bridge": "none"`，或改用 api: loopback。',
   ],
-  ['Keep other machines from the API on {0}', '阻止其他机器访问 {0} 上的 API'],
-  ['the drop rule for port {0} may not last', '{0} 端口的拦截规则可能无法保持'],
+  ['Block API access from other machines on {0}', '阻止其他机器访问 {0} 上的 API'],
+  ['the drop rule for port {0} may not persist', '{0} 端口的拦截规则可能无法保持'],
   ['the drop rule for port {0} is missing or incomplete', '{0} 端口的拦截规则缺失或不完整'],
   ['port {0} accepts connections from this host and its containers only', '{0} 端口只接受本机及其容器的连接'],
   ['Remove the drop rule for the API from {0}', '从 {0} 移除 API 的拦截规则'],
   ['Check the API for containers on {0}', '检查 {0} 上供容器使用的 API'],
-  ['{0} answers', '{0} 有应答'],
-  ['the drop rule for the API could not be set: {0}', '无法设置 API 的拦截规则：{0}'],
+  ['{0} responds', '{0} 有响应'],
+  ['cannot set the drop rule for the API: {0}', '无法设置 API 的拦截规则：{0}'],
   [
     'Check that nft or iptables works on the host, or use api: loopback.',
     '请确认主机上的 nft 或 iptables 可用，或改用 api: loopback。',
   ],
-  ['the API does not answer on {0}: {1}', 'API 在 {0} 上没有应答：{1}'],
-  ['The agent’s log shows the addresses on which it listens.', 'agent 的日志中列出了它监听的地址。'],
+  ['the API does not respond on {0}: {1}', 'API 在 {0} 上没有响应：{1}'],
+  ['Check the agent log for the addresses it listens on.', 'agent 的日志中列出了它监听的地址。'],
 ];

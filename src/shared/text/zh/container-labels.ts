@@ -7,7 +7,7 @@ export const containerLabels: Sentences = [
   ['It received its stop signal.', '容器已收到停止信号。'],
   ['{0} is set.', '已设置 {0}。'],
   [
-    'It publishes no port. Publish one with -p, or in host networking name it with SERVICE_<port>_NAME.',
+    'It publishes no ports. Publish one with -p, or with host networking, specify it with SERVICE_<port>_NAME.',
     '容器没有发布端口。请用 -p 发布端口；使用主机网络时，请用 SERVICE_<port>_NAME 指定端口。',
   ],
   [
@@ -53,21 +53,21 @@ export const containerLabels: Sentences = [
   ],
   ['Its tags and metadata exceed {0} KiB.', '标签和元数据超过 {0} KiB。'],
   [
-    '{0} seems to hold a credential, which was left out: the catalog is readable without a token.',
+    '{0} appears to contain a credential and was omitted: the catalog is readable without a token.',
     '{0} 似乎包含凭据，已将其略去：服务目录无需令牌即可读取。',
   ],
   [
-    '{0} seems to hold a credential and cannot be left out. Remove the credential: the catalog is readable without a token.',
+    '{0} appears to contain a credential and cannot be omitted. Remove the credential: the catalog is readable without a token.',
     '{0} 似乎包含凭据，且无法略去。请移除该凭据：服务目录无需令牌即可读取。',
   ],
   [
-    '{0} was left out: a metadata key has up to 128 letters, digits, dashes and underscores, and does not start with "consul-" or "raftyard-".',
+    '{0} was omitted: a metadata key has up to 128 letters, digits, dashes and underscores, and does not start with "consul-" or "raftyard-".',
     '已略去 {0}：元数据键最多包含 128 个字母、数字、连字符和下划线，且不能以“consul-”或“raftyard-”开头。',
   ],
-  ['{0} was left out: a metadata value has at most {1} bytes.', '已略去 {0}：元数据值最多 {1} 字节。'],
-  ['{0} was left out: at most {1} labels become metadata.', '已略去 {0}：最多只有 {1} 个标签可作为元数据。'],
+  ['{0} was omitted: a metadata value has at most {1} bytes.', '已略去 {0}：元数据值最多 {1} 字节。'],
+  ['{0} was omitted: at most {1} labels become metadata.', '已略去 {0}：最多只有 {1} 个标签可作为元数据。'],
   [
-    'The traefik.* labels were left out: {0} names a port that is not published to other hosts.',
+    'The traefik.* labels were omitted: {0} refers to a port that is not published to other hosts.',
     '已略去 traefik.* 标签：{0} 指定的端口未向其他主机发布。',
   ],
   ['Docker could not inspect it: {0}', 'Docker 无法读取该容器的信息：{0}'],
@@ -86,9 +86,9 @@ export const containerLabels: Sentences = [
   ['a duration with a unit, such as 10s', '带单位的时长，例如 10s'],
   ['passing, warning or critical', ' passing、warning 或 critical'],
   ['The registrar on {0} has not reported its status.', '{0} 上的注册器尚未报告状态。'],
-  ['The registrar on {0} has not synchronised for {1} s.', '{0} 上的注册器已有 {1} 秒未完成同步。'],
+  ['The registrar on {0} has not synchronized for {1} s.', '{0} 上的注册器已有 {1} 秒未完成同步。'],
   ['The registrar on {0} cannot read its settings: {1}', '{0} 上的注册器无法读取其设置：{1}'],
   ['The registrar on {0} cannot reach Docker: {1}', '{0} 上的注册器无法连接 Docker：{1}'],
   ['The registrar on {0} cannot use its agent: {1}', '{0} 上的注册器无法使用其 agent：{1}'],
-  ['Consul refuses the token of the registrar on {0}: {1}', 'Consul 拒绝了 {0} 上注册器的令牌：{1}'],
+  ['Consul rejects the token of the registrar on {0}: {1}', 'Consul 拒绝了 {0} 上注册器的令牌：{1}'],
 ];

@@ -10,7 +10,7 @@ export const health: Sentences = [
   ['the services of {0} cannot be read', '无法读取 {0} 的服务'],
   [
     '{0} cannot update its services and checks: its node ID is {1}, but the catalog has {2}',
-    '{0} 无法更新自己的服务和检查：它的节点 ID 是 {1}，而目录中记录的是 {2}',
+    '{0} 无法更新服务和检查：其节点 ID 是 {1}，而服务目录中记录的是 {2}',
   ],
   [
     'Apply the document to remove the outdated entry from the catalog{0}.',
@@ -19,9 +19,9 @@ export const health: Sentences = [
   ['whether Consul accepts the ACL tokens: {0}', 'Consul 是否接受各 ACL 令牌：{0}'],
   [
     "ACL tokens, Raft voters, autopilot and encryption settings: this computer does not have the cluster's tokens",
-    'ACL 令牌、Raft voter、autopilot 和加密设置：本机没有该集群的令牌',
+    'ACL 令牌、Raft 投票成员、autopilot 和加密设置：本机没有该集群的令牌',
   ],
-  ["{0} is not known to have the cluster's secrets", '无法确认 {0} 持有该集群的密钥'],
+  ["cannot confirm that {0} has the cluster's secrets", '无法确认 {0} 持有该集群的密钥'],
   ["Consul rejects this computer's management token", 'Consul 拒绝本机的管理令牌'],
   [
     'Reset the ACL tokens{0}. If someone else has reset them, restore their recovery kit instead{1}.',
@@ -33,7 +33,7 @@ export const health: Sentences = [
     '{0} cannot update its services and checks: Consul rejects its agent token',
     '{0} 无法更新自己的服务和检查：Consul 拒绝它的 agent 令牌',
   ],
-  ['the node IDs in the catalog of {0}: {1}', '{0} 目录中的节点 ID：{1}'],
+  ['the node IDs in the catalog of {0}: {1}', '{0} 服务目录中的节点 ID：{1}'],
   [
     "the CA certificate on {0} expired at {1}: the agents reject each other's TLS connections",
     '{0} 上的 CA 证书已于 {1} 过期：各 agent 会拒绝彼此的 TLS 连接',
@@ -49,7 +49,7 @@ export const health: Sentences = [
   ],
   ['Apply the document to install a valid certificate{0}.', '请执行变更以安装有效证书{0}。'],
   [
-    'the former server {0} still runs on {1}, outside the cluster: applications that reach it get outdated data',
+    'the former server {0} is still running on {1}, outside the cluster: applications that reach it get stale data',
     '原 server {0} 仍在 {1} 上运行，但不在集群中：访问它的应用会读到过时的数据',
   ],
   [
@@ -67,8 +67,11 @@ export const health: Sentences = [
   ],
   ['{0} runs as a server, but is a client in the document', '{0} 正以 server 运行，而文档中它是 client'],
   ['{0} runs as a client, but is a server in the document', '{0} 正以 client 运行，而文档中它是 server'],
-  ['the cluster knows {0} at {1}, but the document has {2}', '集群中 {0} 的地址是 {1}，而文档中是 {2}'],
-  ['{0} knows no leader, although {1} leads', '{1} 是 leader，但 {0} 不知道有 leader'],
+  [
+    '{0} has the address {1} in the cluster, but {2} in the document',
+    '集群中 {0} 的地址是 {1}，而文档中是 {2}',
+  ],
+  ['{0} reports no leader, although {1} is the leader', '{1} 是 leader，但 {0} 报告没有 leader'],
   ['Apply the document to create the container{0}.', '请执行变更以创建容器{0}。'],
   ['not checked:', '未检查:'],
 ];

@@ -63,14 +63,14 @@ export const planHosts: Sentences = [
     '{0} 可以使用 Docker，但既不是 root，也不能使用 sudo',
   ],
   [
-    'That is enough to check the hosts, watch the cluster, and start and stop nodes. Steps marked as root need more: allow the user to use sudo, or log in as root.',
+    'That is enough to check the hosts, watch the cluster, and start and stop nodes. For steps marked as root, allow the user to use sudo, or log in as root.',
     '这足以检查主机、监视集群以及启动和停止节点。标有 root 的步骤需要更多权限：请允许该用户使用 sudo，或以 root 登录。',
   ],
   ['See `docker info` on the host.', '请在主机上查看 `docker info`。'],
-  ['the response of the agent of {0} cannot be read: {1}', '无法读取 {0} 的 agent 的响应：{1}'],
+  ['cannot read the response from the agent of {0}: {1}', '无法读取 {0} 的 agent 的响应：{1}'],
   [
-    'Check whether Consul answers there, and which version.',
-    '请查看在那里回答的是否为 Consul，以及是哪个版本。',
+    'Check that Consul is what responds at that address, and which version it is.',
+    '请确认该地址上运行的是 Consul，并检查其版本。',
   ],
   [
     '{0} runs in an adopted container, which Raftyard does not change, so it cannot get a gossip key',
@@ -98,23 +98,23 @@ export const planHosts: Sentences = [
   ],
   ['{0} already exists and was not created by Raftyard', '{0} 已存在，不是由 Raftyard 创建'],
   [
-    'Move it elsewhere, or choose another working directory in the topology.',
-    '请将其移走，或在拓扑中选择其他工作目录。',
+    'Move it elsewhere, or choose another working directory in the document.',
+    '请将其移走，或在文档中选择其他工作目录。',
   ],
   [
-    '{0} was edited by hand since Raftyard wrote it; the edit would be lost',
-    'Raftyard 写入 {0} 之后有人手工修改过；修改会丢失',
+    '{0} was edited manually after Raftyard wrote it; the edit would be lost',
+    'Raftyard 写入 {0} 之后有人手动修改过；修改会丢失',
   ],
   ['Stop {0}, or choose another host.', '请停止 {0}，或选择其他主机。'],
   ['Probably the container {0}: stop it or adopt it.', '很可能是容器 {0}：请停止或接管它。'],
   ['Port {0}/{1} is in use by {2}', '端口 {0}/{1} 已被 {2} 占用'],
-  ['{0} on this host belongs to the Raftyard cluster {1}', '这台主机上的 {0} 属于 Raftyard 集群 {1}'],
+  ['{0} on this host belongs to the Raftyard cluster {1}', '此主机上的 {0} 属于 Raftyard 集群 {1}'],
   [
     '{0}: the version of {1} is unknown, so the new Consul may not be able to read the data',
     '{0}：不知道 {1} 的版本，因此新的 Consul 可能无法读取数据',
   ],
   [
-    'the data of {0} has another location and format than {1} expects',
+    'the data of {0} has a different location and format than {1} expects',
     '{0} 的数据位置和格式都与 {1} 所需的不同',
   ],
   [
@@ -132,16 +132,16 @@ export const planHosts: Sentences = [
   // node
   ['Adopt the running container {0}', '接管正在运行的容器 {0}'],
   [
-    '{0} belongs to this cluster, but not to a node of the document; destroy removes it',
+    '{0} belongs to this cluster, but not to any node in the document; destroy removes it',
     '{0} 属于本集群，但不属于文档中的任何节点；销毁时会删除',
   ],
   [
-    '{0}: the bootstrap flags differ from the document; they take effect when the container is next re-created, and do not matter until then',
-    '{0}：引导参数与文档不同；下次重新创建容器时生效，在那之前没有影响',
+    '{0}: the bootstrap flags differ from the document; this has no effect until the container is next recreated',
+    '{0}：引导参数与文档不同；下次重建容器时生效，在那之前没有影响',
   ],
   [
-    '{0} is re-created with an anonymous volume: its Raft state is lost, and it gets a new node ID',
-    '{0} 使用匿名卷重新创建：Raft 状态会丢失，并得到新的节点 ID',
+    '{0} is recreated with an anonymous volume: its Raft state is lost, and it gets a new node ID',
+    '{0} 使用匿名卷重建：Raft 状态会丢失，并得到新的节点 ID',
   ],
   [
     'The data of {0} is on an anonymous volume, and is deleted with its container',
@@ -155,14 +155,14 @@ export const planHosts: Sentences = [
   ['destroy does not change an adopted container', '销毁时不会更改接管的容器'],
   // services
   ['Reload the services of {0}', '让 {0} 重新读取其服务定义'],
-  ['Check the services of {0} in the catalog', '在目录中检查 {0} 的服务'],
+  ['Check the services of {0} in the catalog', '在服务目录中检查 {0} 的服务'],
   [
-    'contains the services of this node, and the agent’s token with which they are registered',
+    'contains this node’s services and the agent token used to register them',
     '包含本节点的服务，以及用于注册它们的 agent 令牌',
   ],
   ['the previous services are registered', '注册的是原来的服务'],
-  ['the services of the document are registered; nothing is restarted', '注册文档中的服务；无需重启'],
-  ['no longer there: {0}', '已不存在：{0}'],
+  ['the document’s services are registered; nothing is restarted', '注册文档中的服务；无需重启'],
+  ['deregistered: {0}', '已注销：{0}'],
   ['registered: {0}', '已注册：{0}'],
   [
     '{0} runs in an adopted container, which Raftyard does not change: its services are not registered',
@@ -177,15 +177,15 @@ export const planHosts: Sentences = [
     '为 docker 检查，Docker 套接字会挂载到 {0} 中：控制那里 Consul 的人就拥有主机的 root 权限。',
   ],
   [
-    'The docker checks of {0} may get no access to Docker: that depends on the entrypoint of {1}, which the host does not have yet',
+    'The docker checks of {0} may not have access to Docker: this depends on the entrypoint of {1}, which is not on the host yet',
     '{0} 的 docker 检查可能无法访问 Docker：这取决于 {1} 的入口点（entrypoint），而主机上还没有该镜像',
   ],
   ['Load the image on the hosts first, and plan again.', '请先在主机上加载该镜像，然后重新生成计划。'],
   [
     'SELinux denies containers access to the Docker socket: the docker checks of {0} will stay critical',
-    'SELinux 不允许容器访问 Docker 套接字：{0} 的 docker 检查会一直是 critical',
+    'SELinux 禁止容器访问 Docker 套接字：{0} 的 docker 检查将始终无法通过',
   ],
-  ['Use an http, tcp or ttl check on this host.', '在这台主机上请使用 http、tcp 或 ttl 检查。'],
+  ['Use an http, tcp or ttl check on this host.', '在此主机上请使用 http、tcp 或 ttl 检查。'],
   // steps
   ['Record the current state', '记录当前状态'],
   [
@@ -193,15 +193,15 @@ export const planHosts: Sentences = [
     '其他用户可以更改 {0}，从而把 root 写入 {1} 的内容引到别处',
   ],
   [
-    'Choose a working directory that only root can change, or correct owner and mode of {0}.',
+    'Choose a working directory that only root can change, or correct the owner and mode of {0}.',
     '请选择只有 root 能更改的工作目录，或修正 {0} 的所有者和权限。',
   ],
   [
-    'Another user can change {0}: the files in {1} stay, and so do the firewall rules, DNS settings and daily snapshots that are recorded there',
+    'Another user can change {0}: the files in {1} are kept, along with the firewall rules, DNS settings and daily snapshots recorded there',
     '其他用户可以更改 {0}：{1} 中的文件会保留，其中记录的防火墙规则、DNS 设置和每日快照也会保留',
   ],
   [
-    'Correct owner and mode of {0}, check the files, and run this again.',
+    'Correct the owner and mode of {0}, check the files, then try again.',
     '请修正 {0} 的所有者和权限，检查这些文件，然后重新运行。',
   ],
   ['{0} is outside {1} and is not removed', '{0} 不在 {1} 之下，不会被删除'],
@@ -218,12 +218,12 @@ export const planHosts: Sentences = [
   ['Write {0}', '写入 {0}'],
   ['Create the data volume {0}', '创建数据卷 {0}'],
   ['nothing recorded', '尚无记录'],
-  ['{0} stopped by an earlier apply', '{0} 被先前的应用停止'],
+  ['{0} stopped by an earlier apply', '{0} 已被先前的 apply 停止'],
   ['{0} running and started at boot', '{0} 运行中，随系统启动'],
   ['the ports are closed', '端口未开放'],
   [
-    'No service loads the rules at boot: apply again after a restart of the host.',
-    '这台主机开机时不会加载规则：主机重启后请再次执行 apply。',
+    'No service loads the rules at boot: apply again after the host restarts.',
+    '此主机开机时不会加载规则：主机重启后请重新执行变更。',
   ],
   ['{0} is running', '{0} 正在运行'],
   ['{0} starts at boot', '{0} 随系统启动'],
@@ -233,7 +233,7 @@ export const planHosts: Sentences = [
   ],
   [
     'No port of this host is protected afterwards; opening only the needed ports is safer.',
-    '之后这台主机的任何端口都不受保护；只开放所需端口更安全。',
+    '之后此主机的任何端口都不受保护；只开放所需端口更安全。',
   ],
   ['destroy starts {0} again', '销毁时会重新启动 {0}'],
   [
@@ -249,31 +249,34 @@ export const planHosts: Sentences = [
     '若规则链丢失，会重启 Docker Engine，{0} 也会随之重启。',
   ],
   ['destroy removes it if it is empty', '销毁时若为空则删除'],
-  ['edited by hand', '之后被手工修改过'],
+  ['edited manually', '之后被手动修改过'],
   ['an earlier version', '较早的版本'],
   ['{0}, mode {1}', '{0}，权限 {1}'],
   ['destroy removes it, unless the data is kept', '除非保留数据，否则销毁时会删除'],
   // versions
   [
-    '{0}: the version of Consul in {1} cannot be determined from its tag, an agent or the image; Raftyard uses the options of the newest version, which an older one may reject',
+    '{0}: cannot determine the Consul version in {1} from its tag, an agent or the image; Raftyard uses the options of the newest version, which an older one may reject',
     '{0}：无法从标签、agent 或镜像得知 {1} 中 Consul 的版本；Raftyard 使用最新版本的选项，较早的版本可能不接受',
   ],
   [
-    'Use a version in the tag (also with a digest, as in {0}@sha256:…), or load the image on the hosts first: Raftyard then reads the version from it.',
+    'Include a version in the tag (even with a digest, as in {0}@sha256:…), or load the image on the hosts first so that Raftyard can read the version from it.',
     '请在标签中写明版本（带摘要时也写，例如 {0}@sha256:…），或先在主机上加载该镜像：Raftyard 会从中读取版本。',
   ],
   [
-    'the version of Consul in {0} cannot be determined on {1}, and the TLS configuration depends on it',
+    'cannot determine the Consul version in {0} on {1}, and the TLS configuration depends on it',
     '在 {1} 上无法得知 {0} 中 Consul 的版本，而 TLS 的配置取决于版本',
   ],
-  ['docs/consul-versions.md lists the patches to avoid.', '应避开的补丁版本见 docs/consul-versions.md。'],
+  [
+    'docs/reference/consul-versions.md lists the patches to avoid.',
+    '应避开的补丁版本见 docs/reference/consul-versions.md。',
+  ],
   ['Consul {0} is no longer supported and receives no fixes', 'Consul {0} 已停止支持，不再修复缺陷'],
   [
-    'Raftyard was not tested with Consul {0}, and knows it from its documentation only',
-    'Raftyard 没有用 Consul {0} 测试过，对它的了解仅来自其文档',
+    'Raftyard has not been tested with Consul {0}; support is based on its documentation only',
+    'Raftyard 未在 Consul {0} 上测试过，仅依据其文档提供支持',
   ],
   [
-    'Consul {0} becomes {1}, and there is no way back: an earlier Consul may not read the data',
+    'Consul {0} is upgraded to {1}, which cannot be undone: an earlier Consul may not be able to read the data',
     'Consul 将从 {0} 升级到 {1}，升级后无法退回：更早的 Consul 可能无法读取数据',
   ],
   [
@@ -299,7 +302,7 @@ export const planHosts: Sentences = [
     '请解决此问题后重新执行。也可以跳过快照{0}，但升级后将无法回退。',
   ],
   [
-    '{0} does not contain a full version and changes with Consul’s releases: hosts that pull it on different days run different versions, and a later pull is an upgrade that no plan shows',
+    '{0} is not a full version and changes with each Consul release: hosts that pull it on different days run different versions, and a later pull is an unplanned upgrade',
     '{0} 没有写明完整版本，会随 Consul 的发布而变化：在不同日期拉取的主机会运行不同的版本，之后的一次拉取就是计划中没有显示的升级',
   ],
   [

@@ -3,7 +3,7 @@ import type { Sentences } from './types.js';
 
 export const safetySnapshots: Sentences = [
   [
-    'save no snapshot before servers are upgraded or their data is deleted',
+    'Skip the snapshot before upgrading servers or deleting their data',
     '升级 server 或删除其数据之前不保存快照',
   ],
   // Plans
@@ -12,9 +12,9 @@ export const safetySnapshots: Sentences = [
   ['may contain writes that {0} does not have', '可能含有 {0} 中没有的写入'],
   ['only on the servers', '仅在 server 上'],
   ['saved and verified; if that fails, nothing is changed', '已保存并校验；如果失败，不做任何更改'],
-  ['No snapshot of {0} can be saved first: {1}', '无法先保存 {0} 的快照：{1}'],
-  ['No snapshot of the diverged data of {0} can be saved first: {1}', '无法先保存 {0} 已分叉数据的快照：{1}'],
-  ['no server with that data answers', '持有这些数据的 server 均无响应'],
+  ['Cannot save a snapshot of {0} first: {1}', '无法先保存 {0} 的快照：{1}'],
+  ['Cannot save a snapshot of the diverged data of {0} first: {1}', '无法先保存 {0} 已分叉数据的快照：{1}'],
+  ['no server with that data responds', '持有这些数据的 server 均无响应'],
   ['this computer has no management token, or its vault is locked', '本机没有管理令牌，或密钥库尚未解锁'],
   [
     'To save one, unlock the vault with the cluster’s keys{0}.',
@@ -29,7 +29,7 @@ export const safetySnapshots: Sentences = [
     '要保存快照，请先在某个 server 的主机上运行 consul snapshot save。',
   ],
   [
-    'the server has had no leader since its start, and has not loaded its data',
+    'the server has had no leader since it started, and has not loaded its data',
     '该 server 启动后一直没有 leader，尚未加载数据',
   ],
   [
@@ -52,20 +52,20 @@ export const safetySnapshots: Sentences = [
   ],
   [
     'A snapshot of {0} is saved in {1}. To get the data back, create {2} again{3}, then restore the snapshot{4}.',
-    '{0} 的快照已保存到 {1}。如需找回数据，请重新创建 {2}{3}，再恢复该快照{4}。',
+    '{0} 的快照已保存到 {1}。如需找回数据，请重建 {2}{3}，再恢复该快照{4}。',
   ],
   [
     'The diverged data of {0} is saved in {1}. Restoring it would replace the current data of {2}. To read it, apply a separate cluster with a datacenter of that name, and restore it there{3}.',
     '{0} 的分叉数据已保存到 {1}。恢复它会覆盖 {2} 的当前数据。如需查看，请另建一个含同名数据中心的集群，并在其中恢复{3}。',
   ],
   // Hosts that return
-  ['Clears {0}, the old host of {1}.', '清理 {0}（{1} 原先的主机）。'],
+  ['Cleans up {0}, the old host of {1}.', '清理 {0}（{1} 原先的主机）。'],
   [
-    'Clears {0}, the old host of {1}, and deletes the data there: this cannot be undone.',
+    'Cleans up {0}, the old host of {1}, and deletes the data there: this cannot be undone.',
     '清理 {0}（{1} 原先的主机）并删除其上的数据：此操作无法撤销。',
   ],
   [
-    '{0} now belongs on {1}: only what it left on {2} is removed',
+    '{0} has moved to {1}: only its leftovers on {2} are removed',
     '{0} 现在位于 {1}：只移除它留在 {2} 上的内容',
   ],
   [
@@ -74,7 +74,7 @@ export const safetySnapshots: Sentences = [
   ],
   ['Apply the document to stop it and remove it from {0}{1}.', '请执行变更以停止它，并将其从 {0} 移除{1}。'],
   [
-    'the leader was lost directly after a change of servers, and Raft takes no snapshot in that state',
+    'the leader was lost right after a membership change, and Raft cannot take a snapshot in that state',
     'server 变更后立即失去了 leader，Raft 在这种状态下无法生成快照',
   ],
 ];

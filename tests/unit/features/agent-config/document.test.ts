@@ -49,9 +49,9 @@ describe('config', () => {
   });
 
   it.each([
-    [{ datacenter: 'x' }, 'name of the datacenter'],
+    [{ datacenter: 'x' }, 'the datacenter’s name'],
     [{ performance: { raft_multiplier: 5 } }, 'raftMultiplier'],
-    [{ services: [{ name: 'web' }] }, 'services of the node'],
+    [{ services: [{ name: 'web' }] }, 'the node’s services'],
     [{ addresses: { http: '0.0.0.0' } }, 'use api'],
     [{ start_join: ['192.0.2.1'] }, 'datacenters'],
     [{ advertise_addr_wan: '192.0.2.1' }, 'advertiseWan'],

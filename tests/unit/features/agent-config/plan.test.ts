@@ -154,7 +154,7 @@ describe('a change of config', () => {
     const { before: was, after, limits } = miniatureOf(now, applied(limited), from(limited, now));
     expect(was?.datacenters[0]?.nodes[0]?.config).toEqual(LIMIT);
     expect(after.datacenters[0]?.nodes[0]?.config).toEqual({ ...LIMIT, disable_coordinates: true });
-    expect(said(limits)).toContain('these keys of config: telemetry');
+    expect(said(limits)).toContain('these config keys: telemetry');
   });
 });
 

@@ -123,7 +123,7 @@ describe('a pasted service file', () => {
     expect(said(readServiceFile(JSON.stringify(file)))).toEqual({
       services: [WEB],
       notes: [
-        'secrets were left out: token',
+        'secrets were omitted: token',
         'only services were read; these keys belong in config: log_level',
       ],
     });

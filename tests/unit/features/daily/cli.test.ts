@@ -25,11 +25,11 @@ const secured = documentWith('secured', { secure: WHOLLY_SECURED });
 const production = documentWith('production', { secure: WHOLLY_SECURED, label: 'production' });
 
 it.each<readonly [readonly string[], string]>([
-  [['consul', open, '--', 'kv', 'put', 'a', 'b'], 'consul kv put is not on the list'],
-  [['consul', secured, '--', 'kv', 'delete', '--write'], 'consul kv delete is not on the list'],
+  [['consul', open, '--', 'kv', 'put', 'a', 'b'], 'consul kv put is not a read-only command'],
+  [['consul', secured, '--', 'kv', 'delete', '--write'], 'consul kv delete is not a read-only command'],
   [['consul', production, '--write', '--', 'kv', 'put', 'a', 'b'], '--production NAME'],
   [['consul', open, '--node', 'node1', '--datacenter', 'dc1', '--', 'members'], 'either --node or'],
-  [['token', secured], 'needs confirmation'],
+  [['token', secured], 'requires confirmation'],
   [['token', production, '--yes'], '--production NAME'],
   [['token', open, '--yes'], 'does not manage ACLs'],
   ...['59s', '25h', '60', 'never'].map(

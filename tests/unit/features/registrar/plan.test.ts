@@ -155,12 +155,12 @@ describe('the image of a registrar', () => {
 
 describe('drift of a registrar', () => {
   it.each([
-    ['stopped', withContainer({ running: false }), 'node2: the registrar does not run'],
+    ['stopped', withContainer({ running: false }), 'node2: the registrar is not running'],
     ['removed', onSecond(({ container: _, ...rest }) => rest), 'node2: there is no registrar'],
     [
       'older than this Raftyard',
       onSecond((found) => ({ ...found, program: sha256Hex('newer') })),
-      'node2: the registrar has another image, program or settings',
+      'node2: the registrar has a different image, program or settings',
     ],
   ])('is seen and repaired when it is %s', (_name, facts, what) => {
     const plan = planApply(on, facts);

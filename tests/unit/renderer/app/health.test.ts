@@ -17,13 +17,13 @@ it('calls no cluster healthy that has an error among its problems', () => {
 
 it('tells a cluster that nobody has looked at from one that does not run', () => {
   const nothing = { snapshot: null, watching: false };
-  expect(sayOf({ ...nothing, looked: 'unseen' })).toBe(english(msg`not looked at yet`));
+  expect(sayOf({ ...nothing, looked: 'unseen' })).toBe(english(msg`not connected yet`));
   expect(sayOf({ ...nothing, looked: 'absent' })).toBe(english(msg`not running`));
   expect(sayOf({ ...nothing, looked: 'present' })).toBe(english(msg`not connected`));
-  expect(sayOf({ ...nothing, watching: true, looked: 'unseen' })).toBe(english(msg`connecting …`));
+  expect(sayOf({ ...nothing, watching: true, looked: 'unseen' })).toBe(english(msg`connecting…`));
   const seen = nothingSeen(planned, 0);
   const watched = { watching: true, looked: 'unseen' as const };
-  expect(sayOf({ ...watched, snapshot: snapshotOf(seen) })).toBe(english(msg`connecting …`));
+  expect(sayOf({ ...watched, snapshot: snapshotOf(seen) })).toBe(english(msg`connecting…`));
   const containers = Object.fromEntries([...NAMES, 'node4'].map((name) => [name, 'missing' as const]));
   expect(sayOf({ ...watched, snapshot: snapshotOf({ ...seen, containers }) })).toBe(
     english(msg`not running`),

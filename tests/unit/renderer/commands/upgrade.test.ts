@@ -100,7 +100,7 @@ it('leaves out a client whose host cannot be reached, and names it at the end', 
   await showUpgrade('1.12.9');
   await startUpgrade();
   expect(done).toEqual(ALL);
-  expect(english(useRun.getState().error?.message ?? '')).toContain('client1 was left out');
+  expect(english(useRun.getState().error?.message ?? '')).toContain('client1 was skipped');
 });
 
 /** Starts an upgrade and edits the document while images are pulled. Resolves when the first stop waits for confirmation. */

@@ -35,7 +35,7 @@ describe('a vault', () => {
     for (const wrong of ['', 'correct horse battery stapl', `${PASSPHRASE} `])
       await expect(Vault.open(file, wrong)).rejects.toMatchObject({
         code: 'secrets-needed',
-        message: `${file} does not open with this passphrase`,
+        message: `cannot open ${file} with this passphrase`,
       });
   });
 

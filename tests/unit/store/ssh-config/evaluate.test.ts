@@ -85,7 +85,7 @@ describe('a line that ssh rejects', () => {
       const path = written(`Host web1\n  User ops\n\nHost db1\n  Port 2222\n  ${line}\nHost *\n  Port 77\n`);
       expect(readings(path, 'web1')).toBeNull();
       const { blocks, notes } = readBlocks([path]);
-      expect(notes.map(english)).toEqual([expect.stringContaining(`${path} line 6 cannot be read (`)]);
+      expect(notes.map(english)).toEqual([expect.stringContaining(`cannot parse ${path} line 6 (`)]);
       expect(evaluate(blocks, 'web1')).toMatchObject({ user: 'ops', port: 77 });
       const other = evaluate(blocks, 'db1');
       if (!line.startsWith('Match')) expect(other.port).toBe(77);

@@ -133,7 +133,7 @@ it('generated files mean what they mean to the real ssh; where it rejects one, t
       const both = readings(path, name);
       if (both === null) {
         seen.rejected += 1;
-        expect(readBlocks([path]).notes.join('\n')).toMatch(/config line \d+ cannot be read/);
+        expect(readBlocks([path]).notes.join('\n')).toMatch(/cannot parse \S*config line \d+ /);
         return;
       }
       seen.same += 1;

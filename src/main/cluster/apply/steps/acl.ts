@@ -78,7 +78,7 @@ export async function allowBootstrap(context: Reach, leaderAt: string, resetInde
   const leader = addressOf(leaderAt);
   const place = [...context.nodes.values()].find(({ address }) => address === leader);
   if (place === undefined)
-    throw new RaftyardError('consul-api', msg`the leader does not run on a host of the document`, {
+    throw new RaftyardError('consul-api', msg`the leader is not on any host in the document`, {
       host: context.connection.host.name,
       retryable: true,
     });
@@ -103,7 +103,7 @@ export async function allowBootstrap(context: Reach, leaderAt: string, resetInde
 async function claim(api: ConsulApi, context: StepContext, reset: boolean, former?: string): Promise<void> {
   const mine = await api.aclSelf();
   if (mine === null)
-    throw new RaftyardError('consul-api', msg`Consul does not know its new management token yet`, {
+    throw new RaftyardError('consul-api', msg`Consul does not accept the new management token yet`, {
       host: context.connection.host.name,
       retryable: true,
     });
@@ -150,7 +150,7 @@ async function obtain(
       await secrets.keepManagementToken(null);
       throw new RaftyardError(
         'usage',
-        msg`the management token of this cluster was created before, and this computer does not have it`,
+        msg`the cluster already has a management token, but this computer does not have it`,
         { host: context.connection.host.name, ...LOST },
       );
     }
@@ -241,15 +241,11 @@ export async function removeTokens(
 /** A secondary datacenter can accept an agent's token before the one that reads the status. @throws RaftyardError consul-api until it does */
 async function needReadable(context: StepContext): Promise<void> {
   if ((await agentWith(context, READ_TOKEN).members()).length > 0) return;
-  throw new RaftyardError(
-    'consul-api',
-    msg`the ACLs of the primary datacenter have not been replicated yet`,
-    {
-      host: context.connection.host.name,
-      hint: msg`Check the agent’s log.`,
-      retryable: true,
-    },
-  );
+  throw new RaftyardError('consul-api', msg`ACLs have not been replicated from the primary datacenter yet`, {
+    host: context.connection.host.name,
+    hint: msg`Check the agent’s log.`,
+    retryable: true,
+  });
 }
 
 /** Sets the agent's token at runtime; its configuration file has it for the next start. Waits until the node is in the catalog. */

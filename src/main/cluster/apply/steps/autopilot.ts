@@ -31,10 +31,10 @@ export async function writeAutopilot(
     }
     throw new RaftyardError(
       'consul-api',
-      msg`the configuration of autopilot is being changed by another client at the same time`,
+      msg`another client is changing the autopilot configuration at the same time`,
       {
         host: context.connection.host.name,
-        hint: msg`Find out what else changes it, and apply again.`,
+        hint: msg`Find out what else is changing it, then apply again.`,
         retryable: true,
       },
     );

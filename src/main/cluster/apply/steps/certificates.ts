@@ -49,7 +49,7 @@ export async function reloadCertificate(
       async () => (await presentedCertificate(connection))?.fingerprint256 === wanted,
       (same) => same,
     );
-    return presents ? null : (refusal ?? msg`the previous certificate is used`);
+    return presents ? null : (refusal ?? msg`the previous certificate is still in use`);
   });
   if (failure === null) return;
   throw new RaftyardError(

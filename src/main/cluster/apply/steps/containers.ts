@@ -88,8 +88,8 @@ export async function started(
   throw new UnexplainedExit(
     'docker-failed',
     words === ''
-      ? msg`${name} does not keep running (exit code ${state.ExitCode})`
-      : msg`${name} does not keep running (exit code ${state.ExitCode}): ${words}`,
+      ? msg`${name} exited after starting (exit code ${state.ExitCode})`
+      : msg`${name} exited after starting (exit code ${state.ExitCode}): ${words}`,
     {
       host: context.connection.host.name,
       hint: msg`See \`docker logs ${name}\` on the host.`,
@@ -140,7 +140,7 @@ export async function runContainer(
       if (existing.Config.Labels[CONFIG_LABEL] !== desired.labels[CONFIG_LABEL])
         throw new RaftyardError(
           'conflict',
-          msg`a container named ${desired.name} was created since the plan`,
+          msg`a container named ${desired.name} was created after the plan`,
           {
             host: context.connection.host.name,
             hint: msg`Plan again.`,

@@ -49,9 +49,9 @@ function edited(file: EngineFile, text: string, edit: typeof withEngineDns, path
     try {
       return Buffer.from(edit(file, text, wanted));
     } catch (error) {
-      throw new RaftyardError('conflict', msg`${path} cannot be changed: ${toEnvelope(error).message}`, {
+      throw new RaftyardError('conflict', msg`cannot change ${path}: ${toEnvelope(error).message}`, {
         host,
-        hint: msg`Correct the file by hand, then plan again; nothing was changed.`,
+        hint: msg`Correct the file manually, then plan again; nothing was changed.`,
       });
     }
   };
@@ -91,8 +91,8 @@ async function tellNow(
     throw new RaftyardError(
       'docker-failed',
       started
-        ? msg`Docker did not start with the changed ${path}, and was started with the previous one: ${reason}`
-        : msg`Docker did not start with the changed ${path}, nor with the previous one, which was restored: ${reason}`,
+        ? msg`Docker did not start with the modified ${path} and was restarted with the previous file: ${reason}`
+        : msg`Docker did not start with the modified ${path}, or after the previous file was restored: ${reason}`,
       {
         host: connection.host.name,
         hint: msg`See \`journalctl -u docker\` on the host.`,
@@ -148,9 +148,9 @@ export async function tellEngine(action: Action<'engine-dns'>, context: StepCont
     await (ours === null
       ? must(connection, ['rm', '-f', files.ours, files.was])
       : connection.writeFile(files.ours, ours, 0o600));
-    throw new RaftyardError('conflict', msg`Docker would not accept the changed ${path}: ${problem}`, {
+    throw new RaftyardError('conflict', msg`Docker would reject the modified ${path}: ${problem}`, {
       host,
-      hint: msg`Correct the file by hand, then plan again; nothing was changed.`,
+      hint: msg`Correct the file manually, then plan again; nothing was changed.`,
     });
   }
   await connection.writeFile(files.pending, '', 0o600);
@@ -287,7 +287,7 @@ export async function checkDnsAnswer(
     msg`Consul's DNS on ${address}:${port} does not resolve ${name}: ${last.said}`,
     {
       host: connection.host.name,
-      hint: msg`Check the log of the agent: it shows whether the agent could listen there. Docker was not changed.`,
+      hint: msg`Check the agent log to see whether the agent could listen on that address. Docker was not changed.`,
       retryable: true,
     },
   );

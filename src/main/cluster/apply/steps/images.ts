@@ -22,7 +22,7 @@ function unavailable(context: StepContext, reference: string, reason: Text, caus
     hint: context.registry.refused(english(reason))
       ? user === undefined
         ? msg`Check the name; if ${name} requires a login, set pull.user and pull.password in the document.`
-        : msg`Check the name, and the password of ${user} at ${name}: Raftyard asks for it again.`
+        : msg`Check the name and the password for ${user} at ${name}. Raftyard will prompt for it again.`
       : msg`Check the name and whether the host can reach the registry, or load a saved image${suggest('image-archive')}.`,
     retryable: true,
     cause,
@@ -71,7 +71,7 @@ export async function pullImage(action: Action<'image-pull'>, given: StepContext
     });
     if (digest !== undefined) {
       if (!manifestDigests(await docker.getImage(from).inspect()).includes(digest))
-        throw unavailable(context, from, msg`Docker does not confirm that the pulled image is ${digest}`);
+        throw unavailable(context, from, msg`cannot verify that the pulled image is ${digest}`);
     }
     if (from !== reference) await tag(docker, from, reference);
   } catch (error) {
@@ -217,9 +217,9 @@ export async function loadImage(action: Action<'image-load'>, given: StepContext
   const { connection, archive } = context;
   const host = connection.host.name;
   if (archive === undefined)
-    throw new RaftyardError('image-unavailable', msg`no image archive was given`, {
+    throw new RaftyardError('image-unavailable', msg`no image archive was specified`, {
       host,
-      hint: msg`Select a file that \`docker save\` wrote${suggest('image-archive')}.`,
+      hint: msg`Select a \`docker save\` archive${suggest('image-archive')}.`,
     });
   const { reference, upload: to } = action;
   const tidy = (): Promise<unknown> =>

@@ -42,8 +42,8 @@ export async function joinAgents(action: Action<'join'>, context: StepContext): 
   action.addresses.forEach((address, index) => {
     if (results[index] === true) return;
     const why = never.has(address)
-      ? msg`${address} could not be joined yet; its agent was not started`
-      : msg`${address} could not be joined yet; -retry-join continues to try`;
+      ? msg`could not join ${address} yet; its agent was not started`
+      : msg`could not join ${address} yet; -retry-join keeps trying`;
     context.output(`${english(why)}\n`);
   });
   return 'done';

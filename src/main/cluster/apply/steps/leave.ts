@@ -110,7 +110,7 @@ async function standingOf(
       const name = wan ? `${member}.${datacenter}` : member;
       const members = await api.members({ wan });
       // Without a token that can read them, Consul omits all members, even itself.
-      if (members.length === 0) throw new RaftyardError('consul-api', msg`it does not list its members`);
+      if (members.length === 0) throw new RaftyardError('consul-api', msg`cannot list its members`);
       const found = members.find((one) => one.name === name && (wan || sameAddress(one.address, address)));
       const peers = wan ? [] : await peersOf(api);
       const peer = peers.find((one) => sameAddress(addressOf(one), address));
@@ -141,7 +141,7 @@ async function untilOut(action: Leave, places: readonly NodePlace[], context: St
   const look = async (): Promise<Text | null> => {
     const standing = await standingOf(action, places, context);
     if (container === undefined && standing.status === 'alive')
-      throw new RaftyardError('conflict', msg`${member} was dead, and is alive again`, {
+      throw new RaftyardError('conflict', msg`${member} had failed but is alive again`, {
         host: context.connection.host.name,
         hint: msg`Plan again.`,
       });
@@ -162,7 +162,7 @@ async function untilOut(action: Leave, places: readonly NodePlace[], context: St
   if (reason === null) return;
   throw new RaftyardError('quorum-not-reached', msg`${member} has not left the cluster: ${reason}`, {
     host: context.connection.host.name,
-    hint: msg`Nothing else was taken from it. Check the servers’ logs, and apply again.`,
+    hint: msg`Nothing else was removed from it. Check the server logs, then apply again.`,
     retryable: true,
   });
 }

@@ -35,7 +35,7 @@ export async function waitForMembers(action: Action<'members'>, context: StepCon
   if (reason === null) return 'done';
   throw new RaftyardError('quorum-not-reached', reason, {
     host,
-    hint: msg`Check the results of the network checks and \`docker logs\` of these agents; then apply again.`,
+    hint: msg`Review the network checks and \`docker logs\` for these agents, then apply again.`,
     retryable: true,
   });
 }

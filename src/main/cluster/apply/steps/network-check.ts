@@ -155,9 +155,9 @@ export async function checkNetwork(
   });
   const blocked = (await Promise.all(checks)).flat();
   if (blocked.length === 0) return 'done';
-  throw new RaftyardError('blocked', msg`no answer: ${blocked}`, {
+  throw new RaftyardError('blocked', msg`no response: ${blocked}`, {
     host: here,
-    hint: msg`Open these ports between the hosts; the usual cause is a security group of the cloud provider.`,
+    hint: msg`Open these ports between the hosts. A cloud security group is the usual cause.`,
     retryable: true,
   });
 }

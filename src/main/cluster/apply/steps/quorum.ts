@@ -38,7 +38,7 @@ async function allAlone(views: readonly ServerView[]): Promise<boolean> {
 
 function describe({ node: { name }, problem, leader }: ServerView): Text {
   if (problem !== undefined) return msg`${name}: ${problem}`;
-  return leader === '' ? msg`${name}: knows no leader` : msg`${name}: sees the leader at ${leader}`;
+  return leader === '' ? msg`${name}: reports no leader` : msg`${name}: reports the leader at ${leader}`;
 }
 
 /** Returns the missing voters and members once a leader is agreed; empty if there are none. */
@@ -50,7 +50,7 @@ async function lacking(
   // Ask the leader: during the ACL roll-out, a follower with ACLs enabled refuses every request, because even the anonymous token exists
   // only after a leader with ACLs enabled has created it.
   const { api } = views.find(({ node }) => node.address === addressOf(leader)) ?? views[0] ?? {};
-  if (api === undefined) return [msg`no server answers`];
+  if (api === undefined) return [msg`no server responds`];
   const voters = await voterAddresses(api);
   const missingVoters = views
     .filter((view) => !voters.addresses.includes(view.node.address))
@@ -110,7 +110,7 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
       host: context.connection.host.name,
       hint:
         causes[0]?.hint ??
-        msg`Check the results of the network checks and \`docker logs\` of the servers; then apply again.`,
+        msg`Review the network checks and \`docker logs\` for the servers, then apply again.`,
       retryable: true,
     });
   };

@@ -29,7 +29,7 @@ export async function directoryOf(
 ): Promise<string> {
   const directory = await mountOf(await connection.docker(), data);
   if (posix.isAbsolute(directory)) return directory;
-  throw new RaftyardError('docker-failed', msg`${name} has no data on a volume or in a directory`, {
+  throw new RaftyardError('docker-failed', msg`${name} does not store its data in a volume or directory`, {
     host: connection.host.name,
   });
 }

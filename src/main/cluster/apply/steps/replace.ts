@@ -107,7 +107,7 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
     if (late != null) context.output(`${english(late)}\n`);
     return 'done';
   } catch (error) {
-    throw dockerError(context.connection.host.name, msg`cannot re-create ${desired.name}`, error);
+    throw dockerError(context.connection.host.name, msg`cannot recreate ${desired.name}`, error);
   }
 }
 
@@ -134,7 +134,7 @@ async function undo(work: () => Promise<Outcome | null>): Promise<Outcome | null
     } catch (error) {
       const end = {
         what: msg`the old container could not be started again: ${toEnvelope(error).message}`,
-        hint: msg`Apply again when Docker answers: the plan continues from what it finds.`,
+        hint: msg`Apply again when Docker responds. The plan continues from the current state.`,
       };
       const answered = error instanceof RaftyardError ? !error.retryable : dockerStatus(error) !== undefined;
       return { end, answered };
@@ -146,7 +146,7 @@ async function undo(work: () => Promise<Outcome | null>): Promise<Outcome | null
 /** Returns the error of a re-creation with the final state of the old container; `end` is null if the successor runs but is late. */
 function failed(context: StepContext, name: string, error: unknown, end: Outcome | null): RaftyardError {
   const host = context.connection.host.name;
-  const failure = dockerError(host, msg`cannot re-create ${name}`, error);
+  const failure = dockerError(host, msg`cannot recreate ${name}`, error);
   if (end === null) return failure;
   const hint =
     end.rolledBack === true && error instanceof UnexplainedExit
@@ -201,8 +201,8 @@ async function keepOrTakeBack(
   const others = [...tried, ...(now === null ? [] : [now])];
   if (others.some(({ State, Image }) => State.StartedAt > NEVER_STARTED && Image !== was.Image))
     return {
-      what: msg`it is not rolled back, because the newer Consul may have changed the data; the old container is kept as ${asideName(desired.name)}`,
-      hint: msg`Fix the problem that its log shows and apply again. An older Consul may ignore this data without an error: to downgrade, restore a snapshot.`,
+      what: msg`it was not rolled back because the newer Consul may have changed the data; the old container is kept as ${asideName(desired.name)}`,
+      hint: msg`Fix the problem shown in its log, then apply again. An older Consul may silently ignore this data: to downgrade, restore a snapshot.`,
     };
   await docker
     .getContainer(desired.name)

@@ -38,21 +38,17 @@ export function secretsOf(context: StepContext): ClusterSecrets {
   if (secrets !== undefined && connection.hostKey === '')
     throw new RaftyardError(
       'secrets-needed',
-      msg`it is not known which host key this host has: it gets no keys`,
+      msg`this host’s host key is unknown, so no keys are sent to it`,
       {
         host: connection.host.name,
         hint: msg`Use the built-in client for this host (ssh.client: builtin).`,
       },
     );
   if (secrets !== undefined)
-    throw new RaftyardError(
-      'secrets-needed',
-      msg`it was not confirmed that this host receives the keys of the cluster`,
-      {
-        host: connection.host.name,
-        hint: msg`Plan again, and review what the plan says about this host.`,
-      },
-    );
+    throw new RaftyardError('secrets-needed', msg`sending the cluster keys to this host was not confirmed`, {
+      host: connection.host.name,
+      hint: msg`Plan again and review the notes for this host.`,
+    });
   throw new RaftyardError('secrets-needed', msg`no secret store is available`, {
     host: context.connection.host.name,
   });
@@ -169,7 +165,7 @@ export async function changeKeyring(action: Action<'keyring'>, context: StepCont
     if (late === null) return 'done';
     throw new RaftyardError('consul-api', msg`not every agent has the new key yet: ${late}`, {
       host: connection.host.name,
-      hint: msg`The old key is still in use; restore every agent and change the key again.`,
+      hint: msg`The old key is still in use. Restore all agents, then rotate the key again.`,
       retryable: true,
     });
   };
@@ -220,7 +216,7 @@ export async function promoteSecret(
   if (late !== null)
     throw new RaftyardError('consul-api', msg`not every agent uses the new key yet: ${late}`, {
       host: context.connection.host.name,
-      hint: msg`Both keys are kept; restore every agent and change the key again.`,
+      hint: msg`Both keys are kept. Restore all agents, then rotate the key again.`,
       retryable: true,
     });
   await secrets.promote(action.from, action.to);

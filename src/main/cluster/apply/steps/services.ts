@@ -20,7 +20,7 @@ export async function waitForServices(action: Action<'services'>, context: StepC
     const { missing, left } = servicesAmiss(action.registered, action.gone, registered);
     if (missing.length + left.length === 0) return null;
     return together([
-      ...(missing.length === 0 ? [] : [msg`not registered as in the document: ${missing}`]),
+      ...(missing.length === 0 ? [] : [msg`not registered as defined in the document: ${missing}`]),
       ...(left.length === 0 ? [] : [msg`still registered: ${left}`]),
     ]);
   };

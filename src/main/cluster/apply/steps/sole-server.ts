@@ -25,7 +25,7 @@ async function notRenamed(
   { connection }: StepContext,
 ): Promise<Text | null> {
   const api = agentApi(connection, container.name);
-  if ((await api.leader()) === '') return msg`${to}: knows no leader`;
+  if ((await api.leader()) === '') return msg`${to}: reports no leader`;
   const names = (await api.catalogNodes()).map(({ name }) => name);
   return names.includes(to) && !names.includes(from) ? null : msg`the catalog still has ${from}`;
 }
@@ -76,7 +76,7 @@ export async function renameServer(
   }
   const reason = await pollInStep(context, RENAMED, check);
   if (reason === null) return 'done';
-  throw new RaftyardError('quorum-not-reached', msg`${from} does not lead as ${to}: ${reason}`, {
+  throw new RaftyardError('quorum-not-reached', msg`${from} did not become leader as ${to}: ${reason}`, {
     host: connection.host.name,
     hint: msg`Its data is unchanged. Check its log, and apply again.`,
     retryable: true,

@@ -81,9 +81,9 @@ async function send(connection: HostConnection, upload: Upload, start: number, s
       timeoutMs: SENDING_MS,
     });
     if (result.code !== 0)
-      throw new RaftyardError('io', msg`${upload.to} cannot be written: ${result.stderr.trim()}`, {
+      throw new RaftyardError('io', msg`cannot write ${upload.to}: ${result.stderr.trim()}`, {
         host: connection.host.name,
-        hint: msg`Check the free disk space of ${quote(dirname(upload.to))} on the host.`,
+        hint: msg`Check the free disk space in ${quote(dirname(upload.to))} on the host.`,
       });
   } finally {
     file.destroy();

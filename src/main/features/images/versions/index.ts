@@ -72,7 +72,7 @@ export async function imageVersions(
   if ('found' in answer) return told(answer.found, answer.host);
   throw new RaftyardError(
     'image-unavailable',
-    msg`neither this computer nor a host can list the tags: ${together([here.text, ...answer.said])}`,
+    msg`cannot list the tags from this computer or any host: ${together([here.text, ...answer.said])}`,
     { retryable: true },
   );
 }

@@ -67,7 +67,7 @@ function json(url: URL, { body }: RegistryAnswer): Readonly<Record<string, unkno
   } catch {
     // Throws below.
   }
-  throw noAnswer(url, msg`the answer is not that of a registry`);
+  throw noAnswer(url, msg`the response is not from a registry`);
 }
 
 function good(url: URL, answer: RegistryAnswer): RegistryAnswer {
@@ -76,7 +76,7 @@ function good(url: URL, answer: RegistryAnswer): RegistryAnswer {
   if (status === 404) throw refusedBy(url, msg`the repository does not exist`);
   if (status === 429) throw noAnswer(url, msg`too many requests; try again later`);
   if (status >= 300 && status < 400) throw noAnswer(url, msg`redirects to other addresses are not followed`);
-  throw noAnswer(url, msg`the registry answered HTTP ${status}`);
+  throw noAnswer(url, msg`the registry returned HTTP ${status}`);
 }
 
 /** Returns a token for pulling; undefined if it is refused. */
@@ -118,7 +118,7 @@ async function enter(
   const answer = await ask(first, {});
   if (answer.status !== 401) return { answer };
   const challenge = challengeOf(answer.header('www-authenticate'));
-  if (challenge === undefined) throw refusedBy(first, msg`it requires a login method that is not supported`);
+  if (challenge === undefined) throw refusedBy(first, msg`it requires an unsupported login method`);
   const enterWith = async (authorization: string | undefined) =>
     authorization === undefined ? undefined : { answer: await ask(first, { authorization }), authorization };
   const anonymous =
@@ -129,7 +129,7 @@ async function enter(
   const who = await login();
   if (who === undefined) {
     if (anonymous?.answer.status === 404) return anonymous;
-    throw new RaftyardError('auth-failed', msg`${first.host} lists tags only after a login`, {
+    throw new RaftyardError('auth-failed', msg`${first.host} requires a login to list tags`, {
       hint: msg`Set pull.user and pull.password in the document.`,
     });
   }
@@ -172,7 +172,7 @@ export async function listVersions(
   for (let pages = 1; ; pages += 1) {
     const { tags } = json(at, good(at, page));
     // Some registries return null if there are no tags.
-    if (tags !== null && !Array.isArray(tags)) throw noAnswer(at, msg`the answer is not that of a registry`);
+    if (tags !== null && !Array.isArray(tags)) throw noAnswer(at, msg`the response is not from a registry`);
     count += tags?.length ?? 0;
     if (count > MOST_TAGS || pages > MOST_PAGES) throw refusedBy(first, msg`the list of tags is too long`);
     found.push(...fullVersions(tags ?? []));

@@ -13,7 +13,7 @@ const ALL_PAGES = 4;
 const CURL_SECONDS = 10;
 const ACCEPT = { accept: 'application/json' };
 
-const tooLong = (url: URL): RaftyardError => noAnswer(url, msg`the answer is larger than 2 MB`);
+const tooLong = (url: URL): RaftyardError => noAnswer(url, msg`the response is larger than 2 MB`);
 const cancelled = (cause: unknown): RaftyardError =>
   new RaftyardError('cancelled', msg`cancelled`, { cause });
 
@@ -32,7 +32,7 @@ async function bounded(url: URL, response: Response): Promise<string> {
 /** Returns the cause behind fetch's "fetch failed"; if all addresses failed, the cause is an AggregateError. */
 function reasonOf(error: unknown): Text {
   if (!(error instanceof Error)) return String(error);
-  if (error.name === 'TimeoutError') return msg`no answer in time`;
+  if (error.name === 'TimeoutError') return msg`timed out waiting for a response`;
   if (error instanceof AggregateError && error.errors.length > 0) return reasonOf(error.errors[0]);
   return error.cause instanceof Error
     ? reasonOf(error.cause)
@@ -109,7 +109,7 @@ export const throughHost =
     }
     if (result.code === 127) throw noAnswer(url, msg`curl is not installed on the host`);
     const answer = result.code === 0 && !result.truncated ? lastAnswer(result.stdout) : null;
-    if (answer === null) throw noAnswer(url, result.stderr.trim().slice(0, 200) || msg`no answer`);
+    if (answer === null) throw noAnswer(url, result.stderr.trim().slice(0, 200) || msg`no response`);
     return {
       status: answer.status,
       header: (name) => [answer.headers[name]].flat().join(', ') || undefined,

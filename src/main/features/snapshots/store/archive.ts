@@ -69,7 +69,7 @@ async function entriesOf(
   for await (const file of files) {
     const { name } = file.header;
     if (![META, STATE, SUMS].includes(name) || found.has(name))
-      throw new Damaged(msg`it has an unexpected file`);
+      throw new Damaged(msg`it contains an unexpected file`);
     const hash = createHash('sha256');
     const kept: Buffer[] = [];
     let size = 0;
@@ -139,13 +139,13 @@ export async function readSnapshot(
     if (error instanceof RaftyardError) throw error;
     const { code, syscall } = error as NodeJS.ErrnoException;
     // The file cannot be read at all; gzip's errors have a code too, but no system call.
-    if (code !== undefined && syscall !== undefined) throw fileError(msg`${name} cannot be read`, error);
+    if (code !== undefined && syscall !== undefined) throw fileError(msg`cannot read ${name}`, error);
     const why =
       error instanceof Damaged
         ? error.text
         : code === 'Z_BUF_ERROR' || /unexpected end/i.test((error as Error).message)
-          ? msg`it ends too early`
-          : msg`it is not an archive of Consul`;
-    throw new RaftyardError('io', msg`${name} is not a good snapshot: ${why}`, { cause: error });
+          ? msg`it is truncated`
+          : msg`it is not a Consul archive`;
+    throw new RaftyardError('io', msg`${name} is not a valid snapshot: ${why}`, { cause: error });
   }
 }

@@ -78,7 +78,7 @@ export class Bucket {
     if (origin === undefined || !URL.canParse(origin))
       throw new RaftyardError(
         'usage',
-        msg`the address of a bucket is https://SERVER/BUCKET or https://BUCKET.SERVER, optionally with a folder`,
+        msg`a bucket address must be https://SERVER/BUCKET or https://BUCKET.SERVER, optionally with a folder`,
       );
     this.#access = access;
     this.#signal = signal;
@@ -119,7 +119,7 @@ export class Bucket {
       if (textsOf(xml, 'IsTruncated')[0] !== 'true')
         return keys.map((key) => key.slice(prefix.length)).filter((name) => NAME.test(name));
     }
-    throw this.#error(msg`the answer is not a complete list of a bucket`);
+    throw this.#error(msg`the response is not a complete bucket listing`);
   }
 
   /** Sends an encrypted archive with what is beside it, reads all back, and finds it in the list. @returns its address @throws RaftyardError io, cancelled */
@@ -147,7 +147,7 @@ export class Bucket {
       );
     });
     if (!names.includes(name))
-      throw this.#error(msg`${name} was uploaded, but is missing from the list of the bucket`);
+      throw this.#error(msg`${name} was uploaded, but is missing from the bucket listing`);
     return this.#url(archive);
   }
 
@@ -160,7 +160,7 @@ export class Bucket {
       await this.#request(this.#url(path), (response) =>
         writeStreamAtomic(path, this.#content(response, mostBytes), PRIVATE, async () => undefined).catch(
           (error: unknown) => {
-            throw error instanceof RaftyardError ? error : fileError(msg`${path} cannot be written`, error);
+            throw error instanceof RaftyardError ? error : fileError(msg`cannot write to ${path}`, error);
           },
         ),
       );
@@ -222,12 +222,12 @@ export class Bucket {
     );
     const transient = TRANSIENT_STATUS.has(status) || s3Code === 'RequestTimeout';
     const hint = transient
-      ? msg`The storage is busy or out of order. Try again later.`
+      ? msg`The storage service is busy or unavailable. Try again later.`
       : /DomainForbidden$/.test(s3Code)
-        ? msg`This storage needs the bucket in the host name: https://BUCKET.SERVER.`
+        ? msg`This storage service requires the bucket in the host name: https://BUCKET.SERVER.`
         : region !== undefined && status < 400
-          ? msg`The bucket is in the region ${region}: use the address of that region.`
-          : msg`Check the name, the region, and that the access key may list, read and write there.`;
+          ? msg`The bucket is in the ${region} region. Use that region’s address.`
+          : msg`Check the name and the region, and that the access key has list, read and write permissions.`;
     return new RequestError(msg`${this.#root}: ${`${status} ${s3Code}`}`, hint, {
       transient,
       s3Code,
@@ -246,7 +246,7 @@ export class Bucket {
     } catch (error) {
       throw this.#lost(error);
     }
-    if (bytes > mostBytes) throw this.#error(msg`the answer is too long`);
+    if (bytes > mostBytes) throw this.#error(msg`the response is too long`);
   }
 
   async #text(response: Response): Promise<string> {

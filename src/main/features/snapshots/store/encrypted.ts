@@ -48,7 +48,7 @@ export async function encryptionOf(path: string): Promise<Header | null> {
     }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).syscall !== undefined)
-      throw fileError(msg`${path} cannot be read`, error);
+      throw fileError(msg`cannot read ${path}`, error);
     return null;
   }
 }
@@ -88,7 +88,7 @@ export async function* decrypted(path: string, seal: string): AsyncGenerator<Buf
         yield decipher.update(chunk as Buffer);
     yield decipher.final();
   } catch (cause) {
-    throw new RaftyardError('io', msg`${path} was changed, or is encrypted for another recovery kit`, {
+    throw new RaftyardError('io', msg`${path} was modified, or is encrypted with another recovery kit`, {
       cause,
     });
   } finally {

@@ -77,7 +77,7 @@ export async function decryptSnapshot(path: string, seal: string, to: string): P
     for (const beside of [recordPath, kitPath])
       if (existsSync(beside(path))) await copyFile(beside(path), beside(to));
   } catch (error) {
-    throw fileError(msg`${to} cannot be written`, error);
+    throw fileError(msg`cannot write to ${to}`, error);
   }
 }
 
@@ -145,7 +145,7 @@ export async function keepSnapshot(
     const { document: _, ...rest } = record;
     return { ...rest, ...found, name: basename(path), path, size };
   } catch (error) {
-    throw fileError(msg`${path} cannot be written`, error);
+    throw fileError(msg`cannot write to ${path}`, error);
   }
 }
 
@@ -154,7 +154,7 @@ export async function listSnapshots(cluster: string): Promise<readonly StoredSna
   const folder = snapshotFolder(cluster);
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
-    throw fileError(msg`${folder} cannot be read`, error);
+    throw fileError(msg`cannot read ${folder}`, error);
   });
   const found = await Promise.all(
     names
@@ -213,6 +213,6 @@ export async function deleteSnapshot(path: string): Promise<void> {
     await rm(kitPath(path), { force: true });
     await rm(recordPath(path), { force: true });
   } catch (error) {
-    throw fileError(msg`${path} cannot be deleted`, error);
+    throw fileError(msg`cannot delete ${path}`, error);
   }
 }

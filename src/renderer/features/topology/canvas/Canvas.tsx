@@ -193,7 +193,7 @@ const TOOL_LABELS = {
   find: msg`Find a node or host`,
   'zoom-in': msg`Zoom in`,
   'zoom-out': msg`Zoom out`,
-  'zoom-fit': msg`Show everything`,
+  'zoom-fit': msg`Fit to window`,
   'auto-layout': msg`Arrange automatically`,
 };
 
@@ -271,7 +271,7 @@ function Area({ id, data, selected, positionAbsoluteX, positionAbsoluteY }: Node
       )}
       {data.pooled && (
         <p className={styles.areaNote}>
-          {say(msg`LAN gossip between all ${data.servers} servers: the outline is their pool`)}
+          {say(msg`The outline marks the LAN gossip pool of all ${data.servers} servers`)}
         </p>
       )}
     </div>

@@ -113,7 +113,7 @@ function CanvasItems() {
         {say(msg`Arrange automatically`)}
       </Menu.Item>
       <Menu.Item leftSection={<Maximize size={15} />} onClick={() => runCommand('zoom-fit')}>
-        {say(msg`Show everything`)}
+        {say(msg`Fit to window`)}
       </Menu.Item>
     </>
   );

@@ -171,7 +171,7 @@ function BootstrapFlag({ data }: { readonly data: CardData }) {
       title={say(
         chosen
           ? msg`Bootstrap server. Drag the flag onto another server to change it.`
-          : msg`Has the same -bootstrap-expect as all servers in the robust style`,
+          : msg`In the robust style, all servers have the same -bootstrap-expect`,
       )}
       data-testid={chosen ? `flag-${data.name}` : undefined}
     >
@@ -182,7 +182,7 @@ function BootstrapFlag({ data }: { readonly data: CardData }) {
         aria-label={say(
           chosen
             ? msg`bootstrap server`
-            : msg`Has the same -bootstrap-expect as all servers in the robust style`,
+            : msg`In the robust style, all servers have the same -bootstrap-expect`,
         )}
       />
     </span>

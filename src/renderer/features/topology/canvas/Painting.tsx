@@ -31,7 +31,7 @@ export function Painting({ area, ...at }: { readonly area: string } & Point) {
     <>
       <p className="visually-hidden">
         {say(
-          msg`This datacenter has too many nodes to list here. Tab goes from each node to the next, and Find goes to one by its name.`,
+          msg`This datacenter has too many nodes to list here. Press Tab to move between nodes, or use Find to go to one by name.`,
         )}
       </p>
       <Tiles cards={cards} {...at} />

@@ -64,7 +64,7 @@ function SearchBox() {
         onKeyDown={onKeyDown}
       />
       {words.trim() !== '' && (
-        <div className={styles.found} id="found" role="listbox" aria-label={say(msg`Found`)}>
+        <div className={styles.found} id="found" role="listbox" aria-label={say(msg`Search results`)}>
           {found.map((item, index) => (
             <button
               key={`${item.kind}/${item.kind === 'host' ? item.host : `${item.ref.datacenter}/${item.ref.node}`}`}
@@ -76,7 +76,7 @@ function SearchBox() {
               onClick={() => go(item)}
             >
               <strong>{item.name}</strong>
-              {item.kind === 'host' && <span>{say(msg`free host`)}</span>}
+              {item.kind === 'host' && <span>{say(msg`unassigned host`)}</span>}
               <span className="mono">{item.address}</span>
             </button>
           ))}

@@ -17,7 +17,7 @@ interface StatusLine {
 }
 
 const STEP_PROGRESS: Record<StepKind, Message> = {
-  directory: msg`creating its folder…`,
+  directory: msg`creating its directory…`,
   file: msg`writing files…`,
   'firewall-open': msg`opening ports…`,
   'firewall-disable': msg`stopping the firewall…`,
@@ -38,7 +38,7 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
   'application-deregister': msg`deregistering an application’s services…`,
   'application-revoke': msg`revoking an application’s token…`,
   leave: msg`leaving the cluster…`,
-  'agent-token': msg`getting its token…`,
+  'agent-token': msg`setting its token…`,
   'node-register': msg`repairing the catalog…`,
   'config-validate': msg`validating its configuration…`,
   'registrar-run': msg`starting its registrar…`,
@@ -48,20 +48,20 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
   'agent-reload': msg`reloading its configuration…`,
   services: msg`registering its services…`,
   'container-restart': msg`restarting container…`,
-  keyring: msg`changing the gossip key…`,
+  keyring: msg`rotating the gossip key…`,
   'secret-promote': msg`storing the new gossip key…`,
   'container-run': msg`starting container…`,
   'container-start': msg`starting container…`,
   'container-stop': msg`stopping container…`,
-  'raft-peers': msg`writing its new list of servers…`,
+  'raft-peers': msg`writing its new peer list…`,
   'raft-index': msg`checking its data…`,
-  'container-replace': msg`re-creating container…`,
+  'container-replace': msg`recreating container…`,
   'container-remove': msg`removing container…`,
-  join: msg`joining the others…`,
+  join: msg`joining the cluster…`,
   quorum: msg`waiting for quorum…`,
   members: msg`waiting for agents…`,
   federation: msg`joining the other datacenters…`,
-  'network-check': msg`testing ports to the others…`,
+  'network-check': msg`testing ports to other nodes…`,
   'engine-dns': msg`restarting Docker…`,
   'engine-dns-undo': msg`restarting Docker…`,
   'host-resolver': msg`changing its DNS settings…`,
@@ -76,9 +76,9 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
 };
 
 const NO_STATUS = {
-  unseen: msg`not looked at yet`,
+  unseen: msg`not connected yet`,
   absent: msg`not running`,
-  silent: msg`no answer yet`,
+  silent: msg`no response yet`,
   stopped: msg`container stopped`,
 };
 
@@ -98,7 +98,7 @@ export function statusLine({ live, doing, role, ghost, presence, checkFailed }: 
   const line = (tone: Tone, text: Message): StatusLine => ({ tone, text });
   if (doing?.state === 'running')
     return doing.kind === 'image-pull' && doing.percent !== null
-      ? line('accent', msg`pulling the image… ${doing.percent} %`)
+      ? line('accent', msg`pulling the image… ${doing.percent}%`)
       : line('accent', STEP_PROGRESS[doing.kind]);
   const gone = live === null || live.status !== 'alive';
   if (doing?.state === 'failed' && gone) return line('bad', msg`a step failed, see the plan`);
@@ -119,9 +119,7 @@ export function statusLine({ live, doing, role, ghost, presence, checkFailed }: 
         );
       if (role === 'client') return line('good', msg`client · ${version}`);
       if (live.voter === null) return line('good', msg`alive · ${version}`);
-      return live.voter
-        ? line('good', msg`voter · ${version}`)
-        : line('warn', msg`does not vote · ${version}`);
+      return live.voter ? line('good', msg`voter · ${version}`) : line('warn', msg`non-voter · ${version}`);
     case 'failed':
       return line('bad', live.container === 'exited' ? msg`container stopped` : msg`failed{#node}`);
     case 'left':
@@ -129,7 +127,7 @@ export function statusLine({ live, doing, role, ghost, presence, checkFailed }: 
     case 'leaving':
       return line('warn', msg`leaving`);
     case 'unreachable':
-      return line('warn', msg`host does not answer`);
+      return line('warn', msg`host not responding`);
     case 'missing':
       return live.container === 'exited'
         ? line('bad', msg`container stopped`)
@@ -173,7 +171,7 @@ export function spokenNames(say: Say): Names {
 const CHECK_LABELS = {
   none: msg`no checks`,
   passing: msg`all checks passing`,
-  warning: msg`a check warns`,
+  warning: msg`a check has a warning`,
   critical: msg`a check is critical`,
 };
 
@@ -188,7 +186,7 @@ const STATE_LABELS = {
   failed: msg`failed{#node}`,
   left: msg`left the cluster`,
   leaving: msg`leaving`,
-  unreachable: msg`host does not answer`,
+  unreachable: msg`host not responding`,
   missing: msg`not a member`,
 };
 

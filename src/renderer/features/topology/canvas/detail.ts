@@ -1,5 +1,5 @@
 /**
- * Level of detail (decision 0039). On a crowded canvas most cards are painted, and React Flow gets only the nodes that someone can act on
+ * Level of detail (docs/design/window.md). On a crowded canvas most cards are painted, and React Flow gets only the nodes that someone can act on
  * next. Pure.
  */
 import { groupBy } from '../../../../shared/group-by.js';

@@ -19,8 +19,8 @@ export function History() {
   if (watching) return <Recorded key={document} />;
   return (
     <EmptyState
-      title={say(msg`The history is on the hosts`)}
-      text={say(msg`It says who changed the cluster, when, and how that ended.`)}
+      title={say(msg`Connect to view run history`)}
+      text={say(msg`The hosts record who changed the cluster, when, and with what result.`)}
     >
       <Connect size="compact-sm" variant="default" />
     </EmptyState>
@@ -43,15 +43,15 @@ function Recorded() {
         </Button>
       </ErrorNote>
     );
-  if (found === undefined) return <p className={styles.waiting}>{say(msg`Asking the hosts…`)}</p>;
+  if (found === undefined) return <p className={styles.waiting}>{say(msg`Querying the hosts…`)}</p>;
   const all = [...found.runs, ...(found.rehearsals ?? [])].sort((a, b) => b.at.localeCompare(a.at));
   return (
     <>
       {found.unread.length > 0 && <p className={styles.waiting}>{say(unreadNote(found))}</p>}
       {all.length === 0 ? (
         <EmptyState
-          title={say(msg`Nothing is recorded yet`)}
-          text={say(msg`It says who changed the cluster, when, and how that ended.`)}
+          title={say(msg`No history yet`)}
+          text={say(msg`The hosts record who changed the cluster, when, and with what result.`)}
         />
       ) : (
         <ol className={styles.list} data-testid="history">

@@ -16,7 +16,7 @@ const milestoneMessages = ({ count = 0, datacenter = '', seconds = '', leader = 
   'quorum-plain': msg`Quorum in ${strong(datacenter)} after ${seconds} s`,
   done: msg`Apply finished`,
   destroyed: msg`The cluster was destroyed`,
-  partial: msg`Apply finished partly`,
+  partial: msg`Apply partly finished`,
   failed: msg`Apply failed`,
   cancelled: msg`Cancelled`,
 });

@@ -75,7 +75,7 @@ export function Drawer() {
         <History />
       </Tabs.Panel>
       <Tabs.Panel value="yaml">
-        <Suspense fallback={<p className={styles.waiting}>{say(msg`Loading the editor …`)}</p>}>
+        <Suspense fallback={<p className={styles.waiting}>{say(msg`Loading the editor…`)}</p>}>
           <Yaml />
         </Suspense>
       </Tabs.Panel>
@@ -93,7 +93,7 @@ function Problems() {
     return (
       <EmptyState
         title={say(msg`No problems`)}
-        text={say(msg`The topology is valid, and no other problem is known.`)}
+        text={say(msg`The document is valid, and no other problems were found.`)}
       />
     );
   return (
@@ -137,7 +137,7 @@ function FindingRow({ finding }: { readonly finding: Finding }) {
         type="button"
         className={styles.problemMain}
         onClick={() => (path.length === 0 ? toText() : goToField(path))}
-        title={say(msg`Go to this place`)}
+        title={say(msg`Go to the problem`)}
       >
         <Icon
           size={15}
@@ -168,7 +168,7 @@ function CheckRow({ check, others }: { readonly check: HostCheck; readonly other
         type="button"
         className={styles.problemMain}
         onClick={() => useUi.getState().goToField(['hosts', index])}
-        title={say(msg`Go to this place`)}
+        title={say(msg`Go to the problem`)}
       >
         <CircleAlert size={15} className={styles.problemIcon} aria-label={say(msg`Error`)} role="img" />
         <span className={styles.problemText}>
@@ -226,7 +226,7 @@ function Events() {
   if (entries.length === 0)
     return (
       <EmptyState
-        title={say(msg`Nothing has happened yet`)}
+        title={say(msg`No events yet`)}
         text={say(
           watching
             ? msg`Watching. Changes are listed here as they happen.`

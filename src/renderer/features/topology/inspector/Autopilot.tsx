@@ -41,7 +41,9 @@ export function Autopilot() {
     inForce.flatMap(([datacenter, values]) => {
       const value = writtenAt(values, [key]);
       if (value === undefined) return [];
-      return say(msg`Now in ${datacenter}: ${typeof value === 'boolean' ? yesOrNo(value) : asText(value)}.`);
+      return say(
+        msg`Current value in ${datacenter}: ${typeof value === 'boolean' ? yesOrNo(value) : asText(value)}.`,
+      );
     });
   return (
     <>
@@ -50,7 +52,7 @@ export function Autopilot() {
       ))}
       <div className={styles.description} {...useSetting('autopilot MinQuorum')}>
         {[
-          say(msg`MinQuorum is the least number of servers that autopilot leaves in Raft.`),
+          say(msg`MinQuorum is the minimum number of servers that autopilot keeps in Raft.`),
           ...current('minQuorum'),
         ].join(' ')}
       </div>

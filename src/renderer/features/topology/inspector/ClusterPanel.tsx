@@ -78,7 +78,7 @@ function sectionsOf(document: Fields): Record<SectionName, SectionContent> {
     config: { summary: changed('config', (key) => key), before: <ClusterConfigFields /> },
     data: { summary: [chosen('data'), ...(daily > 0 ? [snapshots] : [])], after: <Snapshots /> },
     autopilot: {
-      summary: [isChanged(document, ['autopilot']) ? msg`Own settings` : UNCHANGED],
+      summary: [isChanged(document, ['autopilot']) ? msg`Custom settings` : UNCHANGED],
       before: <Autopilot />,
     },
     upkeep: {
@@ -98,7 +98,7 @@ export function ClusterPanel() {
   const [search, setSearch] = useState({ words: '', focused });
   const words = search.focused === focused ? search.words : '';
   return (
-    <Panel title={say(msg`${name === '' ? msg`without a name` : name} · cluster`)} path={[]} fields={FIELDS}>
+    <Panel title={say(msg`${name === '' ? msg`unnamed` : name} · cluster`)} path={[]} fields={FIELDS}>
       <SettingField path={['name']} />
       <SettingField path={['label']} />
       <Settings words={words} onSearch={(next) => setSearch({ words: next, focused })}>

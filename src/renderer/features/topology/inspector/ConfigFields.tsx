@@ -66,7 +66,7 @@ export function ConfigField({ path, label, help, placeholder }: ConfigFieldProps
 const FIELDS: Readonly<Record<(typeof CONFIG_KEYS)[number], Omit<ConfigFieldProps, 'path'>>> = {
   config: {
     label: msg`For all agents`,
-    help: msg`Consul’s own configuration keys, as YAML or JSON. The plan says whether agents reload or restart.`,
+    help: msg`Consul configuration keys, as YAML or JSON. The plan shows whether agents reload or restart.`,
     placeholder: 'limits:\n  http_max_conns_per_client: 500',
   },
   serverConfig: { label: msg`For servers`, help: msg`Overrides the configuration for all agents.` },

@@ -39,7 +39,7 @@ export function RegistrarFields() {
         itself
         label={say(msg`Register containers as services`)}
         help={say(
-          msg`A registrar on each host registers containers that have a SERVICE_NAME label, also while Raftyard is closed. It gets the Docker socket, which the plan asks you to confirm.`,
+          msg`A registrar on each host registers containers that have a SERVICE_NAME label, even while Raftyard is closed. It mounts the Docker socket, which the plan asks you to confirm.`,
         )}
         checked={on}
         onSwitch={(next) => write([KEY], next ? true : undefined)}
@@ -59,7 +59,7 @@ export function RegistrarFields() {
           />
           <TextField
             path={[KEY, 'image']}
-            label={say(msg`Node.js image of the registrar`)}
+            label={say(msg`Node.js image for the registrar`)}
             mono
             placeholder={REGISTRAR_IMAGE}
             commit={(next) => setOption('image', next === '' ? undefined : next)}

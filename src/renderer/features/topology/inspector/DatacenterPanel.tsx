@@ -24,7 +24,7 @@ export function DatacenterPanel({ index }: { readonly index: number }) {
   const name = datacenter.name ?? '';
   return (
     <Panel
-      title={say(msg`${name === '' ? say(msg`without a name`) : name} · datacenter`)}
+      title={say(msg`${name === '' ? say(msg`unnamed`) : name} · datacenter`)}
       path={datacenter.path}
       fields={[namePath, nodes]}
     >
@@ -33,7 +33,7 @@ export function DatacenterPanel({ index }: { readonly index: number }) {
         label={say(msg`Name`)}
         term="datacenter"
         help={say(
-          msg`Lower-case letters, digits, - and _. Running agents keep the old name until they are re-created.`,
+          msg`Lowercase letters, digits, - and _. Running agents keep the old name until they are recreated.`,
         )}
         commit={(value) => rename(namePath, (text) => setField(text, namePath, value))}
       />
@@ -61,7 +61,7 @@ export function DatacenterPanel({ index }: { readonly index: number }) {
 }
 
 const FAULT_TOLERANCE = {
-  none: msg`No server yet: without one, there is no state and no leader.`,
+  none: msg`No server yet. Without one, there is no state and no leader.`,
   one: msg`Losing this server stops the cluster. Three servers tolerate one failure.`,
   two: msg`Losing 1 server stops writes. A second server adds a copy, but no fault tolerance; three tolerate one failure.`,
 };
@@ -75,7 +75,7 @@ function Tolerance({ servers, path }: { readonly servers: number; readonly path:
   return (
     <div className={styles.field} data-field={fieldKey(path)} data-testid="tolerance">
       <div className={styles.labelRow}>
-        <span className={styles.label}>{say(msg`When servers fail`)}</span>
+        <span className={styles.label}>{say(msg`Failure tolerance`)}</span>
         <Glossary term="quorum" />
       </div>
       {kind === 'more'

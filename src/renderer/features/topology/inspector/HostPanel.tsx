@@ -49,7 +49,7 @@ export function HostPanel({ index }: { readonly index: number }) {
   const usual = written.identity === undefined && written.password === undefined;
   return (
     <Panel
-      title={say(msg`${name === '' ? say(msg`without a name`) : name} · host`)}
+      title={say(msg`${name === '' ? say(msg`unnamed`) : name} · host`)}
       path={host.path}
       fields={[...['name', 'address', 'advertise', 'advertiseWan'].map(own), ...SSH.map(ssh)]}
     >
@@ -71,7 +71,7 @@ export function HostPanel({ index }: { readonly index: number }) {
         help={say(
           address === '' || isIpAddress(address)
             ? msg`If empty, Consul advertises the address above.`
-            : msg`Required, because the address is a name.`,
+            : msg`Required because the address is a host name.`,
         )}
         mono
         optional
@@ -82,7 +82,7 @@ export function HostPanel({ index }: { readonly index: number }) {
           path={own('advertiseWan')}
           label={say(msg`WAN address`)}
           help={say(
-            msg`Address at which servers of other datacenters reach this host, if it differs. Responses to other datacenters contain it too.`,
+            msg`The address that servers in other datacenters use to reach this host, if different. It is also returned in responses to other datacenters.`,
           )}
           mono
           optional
@@ -99,11 +99,11 @@ export function HostPanel({ index }: { readonly index: number }) {
       <SwitchField
         path={ssh('agent')}
         label={say(msg`Use the SSH agent`)}
-        help={say(msg`Uses the keys in the SSH agent of this computer.`)}
+        help={say(msg`Uses the keys in this computer’s SSH agent.`)}
         checked={typeof written.agent === 'boolean' ? written.agent : usual}
         onSwitch={(on) => write(ssh('agent'), on === usual ? undefined : on)}
       />
-      <SecretField path={ssh('passphrase')} label={say(msg`Passphrase of the key`)} />
+      <SecretField path={ssh('passphrase')} label={say(msg`Key passphrase`)} />
       <SecretField path={ssh('password')} label={say(msg`Password`)} />
       <SecretField
         path={ssh('sudoPassword')}
@@ -111,7 +111,7 @@ export function HostPanel({ index }: { readonly index: number }) {
         help={say(msg`Only if the user is not root and sudo requires it.`)}
       />
       <p className={styles.note}>
-        {say(msg`The document contains only the place of the secret, never the secret itself.`)}
+        {say(msg`The document stores only a reference to the secret, never the secret itself.`)}
       </p>
       <JumpField path={ssh('jump')} host={name} />
       <HostKeys path={ssh('hostKeys')} />
@@ -143,7 +143,7 @@ function HostName({ index }: { readonly index: number }) {
     <TextField
       path={['hosts', index, 'name']}
       label={say(msg`Name`)}
-      help={say(msg`The name by which this document refers to it.`)}
+      help={say(msg`The name used for this host in the document.`)}
       onLeave={() => setTaken(false)}
       problem={taken ? say(msg`A host with this name already exists.`) : undefined}
       commit={(next) => {
@@ -166,11 +166,11 @@ function HostKeys({ path }: { readonly path: DocumentPath }) {
       <div className={styles.note}>
         {say(
           count === 0
-            ? msg`None: the fingerprint is shown at the first connection.`
+            ? msg`None. The fingerprint is shown on the first connection.`
             : plural(
                 count,
-                msg`1 key in the document; any other is refused.`,
-                msg`${count} keys in the document; any other is refused.`,
+                msg`1 key in the document; any other key is rejected.`,
+                msg`${count} keys in the document; any other key is rejected.`,
               ),
         )}
       </div>

@@ -25,14 +25,14 @@ const USER = ['pull', 'user'];
 
 /** Heading of the known images, shown below or instead of the registry's list. */
 const HEADING = {
-  none: msg`Known to Raftyard`,
-  asking: msg`Known to Raftyard; querying the registry …`,
-  failed: msg`Known to Raftyard; no list from the registry`,
+  none: msg`Known versions`,
+  asking: msg`Known versions; querying the registry…`,
+  failed: msg`Known versions; the registry returned no list`,
   listed: msg`Other images`,
 };
 
 const RELEASE_MARK_LABELS = {
-  fault: msg`has a known fault`,
+  fault: msg`has a known issue`,
   ended: msg`no longer supported`,
   untried: msg`not tested with Raftyard`,
 };
@@ -56,20 +56,20 @@ function Offer({ image }: { readonly image: string }) {
 
 const familyWithoutVersion = (dataDir: string) => ({
   hashicorp: msg`HashiCorp’s image; the tag does not contain the version. Data in ${dataDir}.`,
-  progrium: msg`The tutorial’s image family: an old Consul. Data in ${dataDir}.`,
-  plain: msg`Another image: its entrypoint must be the consul binary. Data in ${dataDir}.`,
+  progrium: msg`A progrium/consul image with an old Consul version. Data in ${dataDir}.`,
+  plain: msg`Custom image: its entrypoint must be the consul binary. Data in ${dataDir}.`,
 });
 
 const imageFamilyLabels = (version: string, dataDir: string) => ({
   hashicorp: msg`HashiCorp’s image, Consul ${version}. Data in ${dataDir}.`,
-  progrium: msg`The tutorial’s image from 2015, Consul ${version}: it does not report voters and round-trip times. Data in ${dataDir}.`,
-  plain: msg`Another image, Consul ${version}: its entrypoint must be the consul binary. Data in ${dataDir}.`,
+  progrium: msg`The progrium/consul image from 2015, Consul ${version}: it does not report voters or round-trip times. Data in ${dataDir}.`,
+  plain: msg`Custom image, Consul ${version}: its entrypoint must be the consul binary. Data in ${dataDir}.`,
 });
 
 const releaseLabels = (reason: string) => ({
-  fault: msg`This version has a known fault: ${reason}.`,
+  fault: msg`This version has a known issue: ${reason}.`,
   ended: msg`It is no longer supported and receives no fixes.`,
-  untried: msg`Raftyard was not tested with it, and knows it from its documentation only.`,
+  untried: msg`Raftyard has not been tested with this version; support is based on its documentation only.`,
 });
 
 /** Edits the Docker image, with notes on its image family and Consul release. The registry is queried when the list opens. */
@@ -157,7 +157,7 @@ function RegistryLine({
   if (versions?.state === 'asking')
     return (
       <div className={styles.description} role="status" data-testid="registry-line">
-        <span>{say(msg`Querying the registry …`)}</span>
+        <span>{say(msg`Querying the registry…`)}</span>
         <button type="button" className={styles.link} onClick={onCancel}>
           {say(msg`Cancel`)}
         </button>
@@ -169,11 +169,11 @@ function RegistryLine({
     code === 'secrets-needed'
       ? msg`Enter the password`
       : retryable
-        ? msg`Try again, also through a host`
+        ? msg`Retry, also through a host`
         : msg`Try again`;
   return (
     <div className={styles.description} role="status" data-testid="registry-line">
-      <span>{say(msg`This is Raftyard’s built-in list: ${message}.`)}</span>
+      <span>{say(msg`Showing Raftyard’s built-in list: ${message}.`)}</span>
       {hint !== undefined && <span>{say(hint)}</span>}
       <button type="button" className={styles.link} onClick={onThorough} data-testid="registry-again">
         {say(again)}

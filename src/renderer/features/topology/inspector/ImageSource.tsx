@@ -51,7 +51,7 @@ function PinButton() {
   const setting = useSetting(
     say(msg`Pin the image`),
     say(
-      msg`Asks the registry, through a host, for the current digest of the tag, and makes every host use exactly that image.`,
+      msg`Looks up the tag’s current digest in the registry, through a host, and pins every host to that image.`,
     ),
     say(msg`Remove the digest`),
   );
@@ -88,7 +88,7 @@ function PinButton() {
     <div className={styles.field} {...setting}>
       {running ? (
         <Button variant="default" size="xs" fullWidth onClick={cancel} data-testid="cancel-pin">
-          {say(msg`Querying … click to cancel`)}
+          {say(msg`Querying… click to cancel`)}
         </Button>
       ) : (
         <Button
@@ -105,7 +105,7 @@ function PinButton() {
       )}
       <div className={styles.description}>
         {say(
-          msg`Asks the registry, through a host, for the current digest of the tag, and makes every host use exactly that image.`,
+          msg`Looks up the tag’s current digest in the registry, through a host, and pins every host to that image.`,
         )}
       </div>
       {error !== null && <ErrorNote error={error} />}
@@ -125,7 +125,7 @@ export function ImageSource() {
         path={['pull', 'mirror']}
         label={say(msg`Mirror or private registry`)}
         help={say(
-          msg`Hosts pull the same path from there. Written without https://, with a port or folder if it has one.`,
+          msg`Hosts pull the same image path from this registry. Omit https://, and include the port or path if needed.`,
         )}
         placeholder={say(msg`the image’s own registry`)}
         mono

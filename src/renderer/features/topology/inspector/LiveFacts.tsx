@@ -23,7 +23,7 @@ const STATUS_LABELS = {
   failed: msg`failed{#node}`,
   left: msg`left the cluster`,
   leaving: msg`leaving`,
-  unreachable: msg`does not answer`,
+  unreachable: msg`does not respond`,
   missing: msg`not a member`,
 };
 
@@ -89,7 +89,7 @@ export function LiveFacts({ datacenter, node }: { readonly datacenter: string; r
           <Fact label={say(msg`Traffic`)} value={say(ENCRYPTED_LABELS[trafficWord(security)])} />
         )}
         {security?.certificateEnds !== undefined && (
-          <Fact label={say(msg`Certificate until`)} value={dateText(security.certificateEnds, language)} />
+          <Fact label={say(msg`Certificate expires`)} value={dateText(security.certificateEnds, language)} />
         )}
         {contact !== null && <Fact label={say(msg`Last contact with the leader`)} value={contact} />}
         {raft?.lastIndex !== undefined && <Fact label={say(msg`Raft log`)} value={number(raft.lastIndex)} />}
@@ -123,7 +123,7 @@ function NotThere({ node }: { readonly node: LiveNode | undefined }) {
 
 function voteWord({ leader, voter }: LiveNode): Message {
   if (voter === null) return msg`unknown`;
-  return leader ? msg`leader, votes` : voter ? msg`votes` : msg`does not vote`;
+  return leader ? msg`leader, voter` : voter ? msg`voter` : msg`non-voter`;
 }
 
 function trafficWord({ gossip, tls }: LiveSecurity) {

@@ -47,7 +47,7 @@ const kindLabels = (name: string) => ({
 });
 
 const BOOTSTRAP_HELP = {
-  robust: msg`The first server in the classic style. In the robust style, every server gets the same flags, so any boot order works.`,
+  robust: msg`The server that starts first in the classic style. In the robust style, every server gets the same flags, so any boot order works.`,
   classic: msg`The only server with -bootstrap-expect; the others join it. A new cluster cannot form while it is down.`,
 };
 
@@ -60,7 +60,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
   const configured = useWritten([...(node?.path ?? []), 'config']) !== undefined;
   if (datacenter === undefined || node === undefined) return null;
   const path = (field: (typeof FIELDS)[number]): DocumentPath => [...node.path, field];
-  const name = node.name === undefined || node.name === '' ? say(msg`without a name`) : node.name;
+  const name = node.name === undefined || node.name === '' ? say(msg`unnamed`) : node.name;
   const style = draft.bootstrap === 'classic' ? 'classic' : 'robust';
   // The bootstrap flag can only be moved to another server, not removed, unless several servers have it.
   const keeps =
@@ -82,8 +82,8 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
         term={node.role === 'client' ? 'client' : 'server'}
         value={node.role}
         data={[
-          { value: 'server', label: say(msg`Server — keeps state, votes in Raft`) },
-          { value: 'client', label: say(msg`Client — passes requests on`) },
+          { value: 'server', label: say(msg`Server — stores state, votes in Raft`) },
+          { value: 'client', label: say(msg`Client — forwards requests`) },
         ]}
         onChoose={(role) => change((text) => setRole(text, [at], role === 'client' ? 'client' : 'server'))}
       />
@@ -104,7 +104,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
       <TextField
         path={path('container')}
         label={say(msg`Container name`)}
-        help={say(msg`As shown by docker ps. A new name re-creates the container.`)}
+        help={say(msg`As shown by docker ps. A new name recreates the container.`)}
         mono
         optional
         placeholder={node.container}
@@ -118,7 +118,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
         <ConfigField
           path={path('config')}
           label={msg`Configuration`}
-          help={msg`Consul’s own keys for this agent, as YAML or JSON. Overrides those of the cluster and the role.`}
+          help={msg`Consul configuration keys for this agent, as YAML or JSON. Overrides the cluster and role settings.`}
         />
       )}
       <ServicesFields at={at} services={node.services} />
@@ -252,16 +252,14 @@ function Command({ datacenter, node }: { readonly datacenter: string; readonly n
             size="sm"
             aria-label={say(msg`Copy the command`)}
             title={say(msg`Copy the command`)}
-            onClick={() =>
-              copyText(commandLine(desired.container.command), say(msg`The command was copied.`))
-            }
+            onClick={() => copyText(commandLine(desired.container.command), say(msg`Copied the command.`))}
           >
             <Copy size={14} />
           </ActionIcon>
         )}
       </div>
       {desired === undefined ? (
-        <p className={styles.note}>{say(msg`Shown once the topology has no errors.`)}</p>
+        <p className={styles.note}>{say(msg`Shown once the document has no errors.`)}</p>
       ) : (
         <pre className={styles.command} data-testid="agent-command">
           {commandLines(desired.container.command).join('\n')}

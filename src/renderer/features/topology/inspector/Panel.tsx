@@ -57,7 +57,7 @@ function Unreadable() {
   const say = useSay();
   return (
     <div className={styles.unreadable} role="status" data-testid="unreadable">
-      {say(msg`The YAML cannot be read. Once you correct it, the fields return.`)}
+      {say(msg`The YAML cannot be parsed. Correct it to show the fields again.`)}
       <Button variant="default" size="compact-xs" onClick={() => useUi.getState().openDrawer('yaml')}>
         {say(msg`Show in YAML`)}
       </Button>

@@ -45,7 +45,7 @@ export function Settings({ words, onSearch, children }: SettingsProps) {
       />
       <div className={styles.sections} data-searching={words.trim() !== ''}>
         <Sought.Provider value={words}>{children}</Sought.Provider>
-        <p className={styles.noSetting}>{say(msg`No setting has these words.`)}</p>
+        <p className={styles.noSetting}>{say(msg`No matching settings.`)}</p>
       </div>
     </>
   );
@@ -61,7 +61,7 @@ const TITLES: Record<SectionName, Message> = {
   dns: msg`DNS`,
   data: msg`Data`,
   autopilot: msg`Autopilot`,
-  upkeep: msg`Upkeep`,
+  upkeep: msg`Upgrades and maintenance`,
 };
 
 interface SectionProps {
@@ -122,7 +122,7 @@ export function BackToDefault({
   if (!changed) return null;
   return (
     <button type="button" className={styles.back} onClick={onDefault}>
-      <Undo2 size={12} aria-hidden /> {say(msg`Back to default`)}
+      <Undo2 size={12} aria-hidden /> {say(msg`Reset to default`)}
     </button>
   );
 }

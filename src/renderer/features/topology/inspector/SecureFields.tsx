@@ -19,8 +19,8 @@ const TERMS = { gossip: 'gossip-encryption', tls: 'tls', acl: 'acl' } as const;
 
 const SECURE_HELP = {
   on: msg`Traffic between agents is encrypted, servers prove their identity, and every request needs a token. Keys and tokens are created on this computer and kept in your keyring or vault.`,
-  part: msg`Only some parts are on; see below what remains open.`,
-  off: msg`Nothing is encrypted and everything is allowed: anyone in the same network can read the cluster’s traffic, and join. Suitable for experiments only.`,
+  part: msg`Only some protections are enabled. See the remaining risks below.`,
+  off: msg`No encryption or access control: anyone on the same network can read the cluster’s traffic and join it. Use this only for experiments.`,
 };
 
 const PART_LABELS = {
@@ -31,15 +31,15 @@ const PART_LABELS = {
 
 const PART_HELP = {
   acl: {
-    on: msg`Every request needs a token; only DNS answers everyone. Raftyard creates the tokens and uses the least privileged one for each request. A running cluster starts to deny requests after three rounds of restarts; programs that use Consul need tokens from then on.`,
+    on: msg`Every request needs a token; only DNS is open to everyone. Raftyard creates the tokens and uses the least privileged one for each request. A running cluster starts to deny requests after three rounds of restarts; programs that use Consul need tokens from then on.`,
     off: msg`Anyone who can reach port 8500, including every program on the hosts, can read and change everything.`,
   },
   tls: {
-    on: msg`Servers prove their identity with certificates from the cluster’s own CA, and issue certificates to clients; HTTPS on 8501. Needs a little processor time; on a running cluster it takes three rounds of restarts.`,
+    on: msg`Servers prove their identity with certificates from the cluster’s own CA, and issue certificates to clients. HTTPS is on port 8501. The CPU cost is small. Enabling it on a running cluster takes three rounds of restarts.`,
     off: msg`Requests from agents to servers, including keys and values, cross the network unencrypted; anyone who can reach port 8300 is accepted as an agent.`,
   },
   gossip: {
-    on: msg`Agents encrypt gossip with a key that only this cluster has. The cost is not noticeable; on a running cluster it takes three rounds of restarts, one server at a time.`,
+    on: msg`Agents encrypt gossip with a key unique to this cluster. The overhead is negligible. Enabling it on a running cluster takes three rounds of restarts, one server at a time.`,
     off: msg`Anyone who can reach port 8301 can list nodes and services, and join.`,
   },
 };
@@ -84,7 +84,7 @@ export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }
           onClick={() => setOpen(!open)}
           data-testid="secure-parts"
         >
-          {say(msg`Individual parts`)}
+          {say(msg`Individual settings`)}
         </Button>
         <Collapse expanded={shown}>
           <div className={styles.partList}>
@@ -124,7 +124,7 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
           onClick={() => showPlan({ rotate: true })}
           data-testid="rotate-key"
         >
-          {say(msg`Change the key…`)}
+          {say(msg`Rotate gossip key…`)}
         </Button>
       )}
       {on('tls') && (
@@ -134,12 +134,10 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
           leftSection={<FileKey size={13} />}
           disabled={!valid}
           onClick={importCa}
-          title={say(
-            msg`Issues certificates from your own CA. Only before the cluster is applied with TLS for the first time.`,
-          )}
+          title={say(msg`Issues certificates from your own CA. Available only before TLS is first applied.`)}
           data-testid="own-ca"
         >
-          {say(msg`Own CA…`)}
+          {say(msg`Use your own CA…`)}
         </Button>
       )}
       {on('acl') && (
@@ -149,7 +147,9 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
           leftSection={<RefreshCw size={13} />}
           disabled={busy || !valid}
           onClick={() => showPlan({ resetAcl: true })}
-          title={say(msg`If a token was lost or exposed: replaces every token that Raftyard created.`)}
+          title={say(
+            msg`Replaces every token that Raftyard created. Use this if a token was lost or exposed.`,
+          )}
           data-testid="reset-acl"
         >
           {say(msg`Reset tokens…`)}
@@ -163,10 +163,10 @@ function KeyActions({ on }: { readonly on: (part: SecurePart) => boolean }) {
         onClick={saveKit}
         data-testid="save-kit"
       >
-        {say(msg`Recovery kit…`)}
+        {say(msg`Export recovery kit…`)}
       </Button>
       <Button variant="subtle" size="compact-xs" onClick={restoreKit} data-testid="restore-kit">
-        {say(msg`Restore…{#kit}`)}
+        {say(msg`Import recovery kit…`)}
       </Button>
     </div>
   );

@@ -72,7 +72,7 @@ export function ServicesFields({ at, services }: ServicesFieldsProps) {
       <h3 className={styles.section}>{say(msg`Services`)}</h3>
       {services.length === 0 && (
         <p className={styles.note}>
-          {say(msg`None yet. Register the services that run beside the agent, so that others can find them.`)}
+          {say(msg`No services yet. Register the services on this host so that others can discover them.`)}
         </p>
       )}
       {services.map((service, index) => (
@@ -136,16 +136,16 @@ function ServiceFields({
         path={[...path, 'name']}
         label={say(msg`Name`)}
         help={say(
-          msg`Others find it as NAME.service.consul. Changes are applied by a reload; nothing is restarted.`,
+          msg`Resolves as NAME.service.consul. Changes are applied with a reload; nothing is restarted.`,
         )}
       />
       <PortField path={[...path, 'port']} label={say(msg`Port`)} />
       <details open={open} onToggle={(event) => setOpen(event.currentTarget.open)}>
-        <summary className={styles.label}>{say(msg`Id, address, tags, meta`)}</summary>
+        <summary className={styles.label}>{say(msg`ID, address, tags, meta`)}</summary>
         <div className={styles.fields}>
           <TextField
             path={[...path, 'id']}
-            label={say(msg`Id`)}
+            label={say(msg`ID`)}
             help={say(msg`Unique on the node. Needed if a service runs here more than once.`)}
             placeholder={name}
             mono
@@ -154,7 +154,7 @@ function ServiceFields({
           <TextField
             path={[...path, 'address']}
             label={say(msg`Address`)}
-            help={say(msg`The address on which it listens, if it is not the node’s.`)}
+            help={say(msg`The service’s address, if different from the node’s.`)}
             mono
             optional
           />
@@ -168,7 +168,9 @@ function ServiceFields({
       </details>
       <OtherKeys of={service} shown={['name', 'port', 'checks', 'check', ...MORE]} />
       {checks.length === 0 && (
-        <p className={styles.note}>{say(msg`Without a check, it is healthy as long as the node is.`)}</p>
+        <p className={styles.note}>
+          {say(msg`Without a check, the service is healthy as long as the node is.`)}
+        </p>
       )}
       {checks.map((check, index) => (
         <CheckFields key={check.path.join('.')} check={check} service={path} index={index} />
@@ -210,7 +212,7 @@ const TARGET_HELP = {
   http: msg`Sent by the agent: 127.0.0.1 is the host. 2xx is passing, 429 a warning, anything else critical.`,
   tcp: msg`Passing while it accepts connections.`,
   ttl: msg`The service must report at least this often, over the agent’s HTTP API.`,
-  docker: msg`Name or id of a container on this host.`,
+  docker: msg`Name or ID of a container on this host.`,
 };
 
 function CheckFields({ check, service, index }: CheckFieldsProps) {
@@ -277,11 +279,11 @@ function CheckFields({ check, service, index }: CheckFieldsProps) {
       )}
       {timed && (
         <div className={styles.pair}>
-          <TextField path={[...path, 'interval']} label={say(msg`Every`)} mono />
+          <TextField path={[...path, 'interval']} label={say(msg`Interval`)} mono />
           <TextField
             path={[...path, 'timeout']}
             label={say(msg`Timeout`)}
-            placeholder={say(msg`Consul’s default`)}
+            placeholder={say(msg`Consul default`)}
             mono
             optional
           />

@@ -74,7 +74,7 @@ export function SnapshotDialog({ name, onClose }: { readonly name: string; onClo
 }
 
 const BUCKET_LABELS = {
-  url: msg`Address of the bucket`,
+  url: msg`Bucket address`,
   region: msg`Region (optional)`,
   accessKeyId: msg`Access key ID`,
   secretAccessKey: msg`Secret access key`,
@@ -132,7 +132,7 @@ export function BucketDialog({ latest, onClose }: { readonly latest: string | un
       >
         <p className={styles.restoreText}>
           {say(
-            msg`Copies are encrypted for the cluster’s recovery kit. Raftyard does not keep the access key.`,
+            msg`Copies are encrypted with the cluster’s recovery kit. Raftyard does not store the access key.`,
           )}
         </p>
         <SimpleGrid cols={2} spacing="sm" mb="sm">
@@ -194,7 +194,7 @@ export const DrillDialog = ({ name, onClose }: { readonly name: string; onClose(
           good={report.good}
           verdict={drillVerdict(report)}
           lines={lines}
-          limits={report.notDrilled.map((what) => msg`not drilled: ${what}`)}
+          limits={report.notDrilled.map((what) => msg`not covered by the drill: ${what}`)}
         />
       );
     }}

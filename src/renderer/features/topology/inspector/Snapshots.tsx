@@ -73,13 +73,13 @@ export function Snapshots() {
       <div className={styles.description} data-testid="snapshot-age">
         {latest !== undefined
           ? say(msg`Last saved ${ago(latest.takenAt, now, language)}.`)
-          : complete && say(msg`There is no snapshot of Consul’s state.`)}
+          : complete && say(msg`No snapshots yet.`)}
         {old && (
           <span className={styles.warning}>
-            {say(msg`Save a new one: without it, lost data cannot be restored.`)}
+            {say(msg`Save a new snapshot. Without one, lost data cannot be restored.`)}
           </span>
         )}
-        {unread.length > 0 && <span>{say(msg`Not asked for snapshots: ${unread.join(', ')}.`)}</span>}
+        {unread.length > 0 && <span>{say(msg`Could not list snapshots on: ${unread.join(', ')}.`)}</span>}
       </div>
       <div className={styles.snapshotActions}>
         <Button

@@ -79,7 +79,7 @@ export function SecretField({ examples = EXAMPLES, ...field }: SecretFieldProps)
               // After selecting the source, the user types its name next.
               autoFocus={chosen}
               className={styles.mono}
-              aria-label={say(kind === 'env' ? msg`Name of the variable` : msg`Path of the file`)}
+              aria-label={say(kind === 'env' ? msg`Variable name` : msg`File path`)}
               placeholder={examples[kind]}
               spellCheck={false}
               autoComplete="off"
@@ -92,7 +92,7 @@ export function SecretField({ examples = EXAMPLES, ...field }: SecretFieldProps)
 }
 
 const CLIENT_LABELS = {
-  usual: msg`As in the settings`,
+  usual: msg`Use the app setting`,
   builtin: msg`Built-in`,
   openssh: msg`This computer’s ssh`,
 };
@@ -109,7 +109,7 @@ export function ClientField({ path }: { readonly path: DocumentPath }) {
       help={
         value === 'openssh'
           ? say(
-              msg`Uses everything in ~/.ssh/config, as in a terminal. Whoever opens the document is asked first.`,
+              msg`Uses everything in ~/.ssh/config, as in a terminal. Anyone who opens the document is asked to allow this first.`,
             )
           : undefined
       }
@@ -228,7 +228,7 @@ export function TestConnection({ index }: { readonly index: number }) {
       )}
       {result !== null && result.error === undefined && (
         <p className={styles.testPassed} role="status" data-testid="host-test-ok">
-          <CircleCheck size={16} aria-hidden /> {say(msg`Works:`)}{' '}
+          <CircleCheck size={16} aria-hidden /> {say(msg`Connected:`)}{' '}
           {testFacts(result, say(msg`Docker cannot be used`))}
         </p>
       )}

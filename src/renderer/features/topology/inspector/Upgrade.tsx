@@ -27,7 +27,7 @@ export function Upgrade() {
       {runs && (
         <Select
           aria-label={say(msg`Upgrade Consul`)}
-          placeholder={say(msg`Choose a version to see the way`)}
+          placeholder={say(msg`Choose a target version`)}
           data={offeredImages().map((offered) => offered.version)}
           value={null}
           onChange={(version) => {

@@ -4,27 +4,27 @@ import { msg } from '../../../../shared/text/index.js';
 export const GLOSSARY = {
   agent: {
     title: msg`Agent`,
-    text: msg`The Consul process that runs on every machine of the cluster. It answers DNS and HTTP for the services beside it, runs their health checks, and works as a server or as a client.`,
-    here: msg`Each node of the picture is one agent, in one container on its host.`,
+    text: msg`The Consul process that runs on every machine in the cluster. It serves DNS and HTTP for local services, runs their health checks, and acts as a server or a client.`,
+    here: msg`Each node on the canvas is one agent, in one container on its host.`,
   },
   server: {
     title: msg`Server`,
-    text: msg`An agent that keeps the cluster’s state and votes in Raft. Servers answer requests, speak with other datacenters, and elect one leader among themselves. Three or five in each datacenter are usual.`,
-    here: msg`A rounded square on the canvas. Three survive the loss of one.`,
+    text: msg`An agent that stores the cluster’s state and votes in Raft. Servers handle requests, communicate with other datacenters, and elect a leader among themselves. A datacenter usually has three or five.`,
+    here: msg`A rounded square on the canvas. Three servers tolerate the loss of one.`,
   },
   client: {
     title: msg`Client`,
-    text: msg`An agent without state of its own: it takes part in LAN gossip, checks what runs beside it, and passes every request on to a server. It needs few resources, and there may be any number.`,
-    here: msg`A circle on the canvas. Its loss costs no votes.`,
+    text: msg`A stateless agent that takes part in LAN gossip, checks local services, and forwards requests to a server. Clients need few resources, and you can run any number of them.`,
+    here: msg`A circle on the canvas. Losing a client does not affect quorum.`,
   },
   'lan-gossip': {
     title: msg`LAN gossip`,
     text: msg`All agents of a datacenter exchange the list of members, in small messages passed from one agent to the next (port 8301, TCP and UDP). This detects failed agents, and no agent needs a complete list of servers.`,
-    here: msg`The thin lines between servers, with their round-trip time. UDP that is blocked shows as agents that fail and come back every half minute.`,
+    here: msg`The thin lines between servers, with their round-trip times. If UDP is blocked, agents fail and return about every 30 seconds.`,
   },
   'wan-gossip': {
     title: msg`WAN gossip`,
-    text: msg`The servers of all datacenters form a second pool (port 8302). Through it a request can go to any server of another datacenter, which hands it to its own leader.`,
+    text: msg`The servers of all datacenters form a second pool (port 8302). A request can go to any server in another datacenter, which forwards it to its own leader.`,
     here: msg`The thick dashed lines between datacenters. Two datacenters in one topology are joined this way.`,
   },
   raft: {
@@ -34,8 +34,8 @@ export const GLOSSARY = {
   },
   'bootstrap-expect': {
     title: msg`bootstrap-expect`,
-    text: msg`How many servers must have joined before the first election. It prevents the parts of a new cluster from each electing a leader. Once there is state, it is ignored.`,
-    here: msg`The flag. In the robust style every server carries the same number; in the classic style only the flagged one does.`,
+    text: msg`The number of servers that must join before the first election. It prevents parts of a new cluster from each electing a leader. It is ignored once the cluster has state.`,
+    here: msg`The flag icon. In the robust style every server has the same number; in the classic style only the flagged server has one.`,
   },
   'retry-join': {
     title: msg`retry-join`,
@@ -44,22 +44,22 @@ export const GLOSSARY = {
   },
   advertise: {
     title: msg`Advertise address`,
-    text: msg`The IP address at which the others reach an agent. On a machine with several networks it must be one that the other members can reach.`,
+    text: msg`The IP address that other agents use to reach an agent. On a machine with several networks, it must be reachable by the other members.`,
     here: msg`Taken from the host’s address if that is an IP address; otherwise you set it.`,
   },
   quorum: {
     title: msg`Quorum`,
     text: msg`More than half of the voters: 2 of 3, 3 of 5. With fewer there is no leader, and writes are rejected; reads in stale mode still work.`,
-    here: msg`The datacenter says how many servers may fail before that happens.`,
+    here: msg`Each datacenter shows how many servers can fail before quorum is lost.`,
   },
   voter: {
     title: msg`Voter`,
-    text: msg`A server that counts in elections and in the majority for writes. A new server first catches up as a non-voter and is promoted after some ten seconds of being stable.`,
+    text: msg`A server that counts toward elections and the majority for writes. A new server first catches up as a non-voter, and is promoted after it has been stable for about ten seconds.`,
     here: msg`Shown live on each card. Consul 0.5.2 does not report it.`,
   },
   'raft-multiplier': {
     title: msg`Raft multiplier`,
-    text: msg`Multiplies the timeouts after which servers notice that the leader has failed. 1 is the fastest and meant for production, 5 is Consul’s default for small machines, 10 the slowest.`,
+    text: msg`Scales the timeouts that servers use to detect a failed leader. 1 is the fastest and is recommended for production, 5 is Consul’s default for small machines, and 10 is the slowest.`,
     here: msg`Written to each server’s configuration. A value that is too low causes unnecessary elections on slow hosts.`,
   },
   datacenter: {
@@ -70,12 +70,12 @@ export const GLOSSARY = {
   'data-volume': {
     title: msg`Data volume`,
     text: msg`Where a server stores its Raft log, its snapshots and its node ID. A server that loses it returns as a new member, and the old one stays in the list as failed.`,
-    here: msg`A named Docker volume for each node, kept when its container is re-created.`,
+    here: msg`A named Docker volume for each node, kept when its container is recreated.`,
   },
   dns: {
     title: msg`DNS`,
-    text: msg`Every agent answers DNS: web.service.consul gives the addresses of the healthy instances of the service web, node1.node.consul that of a node. Programs need no library for it.`,
-    here: msg`By default it answers on port 8600 of each host’s loopback address, where no program looks for it. If DNS is turned on, containers and hosts send their queries to it.`,
+    text: msg`Every agent serves DNS: web.service.consul resolves to the healthy instances of the service web, and node1.node.consul to a node. Programs need no client library.`,
+    here: msg`By default, it listens on port 8600 of each host’s loopback address, which programs do not query. With DNS enabled, containers and hosts send their queries to it.`,
   },
   acl: {
     title: msg`ACLs`,

@@ -74,7 +74,7 @@ function outline(area: PlacedArea, height: number, { c, say, view }: Brush): str
   const border = data.pooled ? `stroke="${c.link}" stroke-width="2"` : `stroke="${c.line}"`;
   return `<rect width="${area.width}" height="${height}" rx="18" fill="${c.area}" ${border}/>
 <text x="18" y="28" font-size="13.5" font-weight="650" fill="${c.text}">${xml(data.name)}<tspan dx="10" font-size="12" font-weight="400" fill="${data.leaderless ? c.bad : c.muted}">${xml(words)}</tspan></text>
-${data.pooled ? text(18, height - 8, say(msg`LAN gossip between all ${data.servers} servers: the outline is their pool`), { size: 11.5, fill: c.muted, width: area.width - 36 }) : ''}`;
+${data.pooled ? text(18, height - 8, say(msg`The outline marks the LAN gossip pool of all ${data.servers} servers`), { size: 11.5, fill: c.muted, width: area.width - 36 }) : ''}`;
 }
 
 function line(link: Link, boxes: ReadonlyMap<string, Box>, { c }: Brush): { path: string; label: string } {
