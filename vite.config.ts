@@ -14,9 +14,9 @@ export default defineConfig({
     chunkSizeWarningLimit: 3000,
     // The first screen in one file: each request passes through the main process, and the order of its styles is kept.
     rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'first', tags: ['$initial'] }] } } },
-    // Everything is on this computer's disk: a data URL would only widen the content policy.
+    // All assets are local, so data URLs would only require a looser CSP.
     assetsInlineLimit: 0,
-    // The licences of what is built into the window, in full: they want to go with it.
+    // The licences of bundled packages require their full text to be shipped.
     license: { fileName: 'licences.md' },
   },
 });

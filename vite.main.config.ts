@@ -3,9 +3,7 @@ import { defineConfig, type Plugin } from 'vite';
 
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
-/**
- * dockerode loads gRPC for builds that log in to a registry by BuildKit, which Raftyard has none of. It would be a third of each start.
- */
+/** dockerode loads gRPC for BuildKit registry logins, which Raftyard does not use. It would take a third of the start-up time. */
 const withoutGrpc: Plugin = {
   name: 'without-grpc',
   enforce: 'pre',
@@ -14,12 +12,12 @@ const withoutGrpc: Plugin = {
 };
 
 /**
- * Command line and main process in some 50 files instead of 1,000, which start in a third of the time. They lie as deep as the modules that
- * tsc compiles, so that both find the same files.
+ * Bundles the command line and main process into about 50 files instead of 1,000, which start in a third of the time. They are at the same
+ * depth as tsc's output, so that both resolve the same relative paths.
  */
 export default defineConfig({
   plugins: [withoutGrpc],
-  // Those of Electron are found by its own loader; ssh2 looks for its native parts beside itself.
+  // Electron's modules come from its own loader; ssh2 finds its native parts relative to itself.
   ssr: { noExternal: true, external: ['electron', 'electron-log', 'electron-updater', 'ssh2'] },
   build: {
     ssr: true,

@@ -4,18 +4,18 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { hasDisplay } from './scripts/lib/display.mjs';
 
 /**
- * Real hosts and windows on a busy machine: a test is tried a second time, and `npm test` names each that needed it.
- * Unit tests get no second try.
+ * Tests with real hosts and windows are retried once, because the machine may be busy; `npm test` lists each retry. Unit tests are not
+ * retried.
  */
 const RETRIES = 1;
 
 /** Files on practice hosts that run at a time, each on a range of its own; they wait more than they compute. */
 const LANES = Number(process.env['RAFTYARD_TEST_LANES'] ?? '1');
 
-/** In windows, each lane has a screen of its own as well; a person's own screen is one. */
+/** Each lane of window tests has its own virtual display; a real display allows only one lane. */
 const WINDOW_LANES = hasDisplay() ? 1 : LANES;
 
-/** Vitest begins with the largest files. These are small and take more than a minute: at the end, one lane would work alone. */
+/** Vitest starts with the largest files. These are small but take over a minute, and would leave one lane running alone at the end. */
 const LONG = /\/(firewall|interrupted|lab|leaderless|lifecycle|lying-host|twin|yard)\.test\.ts$/;
 
 class LongFirst extends BaseSequencer {
@@ -37,7 +37,7 @@ export default defineConfig({
           globalSetup: ['tests/temporary.ts'],
           setupFiles: ['tests/unit/generated.ts', 'tests/unit/languages.ts'],
           isolate: false,
-          // Vitest would leave one core alone, and these tests wait a quarter of their time for timers and programs.
+          // By default Vitest leaves one core idle, and these tests spend a quarter of their time waiting for timers and programs.
           maxWorkers: availableParallelism() + 1,
           testTimeout: 300_000,
         },
@@ -59,7 +59,7 @@ export default defineConfig({
           include: ['tests/compatibility/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts', 'tests/integration/setup.ts'],
           fileParallelism: false,
-          // What passes only now and then is not compatible.
+          // A flaky pass does not count as compatible.
           retry: 0,
           testTimeout: 300_000,
           hookTimeout: 300_000,
@@ -105,7 +105,7 @@ export default defineConfig({
           globalSetup: ['tests/temporary.ts', 'tests/integration/setup.ts'],
           // Hosts that tests break on purpose: no two files share a range.
           maxWorkers: LANES,
-          // Of a test that passes at its second try, only the message remains: it has to show what failed.
+          // For a test that passes on retry, only the error message is kept, so it must show what failed.
           chaiConfig: { truncateThreshold: 4000 },
           retry: RETRIES,
           testTimeout: 180_000,

@@ -1,10 +1,9 @@
 #!/usr/bin/env node
 /**
- * npm run compatibility -- [--consul FILE] [--to FILE…]: the stories of tests/compatibility on one version of Consul (without
- * --consul the range's own), each result written to docs/compatibility.json and docs/compatibility.md when its story ends. A call
- * that was cut off goes on with what has not passed on this commit. `--suite NAME` runs on hosts of another Debian release,
- * `--story NAME…` these stories only, `--again` also those that passed, `--out FOLDER` writes elsewhere. Any failure gives exit
- * code 1.
+ * npm run compatibility -- [--consul FILE] [--to FILE…]: runs the stories of tests/compatibility on one Consul version (by default the
+ * range's own), and writes each result to docs/compatibility.json and docs/compatibility.md. An interrupted run resumes with the stories
+ * that have not passed on this commit. `--suite NAME` selects another Debian release, `--story NAME…` selects stories, `--again` also
+ * repeats those that passed, `--out FOLDER` sets the output folder. Exits with 1 on any failure.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -35,7 +34,7 @@ function words(option) {
   return end < 0 ? rest : rest.slice(0, end);
 }
 
-/** The commit that is run, marked where files of it were changed. */
+/** Returns the current commit, marked if the working tree has changes. */
 function commitNow() {
   const git = (...args) => execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim();
   try {
@@ -46,7 +45,7 @@ function commitNow() {
   }
 }
 
-/** Hosts with the given Consul. @returns the names of their images */
+/** Starts hosts with the given Consul. @returns the names of their images */
 async function raised(files, suite) {
   const { rangeUp } = await import('../dist/main/range/index.js');
   const onProgress = ({ title, detail }) =>
@@ -59,7 +58,7 @@ async function raised(files, suite) {
   }
 }
 
-/** The version that a range's image is named by. */
+/** Returns the version in the name of a range's image. */
 async function versionOf(image) {
   const { parseImage } = await import('../dist/shared/values/index.js');
   const { tag } = parseImage(image);
@@ -68,7 +67,7 @@ async function versionOf(image) {
   return tag;
 }
 
-/** One story. @returns whether it passed, and why not */
+/** Runs one story. @returns whether it passed, and the reason if not */
 async function told(story, env) {
   const folder = mkdtempSync(join(tmpdir(), 'raftyard-compatibility-'));
   const output = join(folder, 'report.json');
@@ -92,7 +91,7 @@ async function told(story, env) {
   }
 }
 
-/** The first words of a failure, fit for a cell of a table. */
+/** Shortens a failure message to fit a table cell. */
 const oneLine = (text) =>
   stripVTControlCharacters(text)
     .split('\n    at ')[0]
@@ -134,7 +133,7 @@ await main(async () => {
   try {
     const files = [...consul, ...second];
     const images = await raised(files, suite);
-    // The range's own Consul comes after those that it was given.
+    // The range's built-in Consul is listed after the supplied ones.
     const stops = images.splice(consul.length, second.length);
     const [first] = images;
     const version = await versionOf(first);

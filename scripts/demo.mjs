@@ -1,9 +1,8 @@
 #!/usr/bin/env node
 /**
- * npm run demo: from a fresh clone to a real three-server Consul cluster on three practice hosts, in the app.
- * Once it is up, two web containers register themselves, and a third one reaches them by name.
- * `npm run demo -- --apply` raises it at once; without a display that is what happens in any case, and
- * pictures of the window are left instead of the window. `--cli` uses the command line only, `--consul FILE` another Consul.
+ * npm run demo: sets up a fresh clone and opens a three-server Consul cluster on three practice hosts in the app. Once it is running, two
+ * web containers register themselves and a third reaches them by name. `npm run demo -- --apply` applies immediately. Without a display it
+ * always does, and saves screenshots instead of opening the window. `--cli` uses only the command line, `--consul FILE` another Consul.
  */
 import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, renameSync } from 'node:fs';
@@ -24,7 +23,7 @@ const asked = new Set(process.argv.slice(2));
 const cli = asked.has('--cli');
 const isRoot = process.getuid?.() === 0;
 
-/** The topology of the range's hosts; one of an earlier run is put aside, because the person may have edited it. */
+/** Writes the topology of the range's hosts. An existing one is backed up, because the user may have edited it. */
 async function writeTopology() {
   const file = join(root, document);
   if (existsSync(file)) {
@@ -47,7 +46,7 @@ async function onCommandLine() {
   return await run(...raftyard('status', document));
 }
 
-/** The window, for as long as the person keeps it open. */
+/** Runs the app until the user closes it. */
 async function inTheApp(executable) {
   const flags = isRoot && process.platform === 'linux' ? ['--no-sandbox'] : [];
   // The window never applies a plan unattended that needs a confirmation, as the registrar's does.
@@ -72,7 +71,7 @@ async function inTheApp(executable) {
   }
 }
 
-/** Without a screen: the same in a window that nobody sees, driven as a person would, with pictures of it. */
+/** Without a display: drives the same steps in a virtual display and saves screenshots. */
 async function inPictures(executable) {
   const { film } = await import('./lib/film.mjs');
   const screen = await display();

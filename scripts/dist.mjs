@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { heading, main, must, root, Stop } from './lib/run.mjs';
 import { setUp } from './lib/setup.mjs';
 
-/** Where installed apps will look for updates, as electron-builder's options; none: they do not look. */
+/** Returns the electron-builder options for the update feed; without one, installed apps do not check for updates. */
 function feed({ RAFTYARD_UPDATE_URL: url, RAFTYARD_UPDATE_GITHUB: github }) {
   if (url && github)
     throw new Stop('Set RAFTYARD_UPDATE_URL or RAFTYARD_UPDATE_GITHUB, for there is one feed only.');
@@ -35,7 +35,7 @@ await main(async () => {
       'No update feed is named (RAFTYARD_UPDATE_URL, RAFTYARD_UPDATE_GITHUB): without self-update.',
     );
   }
-  // Made here, uploaded by whoever releases: unless it is asked for, nothing leaves this computer.
+  // Nothing is published unless explicitly requested.
   const upload = words.some((word) => /^(-p|--publish)\b/.test(word)) ? [] : ['--publish', 'never'];
   const builder = join(root, 'node_modules', 'electron-builder', 'cli.js');
   await must('Packaging', process.execPath, [builder, ...publish, ...upload, ...words]);

@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 /**
- * node scripts/icons.mjs: makes the icons in assets/icons from the SVG files there, after those were changed.
- * The results are committed, so that packaging needs no renderer. Needs rsvg-convert (Debian: librsvg2-bin).
+ * node scripts/icons.mjs: regenerates the icons in assets/icons from the SVG files there. The results are committed, so that packaging
+ * needs no renderer. Requires rsvg-convert (Debian: librsvg2-bin).
  *
- * icon.svg, document.svg: drawn on 1024 pixels; *-small.svg: on the grid of 16, for sizes where thin
- * parts would blur. Made are: linux/<n>x<n>.png, icon.ico, icon.icns, document.ico, document.icns.
+ * icon.svg and document.svg are drawn at 1024 pixels; *-small.svg on a 16-pixel grid, for sizes where thin lines would blur. Output:
+ * linux/<n>x<n>.png, icon.ico, icon.icns, document.ico, document.icns.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -28,7 +28,7 @@ const MAC = [
   ['ic10', 1024],
 ];
 
-/** A picture as PNG. With room, it is as far from the edges as macOS wants an app's tile to be. */
+/** Renders an icon as PNG. `room` adds the margin that macOS requires for app icons. */
 function png(name, size, { room = false } = {}) {
   const small = size <= LARGEST_SMALL;
   const svg = readFileSync(join(folder, `${name}${small ? '-small' : ''}.svg`), 'utf8');
@@ -41,7 +41,7 @@ function png(name, size, { room = false } = {}) {
   return made.stdout;
 }
 
-/** Windows' container: a header, an entry for each picture, the pictures; 0 stands for 256 pixels. */
+/** Builds a Windows .ico file: header, one entry per image, then the images. A size of 0 means 256 pixels. */
 function ico(pictures) {
   const head = Buffer.alloc(6 + 16 * pictures.length);
   head.writeUInt16LE(1, 2);
@@ -52,7 +52,7 @@ function ico(pictures) {
     head.writeUInt8(size % 256, at);
     head.writeUInt8(size % 256, at + 1);
     head.writeUInt16LE(1, at + 4); // colour planes
-    head.writeUInt16LE(32, at + 6); // bits a pixel
+    head.writeUInt16LE(32, at + 6); // bits per pixel
     head.writeUInt32LE(data.length, at + 8);
     head.writeUInt32LE(offset, at + 12);
     offset += data.length;
@@ -60,7 +60,7 @@ function ico(pictures) {
   return Buffer.concat([head, ...pictures.map(({ data }) => data)]);
 }
 
-/** macOS' container: blocks of type, length (these eight bytes with it) and data. */
+/** Builds a macOS .icns file: blocks of type, length (including these eight bytes) and data. */
 function icns(pictures) {
   const block = (type, data) => {
     const head = Buffer.alloc(8);

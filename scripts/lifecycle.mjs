@@ -10,7 +10,7 @@ import { setUp } from './lib/setup.mjs';
 await main(async () => {
   const args = process.argv.slice(2);
   if (!args.includes('--no-build')) await setUp();
-  // Only now: the set-up installs Vite, which loads TypeScript on every supported Node.
+  // Imported late: the set-up installs Vite, which loads TypeScript on every supported Node.
   const { runnerImport } = await import('vite');
   const { module } = await runnerImport(join(root, 'tests/lifecycle/main.ts'));
   return await module.lifecycle(

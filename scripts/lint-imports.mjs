@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * npm run lint:imports: the import table of .dependency-cruiser.cjs. Says how much it saw: an import that it cannot resolve is one
- * that it cannot judge, and fails.
+ * npm run lint:imports: checks the import rules of .dependency-cruiser.cjs, and prints how much it checked. An unresolved import cannot be
+ * checked, so it is an error.
  */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

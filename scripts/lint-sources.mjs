@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 /**
- * npm run lint:sources: what neither linter nor compiler looks at. Every exported function and class of the domain, the host
- * layer, the use cases and the stores says what it does; every message has its Chinese, and the catalogue holds nothing else;
- * every channel and event between window and main process has both its ends.
+ * npm run lint:sources: checks what the linter and compiler do not. Every exported function and class of the domain, host layer, use cases
+ * and stores is documented; every message has a Chinese translation, and the catalogue has no unused entries; every IPC channel and event
+ * has both a sender and a receiver.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -71,7 +71,7 @@ function collect(source) {
   visit(source);
 }
 
-/** First words of calls, with what is called: `call app:info`, `send question`. */
+/** Callee and first argument of each call: `call app:info`, `send question`. */
 const called = new Set();
 
 function collectCalls(source) {
@@ -83,7 +83,10 @@ function collectCalls(source) {
   visit(source);
 }
 
-/** Channels that the window never calls, and events that are never sent or heard. That channels have handlers is a matter of types. */
+/**
+ * Reports channels that the window never calls, and events without a sender or listener. The type checker ensures that channels have
+ * handlers.
+ */
 function deadChannels(source) {
   const check = (node, ...ends) => {
     for (const end of ends)

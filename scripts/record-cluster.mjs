@@ -1,9 +1,8 @@
 #!/usr/bin/env node
 import { createHash } from 'node:crypto';
 /**
- * Writes down a cluster that some version of Raftyard has raised, for tests/unit/cluster/raised-by.test.ts:
- * `node scripts/record-cluster.mjs DOCUMENT OUT [VAULT PASSPHRASE]`, after `npm run build`.
- * It looks at the hosts and changes nothing. Of secrets it keeps only what a plan may know of them: digests.
+ * Records a cluster deployed by some version of Raftyard, for tests/unit/cluster/raised-by.test.ts: `node scripts/record-cluster.mjs
+ * DOCUMENT OUT [VAULT PASSPHRASE]`, after `npm run build`. Only reads from the hosts. Secrets are recorded as digests, as in a plan.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * npm run test:repeat -- N: the complete tests N times, one after the other. Each run adds a line of JSON to
- * test-times.jsonl: its commit, its parts with their times, what failed, and what needed a second try.
+ * npm run test:repeat -- N: runs the full test suite N times in sequence. Each run appends a line of JSON to test-times.jsonl: commit,
+ * duration of each part, failures and retries.
  */
 import { join } from 'node:path';
 import { heading, main, root, run, Stop } from './lib/run.mjs';

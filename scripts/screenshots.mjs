@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * npm run screenshots: the pictures that the guide shows, from the real app, into docs/images. A page asks for one by its name:
- * `five-plan.zh.png` is the scene `plan` of the story `five` (scripts/lib/screens) in Chinese. `-- five adopt` plays only these stories.
+ * npm run screenshots: writes the guide's screenshots to docs/images. Pages select them by file name: `five-plan.zh.png` is the scene
+ * `plan` of the story `five` (scripts/lib/screens) in Chinese. `-- five adopt` runs only these stories.
  */
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

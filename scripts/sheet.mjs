@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 /**
- * npm run sheet: every scene of the real app in every look, on one page, sheet/index.html.
- * `-- --story five,one` plays only these stories; `--scene plan` and `--look dark-zh,en-1024` keep what has such a part in its name.
- * Pictures of earlier calls stay on the page; a call without options begins anew.
+ * npm run sheet: renders every scene of the app in every appearance on one page, sheet/index.html. `-- --story five,one` runs only these
+ * stories; `--scene plan` and `--look dark-zh,en-1024` filter by part of the name. Screenshots of earlier runs are kept, unless it runs
+ * without options.
  */
 import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

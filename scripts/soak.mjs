@@ -23,7 +23,7 @@ const KINDS = [
   'second-computer',
   'other-document',
 ];
-/** More than a machine can do. */
+/** An upper bound that no machine reaches. */
 const FAULTS_A_MINUTE = 10;
 const results = join(root, 'soak.jsonl');
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** npm start: opens the app; the first time it installs, builds and gets a runtime. Arguments go to the app. */
+/** npm start: opens the app. The first run installs dependencies, builds, and downloads a runtime. Arguments are passed to the app. */
 import { spawn } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -19,7 +19,7 @@ const setting = (name) => {
   }
 };
 
-/** Ubuntu 24.04 and some hardened kernels refuse the namespaces that Chromium's sandbox is made of. */
+/** Ubuntu 24.04 and some hardened kernels block the namespaces that Chromium's sandbox needs. */
 function sandboxBlocked(executable) {
   if (process.platform !== 'linux' || isRoot) return false;
   const refused =
@@ -36,7 +36,7 @@ function sandboxBlocked(executable) {
 /** Runs the app until it is closed; its exit code. */
 function open(executable, words) {
   return new Promise((done, fail) => {
-    // Names of files are meant where the person typed them, which is not where npm runs this.
+    // Resolve file names against the directory in which the user ran npm.
     const cwd = process.env.INIT_CWD ?? process.cwd();
     const child = spawn(executable, words, { cwd, stdio: 'inherit' });
     // Ctrl+C reaches the app as well; we wait for it to close by itself.
@@ -73,7 +73,7 @@ With a virtual display: xvfb-run -a npm start`);
     console.log('This computer restricts user namespaces, which the sandbox of the app’s windows needs.');
     console.log('Should the app end at once: docs/install.md, “Linux sandbox errors”, says what to do.');
   }
-  // Chromium refuses its sandbox to root; everybody else gets it.
+  // Chromium cannot use its sandbox as root; it stays enabled for all other users.
   const flags = isRoot && process.platform === 'linux' ? ['--no-sandbox'] : [];
   return await open(executable, [...flags, root, ...process.argv.slice(2)]);
 });

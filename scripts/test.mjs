@@ -1,10 +1,9 @@
 #!/usr/bin/env node
 /**
- * npm test: set-up, lint and types, unit tests, and one story each on real hosts and in the real window.
- * npm run test:all (`--all`): the same, then everything else: all tests on hosts, in windows and of packages.
- * npm run test:more (`--more`): the same, with the repetitions and combinations that CI leaves out.
- * `-- --consul FILE…`: on another Consul than the range's own, a program or an archive of docker save.
- * A part that fails ends the run. The very last line is `N passed, N failed`; any failure gives exit code 1.
+ * npm test: set-up, lint and types, unit tests, and one story each on real hosts and in the window. npm run test:all (`--all`): also all
+ * tests on hosts, in the window and of packages. npm run test:more (`--more`): also the repetitions and combinations that CI omits. `--
+ * --consul FILE…`: uses another Consul, given as a binary or a `docker save` archive. The first failed part ends the run. The last line is
+ * `N passed, N failed`; exits with 1 on any failure.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,9 +15,11 @@ import { setUpTests } from './lib/test-setup.mjs';
 const more = process.argv.includes('--more');
 const all = more || process.argv.includes('--all');
 const name = more ? 'npm run test:more' : all ? 'npm run test:all' : 'npm test';
-/** Where these run already, the ranges are kept from one part to the next and go at the end. */
+/** Keeps the ranges between parts; they are removed at the end. */
 const ranges = { RAFTYARD_KEEP_RANGE: '1' };
-/** Files at a time, each on a range of its own, for two cores: tests on hosts wait a third of their time, windows draw. */
+/**
+ * Number of parallel files, each on its own range. Tuned for two cores: host tests wait a third of the time, window tests are CPU-bound.
+ */
 const lanes = (count) => ({ RAFTYARD_TEST_LANES: process.env.RAFTYARD_TEST_LANES ?? String(count) });
 /** tests/integration/steps.ts says which tests these are. */
 const extra = more ? { RAFTYARD_TEST_MORE: '1' } : {};
@@ -33,14 +34,14 @@ const PROGRAMS = {
   'ansible-playbook': 'ansible-core',
   'dbus-daemon': 'dbus',
   dunst: 'dunst',
-  // With the library by which Electron notifies.
+  // Also installs the library that Electron uses for notifications.
   'notify-send': 'libnotify-bin',
   'gnome-keyring-daemon': 'gnome-keyring',
 };
 
 const rangeName = process.env.RAFTYARD_TEST_RANGE ?? 'test';
 
-/** What is missing for practice hosts is said once, without a stack. */
+/** Reports missing prerequisites of practice hosts once, without a stack trace. */
 async function rangeUp(consul) {
   const { rangeUp: raise } = await import('../dist/main/range/index.js');
   let last = '';
@@ -56,7 +57,7 @@ async function rangeUp(consul) {
   }
 }
 
-/** The ranges of the run, unless somebody wants to go on with them. */
+/** Removes the ranges of this run, unless asked to keep them. */
 async function rangesDown() {
   if (process.env.RAFTYARD_KEEP_RANGE === '1' || !existsSync(join(root, 'dist'))) return true;
   const { rangeDown, rangeNames } = await import('../dist/main/range/index.js');

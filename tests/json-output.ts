@@ -1,10 +1,10 @@
-/** Holds what a command printed with `--json` against the published schema. */
+/** Validates `--json` output against the published schema. */
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 
 export const SCHEMA_TEXT = readFileSync(new URL('../docs/command-line.schema.json', import.meta.url), 'utf8');
 
-/** The published schema allows fields of later versions. Here, a field that it does not describe is a fault. */
+/** The published schema allows fields of later versions. Here, an undescribed field is an error. */
 const { $defs } = JSON.parse(SCHEMA_TEXT, (_, value) =>
   value?.type === 'object' ? { additionalProperties: false, ...value } : value,
 );

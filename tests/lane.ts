@@ -1,8 +1,8 @@
-/** What a test file has for itself while others run beside it. */
+/** Resources reserved for one test file while others run in parallel. */
 
 /**
- * What belongs to the lane of this file, of what each lane has one of.
- * @throws Error where there is none
+ * Returns this lane's item from a list with one item per lane.
+ * @throws Error if there is none
  */
 export function ownOf<T>(each: readonly T[]): T {
   const own = each[(Number(process.env['VITEST_POOL_ID'] ?? '1') - 1) % each.length];

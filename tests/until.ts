@@ -9,7 +9,7 @@ export async function until(what: string, ms: number, condition: () => Promise<b
     } catch (error) {
       last = error;
     }
-    // Hosts and tests share the cores: a question that costs much is asked less often.
+    // Hosts and tests share the cores, so expensive conditions are polled less often.
     const pause = Math.min(Math.max(Date.now() - asked, 100), 1000);
     await new Promise((resolve) => setTimeout(resolve, pause));
   }

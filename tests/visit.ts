@@ -6,7 +6,7 @@ export interface Visit {
   readonly text: string;
 }
 
-/** One request as a browser makes it: names below localhost are this computer, which not every resolver knows. */
+/** Sends one request as a browser would: subdomains of localhost resolve to this computer, which not every resolver does. */
 export function visit(
   address: string,
   { method = 'GET', cookie = '' }: { readonly method?: string; readonly cookie?: string } = {},

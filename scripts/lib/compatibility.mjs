@@ -1,6 +1,6 @@
-/** The table of docs/compatibility.md, and which of its stories a run has still to run. */
+/** Builds the table of docs/compatibility.md, and selects the stories that still have to run. */
 
-/** Every story: its test file in tests/compatibility, and what it does. `extra`: only where it is asked for by name. */
+/** Each story's test file in tests/compatibility and its description. `extra` stories run only when requested by name. */
 export const STORIES = [
   ['raise', 'Deploy three servers and write a value'],
   ['again', 'Apply again: no changes'],
@@ -26,7 +26,7 @@ export const STORIES = [
 /** Releases that the page lists as not run if they have no result. */
 export const RELEASES = ['1.8', '1.10', '1.12', '1.15', '1.18', '1.20', '1.21', '1.22', '2.0', '2.1'];
 
-/** The hosts' Debian releases (src/main/range/suites.ts), and what each brings. */
+/** Debian releases of the hosts (src/main/range/suites.ts), and what each provides. */
 export const SUITES = {
   bullseye: 'Debian 11: Docker 20.10, OpenSSH 8.4, firewalld 0.9',
   bookworm: 'Debian 12: Docker 20.10, OpenSSH 9.2, firewalld 1.3',
@@ -53,13 +53,13 @@ function byVersion(a, b) {
   return 0;
 }
 
-/** The name of a result: of a story, and of the second version where it has one. */
+/** Returns the key of a result: the story, plus its second version if it has one. */
 export const keyOf = (story, to) => (story.second ? `${story.name} to ${to}` : story.name);
 
 /**
- * What a run has still to do: what did not pass on the same commit. An upgrade needs the second version.
+ * Returns the stories that have not passed on this commit. An upgrade needs the second version.
  * @param results of one version: key → result
- * @param wanted names that were asked for; none: all but the extra ones
+ * @param wanted requested names; if empty, all but the extra ones
  */
 export function storiesToRun(results, { commit, to, wanted = [] }) {
   const asked = (story) => (wanted.length === 0 ? !story.extra : wanted.includes(story.name));

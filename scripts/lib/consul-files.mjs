@@ -23,7 +23,7 @@ export function filesOf(argv, option) {
 }
 
 /**
- * The same as options of `raftyard range up`; none where the option is not given, which leaves a range the Consul that it has.
+ * Returns the files as options of `raftyard range up`. Without the option it returns none, and the range keeps its Consul.
  * @param {readonly string[]} argv
  * @returns {string[]}
  */
@@ -32,5 +32,5 @@ export function rangeConsul(argv) {
   return files === undefined ? [] : ['--consul', ...files];
 }
 
-/** The same for what is started from here: tests/integration/setup.ts gives it to every range. */
+/** Formats the files as an environment variable for child processes; tests/integration/setup.ts passes them to every range. */
 export const asVariable = (files) => files.join(delimiter);

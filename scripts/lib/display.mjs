@@ -1,4 +1,4 @@
-/** A display for windows: the person's own, or one without a screen for machines that have none. */
+/** Provides a display: the user's own, or a virtual one on headless machines. */
 import { spawn } from 'node:child_process';
 import { platform } from 'node:os';
 import { has, Stop } from './run.mjs';
@@ -6,12 +6,12 @@ import { has, Stop } from './run.mjs';
 const START_MS = 15_000;
 const SCREEN = '1600x1000x24';
 
-/** Whether windows can be seen by somebody: always outside Linux, there where a display is named. */
+/** Returns whether there is a real display: always outside Linux, and on Linux if the environment names one. */
 export function hasDisplay(env = process.env) {
   return platform() !== 'linux' || Boolean(env.DISPLAY || env.WAYLAND_DISPLAY);
 }
 
-/** The number that Xvfb took, which it writes to its file descriptor 3 once it listens. */
+/** Returns the display number that Xvfb writes to file descriptor 3 once it listens. */
 function number(child, said) {
   return new Promise((done, fail) => {
     let text = '';
@@ -40,7 +40,7 @@ export async function display(screen = SCREEN) {
   if (hasDisplay()) return { env: {}, own: false, stop: async () => {} };
   if (!has('Xvfb'))
     throw new Stop('There is no display, and Xvfb, which stands in for one, is not installed.');
-  // -displayfd lets Xvfb itself choose a free number, so that two at the same time cannot meet.
+  // With -displayfd, Xvfb picks a free number itself, so concurrent instances cannot collide.
   const argv = ['-displayfd', '3', '-screen', '0', screen, '-nolisten', 'tcp', '-noreset'];
   const child = spawn('Xvfb', argv, { stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
   let said = '';

@@ -25,10 +25,10 @@ export const electronPackages = [
   'xdg-utils',
 ];
 
-/** A display without a screen, for machines that have none. */
+/** Virtual display for headless machines. */
 export const displayPackages = ['xvfb', 'xauth'];
 
-/** Faces for screenshots: Latin, Chinese, and the symbols in between. */
+/** Fonts for screenshots: Latin, Chinese and symbols. */
 export const fontPackages = ['fonts-liberation', 'fonts-noto-cjk'];
 
 /** What a practice range needs where there is no Docker Engine (src/main/range/packages.ts). */
@@ -63,7 +63,7 @@ function offered(name) {
 
 const nameOf = (entry) => entry.split('|').find(offered) ?? entry.split('|')[0];
 
-/** The names that these packages have here; root refreshes the package lists where one is not offered. */
+/** Returns the packages' names on this system. As root, refreshes the package lists if one is not available. */
 async function namesOf(entries) {
   // A fresh container has no package lists, and without them no name can be chosen.
   if (!entries.every((entry) => entry.split('|').some(offered)))
@@ -78,9 +78,9 @@ const packagesFor = ({ display, fonts }) => [
 ];
 
 /**
- * Installs what Electron needs and this computer lacks. On systems without apt-get the person is
- * trusted to have it: a desktop has these libraries, and what is missing is named when Electron starts.
- * @param {{ display?: boolean, fonts?: boolean }} [extra] also Xvfb, also the faces for screenshots
+ * Installs missing Electron dependencies. Does nothing without apt-get: desktops have these libraries, and Electron reports missing ones at
+ * start.
+ * @param {{ display?: boolean, fonts?: boolean }} [extra] also install Xvfb, or the fonts for screenshots
  */
 export async function installElectronPackages({ display = false, fonts = false } = {}) {
   if (process.platform !== 'linux') return;
@@ -93,7 +93,7 @@ export async function installElectronPackages({ display = false, fonts = false }
   if (missing.length === 0) return;
   const isRoot = process.getuid?.() === 0;
   if (!isRoot && !(display && !has('Xvfb'))) {
-    // Not each of them is needed to open a window: the person decides, Electron names what it misses.
+    // Not all of them are required to open a window, so leave it to the user; Electron reports what is missing.
     const names = missing.map(nameOf).join(' ');
     console.log(`Should the app not open: sudo apt-get install --no-install-recommends ${names}`);
     return;
@@ -102,9 +102,9 @@ export async function installElectronPackages({ display = false, fonts = false }
 }
 
 /**
- * All that the tests need from the system by one call of apt-get, where that is possible: each call costs seconds.
+ * Installs all system packages for the tests in one apt-get call if possible, because each call takes seconds.
  * @param {Record<string, string>} programs program → Debian package
- * @param {{ display?: boolean, fonts?: boolean }} extra as installElectronPackages takes it
+ * @param {{ display?: boolean, fonts?: boolean }} extra as for installElectronPackages
  */
 export async function installTogether(programs, extra) {
   const why = 'The tests';

@@ -1,4 +1,4 @@
-/** The main job in the real window, as a person does it: apply, watch, Consul's own UI; a picture of each. */
+/** Drives the main workflow in the window (apply, watch, Consul's UI) and takes a screenshot of each step. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { _electron } from 'playwright';

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Licences that let a package be shipped with Raftyard, MIT, as it is. */
+/** Licences that allow shipping a package unmodified with MIT-licensed Raftyard. */
 export const ACCEPTED = new Set([
   '0BSD',
   'Apache-2.0',
@@ -36,13 +36,13 @@ function importedBy(folder) {
   return found;
 }
 
-/** Before there was one `license`, packages had a list; the lock file does not carry it. */
+/** Reads the legacy `licenses` list, which the lock file omits. */
 function oldForm(folder) {
   const { licenses = [] } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   return licenses.map(({ type }) => type).join(' OR ') || 'not said';
 }
 
-/** Where Node would find a package from the place of another one, as the lock file has it. */
+/** Resolves a package from another package's location in the lock file, as Node would. */
 function locate(packages, from, name) {
   for (let at = from; ; at = at.slice(0, Math.max(0, at.lastIndexOf('/node_modules/')))) {
     const path = at === '' ? `node_modules/${name}` : `${at}/node_modules/${name}`;

@@ -1,4 +1,4 @@
-/** Messages as the sources have them: for lint, which tells their places, and for the unit test. */
+/** Extracts messages from source files, with their locations, for lint and the unit test. */
 import ts from 'typescript';
 
 /** The English template of a msg`…`: its id in the catalogue. */
@@ -8,7 +8,7 @@ function templateOf({ template }) {
   return head.text + templateSpans.map(({ literal }, index) => `{${index}}${literal.text}`).join('');
 }
 
-/** Every msg`…` of a source file, with its place. */
+/** Returns every msg`…` of a source file, with its location. */
 export function messagesIn(source) {
   const found = [];
   const visit = (node) => {
@@ -23,5 +23,5 @@ export function messagesIn(source) {
 /** Values and punctuation alone are the same in every language. */
 export const hasWords = (template) => /[A-Za-z]{2}/.test(template);
 
-/** The places of values in a template, each once, in order. */
+/** Returns the distinct placeholders of a template, in order. */
 export const valuesOf = (template) => [...new Set(template.match(/\{\d+\}/g))].sort();

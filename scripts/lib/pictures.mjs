@@ -1,11 +1,10 @@
-/** Pictures of the app's window as a person sees it. */
+/** Screenshots of the app's window. */
 import { writeFileSync } from 'node:fs';
 
 /**
- * The whole window with what lies over its page: Consul's own UI is a view of its own, which a picture
- * of the page alone does not show.
+ * Captures the whole window. Consul's UI is a separate view, which a screenshot of the page would miss.
  * @param {import('playwright').ElectronApplication} app
- * @param {string} path where the PNG goes
+ * @param {string} path of the PNG
  */
 export async function pictureOfWindow(app, path) {
   const png = await app.evaluate(async ({ BrowserWindow, nativeImage }) => {

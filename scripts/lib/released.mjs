@@ -1,4 +1,4 @@
-/** Describes the commands of a commander program, and finds what a later command line has lost of an earlier one. */
+/** Describes the commands of a commander program, and detects incompatible changes between two versions. */
 
 /** Returns the aliases, arguments and options of every command, by its words: `raftyard range up`. */
 export function commandsOf(command, parents = []) {

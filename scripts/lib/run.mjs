@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
-/** An end that the person understands: one message, no stack. */
+/** An expected failure, printed as one message without a stack trace. */
 export class Stop extends Error {}
 
 /**
@@ -20,7 +20,7 @@ export function run(program, argv, options = {}) {
   });
 }
 
-/** Like run, but anything but 0 stops the script. */
+/** Like `run`, but a non-zero exit code stops the script. */
 export async function must(what, program, argv, options) {
   const code = await run(program, argv, options);
   if (code === 130) throw new Stop('Cancelled.');

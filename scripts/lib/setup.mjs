@@ -15,7 +15,7 @@ export function checkNode(version = process.versions.node) {
   );
 }
 
-/** Two set-ups of one clone at the same time would tear node_modules from each other. */
+/** Takes a lock: concurrent set-ups of one clone would corrupt node_modules. */
 export async function alone(work) {
   const id = createHash('sha256').update(root).digest('hex').slice(0, 12);
   const lock = join(tmpdir(), `raftyard-setup-${id}`);
@@ -46,7 +46,7 @@ function gone(lock) {
   try {
     pid = Number(readFileSync(join(lock, 'pid'), 'utf8'));
   } catch {
-    // Just made, or its maker died before it wrote: an old one is nobody's.
+    // The lock has no owner yet: it was just created, or its creator died. If it is old, it is stale.
     try {
       return Date.now() - statSync(lock).mtimeMs > 5_000;
     } catch {
@@ -124,7 +124,7 @@ export function isDebian() {
 }
 
 /**
- * Packages of those programs that are not there.
+ * Returns the packages of the programs that are missing.
  * @param {Record<string, string>} wanted program → Debian package
  */
 export const missingPrograms = (wanted) =>

@@ -1,4 +1,4 @@
-/** Runs parts of the tests and keeps the account of them: what passed, failed, or needed a second try. */
+/** Runs the parts of a test run, and records what passed, failed or needed a retry. */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,11 +6,11 @@ import { join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { heading, root, run, Stop, seconds } from './run.mjs';
 
-/** Of a long message: how it begins, and how it ends, where programs say what went wrong. */
+/** A long message is cut to its first and last lines; programs usually print the cause last. */
 const FIRST_LINES = 4;
 const LAST_LINES = 16;
 
-/** Ends a run early: the part that failed has told why. */
+/** Ends a run early; the failed part has already printed the reason. */
 class PartFailed extends Error {}
 
 /** The result of a test run, part by part. */
@@ -20,15 +20,14 @@ export class TestReport {
   #failed = 0;
   /** Repeated at the end, where a reader of a long log looks first. */
   #failures = [];
-  /** Tests that passed at the second try: a fault of the product or of the test, to be found and mended. */
+  /** Tests that passed only on retry, which indicates a bug in the product or the test. */
   #secondTries = [];
 
   /**
-   * Runs one part and notes how long it took. What it cannot do counts as one failure: a Stop is told by its message, anything else
-   * with its stack.
+   * Runs one part and records its duration. An exception counts as one failure: a Stop prints its message, anything else its stack.
    * @param {string} title
-   * @param {() => Promise<boolean>} work whether the part is good
-   * @throws PartFailed where it is not: what comes after it is not run
+   * @param {() => Promise<boolean>} work returns whether the part passed
+   * @throws PartFailed if it did not; later parts are not run
    */
   async part(title, work) {
     heading(title);
@@ -54,7 +53,7 @@ export class TestReport {
     console.error(error instanceof Stop ? `\n${error.message}` : error);
   }
 
-  /** Runs one program as a part: good where it exits with 0. */
+  /** Runs one program as a part; it passes if it exits with 0. */
   program(title, program, ...argv) {
     return this.part(title, async () => (await run(program, argv)) === 0);
   }
@@ -108,8 +107,8 @@ export class TestReport {
   }
 
   /**
-   * Runs the parts in `work` until one fails, then prints the account. The last line is `N passed, N failed`, whatever happens.
-   * With RAFTYARD_TEST_TIMES a line of JSON is added to that file.
+   * Runs the parts in `work` until one fails, then prints the summary. The last line is always `N passed, N failed`. If RAFTYARD_TEST_TIMES
+   * is set, appends a line of JSON to that file.
    * @returns {Promise<number>} exit code
    */
   async run(name, work) {

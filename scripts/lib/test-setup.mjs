@@ -1,11 +1,11 @@
-/** Set-up of the tests: what does not need the other is made at the same time. */
+/** Test set-up; independent steps run in parallel. */
 import { hasDisplay } from './display.mjs';
 import { electronRuntime } from './electron.mjs';
 import { installTogether } from './electron-packages.mjs';
 import { Stop } from './run.mjs';
 import { setUp } from './setup.mjs';
 
-/** Like Promise.all, but nothing goes on in the background when one fails. */
+/** Like Promise.all, but waits for all work to settle before it rejects. */
 async function together(...work) {
   const results = await Promise.allSettled(work);
   const failed = results.find(({ status }) => status === 'rejected');
@@ -14,17 +14,18 @@ async function together(...work) {
 }
 
 /**
- * npm's packages and the build beside the system's packages; then the practice range beside Electron's runtime.
+ * Installs npm packages and builds in parallel with the system packages; then starts the practice range in parallel with the Electron
+ * download.
  * @template T
  * @param {Record<string, string>} programs program → Debian package
- * @param {() => Promise<T>} range raises the practice range; called once dist is built
- * @returns {Promise<T>} what `range` gives
+ * @param {() => Promise<T>} range starts the practice range; called once dist is built
+ * @returns {Promise<T>} the result of `range`
  */
 export async function setUpTests(programs, range) {
   await together(setUp(), installTogether(programs, { display: !hasDisplay(), fonts: true }));
   const runtime = electronRuntime().catch((error) => {
     if (!(error instanceof Stop) || error.message === 'Cancelled.') throw error;
-    // The tests in the window say it, and fail; the others need none.
+    // Only the window tests need Electron; they fail with their own error.
     console.log(error.message);
   });
   const [raised] = await together(range(), runtime);

@@ -1,4 +1,4 @@
-/** A sleep that can be ended early. A ring between two sleeps ends the next one at once, so none is lost. */
+/** A sleep that can be ended early. A wake-up between two sleeps ends the next one immediately, so none is lost. */
 export class Alarm {
   #hasRung = false;
   #wake: (() => void) | undefined;

@@ -1,4 +1,4 @@
-/** What the registrar knows of the host's containers. Events keep it current, and each listing repairs what they missed. */
+/** The registrar's view of the host's containers. Events keep it current, and each listing corrects for missed events. */
 import type { InspectedContainer } from '../shared/features/container-labels/types.js';
 import { Alarm } from './alarm.js';
 import type { ContainerEvent, Engine, ListedContainer } from './engine.js';
@@ -9,7 +9,7 @@ interface Entry {
   inspected?: InspectedContainer;
   /** Why the last inspection failed. */
   error?: string | undefined;
-  /** What the last listing showed; cleared by events. */
+  /** Summary from the last listing; cleared by events. */
   summary?: string | undefined;
   signals: readonly SentSignal[];
   isInspecting: boolean;

@@ -1,4 +1,4 @@
-/** Compares the services that containers ask for with those of the agent. Pure. */
+/** Compares the services that container labels define with those of the agent. Pure. */
 import {
   containerOfService,
   healthCheckId,
@@ -18,7 +18,7 @@ export type Change = { readonly container: string; readonly id: string } & (
 export interface Differences {
   /** Removals first, then health, then registrations: traffic to a dead instance does the most harm. */
   readonly changes: readonly Change[];
-  /** Health checks that are right already, and only need their TTL renewed now and then. */
+  /** Health checks that are already correct, and only need their TTL renewed periodically. */
   readonly renewals: readonly Change[];
   /** Services whose ID, or the ID of one of whose checks, belongs to someone else. */
   readonly taken: readonly { readonly container: string; readonly id: string }[];
@@ -76,7 +76,7 @@ export function differences(
     const has = (checkId: string): boolean => checks.get(checkId)?.ServiceID === id;
     const wants = (checkId: string): boolean => service.Checks.some(({ CheckID }) => CheckID === checkId);
     const own = [labelCheckId(id), healthCheckId(id)];
-    // Registering over a service keeps its checks and their status. That suits the same container, and not its successor.
+    // Re-registering a service keeps its checks and their status, which is right for the same container but not for a replacement.
     const isKept = holder === container && own.every((checkId) => wants(checkId) || !has(checkId));
     if (isKept) kept.add(id);
     if (

@@ -7,7 +7,7 @@ function log(line: string): void {
   try {
     writeSync(2, `${new Date().toISOString()} ${line}\n`);
   } catch {
-    // Nobody reads the log while the engine is down.
+    // Ignore log errors: the log has no reader while the engine is down.
   }
 }
 

@@ -1,4 +1,4 @@
-/** The services that the running containers ask for. An event maps only its own container: mapping 200 takes 25 ms. */
+/** Maps running containers to services. An event remaps only its own container: mapping 200 takes 25 ms. */
 import { createHmac } from 'node:crypto';
 import { type MappingCache, mapContainers } from '../shared/features/container-labels/mapping.js';
 import { REVISION_META } from '../shared/features/container-labels/ownership.js';

@@ -26,7 +26,7 @@ const CATALOG_INTERVAL_MS = 5 * 60_000;
 export interface PassResult {
   /** Whether every write was tried. */
   readonly isComplete: boolean;
-  /** When another pass is needed although nothing happens; undefined: at the usual interval. */
+  /** When the next pass is needed even without an event; undefined: at the usual interval. */
   readonly nextInMs: number | undefined;
   readonly services: number;
   readonly containers: Record<string, RuntimeReason[]>;
@@ -53,12 +53,12 @@ export class Reconciler {
 
   constructor(private readonly log: (line: string) => void) {}
 
-  /** Ends the current pass after its current write, so that a withdrawal does not wait for a long row of registrations. */
+  /** Ends the current pass after its current write, so that a deregistration does not wait for a long series of registrations. */
   interrupt(): void {
     this.#isInterrupted = true;
   }
 
-  /** Forgets what was learned from the agent, which may have restarted or have another token to work with. */
+  /** Clears the cached agent state, since the agent may have restarted or the token may have changed. */
   reset(): void {
     this.#refusals.clear();
     this.#catalogDueAt = 0;

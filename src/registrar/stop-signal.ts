@@ -7,7 +7,7 @@ const SIGTERM = 15;
 /** With Docker’s numbers for the real-time signals; images with systemd stop on `SIGRTMIN+3`. */
 const SIGNALS: Readonly<Record<string, number>> = { ...constants.signals, SIGRTMIN: 34, SIGRTMAX: 64 };
 
-/** `docker stop -t` may wait longer than the container's own timeout, and does not tell. */
+/** `docker stop -t` may wait longer than the container's own timeout, which the event does not report. */
 const GRACE_SECONDS = 60;
 
 /** A `kill` event. */

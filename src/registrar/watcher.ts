@@ -6,7 +6,7 @@ import type { Engine } from './engine.js';
 import { messageOf } from './http.js';
 
 const RETRY_MS = 500;
-/** Replayed events tell a new registrar which containers are already stopping. */
+/** Replayed events show a new registrar which containers are already stopping. */
 const REPLAY_SECONDS = 600;
 /** How long the first pass waits for all inspections, so that it decides on the whole host. */
 const FIRST_INSPECTIONS_MS = 3000;
@@ -48,7 +48,7 @@ export class Watcher {
     this.engine.close();
   }
 
-  /** Subscribes before it lists, so that nothing happens unseen in between. */
+  /** Subscribes before listing, so that no event is missed in between. */
   async #watch(): Promise<void> {
     const containers = new Containers(this.engine, this.onChange);
     const since = Math.floor(Date.now() / 1000) - REPLAY_SECONDS;

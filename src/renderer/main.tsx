@@ -12,7 +12,7 @@ import { Themed } from './ui/theme.js';
 const root = document.getElementById('root');
 if (root === null) throw new Error('index.html has no #root');
 
-// No top-level await: the parts that the start loads import from this one, and would wait for it forever.
+// No top-level await: the chunks loaded at start-up import from this module and would deadlock.
 void startApp().then(() =>
   createRoot(root).render(
     <Themed>

@@ -33,7 +33,7 @@ export const ERROR_CODES = [
 
 export type ErrorCode = (typeof ERROR_CODES)[number];
 
-/** Serialised error for IPC and `--json`: never contains a stack trace or a secret. */
+/** Serialized error for IPC and `--json`: never contains a stack trace or a secret. */
 export interface ErrorEnvelope {
   readonly code: ErrorCode;
   readonly message: Text;

@@ -19,7 +19,7 @@ import { judge, median, page, spread, withSections } from './lib/report.mjs';
 import { startPart } from './lib/starts.mjs';
 import { ansible, apply, floor, scripts, seedScript } from './lib/ways.mjs';
 
-/** Another name where two runs share a computer. */
+/** Can be overridden so that two runs share a computer. */
 const RANGE = process.env.RAFTYARD_BENCH_RANGE ?? 'bench';
 const MINIMUM = 5;
 
@@ -50,14 +50,14 @@ function options() {
   }
 }
 
-/** The fallback build is behind both names, so that all ways run the same Consul. */
+/** Both names refer to the fallback build, so that all methods run the same Consul. */
 const modernImage = (hosts) =>
   hosts.range.images.filter((name) => name.startsWith('hashicorp/consul')).at(-1);
 
 async function measure(hosts, way) {
   await hosts.bare();
   await way.prepare?.();
-  await sleep(1000); // what the last round left to do in the background
+  await sleep(1000); // let background work of the previous round finish
   const observer = hosts.observe();
   const began = performance.timeOrigin + performance.now();
   try {
@@ -139,7 +139,7 @@ const PARTS = {
     const modern = modernImage(hosts);
     const document = join(folder, 'speed.raftyard');
     writeFileSync(document, rangeTopology(RANGE, { firewall: 'open', image: modern }));
-    // Only now: it needs npm’s packages, which the set-up installs.
+    // Imported late: it needs npm packages, which the set-up installs.
     const { measureSpeed } = await import('./lib/speed.mjs');
     const speed = await measureSpeed(hosts, folder, rounds, { document, image: modern });
     const run = await compare(hosts, folder, rounds, rangeTopology);

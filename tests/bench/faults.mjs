@@ -189,7 +189,7 @@ await main(async () => {
   const { rangeUp, rangeDown, rangeTopology } = await import(join(root, 'dist', 'main', 'range', 'index.js'));
   const range = await rangeUp({ name: RANGE, hosts: 2, consul });
   const folder = mkdtempSync(join(tmpdir(), 'raftyard-faults-'));
-  // Without lasting connections, which a reboot would end.
+  // No persistent connections: a reboot would break them.
   const hosts = new Hosts({ ...range, hosts: range.hosts.slice(0, 2) }, folder);
   try {
     await applyRegisteringCluster(hosts, rangeTopology);

@@ -22,7 +22,7 @@ it('is imported as the tutorial’s reader raised it by hand, and taken over as 
   const imported = await on.life.imported();
   await on.life.leader(imported);
   await on.life.adopted(imported);
-  // What Raftyard did not start stays.
+  // Containers that Raftyard did not start are kept.
   const containers = await on.life.containers();
   await run(0, 'destroy', imported, '--yes', '--no-snapshot');
   expect(await on.life.containers()).toEqual(containers);

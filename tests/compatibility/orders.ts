@@ -1,4 +1,4 @@
-/** Securing a cluster one part after the other, in an order. */
+/** Secures a cluster one part at a time, in a given order. */
 import { it } from 'vitest';
 import { cluster, NOT_SECURED } from './support.js';
 

@@ -17,7 +17,7 @@ it('presents new certificates without a restart', async () => {
   const started = () =>
     on.life.everywhere("docker inspect -f '{{.Id}} {{.State.StartedAt}}' $(docker ps -q)");
   const [before, containers] = [await shown(), await started()];
-  // As if their end had come: the store has lost them.
+  // Simulates expiry by removing the certificates from the store.
   const vault = await on.life.opened();
   const lost = [1, 2, 3].map((number) => [`cluster/${plain.id}/tls-cert/node${number}`, null]);
   await vault.write(Object.fromEntries(lost));

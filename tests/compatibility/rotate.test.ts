@@ -14,7 +14,7 @@ it('gets another gossip key everywhere, without a restart', async () => {
   const containers = await started();
   await run(0, 'rotate', on.life.file, '--yes', ...on.life.unlock);
   const after = await on.life.kept();
-  // Said without the keys: what fails is written into docs.
+  // Compare without printing the keys: failure messages are written into the docs.
   expect(after[GOSSIP_KEY] === before[GOSSIP_KEY], 'the key is still the old one').toBe(false);
   for (const { name } of on.life.plain.hosts) {
     const pools = await asking(on.life.plain, name, after[MANAGEMENT_TOKEN] ?? null, (api) => api.keyring());

@@ -1,7 +1,7 @@
 import { describe } from 'vitest';
 import { type Part, securedInTurn } from './orders.js';
 
-/** The orders that secure-in-turn.test.ts leaves. */
+/** The orders that secure-in-turn.test.ts does not cover. */
 const ORDERS: readonly (readonly Part[])[] = [
   ['gossip', 'acl', 'tls'],
   ['tls', 'gossip', 'acl'],

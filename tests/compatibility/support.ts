@@ -1,4 +1,4 @@
-/** What the compatibility stories share: bare hosts before and after, and a cluster in the form that a story begins with. */
+/** Shared by the compatibility stories: clean hosts before and after, and the initial cluster. */
 import { afterAll, beforeAll } from 'vitest';
 import { NOT_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
@@ -7,12 +7,12 @@ import { ClusterLife } from '../story/cluster-life.js';
 
 export { NOT_SECURED };
 
-/** What every story raises, and the stops of `upgrade`: the choice of scripts/compatibility.mjs, else the range's first images. */
+/** The image that every story deploys, and the versions for `upgrade`: set by scripts/compatibility.mjs, else the range's first images. */
 export const [IMAGE = '', ...STOPS] = process.env['RAFTYARD_TEST_IMAGES']?.split(' ') ?? range.images;
 
 /**
- * A cluster for the tests of a file; raised before them unless `raise` is false.
- * @param change what its document has other than the range's own
+ * Provides a cluster for the tests of a file; deployed before them unless `raise` is false.
+ * @param change overrides for the range's document
  */
 export function cluster({ raise = true, ...change }: Partial<Topology> & { raise?: boolean } = {}): {
   readonly life: ClusterLife;

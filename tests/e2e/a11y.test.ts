@@ -1,4 +1,4 @@
-/** Every screen in both themes: no serious finding of axe. */
+/** Every screen in both themes has no serious axe violation. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RunningApp } from './app.js';

@@ -1,4 +1,4 @@
-/** Eight hosts that refuse the connection are one cause. */
+/** Eight hosts that refuse the connection are reported as one cause. */
 import { expect } from 'vitest';
 import { appOn } from './fixture.js';
 

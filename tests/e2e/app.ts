@@ -1,4 +1,4 @@
-/** The real app in a real window, started as a person starts it. */
+/** Launches the real app in a real window. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -16,7 +16,7 @@ export interface LaunchOptions {
   readonly home?: string;
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** On a computer that has never seen the practice hosts; else it knows their keys, as the one that raised them does. */
+  /** Start without the practice hosts' keys; by default they are already trusted. */
   readonly stranger?: boolean;
 }
 
@@ -30,8 +30,8 @@ interface Started {
   readonly electron: ElectronApplication;
   readonly page: Page;
   /**
-   * Taken right after the start: once Playwright has seen the app end, `electron.process()` throws ("Cannot read
-   * properties of undefined (reading '_object')", playwright-core 1.65), and an app that crashed could not be closed.
+   * Saved at launch: after Playwright has seen the app exit, `electron.process()` throws (playwright-core 1.65), so a crashed app could not
+   * be closed.
    */
   readonly child: ChildProcess;
 }
@@ -50,7 +50,7 @@ async function start(home: string, { args = [], env: more }: LaunchOptions): Pro
     await page.locator('main').first().waitFor({ timeout: 30_000 });
     return { electron, page, child };
   } catch (error) {
-    // The test has no app to close then, and a second start with the same home would find this one there.
+    // The test gets no app to close, and this instance would block a second start with the same home.
     child.kill('SIGKILL');
     await exitOf(child);
     throw error;
@@ -83,18 +83,18 @@ export class RunningApp {
     return this.started.page;
   }
 
-  /** Ends the app whatever is unsaved, and starts it again with the same home. */
+  /** Quits the app, discarding unsaved changes, and starts it again with the same home. */
   async restart(env = this.options.env): Promise<void> {
     await this.end();
     this.started = await start(this.home, { ...this.options, ...(env === undefined ? {} : { env }) });
   }
 
-  /** Whatever ended it: a test, a person, a crash. */
+  /** Resolves when the app has exited for any reason. */
   async ended(): Promise<void> {
     await exitOf(this.started.child);
   }
 
-  /** A second start of the app with the same home, as a double click on a file makes it; gives its exit code. */
+  /** Starts a second instance with the same home, as a double click on a file does; returns its exit code. */
   async startAgain(args: readonly string[]): Promise<number | null> {
     const { executable, env } = ownWindow();
     const flags = process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
@@ -112,7 +112,7 @@ export class RunningApp {
     return readFileSync(path, 'utf8');
   }
 
-  /** What the next system dialog for opening answers; no person is there to click it. */
+  /** Sets the result of the next system Open dialog. */
   async answerOpenDialog(...paths: string[]): Promise<void> {
     await this.electron.evaluate(({ dialog }, filePaths) => {
       dialog.showOpenDialog = () => Promise.resolve({ canceled: filePaths.length === 0, filePaths });
@@ -145,7 +145,7 @@ export class RunningApp {
     );
   }
 
-  /** Ends the app whatever is unsaved. */
+  /** Quits the app, discarding unsaved changes. */
   async close(): Promise<void> {
     await this.end();
     if (this.options.home === undefined)
@@ -157,7 +157,7 @@ export class RunningApp {
     await this.ended();
   }
 
-  /** Ends it as a crash does: at once, with nothing written on the way out. */
+  /** Kills the app as in a crash: nothing is written on exit. */
   async kill(): Promise<void> {
     this.started.child.kill('SIGKILL');
     await this.ended();

@@ -1,4 +1,4 @@
-/** Drawing by mouse and by keyboard. */
+/** Editing the canvas by mouse and keyboard. */
 import { readFileSync } from 'node:fs';
 import { describe, expect } from 'vitest';
 import { readModel } from '../../src/shared/topology/index.js';
@@ -9,7 +9,7 @@ const EXAMPLE = new URL('../../assets/examples/three-servers.raftyard', import.m
 const it = appOn(() => ({ text: readFileSync(EXAMPLE, 'utf8') }), 'test');
 it.beforeEach(({ canvas }) => canvas.node('node3').waitFor());
 
-/** What is in the file after saving: the document is the truth, the picture its projection. */
+/** Saves and returns the file's content; the canvas is only a projection of the document. */
 const saved = async (app: RunningApp, { path }: DocumentFile) => readModel(await app.saved(path)).draft;
 
 const names = (draft: Awaited<ReturnType<typeof saved>>) =>

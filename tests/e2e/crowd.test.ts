@@ -1,4 +1,4 @@
-/** A thousand nodes, most of them painted: each is seen, and reached by pointer, keyboard and screen reader. */
+/** With a thousand nodes, most of them painted, each is visible and reachable by pointer, keyboard and screen reader. */
 
 import type { Page } from 'playwright';
 import { describe, expect } from 'vitest';
@@ -23,7 +23,7 @@ const colourAt = (page: Page, at: { x: number; y: number }): Promise<string> =>
     return '0,0,0,0';
   }, at);
 
-/** Finds client-500. Returns places in the window by columns and rows from it: each on a card, behind its name. */
+/** Finds client-500. Returns window positions by column and row offset from it, each on a card, after its name. */
 async function found(page: Page, canvas: CanvasPage) {
   await page.getByTestId('tool-find').click();
   await page.getByLabel('Node, host or address').fill('client-500');

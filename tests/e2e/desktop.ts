@@ -1,4 +1,4 @@
-/** A real keyring, GNOME's, and a real notification server, dunst, each on a message bus of its own: what a desktop has, and a test machine has not. */
+/** Desktop services that a test machine lacks: GNOME Keyring and the dunst notification server, each on its own message bus. */
 
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
@@ -24,7 +24,7 @@ async function end(child: ChildProcess): Promise<void> {
   await ended;
 }
 
-/** Resolves with what the program says first; rejects when it ends, or is silent, before that. */
+/** Resolves with the program's first output; rejects if it exits or times out before that. */
 function firstWords(child: ChildProcess, what: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(new Error(`${what} says nothing`)), 10_000);
@@ -37,7 +37,7 @@ function firstWords(child: ChildProcess, what: string): Promise<string> {
   });
 }
 
-/** Whether somebody on the bus has a name. */
+/** Returns whether a bus name has an owner. */
 async function owned(bus: string, name: string): Promise<boolean> {
   const question = ['--dest=org.freedesktop.DBus', '/', 'org.freedesktop.DBus.NameHasOwner'];
   const { stdout } = await run('dbus-send', [
@@ -91,7 +91,7 @@ async function service(name: string, program: string, args: readonly string[], i
   };
 }
 
-/** A keyring that is open. */
+/** Starts an unlocked keyring. */
 export const keyring = (): Promise<Service> =>
   service(
     'org.freedesktop.secrets',
@@ -114,7 +114,7 @@ export async function notifications() {
     ...server,
     click: () => control('action'),
     shown: async () => Number(await control('count', 'displayed')),
-    /** Closes all, and returns the texts of all that there were. */
+    /** Closes all notifications, and returns the texts of all that were shown. */
     async read(): Promise<string[]> {
       await control('close-all');
       return [...(await control('history')).matchAll(/"body"[^}]*?"data"\s*:\s*"([^"]*)"/g)].map(

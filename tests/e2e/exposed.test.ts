@@ -1,4 +1,4 @@
-/** An API that the document opens to the network: a choice with a warning, and a yes of its own. */
+/** Exposing the API to the network shows a warning and needs its own confirmation. */
 import { expect } from 'vitest';
 import { setField } from '../../src/shared/topology/index.js';
 import { rangeDocument, rootScript } from '../integration/support.js';

@@ -1,4 +1,4 @@
-/** How most window tests begin: the app on a document, with an object for each of its screens. */
+/** Fixture for most window tests: the app with a document, and a page object for each screen. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
@@ -21,7 +21,7 @@ import { SettingsDialog } from './pages/settings.js';
 export interface Beginning extends LaunchOptions {
   /** The document. */
   readonly text: string;
-  /** Takes back what was done for these tests, once the app has ended. */
+  /** Cleans up after the app has exited. */
   readonly end?: () => Promise<void>;
 }
 
@@ -50,9 +50,9 @@ interface Screens {
 }
 
 /**
- * `it` for tests of the app on a document.
+ * Returns `it` for tests of the app with a document.
  *
- * @param scope `file`: all tests share one window, and begin where the one before them ended; `test`: each has its own
+ * @param scope `file`: all tests share one window and its state; `test`: each has its own
  */
 export function appOn(begin: () => Beginning | Promise<Beginning>, scope: 'file' | 'test' = 'file') {
   return it.extend<{ $file: { opened: Opened } & Opened; $test: Screens }>({
@@ -93,13 +93,13 @@ export function appOn(begin: () => Beginning | Promise<Beginning>, scope: 'file'
   });
 }
 
-/** Changes what the tests begin with: the document of the range's hosts by default. */
+/** Overrides the initial state, which defaults to the document of the range's hosts. */
 export type Preparation = Partial<Omit<Beginning, 'text'>> & {
   readonly change?: (text: string) => string;
   readonly user?: 'root' | 'op' | 'nodocker' | 'pw';
 };
 
-/** The same on the hosts of the practice range, on which nothing is left of a cluster. */
+/** Like `appOn`, with clean hosts of the practice range. */
 export function appOnRange(
   prepare: () => Preparation | Promise<Preparation> = () => ({}),
   scope: 'file' | 'test' = 'file',
@@ -111,7 +111,7 @@ export function appOnRange(
   }, scope);
 }
 
-/** Every host as it was when the range came up. */
+/** Resets every host to its initial state. */
 export async function wipe(): Promise<void> {
   await bareHosts(await rangeDocument());
 }

@@ -1,4 +1,4 @@
-/** The way into hosts: their keys, passwords, and a run that is cut short. */
+/** Connecting to hosts: host keys, passwords, and an interrupted run. */
 import type { Page } from 'playwright';
 import { describe, expect } from 'vitest';
 import { setField } from '../../src/shared/topology/index.js';
@@ -7,7 +7,7 @@ import { appOnRange } from './fixture.js';
 import type { PlanPage } from './pages/plan.js';
 
 const HOSTS = [0, 1, 2];
-/** As for hosts that nobody has seen yet: the document has no keys of theirs. */
+/** Removes the host keys from the document, as for new hosts. */
 const withoutHostKeys = (text: string): string =>
   HOSTS.reduce((now, host) => setField(now, ['hosts', host, 'ssh', 'hostKeys'], undefined), text);
 /** The password is asked for; sudo wants the same one, which is not asked for twice. */

@@ -74,7 +74,7 @@ describe('the image', () => {
       await field('Image').click();
       await page.getByText(`the registry ${registry.at} requires a password for puller`).waitFor();
       await page.getByRole('option', { name: 'hashicorp/consul:2.0.3' }).waitFor();
-      // The list covers what is said below the field.
+      // The dropdown covers the text below the field.
       await field('Image').press('Escape');
       await page.getByTestId('registry-again').click();
       await questions.secret('kept-nowhere-4712');

@@ -16,7 +16,7 @@ const it = appOnRange(async () => {
 });
 beforeEach(afterEarlierTests);
 
-/** Each step begins where the one before it ended. */
+/** Each test continues from the state of the previous one. */
 describe('a system with a keyring', () => {
   it('is recognised as one', async ({ app }) => {
     const backend = await app.electron.evaluate(({ safeStorage }) => [

@@ -29,7 +29,7 @@ beforeAll(async () => {
 afterAll(async () => {
   // The home, which is deleted with the app, has the record of the hosts.
   if (hasHosts() && !page.isClosed()) await leave();
-  // The process that tidies after a kill writes to the home until it has ended.
+  // The clean-up process that runs after a kill writes to the home until it exits.
   await vi.waitFor(() => app.close(), 30_000);
 });
 beforeEach(afterEarlierTests);

@@ -1,4 +1,4 @@
-/** Who answers for a name, maintenance and snapshots from the app, and another datacenter seen through an agent of this one. */
+/** Lookups, maintenance mode and snapshots in the app, and querying another datacenter through a local agent. */
 import { describe, expect } from 'vitest';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import { withEast } from '../integration/secured.js';
@@ -41,7 +41,7 @@ describe('another datacenter', () => {
     services,
   }) => {
     await services.choose('Datacenter', 'east');
-    // Any server of dc1 may be the one that is asked where nobody chose.
+    // Without a selection, any server of dc1 may be queried.
     await services.choose('Agent queried', 'node1');
     const path = page.locator('[data-testid="path"][data-forwarded="true"]').filter({ hasText: 'node1' });
     await path.waitFor({ timeout: 60_000 });

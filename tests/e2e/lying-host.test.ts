@@ -1,4 +1,4 @@
-/** What a host says is drawn as text, whatever it says. */
+/** Output from a host is always rendered as plain text. */
 import { describe, expect } from 'vitest';
 import { honest, LIAR, lie } from '../integration/liar.js';
 import { rangeDocument } from '../integration/support.js';
@@ -29,7 +29,7 @@ describe('a host whose Docker and Consul answer with markup and control characte
       void dialog.dismiss();
     });
     await plan.make();
-    // The containers that it invents are named, so its words are on the screen.
+    // The fake containers are listed by name, so the host's output is on the screen.
     await page.getByText('<img src=x').first().waitFor({ timeout: 30_000 });
     for (const view of ['Topology', 'Services', 'Logs', 'Plan'] satisfies ViewName[]) {
       await main.show(view);

@@ -1,4 +1,4 @@
-/** Three servers and sixty clients: every name can be read, found, put away and brought back. */
+/** Three servers and sixty clients: every name is readable, and can be found, collapsed and expanded. */
 import { describe, expect } from 'vitest';
 import { appOn } from './fixture.js';
 import { CanvasPage } from './pages/canvas.js';
@@ -20,12 +20,12 @@ ${NAMES.map((_, i) => `  - { name: docker${two(i + 1)}, address: 192.0.2.${i + 1
 const it = appOn(() => ({ text: DOCUMENT }));
 it.beforeAll(({ app }) => new CanvasPage(app).node('client-worker-60').waitFor());
 
-/** The picture moves for a moment, on a busy computer for a long one. */
+/** The canvas animates, which can take long on a busy computer. */
 const SOON = { timeout: 10_000 };
 
 describe('sixty clients', () => {
   it('have names that differ to the eye, and whole ones for whoever asks', async ({ page }) => {
-    // What is drawn of a name: its end is never cut, and is another for each.
+    // The visible part of each name: the end is never truncated, and is unique.
     const drawn = await page
       .locator('[data-testid^="node-card-client-worker-"] > [title]')
       .evaluateAll((all) =>
@@ -55,7 +55,7 @@ describe('sixty clients', () => {
     await expect.poll(() => canvas.zoom(), SOON).toBeCloseTo(0.65, 2);
     const seen = await canvas.inSight(NAMES);
     expect(seen).toEqual(expect.arrayContaining([...NAMES.slice(0, 3), 'client-worker-01']));
-    // Who wants everything, asks for it.
+    // Zoom to fit shows everything on request.
     await page.getByTestId('tool-zoom-fit').click();
     await expect.poll(() => canvas.inSight(NAMES), SOON).toEqual(NAMES);
   });

@@ -1,4 +1,4 @@
-/** The charts of a client, and the way from the charts to Prometheus. */
+/** The charts of a client, and the link from the charts to Prometheus. */
 import { expect } from 'vitest';
 import { readTopology, serialiseTopology } from '../../src/shared/topology/index.js';
 import { withClient } from '../integration/secured.js';

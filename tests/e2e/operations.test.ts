@@ -1,4 +1,4 @@
-/** A cluster in trouble, and what a person does about it: a failed step, a stopped server, a UI whose server dies. */
+/** Handling failures in the window: a failed step, a stopped server, and Consul's UI losing its server. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -16,7 +16,7 @@ import { QuestionDialogs } from './pages/questions.js';
 
 const it = appOnRange();
 
-/** Each step begins where the one before it ended. */
+/** Each test continues from the state of the previous one. */
 describe('a run that fails on one host', () => {
   it('says what failed where and why, and goes on from there once it is mended', async ({
     page,
@@ -24,7 +24,7 @@ describe('a run that fails on one host', () => {
     plan,
   }) => {
     const topology = await rangeDocument();
-    // As with a disk that the kernel has made read-only: nothing that a look at the host shows before.
+    // Simulates a disk that the kernel has remounted read-only, which preflight cannot detect.
     await rootScript(topology, 'docker02', 'mount -t tmpfs -o ro,mode=755 none /opt');
     try {
       await plan.make();
@@ -70,10 +70,10 @@ describe('a server that is stopped from the window', () => {
       .waitFor({ timeout: 60_000 });
     await canvas.node('node2').click();
     await page.getByTestId('stop-node2').click();
-    // Autopilot takes the stopped server out of the voters after some seconds: two or three are both the truth.
+    // Autopilot removes the stopped server from the voters after a few seconds, so both two and three are correct.
     await dialog.getByText(/1 of [23] voters remain: there is no quorum/).waitFor();
     await page.getByTestId('confirm-operation').click();
-    // The servers themselves are asked: nothing is stopped before the person says so once more.
+    // The servers are queried directly, and nothing is stopped without a second confirmation.
     const refusal = page.getByTestId('not-spared');
     await refusal.getByText(/node2 was not stopped because the cluster needs it/).waitFor();
     await page.getByTestId('anyway-operation').getByText('Stop anyway').waitFor();
@@ -112,7 +112,7 @@ describe('an upgrade', () => {
   }) => {
     const { image } = await rangeDocument();
     const from = imageFamily(image).version ?? '';
-    // The oldest one on offer that needs a stop on the way, whatever Consul the range has.
+    // Selects the oldest offered version that needs an intermediate version, for any Consul of the range.
     const wayTo = (version: string): number => stopsBetween(from, version)?.length ?? 0;
     const to = offeredImages().findLast(({ version }) => wayTo(version) > 0)?.version ?? '';
     const stops = [...(stopsBetween(from, to) ?? []), to];
@@ -156,7 +156,7 @@ describe('Consul’s own UI', () => {
     await new Promise<void>((resolve) => local.listen(0, '127.0.0.1', resolve));
     const { port } = local.address() as AddressInfo;
     try {
-      // Consul's UI goes on by itself from its start to the services of the datacenter.
+      // Consul's UI redirects from its start page to the datacenter's services.
       await view.waitForURL('**/services');
       const before = view.url();
       const windows = app.electron.windows().length;
@@ -234,7 +234,7 @@ describe('Consul’s own UI', () => {
         .poll(() => chooser.inputValue(), { timeout: 60_000 })
         .toMatch(new RegExp(`node[${others.join('')}]`));
       const view = await consulUi.view();
-      // The start page may still be on its way: a click on the page before it is lost with that page.
+      // The start page may still be loading, and a click before it has loaded is lost.
       const listed = view.getByText(`node${others[0] ?? ''}`, { exact: true }).first();
       await expect
         .poll(
@@ -264,7 +264,7 @@ describe('Consul’s own UI', () => {
     await expect.poll(opened).toMatch(/^http:\/\/consul-[0-9a-f]+\.localhost:\d+\/enter\?token=/);
     const address = await opened();
     expect((await visit(new URL('/ui/', address).href)).status).toBe(403);
-    // Chromium itself, as somebody else's browser: a session of its own, and none of the app's rules.
+    // Chromium as an external browser: a separate session without the app's restrictions.
     const shown = await app.electron.evaluate(async ({ BrowserWindow }, url) => {
       const browser = new BrowserWindow({ show: false, webPreferences: { partition: 'a-browser' } });
       const said: string[] = [];
@@ -289,7 +289,7 @@ describe('Consul’s own UI', () => {
     }, address);
     expect(shown.text).toMatch(/node[123]/);
     expect(shown).toMatchObject({ token: 403, worker: 'refused', refused: [] });
-    // The token is good for once.
+    // The token is single-use.
     expect((await visit(address)).status).toBe(403);
   });
 });
@@ -300,7 +300,7 @@ describe('a cluster that cannot be reached any more', () => {
     await main.healthy();
     const reached = page.getByTestId('host-docker01').and(page.getByTitle(/· reachable$/));
     await reached.waitFor();
-    // As when a network goes: nothing is refused, nothing answers.
+    // Simulates a network outage: packets are dropped, not refused.
     const hosts = range.hosts.map((host) => outer.getContainer(host.container));
     await Promise.all(hosts.map((host) => host.pause()));
     try {

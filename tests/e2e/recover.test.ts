@@ -1,4 +1,4 @@
-/** Two of three servers are gone for good: the window names them, asks for each, and lets the third go on. */
+/** Two of three servers are permanently lost: the window lists them, asks to confirm each, and recovers with the third. */
 import { expect, vi } from 'vitest';
 import { more } from '../integration/steps.js';
 import { outer, range, rangeDocument, rootScript, until } from '../integration/support.js';
@@ -36,7 +36,7 @@ it.runIf(more.MORE)('a lost quorum is recovered from the problems panel', async 
   } finally {
     await Promise.all(machines().map((machine) => machine.start()));
   }
-  // They come back with their old data: the next plan refuses, until it is deleted.
+  // They return with their old data, which blocks the next plan until it is deleted.
   await until('the lost hosts answer', 60_000, async () => {
     await Promise.all(
       ['docker02', 'docker03'].map((host) => rootScript(topology, host, 'docker ps -q | grep .')),

@@ -31,7 +31,7 @@ function writtenDown(): string {
     .join('\n');
 }
 
-/** Each step begins where the one before it ended. */
+/** Each test continues from the state of the previous one. */
 describe('keys of a cluster', () => {
   it('are asked a place for before anything is begun, and nothing is begun without', async ({
     page,
@@ -45,7 +45,7 @@ describe('keys of a cluster', () => {
     await page.getByText('/opt/consul/.secret/agent/secret.json').first().waitFor();
     await plan.applyButton.click();
     await page.getByTestId('passphrase-input').waitFor({ timeout: 30_000 });
-    // Short, and different ones, do not do.
+    // Short and mismatched passphrases are rejected.
     await page.getByTestId('passphrase-input').fill('short');
     expect(await page.getByTestId('passphrase-submit').isDisabled()).toBe(true);
     await page.getByTestId('passphrase-input').fill(PASSPHRASE);

@@ -1,4 +1,4 @@
-/** A cluster with everything secured by one switch: raised, watched, and its own UI read-only without the token in its reach. */
+/** A cluster fully secured by one switch: deployed, watched, and with Consul's UI read-only and unable to access the token. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect } from 'vitest';
@@ -35,7 +35,7 @@ async function nothingWritten(): Promise<void> {
     expect(text).not.toContain(secret);
 }
 
-/** Each step begins where the one before it ended. */
+/** Each test continues from the state of the previous one. */
 describe('a cluster that is secured by one switch', () => {
   it('takes a CA of the person’s own, and says what is wrong with what is none', async ({
     app,

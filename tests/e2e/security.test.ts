@@ -1,4 +1,4 @@
-/** The settings that keep a page from reaching this computer, asked of the running app. */
+/** Verifies, in the running app, the settings that isolate the page from this computer. */
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Channel, channels } from '../../src/shared/ipc/index.js';
@@ -99,7 +99,7 @@ describe('the window', () => {
 });
 
 describe('messages to the main process', () => {
-  /** Anything that can be sent, and that no channel takes: at most a lucky guess is left out. */
+  /** Any sendable value that no channel accepts; accidentally valid ones are excluded. */
   const junk = fc.oneof(
     fc.anything({ withNullPrototype: false, withTypedArray: true, maxDepth: 3 }),
     fc.constantFrom(
@@ -109,7 +109,7 @@ describe('messages to the main process', () => {
     ),
   );
 
-  /** As it comes into the page: without keys that the way there drops. */
+  /** Returns the value as the page receives it, without the keys that serialisation drops. */
   const carried = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(carried);
     if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
@@ -139,7 +139,7 @@ describe('messages to the main process', () => {
         { channel, payload: { text: 'x'.repeat(600_000), more: 'x' } },
       ]);
       for (const { channel, payload } of [...all, ...large]) {
-        // A question to the person would wait for them: nothing of the kind may come of junk.
+        // Invalid input must never open a prompt, which would block the call.
         const late = new Promise<Answer>((resolve) =>
           setTimeout(() => resolve({ ok: false, error: { code: `no answer from ${channel}` } }), 5000),
         );

@@ -1,4 +1,4 @@
-/** A service drawn in the inspector, applied to real hosts, and looked at where Consul shows it. */
+/** A service is added in the inspector, applied to real hosts, and verified in Consul. */
 import type { Locator, Page } from 'playwright';
 import { beforeEach, describe, expect } from 'vitest';
 import { afterEarlierTests } from '../integration/steps.js';
@@ -73,7 +73,7 @@ describe('a service', () => {
     await main.show('Services');
     const detail = await services.open('shell');
     await detail.getByText('TCP 127.0.0.1:22').waitFor();
-    // sshd cannot be stopped, since the way in is through it: what listens is cut off from the agent instead.
+    // sshd cannot be stopped, because the test connects through it; the agent's access to it is blocked instead.
     const topology = await rangeDocument();
     await rootScript(topology, 'docker01', 'iptables -I OUTPUT -o lo -p tcp --dport 22 -j REJECT');
     try {

@@ -1,4 +1,4 @@
-/** 'Try on this computer': from nothing to hosts on the canvas, and away again. */
+/** 'Try on this computer': starts practice hosts, shows them on the canvas, and removes them. */
 import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -15,7 +15,7 @@ beforeAll(async () => {
   app = await RunningApp.launch();
 });
 afterAll(async () => {
-  // What a failed test has left: by the same home, so that no other range is meant.
+  // Removes the leftovers of a failed test. Uses the same home, so that no other range is affected.
   const before = process.env['RAFTYARD_HOME'];
   process.env['RAFTYARD_HOME'] = app.home;
   await rangeDown('default').catch(() => undefined);

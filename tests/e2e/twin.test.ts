@@ -1,4 +1,4 @@
-/** What the window tries on a twin of the cluster. */
+/** Rehearsals and drills in the window. */
 import { beforeEach, expect } from 'vitest';
 import { rangeTopology } from '../../src/main/range/index.js';
 import { afterEarlierTests } from '../integration/steps.js';

@@ -152,7 +152,7 @@ it('is watched over one connection, and over none on battery or asleep', async (
 });
 
 it('tells of a dead server without a window, and a click opens the problems', async ({ app }) => {
-  // That this Consul is out of support, if it is: once, although the watch began three times.
+  // At most one notification, that this Consul is out of support, although the watch started three times.
   expect((await desktop.read()).length).toBeLessThan(2);
   await app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
   await on('docker01', 'docker kill consul01');

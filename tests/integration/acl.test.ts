@@ -1,4 +1,4 @@
-/** ACLs: from the start, turned on while a cluster lives, with a client; and the token that is lost. */
+/** ACLs: enabled from the start, enabled on a running cluster, with a client, and after losing the management token. */
 
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -43,7 +43,7 @@ asked.sendto(b'\\x12\\x34\\x01\\x00\\x00\\x01' + bytes(6) + name + b'\\x00\\x00\
 print(asked.recv(2048)[7])
 "`;
 
-/** Listens at the agent's port, and writes down what it is sent. */
+/** Listens on the agent's port, and records what it receives. */
 const SQUATTER = `
 import socket
 door = socket.create_server(('127.0.0.1', 8500))
@@ -82,7 +82,7 @@ describe('a cluster with everything on from the start', () => {
     const autopilot = await asking(all, first, management, (api) => api.autopilotConfiguration());
     expect(autopilot?.values.minQuorum).toBe(2);
     const put = (_api: unknown, connection: HostConnection): Promise<void> => putKey(connection, 'a', 'b');
-    // Nobody without a token, and the read-only one only reads.
+    // Anonymous requests are denied, and the read-only token cannot write.
     for (const host of [first, third]) {
       await expect(asking(all, host, null, put)).rejects.toThrow(/403/);
       await expect(asking(all, host, null, (api) => api.self())).rejects.toThrow(/403/);
@@ -118,7 +118,7 @@ describe('a cluster with everything on from the start', () => {
     expect(gone.result).toBe('done');
     expect(await traces(all, first)).toBe(before);
 
-    // Raised once more, with the tokens of the cluster that is gone.
+    // Deploy again with the tokens of the destroyed cluster.
     const again = await applyTo(all, { secrets });
     expect(again.summary.failed).toEqual([]);
     expect(secrets.token(MANAGEMENT_TOKEN)).not.toBe(management);
@@ -226,7 +226,7 @@ describe('a cluster that allows everything', () => {
     const open = await watched(secrets);
     expect(open.problems.map(({ code }) => code)).not.toContain('token-needed');
     const shut = await watched(null);
-    // What DNS may tell is told to everybody; nothing is made up of the rest.
+    // Data available through DNS is visible without a token; the rest is reported as unknown.
     expect(shut.datacenters[0]?.leader).toMatch(/^node\d$/);
     expect(shut.datacenters[0]?.raft).toBeNull();
     for (const node of shut.datacenters[0]?.nodes ?? []) expect(node.voter).toBeNull();
@@ -237,7 +237,7 @@ describe('a cluster that allows everything', () => {
     const [{ name = '' } = {}] = topology.hosts;
     const old = secrets.token(MANAGEMENT_TOKEN);
     const former = secrets.value(agentToken('node1'));
-    // One that a person made, with the same rights.
+    // A manually created token with the same rights.
     const [person, accessor] = [randomUUID(), randomUUID()];
     const policies = ['global-management'];
     await asking(topology, name, old, (api) =>
@@ -256,7 +256,7 @@ describe('a cluster that allows everything', () => {
     expect(now).not.toBe(old);
     expect((await statusOf(topology, lost)).problems).toEqual([]);
     expect(await changesLeft(topology, lost)).toBe(0);
-    // The agents' former tokens are no longer good for anything, nor is the one that was lost; a person's is.
+    // The agents' former tokens and the lost one are revoked; the manually created one stays valid.
     await expect(asking(topology, name, former, (api) => api.aclPolicies())).rejects.toThrow(/403/);
     await expect(asking(topology, name, old, (api) => api.aclPolicies())).rejects.toThrow(/403/);
     expect(await asking(topology, name, person, (api) => api.aclPolicies())).toHaveProperty('raftyard-read');

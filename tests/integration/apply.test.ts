@@ -143,7 +143,7 @@ describe('a reboot of all hosts', () => {
         name,
         `python3 -c 'import json; path = "/opt/consul/.raftyard/state.json"; state = json.load(open(path)); del state["minQuorum"]; json.dump(state, open(path, "w"))'`,
       );
-    // What Raftyard has nothing to do with stays: MaxTrailingLogs.
+    // Settings that Raftyard does not manage, such as MaxTrailingLogs, are kept.
     await rootScript(
       topology,
       'docker03',

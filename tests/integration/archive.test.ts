@@ -28,12 +28,12 @@ import { REMOVE_REGISTRAR_IMAGE } from './wipe.js';
 
 /** The host that has lost its images. */
 const HOST = 'docker02';
-/** From the cancelling to the end of the run, milliseconds. */
+/** Time limit from cancellation to the end of the run, in milliseconds. */
 const SOON_MS = 10_000;
 const folder = temporaryFolder('raftyard-archive-');
 /**
- * Ends the connection that the upload goes over once so many bytes are there, as a broken network does: sshd's process for it,
- * at once. Waits on the host itself: from here it would often come too late.
+ * Simulates a network failure: kills the upload's sshd process once this many bytes have arrived. Polls on the host itself, because polling
+ * from here would often be too late.
  */
 const cutUpload = (bytes: number): string => `
 left=3000
@@ -51,7 +51,7 @@ kill -9 "$pid"
 `;
 
 let topology: Topology;
-/** One archive an image of the range, as `docker save` writes it. */
+/** One `docker save` archive per image of the range. */
 const archives = new Map<string, string>();
 
 const archiveOf = (reference: string): string => {
@@ -77,7 +77,7 @@ const loadEvents = (events: readonly Said<ProgressEvent>[]): StepEvent[] =>
 const withArchive = (document: Topology, imageArchive: string): Promise<Applied> =>
   applyTo(document, { archive: true, imageArchive });
 
-/** What a failed load must come to: an error that names its host, and nothing half-done there. */
+/** Asserts that a failed load names its host and leaves no partial state. */
 async function expectRefused({ summary, events }: Applied): Promise<void> {
   const failed = summary.failed.filter(({ step }) => step.includes('/image-load/'));
   expect(failed).toHaveLength(1);
@@ -95,7 +95,7 @@ async function expectRefused({ summary, events }: Applied): Promise<void> {
   expect(await rootScript(topology, HOST, 'ls /run | grep raftyard || true')).toBe('');
 }
 
-/** The document with no more than the server on {@link HOST}: nothing to wait for when its image cannot be had. */
+/** The document with only the server on {@link HOST}, so that nothing waits when its image is unavailable. */
 function alone(): Topology {
   return {
     ...topology,
@@ -218,7 +218,7 @@ describe('an image archive', () => {
     expect(resumed.summary.failed).toEqual([]);
     const fractions = loadEvents(resumed.events).flatMap(({ progress }) => progress ?? []);
     expect(fractions[0]).toBeCloseTo(0.7, 1);
-    // What begins otherwise is another file: nothing of it is kept.
+    // A partial upload with a different prefix is another file, and is discarded.
     await rootScript(topology, HOST, 'docker rm -fv consul02');
     await rootScript(topology, HOST, `docker rmi -f ${range.images.join(' ')}`);
     await put(Buffer.alloc(part.length, 7));
@@ -227,7 +227,7 @@ describe('an image archive', () => {
     expect(loadEvents(anew.events).flatMap(({ progress }) => progress ?? [])[0]).toBe(0);
     await put(part);
     expect((await destroyAll(one)).result).toBe('done');
-    // The directory was there before Raftyard was.
+    // The directory existed before Raftyard used it.
     expect(await rootScript(topology, HOST, 'ls -A /opt/consul && rmdir /opt/consul')).toBe('');
     await rootScript(topology, HOST, `docker rmi -f ${range.images.join(' ')}`);
   }, 120_000);

@@ -82,7 +82,7 @@ export function remoteEngines(): {
   };
 }
 
-/** All that the READMEs say, but for the last line of the start: Compose itself runs on this computer. */
+/** Runs all commands of the READMEs except the final start, because Compose itself runs on this computer. */
 export async function prepareForCompose(topology: Topology): Promise<void> {
   for (const { name } of topology.hosts) {
     await upload(topology, 'compose', name, '/root/exported');

@@ -125,7 +125,7 @@ interface Firewall {
   readonly name: string;
   readonly change?: Partial<Topology>;
   readonly packages?: readonly string[];
-  /** Scripts that start it, let everybody through to port 8500, and remove it. */
+  /** Scripts that start the firewall, open port 8500 to everyone, and remove the firewall. */
   readonly start?: string;
   readonly open?: string;
   readonly remove?: string;

@@ -1,4 +1,4 @@
-/** A re-creation that was cut short, by a cancel or by the end of the app, is gone on with by the next apply. */
+/** The next apply resumes a re-creation that was interrupted by cancelling or by quitting the app. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { english } from '../../src/shared/text/index.js';
@@ -33,7 +33,7 @@ async function filesOf(topology: Topology): Promise<Record<string, string>> {
   );
 }
 
-/** The next apply ends with the cluster as the document says, and with nothing left over. */
+/** Asserts that the next apply converges and leaves nothing behind. */
 async function expectMended(topology: Topology): Promise<void> {
   const { summary } = await applyTo(topology);
   expect(summary.failed).toEqual([]);

@@ -38,7 +38,7 @@ const newToken = async (): Promise<string> => {
 const api = (token: string, path: string): Promise<string> =>
   onFirst(`curl -s -H 'X-Consul-Token: ${token}' 127.0.0.1:8500/v1/${path}`);
 
-/** Raises a cluster for the tests of a `describe`. */
+/** Deploys a cluster for the tests of a `describe`. */
 function raised(document: () => Promise<Topology>): void {
   beforeAll(async () => {
     life = new ClusterLife(await document());

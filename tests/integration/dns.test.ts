@@ -1,4 +1,4 @@
-/** Names asked of Consul: by plain containers on every host, and by the hosts; on hosts that are each set up in another way. */
+/** Name resolution through Consul, from plain containers and from the hosts, on differently configured hosts. */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { exportTopology } from '../../src/shared/export/index.js';
@@ -23,12 +23,12 @@ import {
   until,
 } from './support.js';
 
-/** As its owner wrote it: tabs, and keys that are nobody else's business. */
+/** A user's own file: indented with tabs, and with keys that Raftyard must not touch. */
 const DAEMON_JSON = `{\n\t"max-concurrent-downloads": 2,\n\t"log-opts": { "max-size": "10m" }\n}\n`;
 const BIP_JSON = '{"bip": "172.30.0.1/16"}\n';
 const DAEMON = '/etc/docker/daemon.json';
 const OPTS = 'DOCKER_OPTS="--max-concurrent-uploads=3"';
-/** An engine that does not come back with what it was told. */
+/** Makes the engine fail to start with the new configuration. */
 const REFUSE = '/etc/systemd/system/docker.service.d/refuse.conf';
 
 let plain: Topology;
@@ -58,7 +58,7 @@ beforeAll(async () => {
   };
   await Promise.all([
     at(0, `${heredoc(DAEMON, DAEMON_JSON)} chmod 640 ${DAEMON}; ${RESTART_DOCKER}`),
-    // A filter of its owner's, which lets no container reach the host by itself.
+    // A user's packet filter that blocks containers from reaching the host.
     at(
       1,
       `echo '${OPTS}' >> /etc/default/docker; systemctl disable --now firewalld 2>/dev/null; ${RESTART_DOCKER}
@@ -148,7 +148,7 @@ describe('containers that ask Consul', () => {
       `curl -sf -X PUT -d '{"Name":"web","Port":80}' http://127.0.0.1:8500/v1/agent/service/register`,
     );
     await at(1, 'docker network rm own >/dev/null 2>&1; docker network create own >/dev/null');
-    // A new network, a new subnet: the owner's filter is asked again.
+    // A new network has a new subnet, so the user's filter needs another update.
     await applyTo(topology);
     await until('the service', 60_000, async () => (await found(1, 'web.service.consul')).length === 1);
     expect(await each((index) => found(index, 'consul.service.consul'))).toEqual([servers, servers, servers]);
@@ -219,7 +219,7 @@ describe('hosts that ask Consul', () => {
     );
     expect(await at(0, 'getent ahostsv4 outside.example | cut -d" " -f1 | sort -u')).toBe('192.0.2.80');
     expect(await changesLeft(both)).toBe(0);
-    // Off again: the file goes, the engine keeps what it was told.
+    // Disabled again: the file is removed, and the engine keeps its loaded configuration.
     const off = await applyTo(topology);
     expect(off.summary.failed).toEqual([]);
     expect(await at(0, 'ls /etc/systemd/resolved.conf.d; grep -c dns-search /etc/docker/daemon.json')).toBe(
@@ -236,7 +236,7 @@ describe('the exported script for hosts', () => {
     upstream: [],
     search: ['service.consul'],
   };
-  /** Runs it as its README says, and with what else is given. */
+  /** Runs the script as its README describes, with optional extra arguments. */
   const script = (index: number, argument = ''): Promise<string> => {
     const files = exportTopology({ ...topology, dns: { ...hosts, upstream: [outside] } }, 'scripts');
     const content = files.find(({ path }) => path === `${host(index)}/consul-dns.sh`)?.content ?? '';
@@ -297,7 +297,7 @@ describe('the way back', () => {
     expect(await at(1, 'iptables -S INPUT | grep -c raftyard- || true')).toBe('0');
     expect(`${await at(2, `cat ${DAEMON}`)}\n`).toBe(BIP_JSON);
     expect(await each((index) => at(index, 'ls -d /opt/consul 2>/dev/null || true'))).toEqual(['', '', '']);
-    // Somebody else's, which his restart of the host has stopped.
+    // An unrelated container, stopped by the restart of the host.
     expect(await at(0, `docker ps -a --format '{{.Names}}'`)).toBe('once');
   });
 });

@@ -1,4 +1,4 @@
-/** A snapshot of a secured cluster, restored in a drill; and the network of its practice hosts, which nobody leaves or enters. */
+/** A drill restores a snapshot of a secured cluster, on practice hosts whose network is isolated in both directions. */
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';

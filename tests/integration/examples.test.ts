@@ -59,13 +59,13 @@ more.describe('clients', () => {
   }, 300_000);
 });
 
-/** Hosts whose agent looks after a web server on port 80, which the range's hosts have not. */
+/** Hosts whose agent checks a web server on port 80, which the range's hosts do not have. */
 const webHosts = (topology: Topology): string[] =>
   topology.datacenters.flatMap(({ nodes }) =>
     nodes.filter(({ services = [] }) => services.some(({ port }) => port === 80)).map(({ host }) => host),
   );
 
-/** Raised as it is, it is well, needs nothing a second time, and goes. */
+/** Asserts that the document deploys healthy, plans no changes afterwards, and can be destroyed. */
 async function raised(text: string): Promise<void> {
   const topology = onRange(text);
   const web = webHosts(topology);
@@ -80,7 +80,7 @@ async function raised(text: string): Promise<void> {
     expect(found.problems).toEqual([]);
     expect(found.datacenters.every(({ leader }) => leader !== null)).toBe(true);
     expect(await changesLeft(topology, secrets ?? (await secretsFor(topology)))).toBe(0);
-    // Containers of every host find what is well by its short name.
+    // Containers on every host resolve healthy services by their short name.
     if (topology.dns?.containers === true && web.length > 0)
       await Promise.all(
         topology.hosts.map(async ({ name }) =>

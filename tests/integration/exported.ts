@@ -19,7 +19,7 @@ import {
   until,
 } from './support.js';
 
-/** Something in it for every program on the way: Jinja, Compose, a shell. An option that 0.5.2 knows, too. */
+/** Contains special characters for Jinja, Compose and the shell, in an option that 0.5.2 also supports. */
 export const HOSTILE = `-pid-file=/tmp/{{ 7 * 7 }} $HOME $$ it's.pid`;
 
 export const folder = temporaryFolder('raftyard-exports-');
@@ -66,7 +66,7 @@ export function commandsOf(topology: Topology, format: ExportFormat, host: strin
   return [...(readme?.content ?? '').matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, text]) => text ?? '');
 }
 
-/** A host's folder of the export, on the host. */
+/** Uploads a host's folder of the export. */
 export async function upload(
   topology: Topology,
   format: ExportFormat,
@@ -91,8 +91,7 @@ export const healthy = (topology: Topology): Promise<void> =>
   until('a healthy cluster', 90_000, async () => (await statusOf(topology)).healthy);
 
 /**
- * A Docker that was started without firewalld does not hear of its start, which flushes Docker's rules: before they are
- * there again, a host is not bare.
+ * A Docker started before firewalld does not notice its start, which flushes Docker's rules. A host is not clean until they are restored.
  */
 async function dockerSettled(topology: Topology): Promise<void> {
   const rules = 'iptables -t nat -S DOCKER && iptables -S DOCKER-USER && docker version';
@@ -117,7 +116,7 @@ let used: Topology | undefined;
 afterAll(async () => {
   if (used !== undefined) await bareHosts(used);
 });
-/** Bare hosts before each test, and after the last one. */
+/** Resets the hosts before each test, and after the last one. */
 export async function using(topology: Topology): Promise<Topology> {
   used = topology;
   await bareHosts(topology);

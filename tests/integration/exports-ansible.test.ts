@@ -1,4 +1,4 @@
-/** The exported playbook makes what apply makes, and nothing a second time. */
+/** The exported playbook produces the same result as apply, and is idempotent. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -23,7 +23,7 @@ describe('ansible', () => {
       expect(first.recap[name]?.changed).toBeGreaterThan(0);
       expect(await rootScript(topology, name, 'firewall-cmd --state 2>&1')).toBe('running');
     }
-    // The playbook itself has waited for it: now, not soon.
+    // No polling: the playbook has already waited for the cluster.
     const cluster = await statusOf(topology);
     expect(cluster.healthy).toBe(true);
 
@@ -31,7 +31,7 @@ describe('ansible', () => {
     expect(second.recap, second.output).toEqual(nothing);
 
     await sameAsApply(topology);
-    // And the other way about: what apply made needs nothing more. What scripts made: exports-secure.
+    // Conversely, the playbook changes nothing after an apply. exports-secure covers the same for scripts.
     if (more.MORE) expect((await play()).recap).toEqual(nothing);
   }, 400_000);
 

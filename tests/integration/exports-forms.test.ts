@@ -1,6 +1,6 @@
 /**
- * What is exported of a cluster with a client, a second datacenter, a service and names makes what apply makes, in every
- * format, and each README's commands are those that are run.
+ * Every export format produces the same result as apply for a cluster with a client, a second datacenter, a service and DNS. The tests run
+ * the commands of each README.
  */
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import type { ExportFormat } from '../../src/shared/export/index.js';
@@ -24,7 +24,7 @@ import { CONSUL, planFor, RESTART_DOCKER, rootScript, statusOf, until } from './
 
 const PORT = 8081;
 const DAEMON = '/etc/docker/daemon.json';
-/** As its owner wrote it, on the first host; the others have no such file. */
+/** A user's own file on the first host; the others have none. */
 const OWNERS = `{\n\t"max-concurrent-downloads": 2\n}\n`;
 const WHOLE = '/root/exported';
 
@@ -74,7 +74,7 @@ const retagged = (topology: Topology): Topology => ({
   })),
 });
 
-/** What the test itself left on the hosts, however it ended. */
+/** Removes the test's own leftovers from the hosts. */
 const CLEAN = `${STOP_WEB}; ${STOP_OUTSIDE}
 if grep -q '"dns"' ${DAEMON} 2>/dev/null; then rm -f ${DAEMON}; ${RESTART_DOCKER}; fi
 rm -rf ${DAEMON} ${WHOLE}`;
@@ -83,7 +83,7 @@ afterEach(async () => {
   used = undefined;
 });
 
-/** Both datacenters lead themselves and know each other, the client is a member and none of the servers. */
+/** Asserts that both datacenters have a leader and are federated, and that the client is a member but not a server. */
 async function proven(topology: Topology): Promise<void> {
   await until('both datacenters', 90_000, async () => (await statusOf(topology)).healthy);
   const found = await statusOf(topology);
@@ -96,7 +96,7 @@ async function proven(topology: Topology): Promise<void> {
   await served(topology, 'v1');
 }
 
-/** The service passes its check on the client, and both datacenters are told so. */
+/** Asserts that the service passes its check on the client, as seen from both datacenters. */
 async function served(topology: Topology, tag: string): Promise<void> {
   const ask = (host: string): Promise<string> =>
     rootScript(
@@ -111,14 +111,14 @@ async function served(topology: Topology, tag: string): Promise<void> {
     });
 }
 
-/** The block of a host's README that holds a word, and not another. */
+/** Returns the block of a host's README that contains one word and not another. */
 function commandWith(topology: Topology, format: ExportFormat, host: string, word: string): string {
   const blocks = commandsOf(topology, format, host).filter((text) => text.includes(word));
   expect(blocks, word).toHaveLength(1);
   return blocks[0] ?? '';
 }
 
-/** What the README says of a change of services, which restarts nothing. */
+/** Follows the README's steps for a change of services, which restart nothing. */
 async function reloaded(topology: Topology, format: 'scripts' | 'compose'): Promise<void> {
   const changed = retagged(topology);
   const before = await containerIds(topology);
@@ -158,7 +158,7 @@ async function resolved(topology: Topology): Promise<void> {
     dns: ['172.17.0.1', third],
     'dns-search': ['service.consul'],
   });
-  // Apply finds them told already.
+  // Apply finds the engines already configured.
   const { steps } = await planFor(topology);
   expect(steps.map(({ action }) => action.kind).filter((kind) => /^(engine|dns)/.test(kind))).toEqual([]);
 }
@@ -183,7 +183,7 @@ const undoByHand = (topology: Topology, format: ExportFormat): Promise<void> =>
     (host) => `cd ${WHOLE}\n${commandWith(topology, format, host, 'sh consul-dns.sh --undo')}`,
   );
 
-/** Apply takes the containers for its own, and makes none anew. */
+/** Asserts that apply accepts the containers as its own, and re-creates none. */
 async function nothingToMake(topology: Topology): Promise<void> {
   const { steps } = await planFor(topology);
   expect(steps.filter(({ action }) => action.kind.startsWith('container-'))).toEqual([]);
@@ -263,7 +263,7 @@ describe('a client with a service, a second datacenter, and names', () => {
       );
     }
     await proven(topology);
-    // No script was run: the container itself is told whom to ask.
+    // No script was run, so the container gets its DNS server explicitly.
     const asked = `docker run --rm --dns 172.17.0.1 --entrypoint nslookup ${CONSUL}`;
     expect(await rootScript(topology, 'docker01', `${asked} web.service.consul`)).toContain(
       topology.hosts[1]?.advertise,

@@ -1,4 +1,4 @@
-/** Exports of a secured cluster: key and certificates are given once, by hand, and what comes of it is what apply makes. */
+/** Exports of a secured cluster: with the key and certificates supplied manually once, the result equals that of apply. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -40,7 +40,7 @@ function certificates(topology: Topology, secrets: ClusterSecrets) {
   );
 }
 
-/** Carries its certificates to a host, beside the exported files. */
+/** Copies a host's certificates next to its exported files. */
 async function carry(topology: Topology, secrets: ClusterSecrets, name: string): Promise<void> {
   await onHost(topology, name, async (connection) => {
     await connection.exec(['mkdir', '-p', '/root/exported/tls'], { root: true });
@@ -49,7 +49,7 @@ async function carry(topology: Topology, secrets: ClusterSecrets, name: string):
   });
 }
 
-/** Raftyard on another computer, which got the key out of a kit. */
+/** Simulates Raftyard on another computer that restored the key from a kit. */
 async function secretsWith(topology: Topology, key: string): Promise<ClusterSecrets> {
   const store = memoryStore();
   await store.write({ [`${clusterPrefix(topology.id)}${GOSSIP_KEY}`]: key });

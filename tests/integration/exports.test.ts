@@ -1,4 +1,4 @@
-/** Compose files and configuration files make what apply makes: each is run as its reader would. */
+/** Exported Compose and configuration files, run as a user would, produce the same result as apply. */
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { prepareForCompose, remoteEngines } from './compose.js';
@@ -20,7 +20,7 @@ describe('compose', () => {
     async (bootstrap, firewall, data, image) => {
       const topology = await using(await document({ bootstrap, firewall, data, image: image() }));
       await prepareForCompose(topology);
-      // As the tutorial says after `systemctl stop firewalld`: what Docker lost, its next start makes again.
+      // After `systemctl stop firewalld`, restarting Docker restores its rules.
       if (firewall === 'disable') {
         await Promise.all(topology.hosts.map(({ name }) => rootScript(topology, name, RESTART_DOCKER)));
       }
@@ -54,7 +54,7 @@ function differences(a: Record<string, unknown>, b: Record<string, unknown>): st
   return [...keys].filter((key) => JSON.stringify(a[key]) !== JSON.stringify(b[key])).sort();
 }
 
-/** Options of every kind: a wrong key, or one that is no key, shows in what the agent runs with. */
+/** Options of every kind: a wrong or unknown key shows in the agent's effective configuration. */
 const OPTIONS = [
   HOSTILE,
   '-node-meta=a:b:c',

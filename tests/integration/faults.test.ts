@@ -1,4 +1,4 @@
-/** What goes wrong on real machines, made to happen for real. */
+/** Faults injected on real hosts. */
 
 import { type ChildProcessByStdio, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -76,7 +76,7 @@ describe('an apply that is killed', () => {
     }
     const again = await raftyard('apply', file, '--yes');
     expect(again.code, again.stderr).toBe(0);
-    // The journal tells of the run that did not come to its end.
+    // The journal reports the unfinished run.
     expect(again.stderr).toContain('The run started at');
     expect((await statusOf(topology)).healthy).toBe(true);
     expect(await changesLeft(topology)).toBe(0);
@@ -93,7 +93,7 @@ describe('an apply that nobody reads', () => {
       )
     ).join('');
 
-  /** Calls `then` with the command at its first event of a step; gives the exit code and what it said to people. */
+  /** Calls `then` with the process at its first step event; returns the exit code and the human-readable output. */
   async function apply(
     file: string,
     env: Readonly<Record<string, string>>,
@@ -129,7 +129,7 @@ describe('an apply that nobody reads', () => {
       child.kill('SIGHUP');
     });
     expect([hung.code, await locks()], hung.said).toEqual([130, '']);
-    // A file system of its own: never the disk that this computer lives on.
+    // A separate file system, so that this computer's disk is never filled.
     const full = temporaryFolder('raftyard-full-');
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'none', full]);
     try {

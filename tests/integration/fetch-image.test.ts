@@ -56,7 +56,7 @@ describe('an image', () => {
     const again = await raftyard('fetch-image', document, '--out', out);
     expect(again.code).toBe(64);
     expect(again.stderr).toContain('--force');
-    // What is there stays until the new one is whole.
+    // The existing file is kept until the new one is complete.
     const size = (await stat(out)).size;
     const refused = await raftyard(
       'fetch-image',

@@ -24,7 +24,7 @@ import {
 
 let topology: Topology;
 
-/** Asked of docker01 by a neighbour: docker02 is a member where a test says so, docker03 is none. */
+/** Probes docker01 from its neighbours: docker02 is a member in some tests, docker03 never is. */
 async function reach(...ports: number[]): Promise<{ member: string[]; outsider: string[] }> {
   const target = topology.hosts[0]?.advertise ?? '';
   const asked = (from: string): Promise<string[]> =>
@@ -41,7 +41,7 @@ async function reach(...ports: number[]): Promise<{ member: string[]; outsider: 
   return { member, outsider };
 }
 
-/** Somebody else's container on a host, with a published port. */
+/** Starts an unrelated container with a published port. */
 const runWeb = (host: string): Promise<string> =>
   rootScript(
     topology,
@@ -114,7 +114,7 @@ describe('firewall: open', () => {
     expect(await chains()).toBe(before);
     // The permanent rules carry it over a restart of the firewall.
     await rootScript(topology, 'docker01', 'systemctl restart firewalld');
-    // It has a name on the bus before it has rules: for a moment everything is open.
+    // firewalld acquires its bus name before it loads its rules, so everything is briefly open.
     await until('the rules again', 60_000, async () => (await reach(8301)).outsider[0] === 'closed');
     expect(await reach(8300, 8301, 8500)).toEqual(open);
 
@@ -142,7 +142,7 @@ describe('rules that are no longer needed', () => {
     const one = having([server], 'loopback');
     expect((await applyTo(two)).summary.failed).toEqual([]);
     expect(await reach(8301, 8500)).toEqual({ member: ['open', 'open'], outsider: ['closed', 'open'] });
-    // Nothing is taken from a node that is a member still.
+    // No rule is removed for a node that is still a member.
     const refused = (await planFor(one)).issues.filter(({ severity }) => severity === 'blocker');
     expect(refused.map(({ code }) => code)).toEqual(['node-still-member']);
     const leave = `docker update --restart=no ${client.container} && docker exec ${client.container} consul leave`;
@@ -168,7 +168,7 @@ describe('firewalld over D-Bus', () => {
   const on = <T>(use: (connection: HostConnection) => Promise<T>): Promise<T> => onHost(topology, HOST, use);
   const sorted = (rules: readonly string[]): string[] => [...rules].sort();
 
-  /** What the look finds where the host has no busctl. */
+  /** What preflight finds on a host without busctl. */
   async function byPrograms(connection: HostConnection): Promise<FirewallFacts> {
     const hidden = `trap 'rm -rf /run/no-busctl' EXIT; mkdir /run/no-busctl; ln -s /usr/bin/* /run/no-busctl; rm /run/no-busctl/busctl
 PATH=/run/no-busctl
@@ -181,7 +181,7 @@ command -v busctl && exit 9
     return parseFirewall(stdout);
   }
 
-  /** Both looks, which must tell the same; of one of them it is known that it went over D-Bus. */
+  /** Reads the firewall through D-Bus and through its programs, and asserts that the results are equal. */
   async function look(connection: HostConnection): Promise<FirewallFacts> {
     const { bus, ...facts } = await readFirewall(connection);
     expect(bus).toBe(true);
@@ -214,7 +214,7 @@ command -v busctl && exit 9
       expect(bus).toBeUndefined();
       expect(stopped).toMatchObject({ kind: 'firewalld', active: false, zone: 'public' });
       expect(await byPrograms(connection)).toEqual(stopped);
-      // Asking starts nothing.
+      // Reading the state does not start firewalld.
       expect(await firewalld(HOST)).toBe('not running\nenabled');
     });
   });

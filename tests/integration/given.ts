@@ -1,4 +1,4 @@
-/** The Consul and the hosts that the tests run on, where somebody chose others: `npm run test:all -- --consul FILE`. */
+/** Overrides for the Consul and the hosts under test: `npm run test:all -- --consul FILE`. */
 import { delimiter } from 'node:path';
 import type { RangeUpOptions } from '../../src/main/range/index.js';
 import { isSuite } from '../../src/main/range/suites.js';

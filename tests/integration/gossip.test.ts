@@ -1,4 +1,4 @@
-/** Encrypted gossip: from the start, turned on while a cluster lives, its key changed; and where the key is not. */
+/** Gossip encryption: from the start, enabled on a running cluster, key rotation, and where the key must not appear. */
 
 import { setMaxListeners } from 'node:events';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -89,7 +89,7 @@ describe('a cluster with encrypted gossip from the start', () => {
     expect((await statusOf(topology)).problems).toEqual([]);
     expect(await changesLeft(topology, secrets)).toBe(0);
 
-    // On this computer: neither what was shown, nor what was written down.
+    // On this computer, the key is neither in the output nor in any file.
     expect(JSON.stringify([plan, summary, events])).not.toContain(key);
     // On the hosts: in its own file and in Consul's data, and nowhere else.
     for (const { name } of topology.hosts) {
@@ -169,7 +169,7 @@ describe('a cluster that talks in the clear', () => {
       expect(cut).toContain('round 2 of 3');
       await settled();
       const rest = await planFor(topology, { secrets: secrets.forPlan() });
-      // Who is in the second round already is restarted once more, the others twice.
+      // Agents already in the second round restart once more, the others twice.
       expect(kinds(rest.steps, 'container-restart')).toHaveLength(2 + 3);
       expect(kinds(rest.steps, 'container-replace')).toHaveLength(0);
       const second = await applyTo(topology, { secrets });
@@ -198,7 +198,7 @@ describe('a cluster that talks in the clear', () => {
     });
     expect(first.summary.result).toBe('cancelled');
     expect((await keys(topology)).map((each) => each.length)).toEqual(everywhere(topology, 2));
-    // A plain apply knows that a key waits.
+    // A plain apply detects the pending key.
     const second = await applyTo(topology, { secrets });
     expect(second.summary.failed).toEqual([]);
     expect(second.summary.result).toBe('done');

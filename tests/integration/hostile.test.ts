@@ -1,4 +1,4 @@
-/** Values that try to run something, in every string that validation lets through: shown by what did not run. */
+/** Injection attempts in every string that passes validation; none of them may execute. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readTopology, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
@@ -67,7 +67,7 @@ describe('hostile values', () => {
     // The cluster's name is free text and every agent option's value is: both must come through.
     expect(through.length).toBeGreaterThan(0);
     const names = through.filter((entry) => entry.name !== topology.name);
-    // All that a node can be told at once, each under a key of its own.
+    // All options that a node accepts at once, each under its own key.
     const agentOptions = through
       .flatMap((entry) => entry.datacenters[0]?.nodes[0]?.agentOptions ?? [])
       .map((option, index) => option.replace('=k:', `=k${index}:`));

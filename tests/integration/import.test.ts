@@ -1,4 +1,4 @@
-/** The tutorial's reader: consul01 to consul03 already run, made by hand, on anonymous volumes. */
+/** Imports consul01 to consul03, started manually in the classic style on anonymous volumes. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -26,7 +26,7 @@ afterAll(async () => {
   await bareHosts(topology);
 });
 
-/** What the command line makes of the containers that run. */
+/** The document that the command line imports from the running containers. */
 async function imported(): Promise<{ readonly file: string; readonly said: string }> {
   const file = join(temporaryFolder('raftyard-import-'), 'imported.raftyard');
   const hosts = range.hosts.flatMap((host) => ['--host', `root@127.0.0.1:${host.sshPort}`]);
@@ -42,7 +42,7 @@ describe('import of a cluster that was made by hand', () => {
     const [first] = topology.hosts;
     for (const [index, host] of topology.hosts.entries()) {
       const join = index === 0 ? '-bootstrap-expect 3' : `-retry-join ${first?.advertise ?? ''}`;
-      // Word for word what the tutorial has its reader type.
+      // The exact commands of a classic-style manual deployment.
       await rootScript(
         topology,
         host.name,
@@ -147,7 +147,7 @@ describe('import of a cluster that was made by hand', () => {
     const adopted = await raftyard('apply', file, '--adopt', '--yes');
     expect(adopted.code, adopted.stderr + adopted.stdout).toBe(0);
     expect((await raftyard('plan', file, '--detailed-exitcode')).code).toBe(0);
-    // Nothing re-creates them, and so nothing is said to be upgraded.
+    // Adopted containers are not re-created, so no upgrade is reported.
     const upgraded = await raftyard('upgrade', file, '--to', '2.0.3', '--yes');
     expect(upgraded.code).toBe(1);
     expect(upgraded.stderr).toMatch(/does not upgrade them: node_1\.example\.com runs Consul 1/);

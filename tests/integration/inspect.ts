@@ -1,4 +1,4 @@
-/** What of a container has to be the same, whoever made it. */
+/** The container properties that must be equal, however the container was created. */
 import type { Topology } from '../../src/shared/topology/types.js';
 import { rootScript } from './support.js';
 
@@ -18,7 +18,7 @@ async function inspected(topology: Topology, host: string): Promise<Inspected> {
   return info;
 }
 
-/** The cluster's container on a host, without what differs from one making to the next. */
+/** Returns the cluster's container on a host, without the fields that differ between creations. */
 export async function containerOf(topology: Topology, host: string): Promise<unknown> {
   const info = await inspected(topology, host);
   const anonymous = /^[0-9a-f]{64}$/;
@@ -28,7 +28,7 @@ export async function containerOf(topology: Topology, host: string): Promise<unk
     command: info.Config.Cmd,
     env: info.Config.Env,
     hostname: info.Config.Hostname,
-    // Compose marks what it makes.
+    // Compose adds its own labels.
     labels: Object.fromEntries(
       Object.entries(info.Config.Labels).filter(([label]) => !label.startsWith('com.docker.compose.')),
     ),

@@ -1,4 +1,4 @@
-/** One moment of each fault that no other test has: an apply whose host fails, or that is not the only one. */
+/** One injection of each fault that no other test covers: a host failing during an apply, and concurrent applies. */
 import { beforeAll, beforeEach, describe, it } from 'vitest';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { interruptedApply } from '../soak/moments.js';

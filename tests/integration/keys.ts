@@ -27,6 +27,6 @@ export async function putKey(
   if (answer.trim() !== 'true') throw new Error(`Consul did not store ${key}: ${answer}`);
 }
 
-/** Returns the value of a key, by the leader's word. @throws Error if there is none */
+/** Returns the value of a key, read from the leader. @throws Error if there is none */
 export const readKey = (connection: HostConnection, key: string): Promise<string> =>
   ask(connection, key, { method: 'GET' });

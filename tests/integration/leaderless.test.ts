@@ -1,4 +1,4 @@
-/** A cluster that nobody leads is only started, unless a person names it; and a client that is dead keeps nobody waiting. */
+/** A leaderless cluster is only started, unless the user confirms its name; and a dead client does not block a run. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/shared/plan/types.js';
 import { english } from '../../src/shared/text/index.js';

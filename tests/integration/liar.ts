@@ -1,11 +1,11 @@
-/** A practice host on which somebody answers in place of Docker and Consul; see liar.py. */
+/** A practice host with a fake Docker and Consul that return hostile responses; see liar.py. */
 import { readFileSync } from 'node:fs';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { RESTART_DOCKER, rootScript, until } from './support.js';
 
 export const LIAR = 'docker01';
 
-/** @param mode markup, names (the same with ids that are none), wrong, long, endless or silent */
+/** @param mode markup, names (markup with invalid ids), wrong, long, endless or silent */
 export async function lie(topology: Topology, mode: string): Promise<void> {
   const script = readFileSync('tests/integration/liar.py').toString('base64');
   await rootScript(
@@ -25,7 +25,7 @@ export async function lie(topology: Topology, mode: string): Promise<void> {
   });
 }
 
-/** The host with its own Docker again. */
+/** Restores the host's real Docker. */
 export async function honest(topology: Topology): Promise<void> {
   await rootScript(
     topology,

@@ -136,7 +136,7 @@ describe('a cluster of three servers', () => {
       ['node3', true],
     ]);
     for (const { ms } of datacenter.rtt) expect(ms).toBeGreaterThan(0);
-    // In milliseconds, on a computer however busy: the same number in microseconds is larger.
+    // The unit is milliseconds: even on a busy computer, a value in microseconds would exceed this bound.
     for (const { ms } of datacenter.rtt) expect(ms).toBeLessThan(60_000);
     expect(snapshot?.services.find((service) => service.name === 'consul')?.instances).toHaveLength(3);
     for (const entry of datacenter.nodes)
@@ -273,7 +273,7 @@ describe('a cluster of three servers', () => {
       const snapshot = seen.watch.current();
       expect(Date.parse(snapshot?.staleSince ?? '')).toBeGreaterThan(before - 1000);
       expect(snapshot?.problems.map((problem) => problem.code)).toContain('stale');
-      // What was known stays on the screen, with its age, and is no news.
+      // The last known state stays visible with its age, and produces no events.
       expect(snapshot?.datacenters[0]?.nodes.map((entry) => entry.status)).toEqual([
         'alive',
         'alive',
@@ -415,7 +415,7 @@ describe('one node', () => {
     expect(await rootScript(topology, 'docker01', "docker inspect -f '{{.State.Status}}' foreign")).toBe(
       'running',
     );
-    // Adopted, says the record on its host: then it is one of the cluster's.
+    // The host's state file marks it as adopted, so it belongs to the cluster.
     const record = '/opt/consul/.raftyard/state.json';
     await rootScript(topology, 'docker01', `sed -i '1s/{/{"adopted": true,/' ${record}`);
     expect(await containerOperation(foreign, 'node1', 'restart', context)).toEqual({ changed: true });

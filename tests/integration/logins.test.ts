@@ -1,4 +1,4 @@
-/** Ways to log in at a real sshd: keys of every kind, a real agent, and PAM's own questions with a real second factor. */
+/** Authentication against a real sshd: all key types, a real agent, and PAM prompts with a second factor. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { createHmac } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -36,7 +36,7 @@ const target = (): Host => {
   return host;
 };
 
-/** Logs in, and says as whom. */
+/** Logs in, and returns the user name. */
 async function whoami(
   ssh: Partial<SshSettings>,
   answer: (question: SecretQuestion) => string | null = () => null,
@@ -149,7 +149,7 @@ describe('an agent', () => {
 describe('a second factor', () => {
   const SECRET = 'JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP';
 
-  /** The code of now, after RFC 6238. */
+  /** Returns the current TOTP code (RFC 6238). */
   function code(): string {
     const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
     const bits = [...SECRET].map((letter) => alphabet.indexOf(letter).toString(2).padStart(5, '0')).join('');

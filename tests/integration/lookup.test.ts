@@ -1,4 +1,4 @@
-/** Who answers for a name and why another does not, maintenance, and questions that one datacenter passes on to another. */
+/** Lookup results and exclusion reasons, maintenance mode, and queries forwarded between datacenters. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -25,7 +25,7 @@ import {
   until,
 } from './support.js';
 
-/** Port 22 is the host's sshd: it answers. Port 1 is nobody's. */
+/** Port 22 is the host's sshd, which answers. Nothing listens on port 1. */
 const web = (id: string, tag: string, checked: number): Service => ({
   name: 'web',
   id,
@@ -80,7 +80,7 @@ const records = (found: LookupResult, type: string): string[] =>
 const why = (found: LookupResult, id: string): string =>
   (instance(found, id)?.whyNotDns ?? []).map(reasonText).join('; ');
 
-/** Asks until the answer is as it will be: checks run once a second, and servers hear of them a little later. */
+/** Polls until the result is as expected: checks run once a second, and reach the servers a little later. */
 async function asked(
   name: string,
   is: (found: LookupResult) => boolean,
@@ -112,7 +112,7 @@ describe('a look-up', () => {
     expect(instance(found, 'web-2')?.whyNotHttp).toEqual([
       { code: 'check-critical', check: 'TCP 127.0.0.1:1', output: expect.stringContaining('refused') },
     ]);
-    // What it says to type gives the same.
+    // The suggested manual command gives the same result.
     const byHand = await rootScript(topology, found.asked.host, found.commands.at(-1) ?? 'false');
     expect(byHand).toContain('"web-1"');
     expect(byHand).not.toContain('"web-2"');
@@ -180,7 +180,7 @@ describe('maintenance', () => {
     expect([done.code, done.stdout.trim()]).toEqual([0, 'web-1 on node1 is in maintenance']);
     const found = await asked('web', silent('web-1'));
     expect(why(found, 'web-1')).toBe('it is in maintenance: disk change');
-    // Nobody is left: told by the exit code, too.
+    // The exit code also reports that no instance is left.
     const told = await raftyard('lookup', file, 'web');
     expect([told.code, told.stdout]).toEqual([
       1,
@@ -190,7 +190,7 @@ describe('maintenance', () => {
     expect(status.notes.map(({ message }) => message)).toEqual([
       'web (web-1) on node1 is in maintenance: disk change',
     ]);
-    // What was put aside on purpose is no problem; what is broken is.
+    // Maintenance mode is not a problem; a failing check is.
     expect(status.problems.join('\n')).not.toContain('web-1');
     expect(status.problems.join('\n')).toContain('web-2');
     expect((await maintain('--node', 'node1', '--service', 'web', '--off')).stdout.trim()).toBe(
@@ -251,7 +251,7 @@ describe('a cluster with ACLs', () => {
       expect(await setMaintenance(acl, off, here, secrets)).toMatchObject({ changed: true, told: true });
       await until('web-1 answers again', 30_000, inHttp(true));
       expect(await tokens()).toBe(before);
-      // Ended by another hand: the token stays until Raftyard hears of it.
+      // If maintenance is ended outside Raftyard, the token stays until Raftyard notices.
       await setMaintenance(acl, wish, here, secrets);
       await asking(acl, 'docker01', secrets.token(MANAGEMENT_TOKEN), (api) =>
         api.setMaintenance('web-1', false, ''),

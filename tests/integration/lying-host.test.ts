@@ -1,4 +1,4 @@
-/** A host on which somebody else is root, and answers in place of Docker and Consul: the commands end, clean and small. */
+/** Against a compromised host that impersonates Docker and Consul, commands terminate with clean output and bounded memory. */
 import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ interface Ran {
   readonly seconds: number;
 }
 
-/** The command as a user runs it, with the most memory that it ever had. */
+/** Runs the command as a user would, and records its peak memory. */
 async function raftyard(...args: string[]): Promise<Ran> {
   const began = Date.now();
   const child = spawn(process.execPath, ['bin/raftyard.js', '--lang', 'en', ...args], {
@@ -40,7 +40,7 @@ async function raftyard(...args: string[]): Promise<Ran> {
       const most = /^VmHWM:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1];
       memoryMb = Math.max(memoryMb, Number(most ?? 0) / 1024);
     } catch {
-      // It has ended.
+      // The process has exited.
     }
   }, 50);
   const code = await new Promise<number>((resolve) => child.on('close', (result) => resolve(result ?? -1)));
@@ -48,7 +48,7 @@ async function raftyard(...args: string[]): Promise<Ran> {
   return { code, said, memoryMb, seconds: (Date.now() - began) / 1000 };
 }
 
-/** Nothing that steers a terminal, turns text around, or is anything but text. */
+/** Asserts that the output has no terminal escapes, bidirectional controls or other non-text characters. */
 function isClean(said: string): void {
   // Line ends are the only control characters; without a terminal nothing is coloured.
   expect(said).not.toMatch(/[\x00-\x09\x0b-\x1f\x7f\u202a-\u202e\u2066-\u2069]/u);

@@ -1,11 +1,11 @@
-/** What the tests of names and services share: a web server, a DNS server for all other names, and a plain container that asks. */
+/** Shared by the DNS and service tests: a web server, an upstream DNS server, and a container that resolves names. */
 import type { Topology } from '../../src/shared/topology/types.js';
 import { CONSUL, rootScript } from './support.js';
 
-/** A host's path of a file with this content, as shell text. */
+/** Returns shell code that writes a file with this content. */
 export const heredoc = (path: string, content: string): string => `cat > ${path} <<'EOF'\n${content}EOF\n`;
 
-/** A DNS server for all other names: no question leaves the range. */
+/** An upstream DNS server, so that no query leaves the range. */
 const OUTSIDE = `
 import socketserver, struct, sys, threading
 def answer(q):

@@ -1,4 +1,4 @@
-/** One cluster on hosts that are each set up otherwise than most: sudo that wants a terminal, another language and shell. */
+/** One cluster on unusually configured hosts: sudo that requires a terminal, another locale and another shell. */
 
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -37,7 +37,7 @@ function documentOf(user: 'pw' | 'op'): Topology {
   return topology;
 }
 
-/** Speaks Chinese, in a fish. */
+/** Uses a Chinese locale and the fish shell. */
 let fishy = '';
 /** Has a sudo that wants a terminal; so has the third. */
 let strict = '';
@@ -103,7 +103,7 @@ describe('a sudo that wants a terminal', () => {
 
 describe('a login that speaks Chinese, in a fish', () => {
   it('is heard without what it says by itself', async () => {
-    // As a program without Raftyard would hear it.
+    // The output as a plain SSH client would see it.
     const said = await onHost(documentOf('pw'), fishy, (connection) =>
       connection.exec(['env', 'LC_ALL=zh_CN.UTF-8', 'sh', '-c', 'locale charmap; date +%A; echo "$LANG"']),
     );

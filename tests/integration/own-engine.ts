@@ -1,4 +1,4 @@
-/** The engine in which the range lives, as "this computer's Docker" of a person who has an image. */
+/** Uses the range's outer engine as the user's local Docker. */
 import { createReadStream, createWriteStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ export async function saveImage(
   });
 }
 
-/** `docker load` on a host as a person would: without Raftyard's own loading. */
+/** Runs `docker load` on a host directly, bypassing Raftyard. */
 export async function loadInto(topology: Topology, name: string, archive: string): Promise<void> {
   const content = await readFile(archive);
   await onHost(topology, name, async (connection) => {
@@ -32,8 +32,8 @@ export async function loadInto(topology: Topology, name: string, archive: string
 }
 
 /**
- * The range's image under a name of its own, on all hosts but one: no registry has it, and nobody's image of this computer
- * is taken away when the test is over.
+ * Tags the range's image with a unique name on all hosts but one. No registry has that name, and cleaning up removes none of the user's
+ * images.
  */
 export async function ownImage(topology: Topology, without: string): Promise<Topology> {
   const image = `registry.invalid/${topology.image}`;
@@ -55,7 +55,7 @@ export async function giveImage(topology: Topology, host: string): Promise<void>
   });
 }
 
-/** Takes the name away again, there and on the hosts. */
+/** Removes the tag from the outer engine and the hosts. */
 export async function takeImage({ image, hosts, ...topology }: Topology): Promise<void> {
   await outer
     .getImage(image)

@@ -1,4 +1,4 @@
-/** Real Debian packages on practice hosts: fetched by this computer, since the hosts themselves go nowhere. */
+/** Installs Debian packages on practice hosts. This computer downloads them, since the hosts have no internet access. */
 
 import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -59,8 +59,8 @@ export async function unpacked(...names: string[]): Promise<string> {
 }
 
 /**
- * Installs packages on a host; no question is asked. Dependencies are not fetched: name those that are needed to run, and
- * leave those for manual pages out.
+ * Installs packages on a host non-interactively. Dependencies are not resolved: list those needed at run time, and omit those for manual
+ * pages.
  */
 export async function install(topology: Topology, host: string, ...names: string[]): Promise<void> {
   const files = await fetched(names);

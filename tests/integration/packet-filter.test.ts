@@ -24,7 +24,7 @@ import {
 const RULES_V4 = '/etc/iptables/rules.v4';
 const NFTABLES = '/etc/nftables.conf';
 
-/** As people keep it: what is let in by name, the rest refused. */
+/** A typical rule set: an allow list, with everything else refused. */
 const IPTABLES_RULES = `*filter
 :INPUT DROP [0:0]
 :FORWARD ACCEPT [0:0]
@@ -55,7 +55,7 @@ let topology: Topology;
 const host = (index: number): string => topology.hosts[index]?.name ?? '';
 const at = (index: number, text: string): Promise<string> => rootScript(topology, host(index), text);
 
-/** Asked of a host by the next one. */
+/** Probes a host from the next one. */
 const reach = (index: number, port: number): Promise<string> =>
   at(
     (index + 1) % 3,
@@ -64,7 +64,7 @@ const reach = (index: number, port: number): Promise<string> =>
 const reached = (port: number): Promise<string[]> =>
   Promise.all([0, 1, 2].map((index) => reach(index, port)));
 
-/** Somebody else's container with a published port, asked from another host. */
+/** Requests the published port of an unrelated container from another host. */
 const hello = async (index: number): Promise<string> => {
   let answer = '';
   await until(`an answer of ${host(index)}`, 60_000, async () => {
@@ -76,7 +76,10 @@ const hello = async (index: number): Promise<string> => {
 };
 
 const file = (path: string, content: string): string => `cat > ${path} <<'EOF'\n${content}EOF\n`;
-/** In an encoding of long ago, behind a link as those have it whose rules lie in a repository (not in a home, which Debian’s nftables.service cannot read). */
+/**
+ * A legacy encoding, behind a symlink as for rules kept in a repository (not in a home folder, which Debian's nftables.service cannot
+ * read).
+ */
 const ODD = `printf '# T\\374r\\n' >> ${NFTABLES}; mv ${NFTABLES} /srv/rules.nft; ln -s /srv/rules.nft ${NFTABLES}`;
 const NO_ODD = `grep -c $(printf 'T\\374r') ${NFTABLES}; readlink ${NFTABLES}; sed -i '/^# T.r$/d' /srv/rules.nft`;
 

@@ -1,6 +1,6 @@
 /**
- * Known secrets are planted wherever a person gives one, every command is run, and all that it said and wrote is
- * searched for them and for those that Raftyard made: on this computer, on the hosts, and in both process lists.
+ * Plants known secrets in every input, runs every command, and searches all output and files for them and for the generated secrets: on
+ * this computer, on the hosts, and in both process lists.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ import {
 withoutSharedConnections();
 
 const folder = temporaryFolder('raftyard-planted-');
-/** What people keep: here secrets lie by right. */
+/** The user's own files, which may contain secrets. */
 const kept = join(folder, 'kept');
 /** All that Raftyard writes: its own folder, temporary files, and what it is told to write. */
 const written = join(folder, 'written');
@@ -48,18 +48,18 @@ const seen = new Set<string>();
 
 const processes = (): string[] => readdirSync('/proc').filter((name) => /^\d+$/.test(name));
 
-/** Every argument of every process of this computer that began since a command did. */
+/** Records the arguments of every process on this computer that started after a command did. */
 function lookAtProcesses(before: ReadonlySet<string>): void {
   for (const pid of processes().filter((name) => !before.has(name)))
     try {
       seen.add(readFileSync(`/proc/${pid}/cmdline`, 'utf8'));
     } catch {
-      // It has ended.
+      // The process has exited.
     }
 }
 
 async function raftyard(...args: string[]): Promise<number> {
-  // Those of all practice hosts are among them: to read each one every time would take a third of a core.
+  // These include the processes of all practice hosts; rereading them every time would take a third of a core.
   const before = new Set(processes());
   const timer = setInterval(() => lookAtProcesses(before), 40);
   try {
@@ -98,7 +98,7 @@ const SAMPLER = {
 const everywhere = <T>(use: (name: string) => Promise<T>): Promise<T[]> =>
   Promise.all(topology.hosts.map(({ name }) => use(name)));
 
-/** Names of files, and of lists, that hold one of the secrets; the patterns go by standard input of a file in memory. */
+/** Returns the files and process lists that contain a secret. The patterns are passed on standard input to an in-memory file. */
 async function holding(host: string, secrets: readonly string[]): Promise<string[]> {
   const text = await rootScript(
     asRoot,
@@ -132,11 +132,11 @@ function files(path: string): { readonly name: string; readonly text: string }[]
     .map((name) => ({ name, text: readFileSync(name, 'latin1') }));
 }
 
-/** The lines of a key, or the secret itself: what a leak would hold, also when JSON has folded it. */
+/** Splits a secret into lines, so that a leak is found even if JSON has escaped the line breaks. */
 const lines = (secret: string): string[] =>
   secret.split('\n').filter((line) => line.length > 20 && !line.startsWith('-----'));
 
-/** What of a made secret has to stay secret: a certificate is public, its key is not. */
+/** Returns the confidential lines of a generated secret: a certificate is public, its key is not. */
 function secretLines(value: string): string[] {
   if (!value.includes('-----BEGIN')) return [value];
   return (value.match(/-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*-----END/g) ?? []).flatMap(lines);
@@ -145,7 +145,7 @@ function secretLines(value: string): string[] {
 const made: Record<string, string> = {};
 async function remember(): Promise<void> {
   const vault = await Vault.open(join(written, 'raftyard', 'vault.json'), PLANTED.vault);
-  // A changed secret is as secret as the one after it.
+  // A rotated secret must stay as confidential as its successor.
   const prefix = clusterPrefix(topology.id);
   // How often the key was changed is a small number, and no secret.
   for (const [name, value] of Object.entries(await vault.read(prefix)))
@@ -202,7 +202,7 @@ afterAll(async () => {
 describe('secrets that are planted everywhere', () => {
   beforeEach(afterEarlierSteps);
   it('serve every command', async () => {
-    // A folder for each try: nothing is written over what another one left.
+    // One folder per attempt, so that a retry does not overwrite earlier files.
     const folderOfTry = mkdtempSync(join(written, 'try-'));
     const out = (name: string): string => join(folderOfTry, name);
     expect(await raftyard('validate', document, '--json')).toBe(0);

@@ -7,7 +7,7 @@ export interface Recap {
   readonly failed: number;
 }
 
-/** `ansible-playbook` in the folder of an export, and what its last lines say of each host. */
+/** Runs `ansible-playbook` in the folder of an export, and returns the recap of each host. */
 export async function playbook(
   directory: string,
   argv: readonly string[] = [],

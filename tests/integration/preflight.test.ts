@@ -1,4 +1,4 @@
-/** Preflight on real hosts: what it finds, as whom, and that one bad host spoils nothing. */
+/** Preflight on real hosts: its findings, the user it runs as, and that one failing host does not affect the others. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { preflight } from '../../src/main/cluster/preflight/index.js';
@@ -207,7 +207,7 @@ describe('what is in the way', () => {
         },
       ],
     });
-    // Whose directory it is could lead elsewhere what root writes there.
+    // The directory's owner could redirect what root writes there.
     await rootScript(topology, host(), 'chown nobody /opt/consul');
     const facts = await factsOf(topology);
     expect(reached(facts, host()).workdir.changeable).toBe('/opt/consul');

@@ -66,7 +66,7 @@ function ssh(host: RangeHost, user: string, command: string) {
 
 const given = temporaryFolder('raftyard-given-');
 
-/** Debian's consul program and the layers of its image, as a person would have them from elsewhere. */
+/** Returns Debian's consul binary and the layers of its image, as files that a user would supply. */
 async function consulFiles(): Promise<{ program: string; layers: string[] }> {
   const { file, references } = await ensureConsulArchive({ onDetail: () => undefined });
   const image = (await readArchive(file))?.find(({ names }) => names.includes(references[0] ?? ''));
@@ -190,7 +190,7 @@ describe('a range', () => {
           `Consul v${DEBIAN_CONSUL_VERSION}`,
         );
     }
-    // It is kept without being given again, and goes when the range is given none.
+    // It is kept if the option is omitted, and removed if the option is empty.
     expect((await rangeUp({ name: NAME })).images).toEqual(range.images);
     range = await rangeUp({ name: NAME, consul: [] });
     expect(range.images).not.toContain(name);
@@ -231,7 +231,7 @@ describe('a range', () => {
     const before = await Promise.all(
       range.hosts.map(async (host) => (await docker.getContainer(host.container).inspect()).State.StartedAt),
     );
-    // Any program of this computer: it runs, and says something else.
+    // An arbitrary program: it runs, but its output is not Consul's.
     for (const [file, words] of [
       [cut, 'is truncated'],
       ['/etc/hostname', 'neither a Linux executable'],
@@ -286,7 +286,7 @@ describe('a range', () => {
         list?.some((entry) => entry.address.startsWith(`${prefix}.`)),
       );
     expect(interfaces()).toBe(true);
-    // A key that a person accepted for a host's own address: the next range there has another.
+    // A key that the user accepted for a host's address is stale for the next range at that address.
     const knownHosts = join(raftyardHome(), 'known_hosts');
     const { address } = first(range);
     await trustKey(knownHosts, address, 22, 'ssh-ed25519', 'AAAA');

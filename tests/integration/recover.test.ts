@@ -1,4 +1,4 @@
-/** A datacenter whose servers are mostly gone for good goes on with those that are left, and refuses the lost ones when they return. */
+/** A datacenter that has permanently lost most servers recovers with the remaining ones, and rejects the lost ones when they return. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

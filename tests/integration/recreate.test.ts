@@ -1,4 +1,4 @@
-/** A cluster that lives and whose document changes: servers are re-created one by one, and the data outlives it. */
+/** Changing the document of a running cluster re-creates the servers one at a time, and preserves the data. */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { preflight } from '../../src/main/cluster/index.js';
@@ -119,14 +119,14 @@ describe('a live cluster whose document changes', () => {
     });
     if (plan === undefined) throw new Error('nothing was applied');
 
-    // As the apply told it: a server is replaced and back, then the next; quorum at the end.
+    // According to the events, each server is replaced and healthy before the next, with quorum at the end.
     const told = steps
       .filter(({ step }) => /\/(container-replace|quorum)\//.test(step))
       .map(({ step, state }) => `${step.split('/')[1]} ${state}`);
     const once = ['container-replace running', 'container-replace done'];
     expect(told).toEqual([...once, ...once, ...once, 'quorum running', 'quorum done']);
 
-    // As the hosts' engines saw it: never were two servers gone at the same time, and the leader went last.
+    // According to the hosts' engines, no two servers were down at once, and the leader was last.
     const gone = await absences(changed, began);
     expect(gone).toHaveLength(3);
     for (const [index, { fromMs, toMs }] of gone.entries()) {
@@ -227,7 +227,7 @@ describe('the classic style', () => {
     };
     const before = await containerIds(first);
     const plan = await planFor(moved);
-    // The start scripts say it for the next re-creation; nothing that runs is touched.
+    // The start scripts are updated for the next re-creation; running containers are not touched.
     const changing = plan.steps.filter(changesHost);
     expect(changing.map(({ host, action }) => [host, action.kind])).toEqual(
       moved.hosts.map(({ name }) => [name, 'file']),

@@ -47,7 +47,7 @@ const HOSTS = ['docker01', 'docker02', 'docker03'];
 const folder = temporaryFolder('raftyard-registry-');
 const file = join(folder, 'mirror.raftyard');
 const archive = join(folder, 'image.tar');
-/** Where the registry does not run, it stays all the time: of the range's own Consul it has the lower layers. */
+/** Kept on the hosts without the registry; it shares its lower layers with the range's own Consul. */
 const OTHER = range.images.find((name) => name.startsWith('progrium/')) ?? '';
 /** {@link OTHER}, on the host of the registry. */
 const KEPT = '/var/tmp/raftyard-test-other.tar';
@@ -62,7 +62,7 @@ let here: Server | undefined;
 /** Ids of all images of a host but {@link OTHER}. */
 const IMAGES = `docker images -aq --no-trunc | sort -u | grep -vxF "$(docker inspect -f '{{.Id}}' ${OTHER})"`;
 
-/** All but {@link OTHER}, when no container uses them: a second round for what others are built on. Says what is left. */
+/** Removes all unused images but {@link OTHER}; a second pass removes parent images. Returns what is left. */
 const forgetImages = (name: string): Promise<string> =>
   rootScript(
     topology,
@@ -107,7 +107,7 @@ afterAll(async () => {
   await bareHosts(topology);
   await removeRegistry(topology, AT);
   await rootScript(topology, AT, `[ ! -f ${KEPT} ] || { docker load -qi ${KEPT}; rm ${KEPT}; }`);
-  // As they were when the range came up: the image is there in the end, unless a test has failed.
+  // Restore the initial state: unless a test has failed, the image is present at the end.
   await everywhere(async (name) => {
     const has = `[ "$(docker inspect -f '{{.Id}}' ${topology.image} 2>/dev/null)" = ${id} ] && echo yes || echo no`;
     if ((await rootScript(topology, name, has)) === 'no') await loadInto(topology, name, archive);
@@ -206,7 +206,7 @@ describe('a private registry as a mirror', () => {
     expect(read?.image.slice(0, topology.image.length)).toBe(topology.image);
     expect(read?.image.slice(topology.image.length)).toMatch(/^@sha256:[0-9a-f]{64}$/);
     pinned = { ...topology, image: read?.image ?? '' };
-    // The engines have pulled it by that digest already: only the start scripts are to know it.
+    // The engines have already pulled this digest, so only the start scripts change.
     const { plan, summary } = await applyTo(pinned);
     expect(summary.failed).toEqual([]);
     const kinds = new Set(plan.steps.map(({ action }) => action.kind));
@@ -332,7 +332,7 @@ describe('an archive', () => {
     expect(await inspected(AT, 'consul01', '{{.Image}}')).toBe(id);
     expect(await rootScript(topology, 'docker03', 'cat /opt/consul/.raftyard/image')).toBe(`${digest} ${id}`);
     expect(changeCount(await planFor(pinned))).toBe(0);
-    // The script believes it too, and only as long as the name stands for that image.
+    // The script also accepts the image, but only while the name refers to it.
     const pull = '/opt/consul/consul-start.sh --pull 2>&1; echo "code $?"';
     expect(await rootScript(topology, 'docker03', pull)).toBe('code 0');
     await rootScript(topology, 'docker03', `docker commit consul03 ${topology.image} >/dev/null`);
@@ -343,7 +343,7 @@ describe('an archive', () => {
 
   describe('of which a host has layers', () => {
     const WHOLE = 'the engine wants the whole archive';
-    /** What is said of the layers that {@link OTHER} has too; empty where the range runs a Consul that shares none with it. */
+    /** The message about skipped layers that {@link OTHER} also has; empty if the range's Consul shares none with it. */
     let leftOut = '';
     beforeAll(async () => {
       const [image] = (await readArchive(archive)) ?? [];
@@ -355,7 +355,7 @@ describe('an archive', () => {
         leftOut = `${shared} of ${layers.length} layers are on the host already and are left out`;
     });
 
-    /** What was said while the image came again to a host that has another one of the same layers at the bottom. */
+    /** Reloads the image on a host that has another image with the same base layers, and returns the output. */
     async function loadedAgain(): Promise<string> {
       await rootScript(topology, 'docker03', 'docker rm -fv consul03');
       expect(await forgetImages('docker03')).toBe('');
@@ -377,7 +377,7 @@ describe('an archive', () => {
     it('is sent whole where the engine does not take less', async ({ skip }) => {
       skip(leftOut === '', 'there is nothing to leave out');
       const { size } = statSync(archive);
-      // As an engine that opens every layer: it loads nothing that is smaller than the whole.
+      // Simulates an engine that reads every layer, and so rejects partial archives.
       const picky = `#!/bin/sh
 if [ "$1" = load ] && [ "$(stat -c %s "$3")" -lt ${size} ]; then echo 'a layer is missing' >&2; exit 1; fi
 exec /usr/bin/docker "$@"

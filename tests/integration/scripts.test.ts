@@ -1,4 +1,4 @@
-/** The exported start scripts, run by hand on bare hosts, make what apply makes. */
+/** The exported start scripts, run manually on clean hosts, produce the same result as apply. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { exportScripts } from '../../src/shared/export/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';

@@ -1,4 +1,4 @@
-/** Two datacenters with everything on: a second one that comes to a cluster that lives, and both at once. */
+/** Two fully secured datacenters: adding the second to a running cluster, and deploying both at once. */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../src/main/cluster/index.js';
@@ -43,7 +43,7 @@ async function forwarded(secrets: ClusterSecrets): Promise<string> {
   return await kv('get -datacenter=east raftyard/there');
 }
 
-/** All is well as Consul says, in both datacenters, and each denies what no token allows. */
+/** Asserts that both datacenters are healthy, and deny requests without a token. */
 async function secured(secrets: ClusterSecrets): Promise<void> {
   expect((await statusOf(both, secrets)).problems).toEqual([]);
   expect(await changesLeft(both, secrets)).toBe(0);
@@ -78,7 +78,7 @@ describe('two datacenters with everything on', () => {
     const { summary, plan } = await applyTo(both, { secrets });
     expect(summary.failed).toEqual([]);
     expect(summary.result).toBe('done');
-    // The management token stays, and no server is made anew.
+    // The management token is kept, and no server is re-created.
     expect(secrets.token(MANAGEMENT_TOKEN)).toBe(management);
     expect(kinds(plan.steps, 'container-replace').map(({ node }) => node)).toEqual([]);
     await secured(secrets);

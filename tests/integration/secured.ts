@@ -26,7 +26,7 @@ export const kinds = (steps: readonly Step[], kind: Step['action']['kind']): Ste
 export const changesLeft = async (topology: Topology, secrets: ClusterSecrets): Promise<number> =>
   changeCount(await planFor(topology, { secrets: secrets.forPlan() }, secrets));
 
-/** The range's document with its third node as a client: what three hosts can be. */
+/** The range's document with its third node as a client. */
 export function withClient(topology: Topology): Topology {
   return {
     ...topology,

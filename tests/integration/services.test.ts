@@ -1,4 +1,4 @@
-/** Services of the document: registered by files and reload, watched, changed, taken away; commands only with consent. */
+/** Services in the document: registration by file and reload, watching, changing and removal. Script checks need consent. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { watchCluster } from '../../src/main/features/watch/index.js';
 import type { LiveEvent } from '../../src/shared/live/index.js';
@@ -157,7 +157,7 @@ describe('a service with an http check', () => {
     expect(await catalog(topology, 'web')).toMatchObject([{ ServiceTags: ['v2', 'blue'] }]);
     expect(await catalog(topology, 'cache')).toHaveLength(1);
     expect(await changesLeft(topology)).toBe(0);
-    // A run that was cut short between the file and the reload is taken up.
+    // A run interrupted between writing the file and the reload is resumed.
     await rootScript(plain, HOST, 'curl -sf -X PUT http://127.0.0.1:8500/v1/agent/service/deregister/cache');
     expect(kinds((await planFor(topology)).steps, 'agent-reload')).toHaveLength(1);
     expect((await statusOf(topology)).problems.join()).toMatch(
@@ -202,7 +202,7 @@ describe('checks that run commands', () => {
     const topology = withServices(plain, commands, { scriptChecks: true });
     const { plan, summary } = await applyTo(topology);
     expect(summary.failed).toEqual([]);
-    // Consent and socket take a new start, of this node alone; the plan asks about the socket.
+    // Allowing scripts and mounting the socket restart only this node; the plan asks to confirm the socket.
     expect(kinds(plan.steps, 'container-replace').map(({ node }) => node)).toEqual([NODE]);
     expect(plan.issues.map(({ code }) => code)).toContain('docker-socket');
     const outputs = (name: string): Promise<string> =>
@@ -215,7 +215,7 @@ describe('checks that run commands', () => {
     );
     expect(await outputs('job')).toContain('from the inside');
     expect(await outputs('box')).toContain('a mark');
-    // Nobody can have a command run over the HTTP API.
+    // Commands cannot be run through the HTTP API.
     const refused = await rootScript(
       plain,
       HOST,
@@ -257,7 +257,7 @@ describe('services of a cluster with ACLs', () => {
     expect(await catalog(other, 'web')).toEqual([]);
     expect(await catalog(other, 'api')).toMatchObject([{ ServiceID: 'api' }]);
     expect(await changesWith(other, secrets)).toBe(0);
-    // Whoever asks without a token registers nothing.
+    // Registration without a token is denied.
     const refused = await rootScript(
       plain,
       HOST,

@@ -11,10 +11,10 @@ declare module 'vitest' {
   }
 }
 
-/** Another name where two runs share a computer. */
+/** Can be overridden so that two runs share a computer. */
 const NAME = process.env['RAFTYARD_TEST_RANGE'] ?? 'test';
 
-/** The names of the ranges that so many lanes need. */
+/** Returns the range names for a number of lanes. */
 const rangeNames = (lanes: number): string[] =>
   Array.from({ length: lanes }, (_, lane) => (lane === 0 ? NAME : `${NAME}-${lane + 1}`));
 
@@ -43,7 +43,7 @@ export default async function setup(project: TestProject): Promise<() => Promise
     project.provide('ranges', ranges);
   } catch (error) {
     if (!(error instanceof RaftyardError)) throw error;
-    // Without the stack of the class: what to install is all that matters here.
+    // Print only the message, which says what to install.
     process.stderr.write(`\n${error.message}\n${error.hint ?? ''}\n`);
     throw error;
   }

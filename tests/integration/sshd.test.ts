@@ -1,4 +1,4 @@
-/** Servers and networks as they are met in the wild: the same cluster comes up, or the error says what is in the way. */
+/** Unusual SSH servers and networks: either the cluster deploys, or the error names the cause. */
 
 import { writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
@@ -52,7 +52,7 @@ function alone(change: (host: Host) => Host = (host) => host): Topology {
   };
 }
 
-/** With sshd set up like this on {@link HOST}; taken back whatever happens. A restart waits until it listens again. */
+/** Runs `work` with these sshd settings on {@link HOST}, and always restores the original. Each restart waits until sshd listens. */
 async function withSshd(settings: string, work: () => Promise<void>): Promise<void> {
   const [first] = whole.hosts.filter((host) => host.name === HOST);
   if (first === undefined) throw new Error(`no ${HOST}`);
@@ -68,7 +68,7 @@ async function withSshd(settings: string, work: () => Promise<void>): Promise<vo
   }
 }
 
-/** A connection that sshd has greeted and that says nothing. */
+/** Opens a connection that receives sshd's greeting and then stays silent. */
 async function halfOpen(host: Host): Promise<Socket> {
   for (;;) {
     const socket = connect(host.ssh.port, host.address);
@@ -106,7 +106,7 @@ async function raised(topology: Topology, secrets?: ClusterSecrets): Promise<voi
 }
 
 const ARGUMENTS = '/run/raftyard-test-arguments';
-/** Each run of curl writes down what every user of the host can read at that moment: the arguments of all processes. */
+/** A curl wrapper that records the arguments of all processes, which every user of the host can read. */
 const WATCHED_CURL = `cat > /usr/local/bin/curl <<'END'
 #!/bin/sh
 for process in /proc/[0-9]*; do tr '\\0' ' ' < "$process/cmdline"; echo; done >> ${ARGUMENTS} 2>/dev/null
@@ -121,7 +121,7 @@ async function listening(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** A wire to a port on which every byte takes this long in each direction, and that stands still now and then. */
+/** Starts a proxy to a port that adds this delay in each direction, and stalls periodically. */
 async function slowWire(port: number, delayMs: number, stallMs: number): Promise<number> {
   const carry = (from: Socket, to: Socket): void => {
     const waiting: Buffer[] = [];
@@ -181,7 +181,7 @@ describe('an sshd', () => {
   });
 
   it('that greets with 64 KB is told why nobody gets in', async () => {
-    // More than the SSH library takes in one packet. Only for one user: the way back stays open.
+    // Larger than the SSH library's packet limit. Applies to one user only, so that the test can still log in to undo it.
     await withBanner(1800, async (banner) => {
       await withSshd(`Match User op\n  Banner ${banner}`, async () => {
         const context = newContext(one);
@@ -223,7 +223,7 @@ describe('an sshd', () => {
     await withSshd('MaxStartups 1:100:1', async () => {
       const [host] = one.hosts;
       if (host === undefined) throw new Error(`no ${HOST}`);
-      // Somebody else's half-open connection takes the only place, for a moment.
+      // Another client's half-open connection briefly takes the only slot.
       const other = await halfOpen(host);
       setTimeout(() => other.destroy(), 700);
       const context = newContext(one);
@@ -287,7 +287,7 @@ describe('a host that only another host reaches', () => {
       await until('the rule', 60_000, async () => (await exec.inspect()).ExitCode === 0);
     };
     const connect = async (jump: readonly string[]): Promise<string> => {
-      // Each with its own login: a key for the one on the way, a password for the other.
+      // Separate credentials: a key for the jump host, a password for the target.
       const { identity: _none, ...ssh } = second.ssh;
       const password = `file:${range.passwordFile}`;
       const target = {

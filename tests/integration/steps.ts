@@ -1,4 +1,4 @@
-/** How tests belong together: steps of one story, and those that CI leaves out. */
+/** Helpers for tests that depend on earlier ones, and for tests that CI omits. */
 import { describe, it, type RunnerTask, type TestContext } from 'vitest';
 
 /**

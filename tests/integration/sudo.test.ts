@@ -1,4 +1,4 @@
-/** A user who gets root by a sudo password only: the same cluster, and the password is nowhere but on its way to sudo. */
+/** A user who needs a sudo password gets the same cluster, and the password is sent only to sudo. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -63,7 +63,7 @@ function filesBelow(folder: string): string {
     .join('\n');
 }
 
-/** A run with all that it told and wrote; `plan` is made of this document's facts, or given. */
+/** Runs an apply and collects its output and files; plans from this document's facts unless `plan` is given. */
 async function runOf(
   topology: Topology,
   make: (facts: Facts) => Plan = (facts) => planApply(topology, facts),
@@ -86,7 +86,7 @@ async function runOf(
   }
 }
 
-/** All that a person, a file or a log could get to see of a run. */
+/** Returns everything of a run that is visible to the user, in files or in logs. */
 function told(run: Run): string {
   const { error } = run;
   const failure =
@@ -97,7 +97,7 @@ function told(run: Run): string {
 let asRoot: Topology;
 let topology: Topology;
 
-/** sudo wants the password for everything but this: it would not read the line, and the engine would get it as a request. */
+/** Allows only this command without a password: sudo would not consume the password line, and the engine would receive it as a request. */
 const DOCKER_IS_FREE = '/etc/sudoers.d/zz-raftyard-test';
 
 beforeAll(async () => {

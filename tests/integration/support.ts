@@ -1,4 +1,4 @@
-/** What the integration tests share: a connector for the range's hosts, bare hosts, and a look from outside. */
+/** Shared by the integration tests: a connector for the range's hosts, host clean-up, and independent inspection. */
 import { execFile } from 'node:child_process';
 import { setMaxListeners } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -58,10 +58,10 @@ function imageOf(family: ImageFamilyName): string {
 
 /** The Consul that these tests run on; its version is Debian's, or of the file that was given. */
 export const CONSUL = imageOf('hashicorp');
-/** What behaves as Consul 0.5.2, whatever was given. */
+/** The image that behaves as Consul 0.5.2, regardless of `--consul`. */
 export const PROGRIUM = imageOf('progrium');
 
-/** As its agents say it, without what a builder put behind the number. */
+/** Returns the version as agents report it, without the build suffix. */
 export function consulVersion(): string {
   const { version } = imageFamily(CONSUL);
   if (version === undefined) throw new Error(`${CONSUL} does not say its version`);
@@ -120,8 +120,8 @@ export function newContext(
 }
 
 /**
- * Connections that all of a file's tests share, as the window's use cases do: a login costs both sides more than most
- * questions. One is dialled again when it was lost. The command line, which these tests run too, logs in each time.
+ * Connections shared by all tests of a file, as in the window, because a login costs more than most requests. Lost connections are
+ * redialled. The command line logs in on each run.
  */
 const shared = new Map<string, HostConnector>();
 const sharedHome = temporaryFolder('raftyard-test-');
@@ -133,10 +133,7 @@ afterAll(async () => {
 let loginEachTime = false;
 let logins = 0;
 
-/**
- * For files that change how their hosts let people in (sshd, users, shells): every use case logs in anew, so that what was
- * changed is what is met.
- */
+/** For files that change SSH access (sshd, users, shells): every operation logs in again, so that it sees the change. */
 export function withoutSharedConnections(): void {
   loginEachTime = true;
 }
@@ -163,7 +160,7 @@ export async function rangeDocument(
   return { ...topology, ...change };
 }
 
-/** What a run came to, with its messages in English. */
+/** The result of a run, with its messages in English. */
 export interface Applied {
   readonly plan: Plan;
   readonly summary: Said<ApplySummary>;
@@ -214,7 +211,7 @@ export async function applyTo(
           },
         }),
   });
-  // As the command line does: what is missing is made when the plan is known, and its hosts may have it.
+  // As on the command line: missing secrets are generated once the plan is known, and its hosts are allowed to receive them.
   await secrets?.admit();
   await secrets?.make();
   const summary = await applyPlan(topology, plan, context, {
@@ -224,7 +221,7 @@ export async function applyTo(
   return { plan, summary: said(summary), events };
 }
 
-/** Applies until an event is what is waited for, and cancels there. */
+/** Applies, and cancels at the first matching event. */
 export async function cancelledAt(
   topology: Topology,
   wanted: (event: ProgressEvent) => boolean,
@@ -255,7 +252,7 @@ export async function changesLeft(topology: Topology, options: PlanOptions = {})
   return changeCount(await planFor(topology, options));
 }
 
-/** A connection to one host; for arranging and looking, as a person with ssh would. */
+/** Opens a connection to one host, for set-up and inspection. */
 export async function onHost<T>(
   topology: Topology,
   name: string,
@@ -280,15 +277,15 @@ export async function rootScript(topology: Topology, name: string, text: string)
   });
 }
 
-/** systemd counts starts, and does no more than five in ten seconds; what went before is not this test's. */
+/** systemd allows five starts in ten seconds; reset the count left by earlier tests. */
 export const RESTART_SSH = 'systemctl reset-failed ssh; systemctl restart ssh';
 
-/** Every host as it was when the range came up. */
+/** Resets every host to its initial state. */
 export async function bareHosts(topology: Topology): Promise<void> {
   await Promise.all(topology.hosts.map((host) => rootScript(topology, host.name, WIPE)));
 }
 
-/** A cluster that several tests share, raised again where an earlier one has left it broken. */
+/** Redeploys a shared cluster if an earlier test has left it broken. */
 export async function madeWhole(topology: Topology): Promise<void> {
   if ((await statusOf(topology)).healthy) return;
   await bareHosts(topology);
@@ -324,9 +321,8 @@ export async function raftyard(...args: string[]): Promise<{ code: number; stdou
 }
 
 /**
- * For clusters of which a server is away for some seconds, in tests of something else: it stays a voter. Autopilot would
- * remove it, and let it vote again ten seconds after its return.
- * Source: https://developer.hashicorp.com/consul/commands/operator/autopilot
+ * Keeps a briefly stopped server a voter, for tests that are not about autopilot. Autopilot would remove it, and promote it again ten
+ * seconds after its return. Source: https://developer.hashicorp.com/consul/commands/operator/autopilot
  */
 export async function keepVoters(topology: Topology, name: string): Promise<void> {
   const command = 'consul operator autopilot set-config -cleanup-dead-servers=false';
@@ -337,7 +333,7 @@ export async function keepVoters(topology: Topology, name: string): Promise<void
   );
 }
 
-/** The engine in which the range's hosts live: to reboot or cut them. */
+/** The engine that runs the range's hosts, used to reboot or disconnect them. */
 export const outer = new Docker({ socketPath: range.engine.socket });
 
 export async function reboot(name: string): Promise<void> {

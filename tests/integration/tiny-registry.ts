@@ -1,4 +1,4 @@
-/** A registry of one image on this computer's loopback, which engines take without TLS: its API as far as a pull needs it. */
+/** A minimal single-image registry that supports pulls. It listens on loopback, where engines do not require TLS. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';

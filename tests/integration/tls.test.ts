@@ -1,4 +1,4 @@
-/** TLS between agents: from the start, with a client; turned on while a cluster lives; certificates renewed. */
+/** TLS between agents: from the start, with a client, enabled on a running cluster, and certificate renewal. */
 
 import { X509Certificate } from 'node:crypto';
 import { connect, type TLSSocket } from 'node:tls';
@@ -28,7 +28,7 @@ import { ONE_ELECTION_MS, writingWhile } from './writing.js';
 
 const TLS = { secure: { ...NOT_SECURED, tls: true } };
 
-/** The one store of the cluster that lives. */
+/** The secret store of the running cluster. */
 const store = memoryStore();
 
 /** What each agent says of its own TLS, in document order. */
@@ -60,7 +60,7 @@ async function presented(connection: HostConnection, port: number, ca: string, n
   }
 }
 
-/** The answer to one request of the old kind on the RPC port: Consul's first byte for Raft, then nothing it could read. */
+/** Sends a plaintext request to the RPC port: Consul's protocol byte, then invalid data. Returns the response. */
 async function plainRpc(connection: HostConnection): Promise<string> {
   const channel = await connection.forward('127.0.0.1', 8300);
   try {
@@ -161,7 +161,7 @@ describe('a cluster that lives', () => {
         const { summary, plan } = await applyTo(topology, { secrets });
         expect(summary.failed).toEqual([]);
         expect(summary.result).toBe('done');
-        // The first round is the one that makes the containers anew: they get another mount.
+        // The first round re-creates the containers, because they get another mount.
         expect(kinds(plan.steps, 'container-replace')).toHaveLength(3);
         expect(kinds(plan.steps, 'container-restart')).toHaveLength(6);
       });
@@ -211,7 +211,7 @@ describe('a cluster that lives', () => {
         ).stdout,
       }));
     const before = await show();
-    // As if its end had come: the store has lost it.
+    // Simulates expiry by removing the certificate from the store.
     await store.write({ [`cluster/${topology.id}/tls-cert/node1`]: null });
     const renewed = await secretsFor(topology, store);
     const { plan, summary } = await applyTo(topology, { secrets: renewed });

@@ -1,4 +1,4 @@
-/** Every form of cluster: one server and its way to three, clients, several datacenters. */
+/** Cluster shapes: one server and its growth to three, clients, several datacenters. */
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Node, Topology } from '../../src/shared/topology/types.js';
 import { more } from './steps.js';
@@ -39,7 +39,7 @@ describe('one server', () => {
     expect((await statusOf(one)).healthy).toBe(true);
 
     const plan = await planFor(three);
-    // The server that is there is not touched: what it was told for bootstrapping no longer matters.
+    // The existing server is not touched: its bootstrap options no longer matter.
     expect(plan.steps.filter((step) => step.action.kind === 'container-replace')).toEqual([]);
     expect((await applyTo(three)).summary.failed).toEqual([]);
     const found = await statusOf(three);
@@ -116,7 +116,7 @@ describe('several datacenters', () => {
         expect(wan).toMatch(new RegExp(`^${name}\\s+${outside(index)}:8302\\s+alive`, 'm'));
       const lan = await rootScript(topology, 'docker01', 'docker exec consul01 consul members');
       expect(lan).toContain(`${three.hosts[0]?.advertise}:8301`);
-      // What is asked about the other datacenter is answered with the address that is reached from here.
+      // Queries about the other datacenter return the address that is reachable from here.
       const nodes = (datacenter: string): Promise<string> =>
         rootScript(
           topology,

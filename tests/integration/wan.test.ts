@@ -1,4 +1,4 @@
-/** Two datacenters whose network is cut between them: each goes on alone, the picture says so, and it heals by itself. */
+/** Two datacenters are partitioned: each keeps working, the live view shows the partition, and it heals automatically. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type ClusterWatch, watchCluster } from '../../src/main/features/watch/index.js';
 import type { LiveEvent, LiveWanLink } from '../../src/shared/live/index.js';
@@ -21,13 +21,13 @@ const addresses = (): string =>
     .join(' ');
 
 /**
- * Consul's own pace over WAN gossip is one for slow lines: it takes 40 seconds to believe that a server is gone. The states
- * are the same at this one. Source: https://developer.hashicorp.com/consul/docs/agent/config/config-files#gossip_wan
+ * Consul's default WAN gossip timing takes 40 seconds to declare a server failed. Faster timing produces the same states. Source:
+ * https://developer.hashicorp.com/consul/docs/agent/config/config-files#gossip_wan
  */
 const FASTER = `mkdir -p /opt/consul/config
 echo '{ "gossip_wan": { "probe_interval": "1s", "suspicion_mult": 3 } }' > /opt/consul/config/gossip-wan.json`;
 
-/** All packets between the east and the rest; SSH comes another way. */
+/** Affects all packets between the east and the rest; SSH uses another route. */
 const cut = (command: '-I' | '-D'): Promise<string> =>
   rootScript(
     topology,

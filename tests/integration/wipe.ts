@@ -1,7 +1,7 @@
 /** Scripts that reset a practice host. They need no test runner, so the lifecycle runs use them too. */
 import { BUS_FUNCTIONS } from '../../src/shared/shell/firewalld-bus.js';
 
-/** systemd starts Docker three times a minute and no more; the tests do it more often than any person. */
+/** systemd allows three starts of Docker per minute, which the tests exceed. */
 export const RESTART_DOCKER = 'systemctl reset-failed docker; systemctl restart docker';
 
 /** A practice host gets the registrar's image when a document needs it, and keeps it. For tests that list a host's images. */

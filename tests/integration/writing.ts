@@ -1,4 +1,4 @@
-/** Small writes, one after the other, while a cluster is changed: every acknowledged one must still be there. */
+/** Sequential small writes during a cluster change; every acknowledged write must survive. */
 
 import { randomUUID } from 'node:crypto';
 import { authorised, type TokenSource } from '../../src/main/consul/authorised.js';
@@ -11,8 +11,8 @@ const EACH_PUT_MS = 3000;
 const PAUSE_MS = 30;
 
 /**
- * With raft_multiplier 2 a follower waits two to four seconds for a leader, and another round takes as long again; as
- * much once more for a computer on which other tests run too. Without quorum nothing would be written for minutes.
+ * With raft_multiplier 2, a follower waits two to four seconds for a leader, and a second election round takes as long. Doubled for a busy
+ * computer. Without quorum, writes would stop for minutes.
  */
 export const ONE_ELECTION_MS = 20_000;
 
@@ -76,7 +76,7 @@ export async function writingWhile(
   }
 }
 
-/** The acknowledged writes that the cluster no longer has, by its leader's word. */
+/** Returns the acknowledged writes that are missing on the leader. */
 export async function lostOf(topology: Topology, written: Written): Promise<readonly string[]> {
   const [host] = topology.hosts;
   const [datacenter] = topology.datacenters;

@@ -70,7 +70,7 @@ export class Application {
       for (let turn = 0; working; turn += 1) {
         const all = machines();
         const machine = all[turn % all.length];
-        // An agent that holds a request back does not keep the others from getting theirs.
+        // An agent that stalls a request must not block writes through the others.
         if (machine !== undefined && !busy.has(machine)) {
           const written = this.write(machine).catch(() => undefined);
           busy.set(

@@ -8,7 +8,7 @@ import type { Node, Operator } from './operator.js';
 
 const DAY_MS = 86_400_000;
 
-/** Returns the same certificate, signed by the same CA, as it is a day after it expired. */
+/** Returns the same certificate, signed by the same CA, with an expiry date one day in the past. */
 async function expired(pem: string, ca: string, caKey: string): Promise<string> {
   const old = new X509Certificate(pem);
   const notAfter = Date.now() - DAY_MS;

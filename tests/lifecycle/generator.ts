@@ -11,7 +11,7 @@ export const URGENT: readonly Operation[] = ['migrate', 'restore-older', 'restor
 
 export interface Coverage {
   readonly passed: ReadonlySet<Pair>;
-  /** Pairs that failed on the present code. They come last, so that one fault does not use up a run. */
+  /** Pairs that failed on the current code. They come last, so that one bug does not use up a run. */
   readonly failed: ReadonlySet<Pair>;
 }
 
@@ -69,7 +69,7 @@ function firstStep(
 
 /**
  * Returns the next operation: a step towards an urgent pair that has not passed, else towards another new pair, else towards one that
- * failed, else any that is possible. The dice decide between equally good ones.
+ * failed, else any possible one. Ties are broken randomly.
  * @throws Error if none of the allowed operations is possible
  */
 export function nextOperation(

@@ -1,4 +1,4 @@
-/** Decides whether the cluster works for the application, and then whether Raftyard says the same. */
+/** Verifies that the cluster works for the application, and then that Raftyard reports the same. */
 import type { ClusterStatus } from '../../src/main/cluster/types.js';
 import { until } from '../until.js';
 import { Agent } from './agent.js';
@@ -53,7 +53,7 @@ export class Judge {
     private readonly ownToken: string,
   ) {}
 
-  /** Creates the judge's own policy and token, as an administrator does by hand. */
+  /** Creates the verifier's own policy and token, as an administrator would. */
   static async appoint(operator: Operator, application: Application, administrator: Agent): Promise<Judge> {
     await administrator.put('acl/policy', { Name: 'judge', Rules: 'operator = "read"' });
     const { SecretID } = await administrator.put<{ SecretID: string }>('acl/token', {
@@ -63,7 +63,7 @@ export class Judge {
     return new Judge(operator, application, SecretID);
   }
 
-  /** @throws Error with the first thing that is wrong */
+  /** @throws Error for the first failed check */
   async judge(): Promise<void> {
     this.#round += 1;
     await eventually('one leader', () => this.#leader());
@@ -190,7 +190,7 @@ export class Judge {
     );
   }
 
-  /** `status` gets no second chance, unless Consul itself shows an election while it ran. */
+  /** `status` is retried only if Consul shows an election while it ran. */
   async #status(): Promise<void> {
     for (let attempt = 1; ; attempt += 1) {
       const before = await this.#term();

@@ -50,7 +50,7 @@ export class Life {
     return { shape: this.operator.shape, last: this.sequence.at(-1) ?? null };
   }
 
-  /** Wipes the hosts, creates the cluster and starts the application. @throws Error if the judge finds a fault */
+  /** Wipes the hosts, creates the cluster and starts the application. @throws Error if verification fails */
   async begin(): Promise<void> {
     const { operator } = this;
     await Promise.all(operator.machines.map((machine) => machine.wipe()));
@@ -65,7 +65,7 @@ export class Life {
     await this.#judge.judge();
   }
 
-  /** Performs an operation and has it judged. @throws Error if a command fails or the judge finds a fault */
+  /** Performs an operation and verifies the result. @throws Error if a command or the verification fails */
   async perform(operation: Operation): Promise<void> {
     const { operator } = this;
     const judge = this.#judge;
@@ -78,7 +78,7 @@ export class Life {
     if (this.options.operations.includes('restore-older'))
       this.#snapshots.push(await saveSnapshot(scene, `step-${step}`));
     await PERFORM[operation](scene);
-    // People delete cleared hosts from the document at once, or later.
+    // Users remove cleared hosts from the document either immediately or later.
     if (dice.coin()) operator.unlistIdleHosts();
     await judge.judge();
   }

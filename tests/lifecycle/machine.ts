@@ -79,7 +79,7 @@ export class Machine {
     return stdout.trim();
   }
 
-  /** Cuts the power: nothing on the host gets to say goodbye. */
+  /** Simulates a power cut: nothing on the host shuts down cleanly. */
   async powerOff(): Promise<void> {
     await this.#container.kill();
     await this.#container.wait();

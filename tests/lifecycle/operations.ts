@@ -146,7 +146,7 @@ async function restoreWiped(scene: Scene): Promise<void> {
 async function loseQuorum(scene: Scene, lost: readonly Node[]): Promise<void> {
   const { operator, application } = scene;
   const survivors = operator.withRole('server').filter((server) => !lost.includes(server));
-  // The judge has seen these on every server.
+  // The verifier has seen these on every server.
   const held = new Set(application.acknowledged());
   await writing(scene, async () => {
     await all(lost, ({ machine }) => machine.powerOff());

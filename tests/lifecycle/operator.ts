@@ -1,4 +1,4 @@
-/** The person who runs the cluster: edits its document and types commands. */
+/** Simulates the cluster's operator, who edits the document and runs commands. */
 import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';

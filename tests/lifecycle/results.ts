@@ -12,7 +12,7 @@ const resultSchema = z.object({
   previous: z.enum(OPERATIONS).nullable(),
   operation: z.enum(OPERATIONS),
   passed: z.boolean(),
-  /** The operation and its judgement. */
+  /** Duration of the operation and its verification. */
   seconds: z.number(),
   failure: z.string().optional(),
   replay: z.string().optional(),

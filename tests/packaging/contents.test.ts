@@ -9,7 +9,7 @@ import { type PackagedApp, root } from './support.js';
 const shipped = inject('shipped');
 const inspectable = inject('inspectable');
 
-/** How the wire spells a fuse that is on: the character 1. */
+/** Encoding of an enabled fuse: the character 1. */
 const ON = 0x31;
 
 const SHIPPED: Record<keyof typeof FuseV1Options, boolean> = {

@@ -1,4 +1,4 @@
-/** The packaged app under Playwright, its main process within reach. */
+/** The packaged app under Playwright, with access to its main process. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { _electron, type ElectronApplication } from 'playwright';

@@ -1,6 +1,6 @@
 /**
- * What the deb and the rpm would be made of. Their maker comes from a host that tests cannot rely on;
- * electron-builder hands over its orders here just before it is run.
+ * Checks the contents of the deb and rpm packages. The packaging tool is downloaded from a host that tests cannot rely on, so its arguments
+ * are intercepted just before electron-builder runs it.
  */
 import { readFile, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -18,7 +18,7 @@ interface Order {
 const orders = new Map<string, Order>();
 let out: string;
 
-/** The local file that a word `local=installed` of the order puts into the package. */
+/** Returns the local file of a `local=installed` argument. */
 const source = (argv: string[], installed: string): string =>
   argv.find((word) => word.endsWith(`=${installed}`))?.split('=')[0] ?? '';
 
@@ -27,7 +27,7 @@ beforeAll(async () => {
   const config: Configuration = {
     extends: join(root, 'electron-builder.yml'),
     directories: { output: out },
-    // Already packaged: the two packages differ in what is put around it.
+    // Already packaged: the two formats differ only in their wrapping.
     electronVersion: '33.2.1',
   };
   const effectiveOptionComputed = async ([argv, desktop]: [string[], string]): Promise<boolean> => {

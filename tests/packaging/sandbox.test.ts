@@ -1,4 +1,4 @@
-/** The shipped app as a normal user starts it: with Chromium's sandbox around everything that draws. */
+/** The shipped app, started by a normal user, runs all renderers in Chromium's sandbox. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -31,7 +31,7 @@ beforeAll(async () => {
   chmodSync(folder, 0o755);
   const from = inject('shipped').executable;
   const copy = join(folder, 'app');
-  // Hard links: only the way to it must be open for that user.
+  // Hard links suffice: that user only needs access to the path.
   execFileSync('cp', ['-al', dirname(from), copy]);
   const home = mkdtempSync(join(folder, 'home-'));
   const screen = { ...inject('display') };

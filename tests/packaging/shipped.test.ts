@@ -48,7 +48,7 @@ function launch(words: string[] = [], more: NodeJS.ProcessEnv = {}): ChildProces
   return started;
 }
 
-/** The app's window, once it is there; an app that ended by itself fails at once, with its words. */
+/** Waits for the app's window; fails immediately with the app's output if it exits. */
 async function firstPage(app: ChildProcess): Promise<Page> {
   const endpoint = await vi.waitFor(
     () => {
@@ -89,7 +89,7 @@ test('opens no inspector of its main process, asked by switch or by environment'
   const app = launch(['--inspect=0', '--remote-debugging-port=0'], { NODE_OPTIONS: '--inspect=0' });
   const page = await firstPage(app);
   await page.locator('#root main').first().waitFor({ timeout: 30_000 });
-  // Node says so before it runs the first line of an app; Playwright attaches to the other build by it.
+  // Node prints this before it runs an app; Playwright uses it to attach to the other build.
   expect(said).not.toContain('Debugger listening');
 });
 

@@ -20,7 +20,7 @@ export interface Runtime {
   readonly version: string | undefined;
 }
 
-/** What the shipped fuses are changed by; nothing, for the app exactly as shipped. */
+/** Fuse overrides; none for the app exactly as shipped. */
 export type FuseChanges = NonNullable<Configuration['electronFuses']>;
 
 function places(out: string): PackagedApp {
@@ -65,7 +65,7 @@ export async function packageApp(
   return places(out);
 }
 
-/** What the app is started with here: root has no Chromium sandbox, and everything it keeps goes to `home`. */
+/** Returns the launch settings: no Chromium sandbox as root, and all data in `home`. */
 export function start(
   home: string,
   display: Record<string, string>,

@@ -1,4 +1,4 @@
-/** Updates against a feed on this computer: looked for, fetched, put in place; and what must not be. */
+/** Updates from a local feed: checking, downloading, installing, and rejected cases. */
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -125,7 +125,7 @@ describe.runIf(process.platform === 'linux')('an AppImage', () => {
     served.clear();
     const settings = await launch(appImage());
     await settings.updates.getByText('Could not check for updates').waitFor();
-    // The log is opened by its first line.
+    // The log file is created with its first line.
     expect(readFileSync(join(folder, 'home', 'logs', 'raftyard.log'), 'utf8')).toContain('update: ');
     await settings.close();
     await settings.page.getByTestId('template-three').waitFor();

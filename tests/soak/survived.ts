@@ -10,7 +10,7 @@ import { lostOf, writingWhile } from '../integration/writing.js';
 import { temporaryFolder } from '../temporary.js';
 import { CommandApply, type Scene } from './moments.js';
 
-/** Changes of steps' states in a run that re-creates three servers, about. */
+/** Approximate number of step state changes in a run that re-creates three servers. */
 const EVENTS = 60;
 
 /** A number from 0 to 1 for each turn, the same for the same seed. Source: mulberry32 */

@@ -1,4 +1,4 @@
-/** What the stories of clusters share: a document on disk, and the command line as a person types it. */
+/** Shared by the cluster stories: a document on disk, and the real command line. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
@@ -11,7 +11,7 @@ import type { Topology } from '../../src/shared/topology/types.js';
 import { raftyard, range, rootScript, traces, until } from '../integration/support.js';
 import { temporaryFolder } from '../temporary.js';
 
-/** Runs a command and gives what it printed; anything but the exit code that is expected fails with its words. */
+/** Runs a command and returns its output; fails with that output on an unexpected exit code. */
 export async function run(code: number, ...args: string[]): Promise<string> {
   const ended = await raftyard(...args);
   expect(ended.code, ended.stderr + ended.stdout).toBe(code);
@@ -54,7 +54,7 @@ export class ClusterLife {
     return this.everywhere('docker ps --no-trunc -q');
   }
 
-  /** Applies what the document says, and has Consul itself say that it is healthy. */
+  /** Applies the document, and verifies with Consul that the cluster is healthy. */
   async apply(...options: string[]): Promise<Pick<ApplySummary, 'result' | 'changed'>> {
     const summary = summaryOf(
       await run(0, 'apply', this.file, '--yes', '--json', ...this.unlock, ...options),
@@ -133,7 +133,7 @@ export class ClusterLife {
     return imported;
   }
 
-  /** Takes over what runs as it is: no container is made anew, and nothing is left to do. */
+  /** Adopts the running cluster: no container is re-created, and the next plan is empty. */
   async adopted(imported: string): Promise<void> {
     const containers = await this.containers();
     await run(0, 'apply', imported, '--adopt', '--yes');

@@ -1,6 +1,6 @@
 /**
- * The life of a cluster on real hosts, by the command line as a person types it: raised, killed in the middle and
- * resumed, secured while it lives, destroyed; its exported scripts run by hand, imported and taken over.
+ * A cluster's lifecycle on real hosts through the command line: deploy, kill and resume, secure while running, destroy; then run its
+ * exported scripts, import and adopt.
  */
 import { spawn } from 'node:child_process';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -36,7 +36,7 @@ afterAll(async () => {
   await bareHosts(life.plain);
 });
 
-/** Each step begins where the one before it ended. */
+/** Each test continues from the state of the previous one. */
 describe('the story of a cluster on hosts', () => {
   beforeEach(afterEarlierSteps);
 
@@ -48,7 +48,7 @@ describe('the story of a cluster on hosts', () => {
   it('is raised although the apply is killed twice, and is as the document says', async () => {
     await killedAt('firewall-open');
     await killedAt('container-run');
-    // The journal tells of the run that did not come to its end.
+    // The journal reports the unfinished run.
     expect(await run(0, 'apply', life.file, '--yes')).toContain('The run started at');
     await run(0, 'status', life.file);
     expect(await life.everywhere("docker ps --format '{{.Names}} {{.State}}'")).toEqual([

@@ -1,4 +1,4 @@
-/** The whole story, as a person lives it: apply, watch, lose the leader, Consul's own UI, export, destroy. */
+/** The full workflow in the window: apply, watch, lose the leader, Consul's UI, export, destroy. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect } from 'vitest';
@@ -10,7 +10,7 @@ import { temporaryFolder } from '../temporary.js';
 const out = temporaryFolder('raftyard-e2e-out-');
 const it = appOnRange();
 
-/** Each step begins where the one before it ended. */
+/** Each test continues from the state of the previous one. */
 describe('the story of a cluster', () => {
   beforeEach(afterEarlierSteps);
 

@@ -1,7 +1,6 @@
 /**
- * Set-up of the unit tests: how much input a property is tried with.
- * The same few each time, so that a run is quick and no result depends on luck; `npm run test:generated` tries
- * thousands of others (generated.env).
+ * Unit test set-up for property tests. By default they use a small, fixed set of inputs, so that runs are fast and deterministic; `npm run
+ * test:generated` tries thousands of others (generated.env).
  */
 import fc from 'fast-check';
 import { vi } from 'vitest';
@@ -17,8 +16,8 @@ function whole(variable: string, otherwise: number): number {
 const RUNS = whole('RAFTYARD_GENERATED_RUNS', 60);
 
 /**
- * Fewer or more runs than other properties have, as what one run costs.
- * @param share of the usual number, for example 0.2 where each run starts a program
+ * Scales the number of runs of a property by its cost.
+ * @param share of the usual number, for example 0.2 if each run starts a program
  * @returns a whole number, at least 1
  */
 export const runs = (share: number): number => Math.max(1, Math.round(RUNS * share));

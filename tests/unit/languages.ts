@@ -1,4 +1,4 @@
-/** Set-up of the unit tests: they render messages without the start of a program, which loads the language. */
+/** Unit test set-up: loads the languages, which the programs normally do at start-up. */
 import { loadLanguage } from '../../src/shared/text/index.js';
 
 await loadLanguage('zh');

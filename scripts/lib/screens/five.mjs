@@ -1,8 +1,8 @@
-/** The life of three servers and two clients: raised, watched, kept, and broken. */
+/** Story of three servers and two clients: deploy, watch, back up, and fail. */
 import { consulUi } from '../pictures.mjs';
 import { topologyOn } from './hosts.mjs';
 
-/** The service stands for a web server; what its check reaches is the host's sshd. */
+/** A stand-in for a web server; its check connects to the host's sshd. */
 const WEB = { name: 'web', port: 80, tags: ['v1'], checks: [{ tcp: '127.0.0.1:22', interval: '5s' }] };
 
 export async function five(ui, shoot, hosts) {
@@ -31,7 +31,7 @@ async function raise(ui, shoot, hosts, topology) {
   await ui.open(topology);
   await ui.part('node-card-node1').waitFor();
   await shoot('drawn');
-  // A host that stands still keeps the check going.
+  // Pausing a host keeps the check in progress.
   await hosts[4].machine.pause();
   await ui.part('check-hosts').click();
   await shoot('checking', async () => {
@@ -85,7 +85,7 @@ async function watch(ui, shoot, hosts) {
     await ui.part(tab).waitFor();
     await shoot(tab);
   }
-  // Serf needs a while before it knows how far nodes are from each other.
+  // Serf needs time to compute network coordinates.
   await ui.part('canvas').getByText(/\d ms/).first().waitFor();
   await ui.part('node-card-node1').click();
   await shoot('live', () => ui.showInspector());

@@ -1,6 +1,6 @@
 /**
- * The scenes of `npm run sheet` and `npm run screenshots`. A story leads the real app through them, on practice hosts of its own,
- * and calls `shoot` at each.
+ * Scenes of `npm run sheet` and `npm run screenshots`. Each story drives the app on its own practice hosts, and calls `shoot` at every
+ * scene.
  */
 import { display, hasDisplay } from '../display.mjs';
 import { electronRuntime } from '../electron.mjs';
@@ -22,11 +22,11 @@ export const STORIES = {
 };
 
 /**
- * Plays stories, and takes a picture of each scene in each look. A story that fails does not stop the others.
+ * Runs stories, and takes a screenshot of each scene in each appearance. A failed story does not stop the others.
  * @param {string[]} stories
  * @param {import('./window.mjs').Look[]} looks
- * @param {(scene: string, look: import('./window.mjs').Look) => string | undefined} pathOf where the picture of a scene
- *   (`five-plan`) goes; nothing if it is not wanted
+ * @param {(scene: string, look: import('./window.mjs').Look) => string | undefined} pathOf returns the screenshot path of a scene
+ * (`five-plan`), or undefined to skip it
  * @returns {Promise<number>} the exit code
  */
 export async function photograph(stories, looks, pathOf) {

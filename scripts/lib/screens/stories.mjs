@@ -3,7 +3,7 @@ import { deadHosts, topologyOn } from './hosts.mjs';
 
 const IMAGE = 'hashicorp/consul:1.21.4';
 
-/** What there is before any host was asked. */
+/** The app before any host is contacted. */
 export async function empty(ui, shoot) {
   const dialog = async (scene, opened) => {
     await opened;
@@ -28,7 +28,7 @@ export async function empty(ui, shoot) {
   }
 }
 
-/** One server, from nothing to its removal. */
+/** One server, from deployment to removal. */
 export async function one(ui, shoot, [host]) {
   await ui.open(topologyOn('trial', host.image, [host.entry]));
   await ui.plan();
@@ -55,7 +55,7 @@ export async function one(ui, shoot, [host]) {
   await shoot('destroy');
 }
 
-/** Three servers that somebody started by hand are imported. */
+/** Imports three manually started servers. */
 export async function adopt(ui, shoot, hosts) {
   for (const [index, { entry, image, run }] of hosts.entries())
     await run(`systemctl stop firewalld

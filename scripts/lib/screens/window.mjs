@@ -14,7 +14,7 @@ const WAIT_MS = 120_000;
 const GLIDE_MS = 400;
 
 export class AppWindow {
-  /** Starts the app on a computer that has never seen a cluster. */
+  /** Starts the app with an empty home folder. */
   static async launch(executable, env) {
     const own = new AppWindow();
     own.home = mkdtempSync(join(tmpdir(), 'raftyard-'));
@@ -98,7 +98,7 @@ export class AppWindow {
         ({ BrowserWindow }, size) => BrowserWindow.getAllWindows()[0].setContentSize(...size),
         [width, height],
       );
-    // Now and then Playwright loses the answer of the main process to its garbage collector.
+    // Playwright occasionally loses the main process's response to garbage collection.
     await resize().catch(resize);
     await this.page.evaluate((wanted) => window.raftyard.invoke('app:set-settings', wanted), {
       theme,
@@ -109,7 +109,7 @@ export class AppWindow {
     await this.#painted();
   }
 
-  /** Saves a picture once nothing moves but what always does. */
+  /** Saves a screenshot once all finite animations have finished. */
   async picture(path) {
     await this.page.mouse.move(0, 0);
     if (await this.part('canvas').isVisible()) await this.page.waitForTimeout(GLIDE_MS);

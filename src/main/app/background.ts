@@ -8,7 +8,7 @@ import type { Outbox } from '../ipc/gateway.js';
 import { type Notice, Notices } from './notices.js';
 import { ICON } from './window.js';
 
-/** Neither a change of the network nor one of a document has an event that every system sends. */
+/** Polling interval: not every platform emits events for network or document changes. */
 const AGAIN_MS = 30_000;
 const PIXELS = 32;
 const BADGE_RADIUS = 8;
@@ -21,7 +21,7 @@ interface BackgroundDeps extends Omit<YardDeps, 'onChange' | 'onAlert'> {
   readonly open: (path?: string) => void;
 }
 
-/** Returns the app's icon; with a red dot for trouble. */
+/** Returns the app's icon, with a red dot if there is a problem. */
 function trayIcon(trouble: boolean): NativeImage {
   const size = { width: PIXELS, height: PIXELS };
   const bitmap = nativeImage.createFromPath(ICON).resize(size).toBitmap();
@@ -50,7 +50,7 @@ function trayOf(
       label: `${one.name}: ${format(stateOf(one).text, language())}`,
       click: () => open(one.path),
     }));
-    // A menu that is replaced closes under the pointer.
+    // Replace the menu only if it has changed, because that closes an open menu.
     const now = JSON.stringify([rows, notices.muted]);
     if (now === shown) return;
     shown = now;
@@ -83,16 +83,16 @@ function trayOf(
   };
 }
 
-/** Link-local addresses come and go with every container on this computer. */
+/** Ignore link-local addresses, which change with every local container. */
 const addresses = (): string =>
   Object.values(networkInterfaces())
     .flatMap((all = []) => all.flatMap(({ address, scopeid = 0 }) => (scopeid === 0 ? address : [])))
     .sort()
     .join();
 
-/** Starts watching what the user has chosen. */
+/** Starts watching the clusters that the user has selected. */
 export function setupBackground(deps: BackgroundDeps): Yard {
-  // Also keeps them from the garbage collector, after which a click does nothing.
+  // Also prevents garbage collection, after which a click would do nothing.
   const latest = new Map<string, Notification>();
   const notify = ({ path, title, body }: Notice): void => {
     const notification = new Notification({ title, body }).on('click', () => deps.open(path));

@@ -13,7 +13,7 @@ let opened: MainLogger | undefined;
 
 /** Logs to `<folder>/raftyard.log`, including errors that nothing has caught. */
 export function setupLog(folder: string, redactor: Redactor): void {
-  // Most starts log nothing. Not `import()`: the line may be the last thing that the process does.
+  // Load the logger lazily, since most starts log nothing. Not `import()`: the process may exit right after the line is logged.
   open = () => {
     const log: MainLogger = createRequire(import.meta.url)('electron-log/main');
     log.transports.file.resolvePathFn = () => join(folder, 'raftyard.log');

@@ -28,7 +28,7 @@ interface PageWork {
 }
 
 export class MainWindow implements Outbox {
-  /** The user has asked to quit: a question about unsaved changes interrupts that, and Electron forgets it. */
+  /** The user has requested to quit. Electron forgets this when a prompt about unsaved changes interrupts it. */
   quitting = false;
   readonly #deps: MainWindowDeps;
   #window: BrowserWindow | null = null;

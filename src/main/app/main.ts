@@ -131,7 +131,7 @@ function setupSystem(
   });
 }
 
-/** Removes what a killed rehearsal, drill or lab has left; each leaves a mark too. */
+/** Cleans up after a killed rehearsal, drill or lab, each of which leaves a marker. */
 async function tidy(): Promise<void> {
   try {
     if (readdirSync(raftyardHome()).some((name) => name.endsWith('.twin')))
@@ -173,7 +173,7 @@ function start(): void {
       if (path !== undefined) window.show(path, true);
     },
   });
-  // An answer may be what a watch lacks, once it is stored.
+  // The answer may provide a credential that a watch needs, once it is stored.
   questions.onAnswer = () => setTimeout(() => yard.askAgain(), STORED_MS);
   openGateway(
     { ipc: ipcMain, origin: ORIGIN, log: write },

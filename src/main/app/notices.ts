@@ -1,4 +1,4 @@
-/** Decides what notifications say, and when: one for each cluster at a time, with everything that has changed meanwhile. */
+/** Decides the content and timing of notifications: one per cluster at a time, with all changes since the last one. */
 import { cleaned } from '../../shared/clean.js';
 import { type Alert, type KnownCluster, keyOf, type LiveProblem } from '../../shared/live/index.js';
 import { format, type Language, msg, type Text, withoutCommands } from '../../shared/text/index.js';
@@ -17,7 +17,7 @@ export interface Notice {
 const without = (problems: readonly LiveProblem[], others: readonly LiveProblem[]): readonly LiveProblem[] =>
   problems.filter((one) => !others.some((other) => keyOf(other) === keyOf(one)));
 
-/** What has come and gone before anybody was told is no news. */
+/** Drop problems that resolve before the notification is sent. */
 const merged = (first: Alert, next: Alert): Alert => ({
   healthy: next.healthy,
   began: [...without(first.began, next.ended), ...without(next.began, first.ended)],
@@ -38,7 +38,7 @@ export class Notices {
     return this.#mute !== undefined;
   }
 
-  /** Holds notices back for an hour; what is still true then is told. */
+  /** Mutes notifications for an hour; problems that persist are reported afterwards. */
   set muted(on: boolean) {
     clearTimeout(this.#mute);
     this.#mute = on
@@ -76,7 +76,7 @@ export class Notices {
       this.show({
         path,
         title: `${say(name)}: ${say(alert.healthy ? msg`healthy` : msg`unhealthy`)}`,
-        // Notification servers read markup, with links and images, and hosts have written parts of this.
+        // Notification servers interpret markup, including links and images, and parts of this text come from hosts.
         body: [...lines.slice(0, MOST_LINES), ...(lines.length > MOST_LINES ? ['…'] : [])]
           .join('\n')
           .replaceAll('<', '‹'),

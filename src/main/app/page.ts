@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 export const SCHEME = 'raftyard-app';
 export const ORIGIN = `${SCHEME}://app`;
-/** That of the embedded Consul UI. */
+/** Scheme of the embedded Consul UI. */
 export const CONSUL_SCHEME = 'raftyard-consul';
 const ROOT = fileURLToPath(new URL('../../renderer', import.meta.url));
 

@@ -12,7 +12,7 @@ const headersOf = (received: Record<string, string | string[]>): Headers =>
 
 /** Uses `net.request`, on which `net.fetch` is built: `net.fetch` fails on a manual redirect instead of returning it. */
 export const systemWebClient: WebClient = async (url, { method = 'GET', headers, body, signal }) => {
-  // In one piece: S3 needs the length, which Electron sends only for a body that it holds in memory.
+  // Buffer the body: S3 requires Content-Length, which Electron sends only for a body held in memory.
   const bytes = body === undefined ? undefined : Buffer.from(await body.arrayBuffer());
   signal.throwIfAborted();
   return await new Promise<Response>((resolve, reject) => {

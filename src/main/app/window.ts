@@ -8,7 +8,7 @@ import { fit, SMALLEST, type WindowStateStore } from './window-state.js';
 const PRELOAD = fileURLToPath(new URL('../../preload/index.cjs', import.meta.url));
 /** Path of the app's icon. */
 export const ICON = fileURLToPath(new URL('../../../assets/icons/linux/256x256.png', import.meta.url));
-/** Returns the page's background colour, to avoid a flash while opening. */
+/** Returns the page's background color, to avoid a flash while opening. */
 const background = (): string => (nativeTheme.shouldUseDarkColors ? '#0e1418' : '#f4f6f7');
 const WRITE_MS = 500;
 

@@ -37,7 +37,7 @@ export class App {
   readonly err: Screen;
   readonly style: Style;
   readonly errStyle: Style;
-  /** What has begun is completed: Ctrl-C does not cancel it. */
+  /** While set, Ctrl-C does not cancel the running work. */
   completing = false;
   readonly #abort = new AbortController();
   readonly #questions = new PQueue({ concurrency: 1 });
@@ -113,7 +113,7 @@ export class App {
     return this.#one(() => this.io.ask(`${this.errStyle.say(question)} `));
   }
 
-  /** @throws RaftyardError usage if nobody can be asked, or another name was given */
+  /** @throws RaftyardError usage if the session is not interactive, or the name does not match */
   async #confirmName(name: string, effects: readonly Message[]): Promise<boolean> {
     const { production, yes } = this.options;
     if (production === name) return true;
@@ -167,7 +167,7 @@ export class App {
       consent: async (question) => {
         const { acceptNewHostKeys, allowSecretReferences } = this.options;
         const released = question.hosts.some(({ secrets }) => secrets.length > 0);
-        // That the document may use this computer's ssh is in neither option.
+        // Neither option grants permission to use this computer's ssh.
         const options = released ? allowSecretReferences : acceptNewHostKeys;
         if (options === true && !question.hosts.some(({ openssh }) => openssh)) return 'given';
         if (!this.io.interactive) return 'nobody';

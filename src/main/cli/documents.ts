@@ -1,4 +1,4 @@
-/** Files of commands: reads topology documents and saved plans, and writes output without overwriting it unasked. */
+/** Reads topology documents and saved plans for commands, and writes output files, overwriting only on request. */
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';

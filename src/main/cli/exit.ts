@@ -1,4 +1,4 @@
-/** How a command ends. */
+/** Exit codes and errors of commands. */
 import { type ErrorCode, RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import type { Finding } from '../../shared/topology/types.js';

@@ -10,7 +10,7 @@ export interface RangeServices {
 }
 
 export interface Services {
-  /** Program and arguments that remove the twins of a killed process. */
+  /** Program and arguments that remove the twin clusters of a killed process. */
   readonly tidyCommand?: readonly string[];
   cluster(caller: Caller): Promise<ClusterOperations>;
   range(): Promise<RangeServices>;

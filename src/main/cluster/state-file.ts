@@ -1,4 +1,7 @@
-/** Reads and writes `<workdir>/.raftyard/state.json` on hosts: what Raftyard created there, and the runs that changed it. */
+/**
+ * Reads and writes `<workdir>/.raftyard/state.json` on hosts: the resources that Raftyard created there, and the runs that changed the
+ * host.
+ */
 
 import { z } from 'zod';
 import type { FileSettings } from '../../shared/desired/file-settings.js';
@@ -64,7 +67,7 @@ const hostState = z.looseObject({
   gone: z.array(z.object({ node: z.string(), id: z.string(), since: z.string() })).exactOptional(),
 });
 
-/** Longer texts are no records of Raftyard. */
+/** Raftyard never records longer texts. */
 const text = z.string().max(1000);
 const pastRun = z.object({
   run: text,
@@ -100,7 +103,7 @@ export function parseStateFile(base64: string | undefined): {
 /** Returns only the state of {@link parseStateFile}. */
 export const parseState = (base64: string | undefined): HostState | undefined => parseStateFile(base64).state;
 
-/** Returns the runs in a list that hosts or a journal recorded; entries that are none are left out. */
+/** Parses a list of runs from a host or a journal, skipping invalid entries. */
 export const parseRuns = (value: unknown): readonly RecordedRun[] =>
   Array.isArray(value) ? value.flatMap((entry) => pastRun.safeParse(entry).data ?? []) : [];
 
@@ -150,8 +153,8 @@ const ANSWER_MS = 5_000;
 const WRITE_MS = 10 * 60_000;
 
 /**
- * Records a run in the state file of a host, which has to be locked until this returns: a write that ends later would undo what the next run
- * has recorded. Does nothing where there is no such file (after destroy, and on hosts that were only looked at), or no answer.
+ * Records a run in a host's state file. The host must stay locked until this returns, or a late write would overwrite the next run's
+ * record. Does nothing if the host does not respond or has no state file (after destroy, and on hosts that were only inspected).
  */
 export async function recordRun(
   connecting: Promise<HostConnection>,

@@ -26,9 +26,9 @@ export interface ApplyOptions {
   readonly secrets?: ClusterSecrets | undefined;
   /** Break a lock left by another holder. */
   readonly breakLock?: boolean;
-  /** The command, for those who find the lock. */
+  /** The command, shown to other users who encounter the lock. */
   readonly why?: string;
-  /** What the user asked for, for the history; default: the kind of the plan. */
+  /** The requested operation, for the history; default: the kind of the plan. */
   readonly operation?: PlannedOperation;
 }
 

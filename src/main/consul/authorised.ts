@@ -80,8 +80,8 @@ export function authorised(connector: HostConnector, token: TokenSource): HostCo
 }
 
 /**
- * Returns the only program that may receive requests which do more than read; undefined if it is not restricted or cannot be verified: which
- * program listens is known on the loopback only.
+ * Returns the only program that may receive non-read requests; undefined if that is unrestricted or cannot be verified. The listening
+ * program can be verified only on loopback.
  */
 export const recipientOf = (
   { token }: Host,

@@ -61,7 +61,7 @@ export interface ApiPlace {
   readonly port: number;
 }
 
-/** Returns where a host's agent answers: as Raftyard sets it up, or as the document says of an adopted one. */
+/** Returns the API address of a host's agent: Raftyard's default, or the document's `httpApi` for an adopted agent. */
 export function apiPlace({ httpApi }: Pick<Host, 'httpApi'>): Required<ApiPlace> {
   const { address = '127.0.0.1', port = String(API_PORT) } = parseEndpoint(httpApi ?? '') ?? {};
   return { address, port: Number(port) };

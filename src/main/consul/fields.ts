@@ -149,7 +149,7 @@ function valueAt(answer: unknown, at: string): unknown {
   }, answer);
 }
 
-/** Returns what is wrong with a field, and which version is known to have it. */
+/** Describes a field's problem, and the version that is known to have the field. */
 export const expectedIn = (version: string | undefined, what: Text = msg`it is missing`): Text =>
   version === undefined ? what : msg`${what}, although Consul ${version} is known to return it`;
 

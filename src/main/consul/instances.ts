@@ -37,7 +37,7 @@ export interface InstancesApi {
   registeredServices(node: string): Promise<RegisteredService[]>;
   /** Returns a node's instances in the catalog, as the leader has them. */
   catalogInstances(node: string): Promise<NodeInstance[]>;
-  /** Removes an instance from this agent, which tells the servers. Does nothing if the agent does not have it. */
+  /** Deregisters an instance at this agent, which syncs the change to the servers. Does nothing if the agent does not have it. */
   deregisterAtAgent(id: string): Promise<void>;
   /** Removes an instance from the catalog; an agent that still has it registers it again. Does nothing if it is not there. */
   deregisterInCatalog(node: string, id: string): Promise<void>;

@@ -16,7 +16,7 @@ export interface KvApi {
   kvReadMany(keys: readonly string[], from?: OtherDatacenter): Promise<ReadonlyMap<string, StoredKey>>;
   /** Returns all keys below a prefix with their values. */
   kvTree(prefix: string, from?: OtherDatacenter): Promise<ReadonlyMap<string, StoredKey>>;
-  /** Writes all changes or none, from Consul 0.7 on. @returns false if a key is no longer as `before` says */
+  /** Writes all changes atomically, from Consul 0.7 on. @returns false if a key no longer matches `before` */
   kvCommit(changes: readonly Omit<KeyChange, 'overtaken'>[], from?: OtherDatacenter): Promise<boolean>;
   sessions(from?: OtherDatacenter): Promise<Omit<KeySession, 'locks'>[]>;
 }
@@ -157,7 +157,7 @@ const exportSchema = z.array(
   z.object({ key: text.regex(/^[^/]/), flags: integers.default('0'), value: z.base64() }),
 );
 
-/** Reads what `consul kv export` prints; null if it is something else. Of two equal keys the later one counts, as for Consul. */
+/** Parses the output of `consul kv export`; null for other input. For duplicate keys the later one wins, as in Consul. */
 export function importedKeys(json: string): ReadonlyMap<string, KeyContent> | null {
   try {
     return new Map(

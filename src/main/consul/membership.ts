@@ -1,4 +1,4 @@
-/** Members and the catalog's nodes over the HTTP API: how they leave. */
+/** Removes members and catalog nodes over the HTTP API. */
 import { z } from 'zod';
 import type { Asking } from './acl.js';
 import { datacenterQuery, type OtherDatacenter } from './other-datacenter.js';

@@ -40,7 +40,7 @@ export const metricsAnswer = z
   }));
 export type Metrics = z.output<typeof metricsAnswer>;
 
-/** Picks what the charts show. Names begin with a prefix that can be configured, and those of gauges may contain the host's name. */
+/** Extracts the chart values. Metric names have a configurable prefix, and gauge names may contain the hostname. */
 export function figuresOf({ gauges, counters, samples }: Metrics, role: Role): NodeFigures {
   const named = <T extends { readonly name: string }>(all: readonly T[], end: string): T[] =>
     all.filter(({ name }) => name.endsWith(`.${end}`));

@@ -1,4 +1,4 @@
-/** The pool of SSH connections: one per host, shared, reference-counted and redialled after a loss. */
+/** The pool of SSH connections: one per host, shared, reference-counted and redialed after a loss. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { RaftyardError } from '../../shared/errors.js';
@@ -22,7 +22,7 @@ import type { ConnectorOptions, HostConnector, HostLease, RegistryPasswords } fr
 const CONNECT_TIMEOUT_MS = 15_000;
 const LINGER_MS = 5000;
 const BACKOFF_MS = [0, 250, 1000];
-/** Before dialling again a server that is at its limit of starting connections. */
+/** Delays before redialing a server that is at its limit of unauthenticated connections. */
 const HUNG_UP_MS = [500, 2000];
 
 interface Entry {
@@ -40,11 +40,11 @@ interface Entry {
 interface Way {
   readonly signal: AbortSignal | undefined;
   readonly through?: DialOptions['through'];
-  /** What is left of the time limit. */
+  /** Remaining time limit. */
   readonly timeoutMs?: number;
 }
 
-/** A connection that is open or being dialled, and how many callers wait for it. */
+/** A connection that is open or being dialed, and how many callers wait for it. */
 interface Opening {
   readonly entry: Promise<Entry>;
   readonly controller: AbortController;
@@ -269,7 +269,7 @@ class Connector implements HostConnector {
     return await this.#dial(host, [], signal);
   }
 
-  /** @param path hosts already being dialled, to detect cycles */
+  /** @param path hosts already being dialed, to detect cycles */
   async #dial(host: Host, path: readonly string[], signal?: AbortSignal): Promise<SshClient> {
     if (this.#usesOpenSsh(host)) await this.#allowOpenSsh(host);
     const jumps = this.#jumpsOf(host);
@@ -298,7 +298,7 @@ class Connector implements HostConnector {
     }
   }
 
-  /** @throws RaftyardError if `ssh` cannot be used for the host, or only the document asks for it */
+  /** @throws RaftyardError if `ssh` cannot be used for the host, or only the document selects it */
   async #allowOpenSsh(host: Host): Promise<void> {
     this.#openssh.check(host);
     if (asksForOpenSsh(host, this.options.sshClient ?? 'builtin'))

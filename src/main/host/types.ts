@@ -80,9 +80,12 @@ export interface HostConnection {
   readonly host: Host;
   /** Login user from the host's settings. */
   readonly user: string;
-  /** Fingerprint of the verified host key, `SHA256:…`; empty if OpenSSH logged in without one (GSSAPI): no stored secret is for such a host. */
+  /**
+   * Fingerprint of the verified host key, `SHA256:…`; empty if OpenSSH logged in without one (GSSAPI). No stored secret applies to such a
+   * host.
+   */
   readonly hostKey: string;
-  /** Milliseconds from dialling to ready. */
+  /** Milliseconds from dialing to ready. */
   readonly readyMs: number;
   /** Runs a program with arguments, without shell interpretation. A non-zero exit code is a result, not an error. */
   exec(argv: readonly string[], options?: ExecOptions): Promise<ExecResult>;
@@ -179,7 +182,7 @@ export interface ConsentQuestion {
   readonly hosts: readonly ConsentHost[];
 }
 
-/** `nobody`: no user could be asked. Keys from the document are then trusted for this run, and no secret is released. */
+/** `nobody`: the session is not interactive. Keys from the document are then trusted for this run, and no secret is released. */
 export type Consent = 'given' | 'refused' | 'nobody';
 
 /** Prompts of the connector: on the terminal for the command line, as dialogs in the app. */

@@ -5,7 +5,7 @@ import { msg } from '../../shared/text/index.js';
 import type { Host } from '../../shared/topology/types.js';
 import type { HostConnection, HostConnector, HostLease } from './types.js';
 
-/** The connector for hosts, and the signal that aborts dialling. */
+/** The connector for hosts, and the signal that aborts dialing. */
 export interface HostContext {
   readonly connector: HostConnector;
   readonly signal?: AbortSignal | undefined;

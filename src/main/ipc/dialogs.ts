@@ -10,7 +10,7 @@ export interface Dialogs {
   openKit(): Promise<string | null>;
   /** The CA's certificate and key, in one file or two. */
   openCa(): Promise<readonly string[] | null>;
-  /** What `consul kv export` wrote. */
+  /** A file written by `consul kv export`. */
   openKeys(): Promise<string | null>;
   chooseFolder(): Promise<string | null>;
   saveAs(suggestedName: string, extension: string): Promise<string | null>;

@@ -1,4 +1,4 @@
-/** The only entry point from the renderer to the main process: checks the sender, validates the request, and serialises errors. */
+/** The only entry point from the renderer to the main process: checks the sender, validates the request, and serializes errors. */
 
 import { cleaned } from '../../shared/clean.js';
 import { toEnvelope } from '../../shared/errors.js';
@@ -53,7 +53,7 @@ export function isOurs(sender: SenderLike, origin: string): boolean {
   );
 }
 
-/** Channels whose text must stay unchanged: documents, KV values, settings; and log lines, which the page sanitises itself. */
+/** Channels whose text must stay unchanged: documents, KV values, settings; and log lines, which the page sanitizes itself. */
 const EXACT = /^(?:document|kv|app|menu|logs|export):/;
 
 /** Returns a value that is safe to display: hosts supply parts of it, and control or bidirectional characters could misrepresent them. */

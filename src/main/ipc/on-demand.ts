@@ -1,4 +1,4 @@
-/** A part of the program that is loaded at its first use. Work that has to wait for it begins in the order in which it came. */
+/** A part of the program that is loaded on first use. Calls that wait for it run in their original order. */
 export class OnDemand<T> {
   readonly #load: () => Promise<T>;
   #loading: Promise<T> | undefined;
@@ -22,7 +22,7 @@ export class OnDemand<T> {
     return this.#loading.then(work);
   }
 
-  /** Works with the part only if it is loaded or on its way: there is nothing to end in one that nobody has used. */
+  /** Runs `work` only if the part is loaded or loading; an unused part has nothing to clean up. */
   ifWanted(work: (part: T) => void): void {
     if (this.#current !== undefined) work(this.#current);
     else void this.#loading?.then(work);

@@ -93,7 +93,7 @@ export class Questions implements ConnectorPrompts {
     return answer.secret;
   };
 
-  /** Returns prompts that ask nobody and agree to nothing; each secret that the user has had kept is tried once for each host. */
+  /** Returns non-interactive prompts that grant no consent. Each stored secret is tried once per host. */
   readonly unattended = (onAsked?: () => void): ConnectorPrompts => {
     const tried = new Set<string>();
     return {

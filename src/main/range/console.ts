@@ -41,7 +41,7 @@ async function shellIn(
   const stream = await exec.start({ hijack: true, stdin: true, Tty: true });
   stream.on('data', (data: Buffer) => {
     onData(data);
-    // About 500 kB a second: a program that prints without end must not flood the window.
+    // Throttle to about 500 kB per second, so that endless output cannot flood the app.
     stream.pause();
     setTimeout(() => stream.resume(), data.length / 500);
   });

@@ -19,7 +19,10 @@ import type { GivenFile } from './given-files.js';
 import type { BuildOptions } from './images.js';
 import { cachePath, homeId } from './paths.js';
 
-/** Returns how the archives of given Consul begin. Data directories share the cache, and each deletes only its own. */
+/**
+ * Returns the file name prefix for archives of user-supplied Consul. Data directories share the cache, and each deletes only its own
+ * archives.
+ */
 export const givenPrefix = (): string => `given-consul-${homeId()}-`;
 
 export interface GivenTo {

@@ -38,7 +38,7 @@ export interface HostPlan {
   readonly range: string;
   readonly image: string;
   readonly network: string;
-  /** Take the hosts' way out of their network away. */
+  /** Block the hosts' outbound network access. */
   readonly isolated: boolean;
   readonly cgroupVersion: '1' | '2';
   readonly credentials: Credentials;
@@ -147,8 +147,8 @@ async function find(
 }
 
 /**
- * Removes the default route, on every engine alike: the host then answers only its own network, and this computer, which logs in from there.
- * A network that Docker calls internal would have no published port for that.
+ * Removes the default route, which works on every engine. The host can then reach only its own network, including this computer, which logs
+ * in from there. An internal Docker network would have no published SSH port.
  */
 const WITHOUT_ROUTE =
   'while ip route del default 2>/dev/null; do :; done; test -z "$(ip route show default)"';
@@ -163,7 +163,7 @@ export async function startHost(docker: Docker, host: RangeStateHost, plan: Host
   } catch (error) {
     throw dockerError(host.name, msg`cannot start the host`, error);
   }
-  // The engine gives the route back whenever it starts the host.
+  // The engine restores the route whenever it starts the host.
   if (plan.isolated)
     await insideOrThrow(host.name, msg`isolating the host`, container, ['sh', '-c', WITHOUT_ROUTE]);
 }

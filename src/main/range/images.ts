@@ -22,7 +22,7 @@ export interface BuildOptions {
   readonly onDetail: (detail: Text) => void;
 }
 
-/** A busy computer takes more than ten minutes for what others do in one. */
+/** A build that normally takes a minute can take more than ten on a busy computer. */
 const BUILD_MS = 45 * 60_000;
 
 const HOST_ASSETS = ['packages.txt', 'customize.sh', 'Dockerfile'];

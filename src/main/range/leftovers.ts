@@ -18,7 +18,8 @@ function bridgeRules(bridge: string, subnet: string, isolated: boolean): { table
   if (isolated)
     return [
       { table: 'filter', rule: ['FORWARD', '-i', bridge, '-o', bridge, '-j', 'ACCEPT'] },
-      // Other ranges come in with an address of this computer, which the hosts answer. This table is asked before the rules of those ranges.
+      // Traffic from other ranges arrives with an address of this computer, which the hosts would answer. This table is evaluated before
+      // the rules of those ranges.
       { table: 'mangle', rule: ['FORWARD', '-i', bridge, '!', '-o', bridge, '-j', 'DROP'] },
       { table: 'mangle', rule: ['FORWARD', '!', '-i', bridge, '-o', bridge, '-j', 'DROP'] },
     ];

@@ -9,7 +9,7 @@ import { pulledArchive } from './pulled-consul.js';
 import type { SuiteName } from './suites.js';
 
 export interface Wanted {
-  /** false: do not pull the Consul of new documents. */
+  /** false: do not pull the default Consul image of new documents. */
   readonly pull?: boolean | undefined;
   readonly range: string;
   readonly suite: SuiteName;
@@ -74,7 +74,7 @@ async function ownImages(
   }
 }
 
-/** Returns the Consul of new documents if a registry is reachable; else null, and the hosts have only Debian's build. */
+/** Returns the default Consul image of new documents if a registry is reachable; else null, and the hosts have only Debian's build. */
 async function currentConsul(
   docker: Docker,
   range: string,

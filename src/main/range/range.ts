@@ -221,9 +221,9 @@ async function boot(
 }
 
 /**
- * Removes the keys under which this computer knows a practice host: by its published port, and by its own address, where somebody accepted
- * it by hand. Those of an earlier range would look like an attack.
- * @param keep the host's present key, which stays
+ * Removes a practice host's trusted keys: for its published port, and for its own address if the user accepted that manually. Keys from an
+ * earlier range would look like an attack.
+ * @param keep the host's current key, which stays
  */
 async function forgetKeys({ address, sshPort }: RangeStateHost, keep?: string): Promise<void> {
   await forgetHost(trustStore(), '127.0.0.1', sshPort, keep);

@@ -1,4 +1,4 @@
-/** Gives practice hosts the registrar's image when a document needs it. */
+/** Loads the registrar's image on practice hosts when a document needs it. */
 import { createReadStream } from 'node:fs';
 import { REGISTRAR_IMAGE } from '../../shared/features/registrar/image.js';
 import { msg } from '../../shared/text/index.js';
@@ -55,7 +55,7 @@ export async function preparePracticeHosts(topology: Topology, signal?: AbortSig
     return;
   const keys = new Set(allNodes(topology).flatMap(({ host }) => host.ssh.hostKeys));
   for (const name of await rangeNames()) {
-    // A damaged range need not be the document's.
+    // Skip a damaged range, which may be unrelated to the document.
     const state = await Promise.resolve(name)
       .then(readState)
       .catch(() => null);

@@ -52,7 +52,7 @@ const stateSchema = z.object({
   hosts: z.array(hostSchema),
   /** Debian release of the hosts; absent: the default one. */
   suite: z.string().refine(isSuite).optional(),
-  /** The hosts have no way out of their network. */
+  /** The hosts have no outbound network access. */
   isolated: z.literal(true).optional(),
 });
 

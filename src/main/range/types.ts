@@ -21,7 +21,7 @@ export interface RangeUpOptions {
   readonly consul?: readonly string[];
   /** References of images to pull from a registry, added after those of `consul`; each is kept while a range references it. */
   readonly consulImages?: readonly string[];
-  /** false: without a given Consul the hosts have only Debian's, even if a registry has that of new documents. */
+  /** false: unless a Consul is supplied, the hosts have only Debian's build, even if a registry has the default image. */
   readonly pull?: boolean;
   /** Debian release of the hosts, which a range keeps; default `bookworm`. */
   readonly suite?: SuiteName;

@@ -14,7 +14,7 @@ const written = async (text: string, key: string): Promise<unknown> =>
 
 /** Returns the cluster's id in lower case; null if the document has none. */
 export async function clusterIdOf(text: string): Promise<string | null> {
-  // The window parses the document. Here the line that Raftyard writes is enough; any other spelling takes the parser.
+  // Avoid loading the parser for the `id` line as Raftyard writes it; any other spelling falls back to the parser.
   const id = /^id: ([0-9a-f-]{36})$/m.exec(text)?.[1] ?? (await written(text, 'id'));
   return typeof id === 'string' && /^[0-9a-f-]{36}$/i.test(id) ? id.toLowerCase() : null;
 }

@@ -90,7 +90,7 @@ export async function writeFolder(
   return { directory, ...(options.zip ? { zip } : {}) };
 }
 
-/** Tries out {@link writeFolder}, before a step that cannot be undone. @throws as it does */
+/** Checks that {@link writeFolder} would succeed, before a step that cannot be undone. @throws as it does */
 export async function probeFolder(out: string, force: boolean): Promise<void> {
   const isNew = (await lstat(out).catch(() => null)) === null;
   const path = `${randomBytes(6).toString('hex')}.tmp`;

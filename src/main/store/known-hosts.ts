@@ -74,7 +74,7 @@ export async function trustKey(
 }
 
 /**
- * Removes a host that no longer exists from Raftyard's own known_hosts file, so that a practice host re-created on the same port is not
+ * Removes a host that no longer exists from Raftyard's own known_hosts file, so that a practice host recreated on the same port is not
  * reported as an attack.
  * @param keep lines with this key (`type base64`) stay
  */

@@ -1,4 +1,4 @@
-/** Removes twins, also those of a process that was killed. */
+/** Removes twin clusters, including those of a killed process. */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -17,10 +17,10 @@ export const TWINS = {
   lab: { name: 'learning-lab', id: '3c7e1b64-52a9-4d0f-8b36-e1f49a07c5d2' },
 } as const;
 
-/** The lock that a process holds as long as it has a twin. */
+/** The lock that a process holds while it has a twin cluster. */
 export const twinLock = (name: string): string => join(raftyardHome(), `${name}.lock`);
 
-/** The file that exists from before a twin's hosts start until they are removed, however many tries that takes. */
+/** Marker file that exists from before a twin cluster's hosts start until they have been removed successfully. */
 export const twinMark = (name: string): string => join(raftyardHome(), `${name}.twin`);
 
 const tidyLock = (): string => twinLock('tidy');
@@ -29,7 +29,7 @@ const tidyLock = (): string => twinLock('tidy');
 export const tidied = (signal: AbortSignal): Promise<void> =>
   withLock(tidyLock(), async () => undefined, { signal });
 
-/** Removes what this computer has recorded of a twin's cluster. */
+/** Removes this computer's records of a twin cluster. */
 export async function forgetTwin(id: string): Promise<void> {
   await rm(join(raftyardHome(), 'journal', `${id}.jsonl`), { force: true });
   // Saved before an upgrade, with all restored data.
@@ -37,8 +37,8 @@ export async function forgetTwin(id: string): Promise<void> {
 }
 
 /**
- * Has a command run if this process ends before the returned function is called. A shell of its own session waits for a line: the end of the
- * pipe without one is the only notice of a kill. Without a shell, as on Windows, nothing is run.
+ * Runs a command if this process exits before the returned function is called. A detached shell waits for a line on a pipe; end of file
+ * without one is the only way to detect a kill. Without a shell, as on Windows, nothing is run.
  */
 export function afterKill(command: readonly string[]): () => void {
   const guard = spawn('/bin/sh', ['-c', 'read -r line || exec "$@"', 'raftyard-guard', ...command], {
@@ -54,7 +54,7 @@ export function afterKill(command: readonly string[]): () => void {
 const DYING_MS = 3000;
 
 /**
- * Removes the twins of processes that have ended, and their temporary copies of snapshots. Twins in use stay.
+ * Removes the twin clusters of exited processes, and their temporary snapshot copies. Twin clusters in use stay.
  * @returns the names of their ranges
  * @throws errors of the practice range
  */

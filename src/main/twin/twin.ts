@@ -1,4 +1,4 @@
-/** A twin of a cluster on practice hosts of this computer that reach nothing else: for what is not tried on the cluster itself. */
+/** A twin cluster: a disposable copy of a cluster on isolated local practice hosts, for rehearsals, restore drills and the lab. */
 
 import { rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -28,11 +28,10 @@ export const serversIn = ({ datacenters }: Topology, datacenter: string): number
   0;
 
 /**
- * Returns the twin of one datacenter. It has the security settings of the cluster, and nothing that leads elsewhere: no other datacenter, no
- * agent options, no services with checks, no registry. Gossip is always encrypted, with a key of its own.
+ * Returns the twin of one datacenter. It has the cluster's security settings, but no references to anything external: no other datacenter,
+ * no agent options, no services with checks, no registry. Gossip is always encrypted, with its own key.
  *
- * Its nodes have names that the cluster does not use: an agent removes services from the catalog that are registered under its name and that
- * it does not know.
+ * Its node names differ from the cluster's, because an agent removes unknown services registered under its name from the catalog.
  * @param practice document of practice hosts, with a server on each
  */
 export function twinOf({ secure }: Topology, datacenter: string, practice: Topology): Topology {
@@ -46,9 +45,9 @@ export function twinOf({ secure }: Topology, datacenter: string, practice: Topol
   };
 }
 
-/** What a twin is made with. */
+/** Services used to create a twin cluster. */
 export interface TwinServices {
-  /** Program and arguments that remove what this process leaves if it is killed. */
+  /** Program and arguments that clean up if this process is killed. */
   readonly tidyCommand?: readonly string[];
   cluster(caller: Caller): Promise<ClusterOperations>;
   range(): Promise<{
@@ -61,14 +60,14 @@ export interface TwinServices {
 export interface TwinWish extends Pick<RangeUpOptions, 'consul' | 'consulImages'> {
   /** Name of the practice range, which belongs to the twin alone. */
   readonly name: string;
-  /** Always the same for a purpose: the twin's journal on this computer is then replaced, not added to. */
+  /** Constant for each purpose, so that the twin cluster's local journal is replaced instead of growing. */
   readonly id: string;
   /** Absent: three plain servers with Debian's Consul, unless another one is given. */
   readonly cluster?: Topology;
   readonly datacenter: string;
   /** Default: one for each server. */
   readonly hosts?: number;
-  /** Images to get if they can be had; default: the cluster's. */
+  /** Images to use if available; default: the cluster's. */
   readonly images?: readonly string[];
   readonly signal: AbortSignal;
   readonly onProgress: (progress: RangeProgress) => void;
@@ -84,12 +83,12 @@ interface TwinRun {
 
 export interface Twin {
   readonly topology: Topology;
-  /** Version of its Consul; undefined if its image does not say so. */
+  /** Its Consul version; undefined if the image name has none. */
   readonly version: string | undefined;
   readonly operations: ClusterOperations;
   /** Returns operations with connections of their own, which the caller closes. */
   connect(): Promise<ClusterOperations>;
-  /** Returns the image on its hosts that stands for another. */
+  /** Returns the image on its hosts that substitutes for the given one. */
   imageFor(wanted: string): string;
   /** Its keys and tokens, which are never written to disk here. */
   readonly secrets: SecretStore;
@@ -144,7 +143,7 @@ async function applyTo(
     onEvent = () => undefined,
   }: TwinRun & Required<Pick<TwinRun, 'operations' | 'signal'>>,
 ) {
-  // A lock on these hosts can only be that of a run that was cut off on purpose.
+  // A lock on these hosts can only come from a deliberately interrupted run.
   const summary = await operations.planAndApply(topology, change, {
     signal,
     onEvent,
@@ -159,9 +158,9 @@ async function applyTo(
 }
 
 /**
- * Starts practice hosts for a twin, and removes them and everything on them when `use` has ended, in whatever way. What a killed run left is
- * removed first.
- * @throws RaftyardError lock-held if another process has a twin of this name; errors of the practice range, and of `use`
+ * Starts practice hosts for a twin cluster, and removes them with all their data when `use` has finished or failed. Leftovers of a killed
+ * run are removed first.
+ * @throws RaftyardError lock-held if another process has a twin cluster of this name; errors of the practice range, and of `use`
  */
 export async function withTwin<T>(
   wish: TwinWish,
@@ -173,7 +172,7 @@ export async function withTwin<T>(
   const secrets = memoryStore();
   const connect = () =>
     services.cluster({
-      // The range knows the keys of its hosts.
+      // The range has already trusted its hosts' keys.
       prompts: { hostKey: async () => false, consent: async () => 'given', secret: async () => null },
       secrets: { keyring: secrets, vault: '', passphrase: async () => null },
     });

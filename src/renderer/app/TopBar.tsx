@@ -49,7 +49,7 @@ function Actions() {
   const current = isCurrent(run, text);
   const planned = current && !run.superseded && run.view?.operation === 'apply' && run.summary === null;
   const plan = planned ? run.view?.plan : undefined;
-  // "0 changes" says that all is well, which a plan that is blocked or reached no host does not know.
+  // "0 changes" implies that the cluster is up to date, which is unknown if the plan is blocked or reached no host.
   const changes =
     plan !== undefined && (changeCount(plan) > 0 || isAsWanted(plan)) ? changeCount(plan) : null;
   const busy = run.phase !== 'idle';
@@ -117,7 +117,7 @@ function Health() {
   );
 }
 
-/** Says that something is no longer as the document says; leads to the plan, which shows it. */
+/** Reports configuration drift and links to the plan that shows it. */
 function DriftNote() {
   const say = useSay();
   const groups = useLive((state) => state.drift?.groups ?? NO_GROUPS);

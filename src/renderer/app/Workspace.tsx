@@ -1,4 +1,4 @@
-/** All that the first screen does not need: the views of an open document, and the dialogs. */
+/** Document views and dialogs, loaded after the first screen. */
 import {
   FileUp,
   KeyRound,

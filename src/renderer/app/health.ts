@@ -11,14 +11,14 @@ export interface Health {
   readonly asOf?: string;
 }
 
-/** Returns what is worst about a cluster; it is healthy only if *Problems* has no error. @param time formats a time */
+/** Returns the cluster's most severe state; it is healthy only if *Problems* has no error. @param time formats a time */
 export function healthOf(
   live: Look & { readonly watching: boolean },
   say: Say,
   time: (at: string) => string,
 ): Health {
   const { snapshot, watching } = live;
-  // That nothing is there is a current result, not outdated data.
+  // An absent cluster is a current result, not stale data.
   if (clusterPresence(live) === 'absent') return { tone: 'muted', text: say(msg`not running`) };
   if (snapshot === null) {
     const unwatched = live.looked === 'present' ? msg`not connected` : msg`not connected yet`;

@@ -18,12 +18,12 @@ import { discardOutOfSight, listenToRuns, unconfirmed, useRun } from '../stores/
 import { useUi } from '../stores/ui.js';
 import { listenToKeys } from './shortcuts.js';
 
-/** Empty until it is loaded. Not React's `lazy`, which holds back what has arrived for up to 300 ms. */
+/** Empty until loaded. React's `lazy` is avoided because it delays a loaded component by up to 300 ms. */
 export const useWorkspace = create<Partial<typeof import('./Workspace.js')>>(() => ({}));
 
 const loadWorkspace = async (): Promise<void> => useWorkspace.setState(await import('./Workspace.js'));
 
-/** Long enough for the first screen to be painted, too short for a hand to get to it. */
+/** Long enough to paint the first screen, short enough to finish before the user interacts. */
 const FIRST_SCREEN_MS = 250;
 
 /** Subscribes to all events of the main process, and loads the settings and what the first screen shows. */

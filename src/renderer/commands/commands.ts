@@ -78,7 +78,7 @@ export function listenToMenu(): void {
   listen('document:open-requested', showRequested);
   listen('app:close-requested', ({ running }) => {
     const close = () => void call('app:close', 'close');
-    // The hosts of the lab count as a task, and hold nothing to lose.
+    // Lab hosts count as a running task, but hold no data worth keeping.
     if (isDirty(useDocument.getState()) || (running && !ui().lab))
       ui().openDialog({ kind: 'unsaved', next: close });
     else close();
@@ -86,7 +86,7 @@ export function listenToMenu(): void {
   keepMenuCurrent();
 }
 
-/** Tells the menu which of its items are available, whenever that changes. */
+/** Keeps the enabled state of the menu items up to date. */
 function keepMenuCurrent(): void {
   let sent = '';
   const update = (): void => {

@@ -26,7 +26,7 @@ function showProblems(): void {
   if (!useLive.getState().watching) void watch();
 }
 
-/** Shows a document that was asked for from outside the page. A notification of the open one costs neither its edits nor its run. */
+/** Shows a document requested from outside the page. A notification for the open document keeps its edits and its run. */
 export function showRequested(document: OpenedDocument): void {
   if (document.connect === true && document.path === useDocument.getState().path) showProblems();
   else guarded(() => show(document));

@@ -17,18 +17,20 @@ export interface Upgrade {
   readonly document: string | null;
   readonly way: ClusterWay;
   readonly tasks: readonly UpgradeTask[];
-  /** Number of tasks done; null: only the way is shown. */
+  /** Number of completed tasks; null if the upgrade has not started. */
   readonly done: number | null;
   readonly running: boolean;
 }
 
-/** The upgrade whose way was shown last; without stops once it is complete. */
+/** The most recently shown upgrade; has no versions left once it is complete. */
 export const useUpgrade = create<{ readonly upgrade: Upgrade | null }>(() => ({ upgrade: null }));
 
 const progress = (next: Partial<Upgrade>): void =>
   useUpgrade.setState(({ upgrade }) => ({ upgrade: upgrade === null ? null : { ...upgrade, ...next } }));
 
-/** Finds the way to a version, from what runs now. Changes nothing. Returns null if there is none, or an agent does not answer. */
+/**
+ * Finds the upgrade path from the running version, without changing anything. Returns null if there is none, or an agent does not respond.
+ */
 async function findWay(version: string): Promise<ClusterWay | null> {
   const { key } = useDocument.getState();
   useUpgrade.setState({ upgrade: null });
@@ -38,7 +40,7 @@ async function findWay(version: string): Promise<ClusterWay | null> {
   return found?.way ?? null;
 }
 
-/** Shows the way to a version of Consul on the plan page. */
+/** Shows the upgrade path to a Consul version on the plan page. */
 export async function showUpgrade(version: string): Promise<void> {
   useUi.getState().show('plan');
   await findWay(version);
@@ -58,7 +60,7 @@ export async function startUpgrade(): Promise<void> {
   }
 }
 
-/** Continues an upgrade that has ended early, from what runs now. */
+/** Resumes an interrupted upgrade from the running version. */
 export async function continueUpgrade({ way }: Upgrade): Promise<void> {
   if ((await findWay(way.to)) !== null) await startUpgrade();
 }

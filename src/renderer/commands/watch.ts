@@ -42,18 +42,18 @@ export function startLivePolicy(): void {
 
 let timer: ReturnType<typeof setTimeout> | undefined;
 
-/** Drift costs each host a preflight: the first look comes when nothing else runs any more, the next ones rarely. */
+/** A drift check runs a preflight on every host, so the first one waits until the app is idle and later ones are infrequent. */
 const FIRST_DRIFT_MS = 20_000;
 const DRIFT_MS = 5 * 60_000;
 
-/** Returns whether drift can be told from work in progress: nothing runs, and the document is as saved. */
+/** Returns whether drift can be distinguished from work in progress: nothing is running and the document is saved. */
 const isQuiet = (): boolean =>
   useLive.getState().watching &&
   useRun.getState().phase === 'idle' &&
   !isDirty(useDocument.getState()) &&
   document.visibilityState === 'visible';
 
-/** Looks for drift now and then while a cluster is watched; never while a check, a plan or a run is at work. */
+/** Checks for drift periodically while a cluster is watched, except during a host check, plan or run. */
 export function startDriftPolicy(): void {
   let next: ReturnType<typeof setTimeout> | undefined;
   const lookIn = (ms: number): void => {
@@ -68,13 +68,13 @@ export function startDriftPolicy(): void {
   });
   useRun.subscribe(({ phase }, before) => {
     if (phase === before.phase) return;
-    // What was found is outdated, or about to be.
+    // The previous result is stale, or soon will be.
     useLive.setState({ drift: null });
     lookIn(FIRST_DRIFT_MS);
   });
 }
 
-/** Returns what a check or a plan of the open document found that has just ended; null if none has. */
+/** Returns the result of a check or plan of the open document that has just finished; null if none has. */
 function lookedAt({ facts, view, text }: RunState, before: RunState): Presence | null {
   const cluster = useDocument.getState().model.topology?.id;
   // It may have begun before another document was opened.

@@ -1,4 +1,4 @@
-/** Components that show how time passes. */
+/** Clock for components that show elapsed time. */
 import { useEffect, useState } from 'react';
 
 const sinceStart = (): number => performance.now();

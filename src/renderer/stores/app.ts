@@ -15,7 +15,7 @@ export const useApp = create<AppStore>((set, get) => ({
   info: null,
   load: async () => {
     const info = await call('app:info');
-    // First, so that events which arrive while the language loads have something to change.
+    // Set first, so that events received while the language loads can update it.
     set({ info });
     await changeLanguage(resolveLanguage(info.settings.language, info.locale));
   },

@@ -47,7 +47,7 @@ interface DocumentActions {
 
 const EMPTY: DocumentModel = readModel('');
 const LIMIT = 200;
-/** Characters that the undo history holds: the largest document has 16 steps. */
+/** Capacity of the undo history in characters: 16 steps for the largest document. */
 const HISTORY = 16 * MAX_TEXT;
 const MERGE_MS = 1200;
 let lastMerge: { readonly word: string; readonly at: number } | null = null;

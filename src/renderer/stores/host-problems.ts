@@ -14,7 +14,7 @@ export const useHostChecks = create<{ readonly checks: readonly HostCheck[] }>((
 
 const isLogin = ({ check }: HostCheck): boolean => check === 'reachable';
 
-/** Replaces what was known of a host's login with the result of a connection test. Its other checks are not tested, and stay. */
+/** Replaces a host's login check with the result of a connection test. Its other checks are kept. */
 export function noteHostTest({ host, error }: HostTest): void {
   if (error?.code === 'cancelled') return;
   const login: HostCheck =
@@ -32,12 +32,12 @@ export function noteHostTest({ host, error }: HostTest): void {
   }));
 }
 
-/** Keeps the results current. Returns a function that ends this. */
+/** Keeps the results up to date. Returns a function that unsubscribes. */
 export function followHostChecks(): () => void {
   const stops = [
     useRun.subscribe(({ checks, summary }, before) => {
       if (checks !== before.checks && checks !== null) useHostChecks.setState({ checks });
-      // A run that succeeded has dealt with what was in its way, for example by adopting a container.
+      // A successful run has resolved its blockers, for example by adopting a container.
       if (summary !== before.summary && summary?.result === 'done')
         useHostChecks.setState((state) => ({ checks: state.checks.filter(isLogin) }));
     }),

@@ -20,10 +20,10 @@ interface LiveStore extends Look {
   readonly events: readonly LiveEvent[];
   /** Changes of service checks, bounded. */
   readonly history: CheckHistory;
-  /** Of the last hour. */
+  /** Samples of the last hour. */
   readonly samples: readonly Sample[];
   readonly error: ErrorEnvelope | null;
-  /** What differs from the document, as last looked at; null if that is unknown. */
+  /** Result of the last drift check; null if unknown. */
   readonly drift: Drift | null;
   start(text: string): Promise<void>;
   stop(): Promise<void>;
@@ -72,7 +72,7 @@ export const useLive = create<LiveStore>((set, get) => ({
 export const hasAgents = ({ snapshot }: LiveStore): boolean =>
   (snapshot?.datacenters ?? []).some(({ nodes }) => nodes.some(({ status }) => status === 'alive'));
 
-/** Updates the store with each snapshot from the main process; not with a last one that was on its way when the watch was stopped. */
+/** Updates the store with each live state from the main process. Ignores one that arrives after the watch has stopped. */
 export function listenToLive(): void {
   const { setState, getState } = useLive;
   listen('live:snapshot', (snapshot) => {

@@ -73,7 +73,7 @@ interface RunActions {
   chooseSnapshot(snapshot: boolean): Promise<void>;
   /** Forgets the plan, with its options and confirmations. The host checks stay. */
   discard(): void;
-  /** Returns the way to a version of Consul, and what is done on it; null if there is none or the task was cancelled. */
+  /** Returns the upgrade path to a Consul version and its tasks; null if there is none or the task was cancelled. */
   findUpgrade(
     version: string,
   ): Promise<{ readonly way: ClusterWay; readonly tasks: readonly UpgradeTask[] } | null>;
@@ -91,7 +91,7 @@ interface RunActions {
 /** Output kept for each step, in characters: bounded for steps that write output for hours. */
 const OUTPUT_LIMIT = 64 * 1024;
 
-/** Operations whose plan is never kept out of sight, and never runs without a click of its own. */
+/** Operations whose plan is discarded when its page is left, and that always need an explicit click to run. */
 const DESTRUCTIVE: ReadonlySet<PlannedOperation> = new Set(['destroy', 'recovery', 'token-reset']);
 
 /** Returns whether a plan destroys the cluster, overwrites its Raft state or revokes its tokens. */
@@ -292,7 +292,9 @@ export function canRunHere(): boolean {
   );
 }
 
-/** Discards a destructive plan when the user leaves its page, or when it arrives after they have left. Returns a function that ends this. */
+/**
+ * Discards a destructive plan when the user leaves its page, or when it arrives after they have left. Returns a function that unsubscribes.
+ */
 export function discardOutOfSight(): () => void {
   const check = (): void => {
     const { view, summary, phase } = useRun.getState();

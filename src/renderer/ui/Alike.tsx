@@ -3,7 +3,7 @@ import { english, moreAlike, type Noted, subjectOf } from '../../shared/text/ind
 import { useSay } from '../i18n/index.js';
 import styles from './parts.module.css';
 
-/** Says below a finding how many more are like it, and lists them on demand. */
+/** Shows the number of similar findings below a finding, and lists them on demand. */
 export function Alike({ others }: { readonly others: readonly Noted[] }) {
   const say = useSay();
   const [open, setOpen] = useState(false);

@@ -1,4 +1,4 @@
-/** What is tried on a twin of the cluster: the dialog that runs it, and its report. */
+/** Dialog and report for operations that run on a twin of the cluster. */
 import { Button, Modal } from '@mantine/core';
 import { type ReactNode, useEffect, useState } from 'react';
 import { type Rehearsal, rehearsalLines, verdictOf } from '../../shared/run/rehearsal.js';
@@ -55,7 +55,7 @@ const DIALOG_TEXTS = {
   },
 };
 
-/** Says what practice hosts are before it starts them. */
+/** Explains the practice hosts before starting them. */
 export function TwinDialog({ kind, work, onClose }: TwinDialogProps) {
   const say = useSay();
   const { running, note, error, run, cancel } = useTask(kind);

@@ -1,4 +1,4 @@
-/** Events of a live cluster in words. */
+/** Formats the events of a live cluster as text. */
 import type { LiveEvent } from '../../shared/live/index.js';
 import { isMessage, type Message, msg, strong } from '../../shared/text/index.js';
 import { quorumOf } from '../../shared/values/index.js';

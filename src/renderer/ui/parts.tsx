@@ -46,7 +46,7 @@ export function Dot({ tone, size = 9 }: { readonly tone: Tone; readonly size?: n
   );
 }
 
-/** Shows what a cluster is for. Known labels are not translated: an own label must not look like one that protects. */
+/** Shows a cluster's label. Known labels are not translated, so that a custom label cannot look like a protected one. */
 export function Label({ label }: { readonly label: string | undefined }) {
   if (label === undefined) return null;
   return (

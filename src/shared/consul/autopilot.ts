@@ -2,7 +2,7 @@
 import type { AutopilotSettings } from '../topology/types.js';
 import { durationMs } from '../values/index.js';
 
-/** The settings of a document, and the one that follows from its number of servers. */
+/** The document's settings, plus MinQuorum, which is derived from the number of servers. */
 export type AutopilotValues = AutopilotSettings & { readonly minQuorum?: number };
 
 /** https://developer.hashicorp.com/consul/commands/operator/autopilot#set-config */
@@ -14,10 +14,10 @@ const SETTINGS = [
   ['serverStabilizationTime', 'ServerStabilizationTime', '-server-stabilization-time'],
 ] as const;
 
-/** Consul answers `1m0s` where it was told `60s`. */
+/** Consul normalizes durations: it returns `1m0s` for `60s`. */
 const comparable = (value: unknown): unknown => (typeof value === 'string' ? durationMs(value) : value);
 
-/** Returns the wanted settings that are not in force, each with its names and both values. */
+/** Returns the desired settings that differ from the current ones, each with its names and both values. */
 export const autopilotChanges = (wanted: AutopilotValues, now: AutopilotValues = {}) =>
   SETTINGS.flatMap(([key, field, option]) => {
     const [value, before] = [wanted[key], now[key]];
@@ -26,7 +26,7 @@ export const autopilotChanges = (wanted: AutopilotValues, now: AutopilotValues =
       : [{ key, field, option, value, before }];
   });
 
-/** Returns the settings among the fields of an answer whose types are verified. */
+/** Extracts the settings from the type-checked fields of a response. */
 export const autopilotValues = (fields: Readonly<Record<string, unknown>>): AutopilotValues =>
   Object.fromEntries(
     SETTINGS.flatMap(([key, field]) => (fields[field] === undefined ? [] : [[key, fields[field]]])),

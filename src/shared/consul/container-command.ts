@@ -1,4 +1,4 @@
-/** Reads the command of a container that someone else started: which program of Consul it runs, and with which options. */
+/** Parses the command of a container that Raftyard did not start into a Consul subcommand and its options. */
 
 /** Commands of the consul program that start no agent. Source: https://developer.hashicorp.com/consul/commands */
 const OTHER_COMMANDS: ReadonlySet<string> = new Set(
@@ -19,15 +19,15 @@ function shellWords(line: string): string[] {
 }
 
 export interface ConsulCommand {
-  /** `agent`, or another command of the consul program; absent if the words do not tell, as with an entrypoint of one's own. */
+  /** `agent` or another Consul subcommand; absent if it cannot be determined, as with a custom entrypoint. */
   readonly command?: string;
   /** The options and arguments after it. */
   readonly options: readonly string[];
 }
 
 /**
- * Returns what a container runs, from its first process as `docker inspect` shows it (`Path`, then `Args`). Looks into `sh -c "consul agent
- * …"`. An entrypoint such as that of progrium/consul takes the agent's options directly.
+ * Returns the Consul command that a container runs, from its first process in `docker inspect` (`Path`, then `Args`). Unwraps `sh -c
+ * "consul agent …"`. An entrypoint such as that of progrium/consul takes the agent's options directly.
  */
 export function consulCommand(argv: readonly string[]): ConsulCommand {
   const line = argv.find(

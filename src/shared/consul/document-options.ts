@@ -1,20 +1,20 @@
-/** Which agent options of a container that someone else started a document can carry. */
+/** Determines which agent options of an imported container a document can represent. */
 import { agentOption } from '../topology/fields.js';
 import type { AgentOption } from './agent.js';
 import { imageFamily } from './image.js';
 
-/** Options that the document expresses with keys of its own, although it accepts them as options too. */
+/** Options that have a dedicated document key, although `agentOptions` accepts them too. */
 const WITH_KEYS: ReadonlySet<string> = new Set(
   'advertise-wan join-wan start-join-wan retry-join-wan retry-interval-wan retry-max-wan'.split(' '),
 );
-/** Options that Raftyard sets from the document, or that have no effect on a cluster that runs. */
+/** Options that Raftyard derives from the document, or that have no effect on a running cluster. */
 const EXPRESSED: ReadonlySet<string> = new Set(
   (
     'server advertise bootstrap bootstrap-expect join start-join retry-join retry-interval retry-max node datacenter dc ' +
     'client ui'
   ).split(' '),
 );
-/** Their values may be secrets, or contain some. */
+/** Options whose values may be or contain secrets. */
 const SECRET: ReadonlySet<string> = new Set(['atlas-token', 'encrypt', 'hcl']);
 const LONGEST = 1024;
 
@@ -29,7 +29,7 @@ export const carriedOptions = (options: readonly AgentOption[]): string[] =>
     .filter((option) => option.name !== '' && !WITH_KEYS.has(option.name) && isCarried(option))
     .map(written);
 
-/** Returns the options that a document has no words for, such as `-encrypt`, without values that may be secrets. */
+/** Returns the options that a document cannot represent, such as `-encrypt`, omitting values that may be secrets. */
 export function droppedOptions(options: readonly AgentOption[], image: string): string[] {
   const { dataDir, configDir } = imageFamily(image);
   return options

@@ -39,7 +39,7 @@ export interface ImageFamily {
 export function imageFamily(reference: string, found?: string): ImageFamily {
   const family = familyOf(reference);
   const tag = versionNamed(reference);
-  // The tags of other repositories may number anything.
+  // Tags of other repositories are not necessarily Consul versions.
   const named = family === 'plain' && tag !== undefined && !mayBeConsul(tag) ? undefined : tag;
   const version = found ?? named;
   if (family === 'progrium')

@@ -1,4 +1,4 @@
-/** Why an agent does not start or does not join, by what it writes to its log. Pure. */
+/** Diagnoses from an agent's log why it fails to start or join. Pure. */
 import { type Message, msg } from '../text/index.js';
 
 /** The cause of a failure, and what to do about it. */
@@ -8,7 +8,7 @@ export interface LogCause {
 }
 
 interface Row {
-  /** Consul's own words; they are the same in all recorded versions (tests/fixtures/consul-answers/logs.json). */
+  /** Consul's log text, which is the same in all recorded versions (tests/fixtures/consul-answers/logs.json). */
   readonly pattern: RegExp;
   /** @param found the values of the pattern's groups */
   readonly cause: (name: string, ...found: readonly string[]) => LogCause;
@@ -148,7 +148,7 @@ const STARTING: readonly Row[] = [
   },
 ];
 
-/** Why an agent that runs has no cluster. Both sides log some of these lines. */
+/** Why a running agent fails to join. Both sides log some of these lines. */
 const JOINING: readonly Row[] = [
   {
     pattern:
@@ -211,5 +211,5 @@ function firstOf(rows: readonly Row[], log: string, name: string): LogCause | un
 export const whyNotStarted = (log: string, name: string): LogCause | undefined =>
   firstOf(STARTING, log, name);
 
-/** Returns why an agent that runs does not find its cluster, or is not registered; parameters as for {@link whyNotStarted}. */
+/** Returns why a running agent fails to join or register; parameters as for {@link whyNotStarted}. */
 export const whyNotJoined = (log: string, name: string): LogCause | undefined => firstOf(JOINING, log, name);

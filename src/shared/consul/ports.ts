@@ -77,8 +77,8 @@ export interface AgentPort {
 }
 
 /**
- * Returns the ports to open on a node and for whom: server RPC and LAN gossip (WAN gossip with several datacenters) for the cluster's other
- * addresses, the HTTP API for anyone if it is exposed. DNS and gRPC stay closed.
+ * Returns the ports to open on a node and their allowed sources: server RPC and LAN gossip (plus WAN gossip with several datacenters) from
+ * the cluster's other addresses, and the HTTP API from anywhere if it is exposed. DNS and gRPC stay closed.
  */
 export function portsFor({ role, datacenters, api, family, httpsPort }: PortQuestion): AgentPort[] {
   const wanted = new Map<number, 'cluster' | 'any'>([[8301, 'cluster']]);

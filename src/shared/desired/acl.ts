@@ -1,4 +1,4 @@
-/** ACLs: the tokens of a cluster, their rights, and the ACL settings of its agents. */
+/** ACLs: the tokens of a cluster, their permissions, and the ACL settings of its agents. */
 
 import { imageFamily } from '../consul/index.js';
 import { serviceNames } from '../features/agent-config/services.js';
@@ -12,7 +12,7 @@ import type { Settings, Stage } from './types.js';
 
 /** Names of the cluster's tokens in the secret store. */
 export const MANAGEMENT_TOKEN = 'acl-management';
-/** The management token that was proposed to Consul, until Consul answers. */
+/** The management token submitted to Consul, kept under this name until Consul responds. */
 export const MANAGEMENT_TOKEN_NEXT = 'acl-management-next';
 /** Reads everything but tokens: used by status, live view and the Consul UI. */
 export const READ_TOKEN = 'acl-read';
@@ -25,7 +25,7 @@ export const agentToken = (node: string): string => `acl-agent/${node}`;
 
 /** Returns the name of a replaced token that stays valid until no agent depends on it. Only Consul stores it. */
 export const formerToken = (name: string): string => `${name}/former`;
-/** Ends the description of such a token. */
+/** Suffix of a replaced token's description. */
 export const REPLACED = ' (replaced)';
 
 /** Returns the primary datacenter, which manages ACLs: the document's first. */
@@ -138,7 +138,8 @@ export const readsOperator = (role: Role, version: string | undefined): boolean 
   role === 'client' && has(version, 'right', 'client agents: operator:read');
 
 /**
- * Returns an agent's policy: it registers itself and its services, reads services to keep its own in sync, and answers about itself.
+ * Returns an agent's policy, which allows it to register its node and services, read services for anti-entropy, and serve its own agent
+ * endpoints.
  * @param version of its Consul; undefined if unknown
  */
 const agentPolicy = ({ name: node, role, services = [] }: Node, version: string | undefined): AclPolicy => ({

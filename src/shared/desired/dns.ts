@@ -20,7 +20,9 @@ export interface FoundOnHost {
   readonly upstream: readonly string[];
   /** Consul version there, if known other than from the image's tag. */
   readonly version?: string;
-  /** The image has hashicorp/consul's entrypoint, whatever its name: the variables for that script that its container may get. */
+  /**
+   * Set if the image has hashicorp/consul's entrypoint, regardless of its name: the entrypoint variables that its container may be given.
+   */
   readonly entrypoint?: readonly string[];
 }
 
@@ -98,7 +100,7 @@ export function agentDns(
   const known = found?.get(host.name);
   const recursors = dns.upstream.length > 0 ? dns.upstream : (known?.upstream ?? []);
   const old = family.family === 'progrium';
-  // Listens on every address only if that is unavoidable: with recursors it answers anyone, for any name.
+  // Listen on all addresses only if unavoidable: with recursors, the agent is an open resolver.
   const address = old
     ? dns.containers && api !== 'exposed'
       ? '0.0.0.0'

@@ -1,4 +1,4 @@
-/** Where the image of a node comes from, and the part of consul-start.sh that gets it. */
+/** The source of a node's image, and the part of consul-start.sh that pulls it. */
 import { quote } from '../shell/quote.js';
 import type { Topology } from '../topology/types.js';
 import { parseImage, pullReference, registryOf } from '../values/index.js';
@@ -13,7 +13,7 @@ export const REGISTRY_PASSWORD = 'CONSUL_REGISTRY_PASSWORD';
  */
 export const provenPath = (workdir: string): string => `${workdir}/.raftyard/image`;
 
-/** Returns what hosts pull for the document’s image: from its mirror, with its registry user, pinned to its digest. */
+/** Returns the image that hosts pull, with the document's mirror, registry user and pinned digest applied. */
 export function desiredImage({ image, pull }: Pick<Topology, 'image' | 'pull'>): DesiredImage {
   const { digest } = parseImage(image);
   return {
@@ -23,7 +23,10 @@ export function desiredImage({ image, pull }: Pick<Topology, 'image' | 'pull'>):
   };
 }
 
-/** Returns the shell function that pulls with the password from the environment; its temporary Docker configuration keeps nothing of it. */
+/**
+ * Returns the shell function that pulls with the password from the environment. It uses a temporary Docker configuration, so the password
+ * is not stored.
+ */
 function pullFunction({ from, user }: DesiredImage): string[] {
   if (user === undefined) return [];
   return [

@@ -81,19 +81,19 @@ function wanAddresses(context: Context, datacenter: Datacenter): string[] {
 }
 
 /**
- * Returns whether answers about another datacenter must contain the addresses that are reachable from here.
- * Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#translate_wan_addrs
+ * Returns whether responses about another datacenter must use WAN addresses. Source:
+ * https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#translate_wan_addrs
  */
 const hasWanAddresses = ({ datacenters, hosts }: Topology): boolean =>
   datacenters.length > 1 && hosts.some(({ advertiseWan }) => advertiseWan !== undefined);
 
-/** Returns the settings that the tutorial's flags do not cover; only keys that the image's Consul knows. */
+/** Returns the settings that the tutorial's flags do not cover, limited to keys that the image's Consul supports. */
 function configuration(context: Context, node: Node): string {
   const { topology, found } = context;
   const family = context.familyOn(node.host);
   const server = node.role === 'server';
   const value = {
-    // A stopped server comes back, and must stay a Raft peer. A client that stops leaves.
+    // A stopped server is expected to return and must stay a Raft peer. A stopped client leaves the cluster.
     leave_on_terminate: !server,
     ...(server && family.readsPerformance
       ? { performance: { raft_multiplier: topology.raftMultiplier } }
@@ -109,8 +109,8 @@ function configuration(context: Context, node: Node): string {
 }
 
 /**
- * Returns the setting for servers whose Consul knows it.
- * Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#server_rejoin_age_max
+ * Returns the setting for servers whose Consul version supports it. Source:
+ * https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#server_rejoin_age_max
  */
 const rejoinAge = (
   { serverRejoinAgeMax: age }: Topology,
@@ -262,7 +262,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     .flatMap((other) =>
       other.nodes.flatMap((entry) => {
         const there = hostOf(context, entry);
-        // The routes of another datacenter's server determine from which of the two its packets come.
+        // A server in another datacenter may send from either address, depending on its routes.
         return other === datacenter ? [there.advertise] : [there.advertise, wanAddress(there)];
       }),
     )

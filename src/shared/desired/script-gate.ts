@@ -1,10 +1,10 @@
-/** The part of consul-start.sh that replaces one server at a time: where the script is run by hand, nothing else sees to that. */
+/** The part of consul-start.sh that ensures servers are replaced one at a time when the script is run manually. */
 import { quote } from '../shell/quote.js';
 import type { DesiredNode } from './types.js';
 
 type GatedNode = Pick<DesiredNode, 'role' | 'container' | 'secret'>;
 
-/** How long a replaced server has to find the others, in seconds: agents repeat a failed join after 30. */
+/** Seconds to wait for a replaced server to rejoin. Agents retry a failed join after 30 seconds. */
 const SECONDS = 90;
 
 /** Returns the path of the file with the agent's token; undefined without ACLs. */

@@ -7,7 +7,7 @@ import type { DesiredNode, SecretFile } from './types.js';
 
 const octal = (mode: number): string => mode.toString(8);
 
-/** Returns shell code that creates the directory that only root may enter, and the one below it that the container mounts. */
+/** Returns shell code that creates the root-only directory and the subdirectory that the container mounts. */
 function makeDirectory({ root, path }: SecretFile): string {
   const directory = quote(parent(path));
   return `mkdir -p ${quote(root)} && chmod 700 ${quote(root)} && mkdir -p ${directory} && chmod 755 ${directory}`;
@@ -29,8 +29,8 @@ const MARKS: Readonly<Record<SecurePart, string>> = {
 };
 
 /**
- * Returns a command that succeeds if the secret file is complete and has all that the document requires. Its existence proves nothing:
- * Consul starts with an empty one, without encryption and with every request allowed.
+ * Returns a command that succeeds if the secret file is complete and has everything the document requires. Existence is not enough: with an
+ * empty file, Consul starts unencrypted and allows every request.
  */
 export function testSecret({ path, parts }: SecretFile): string {
   // The last line: the file is not truncated.
@@ -70,7 +70,7 @@ function writeKey(secret: SecretFile, tokens: boolean): string[] {
     "    *) fail 'The gossip key is not as long as one that consul keygen makes.' ;;",
     '  esac',
     'fi',
-    // A file with tokens contains more than this script knows.
+    // Keep an existing file: it may contain tokens that this script cannot restore.
     tokens ? 'if [ -n "$key" ] && ! has_secrets; then' : 'if [ -n "$key" ]; then',
     `  if ! { ${makeDirectory(secret)} &&`,
     `    put ${quote(secret.path)} ${octal(secret.mode)} ${quote(before)}"$key"${quote(after)}; }; then`,

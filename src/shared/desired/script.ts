@@ -1,4 +1,4 @@
-/** consul-start.sh: does manually exactly what the app does, for the host's working directory and for the export. */
+/** consul-start.sh: the manual equivalent of an apply, for the host's working directory and for the export. */
 import { FILE_LOG_DRIVERS, logArguments } from '../features/agent-config/log.js';
 import { quote } from '../shell/quote.js';
 import { getImage } from './image.js';
@@ -32,7 +32,7 @@ function nameFilter(name: string): string {
   return `name=^/?${name.replace(/[^A-Za-z0-9_-]/g, (character) => `[${character}]`)}$`;
 }
 
-/** Returns shell code that sets `limit_log` if the engine's log driver takes a limit; empty if the container has none. */
+/** Returns shell code that sets `limit_log` if the engine's log driver supports a size limit; empty if the container has no limit. */
 const askLogDriver = ({ logOptions }: DesiredContainer): string[] =>
   logOptions === undefined
     ? []
@@ -114,7 +114,7 @@ function head(input: ScriptInput): string[] {
   ];
 }
 
-/** On Debian 13 the `docker` program is a package of its own, which an engine works without. */
+/** On Debian 13 the `docker` CLI is a separate package, and the engine can be installed without it. */
 const PROGRAM_HINT = ' If only the program docker is missing: apt-get install docker-cli';
 
 function checkDocker(): string[] {
@@ -181,7 +181,7 @@ function createVolume({ clusterId, volume }: ScriptInput): string[] {
   ];
 }
 
-/** Files are written completely or not at all: an agent that found half of one would start without the rest. */
+/** Write files atomically: an agent would start with a partly written configuration. */
 const PUT = [
   '# Writes beside the file, and puts it in place when all of it is there.',
   'put() {',

@@ -21,11 +21,11 @@ export type SecretValues = Readonly<Record<string, string>>;
 const PLACE = /@@raftyard:([\w./-]+)@@/g;
 
 /**
- * Last stage of a roll-out. An unencrypted cluster is secured in three rounds, in each of which every agent is restarted, one after the
+ * Last stage of a rollout. An unencrypted cluster is secured in three rounds, in each of which every agent is restarted, one after the
  * other: 1 accepts both and sends unencrypted, 2 sends encrypted, 3 accepts encrypted only. A new cluster starts with the last. Gossip and
- * TLS use the same rounds, together if both are enabled at once.
- * Sources: https://developer.hashicorp.com/consul/docs/secure/encryption/gossip/existing
- * and https://developer.hashicorp.com/consul/docs/secure/encryption/tls/mtls
+ * TLS use the same rounds, together if both are enabled at once. Sources:
+ * https://developer.hashicorp.com/consul/docs/secure/encryption/gossip/existing and
+ * https://developer.hashicorp.com/consul/docs/secure/encryption/tls/mtls
  */
 export const LAST_STAGE = 3;
 
@@ -91,7 +91,7 @@ export function secretFileOf(topology: Topology, agent: TlsAgent): SecretFile | 
   };
 }
 
-/** Returns whether a topology has any secrets, so that a store for them is needed. */
+/** Returns whether a topology has secrets and therefore needs a secret store. */
 export const hasSecrets = (topology: Topology): boolean => isSecured(topology.secure);
 
 /** Stage of each part; a part that is missing is at the last one. */

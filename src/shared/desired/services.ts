@@ -42,7 +42,7 @@ function nameOf(check: ServiceCheck): string {
   }
 }
 
-/** Returns the keys of a check that are passed on as they are written. */
+/** Returns the keys of a check that are passed to Consul unchanged. */
 function optionsOf(check: ServiceCheck): Settings {
   const own = ['http', 'tcp', 'ttl', 'docker', 'command', 'script', 'interval', 'timeout', 'notes'];
   return Object.fromEntries(Object.entries(check).filter(([key]) => !own.includes(key)));
@@ -108,7 +108,7 @@ function registeredOf(service: Service): RegisteredService {
   };
 }
 
-/** Returns what runs commands in a node's `config` and in the sidecars of its services. */
+/** Returns the entries that run commands in a node's `config` and in the sidecars of its services. */
 const otherCommands = ({ config, services = [] }: Node) =>
   commandEntries([config, ...services.map(({ connect }) => connect)]);
 
@@ -133,11 +133,12 @@ export const checkConsent = (node: Node): Settings =>
   runsCommands(node) ? { enable_local_script_checks: true } : {};
 
 /**
- * Returns the services file of a node, which also has the checks of its `config`; undefined in the classic style, which has no place for one.
+ * Returns the services file of a node, which also has the checks of its `config`; undefined in the classic style, which has no
+ * configuration directory.
  *
- * A service is registered with its own token, else with the agent's default one. Anyone who queries this agent without a token would get
- * the rights of the default one; so each service has the agent's token instead, in a file that only root can reach.
- * Source: https://developer.hashicorp.com/consul/docs/reference/service#token
+ * A service is registered with its own token, or else with the agent's default token. The default token also applies to every anonymous
+ * request, so each service is given the agent's token instead, in a root-only file. Source:
+ * https://developer.hashicorp.com/consul/docs/reference/service#token
  */
 export function desiredServices(
   topology: Topology,
@@ -178,7 +179,7 @@ function same(a: RegisteredService, b: RegisteredService): boolean {
   );
 }
 
-/** Returns the IDs of services that are missing or different in the catalog, and of those of `gone` that it still has. */
+/** Returns the IDs of services that are missing or different in the catalog, and of services in `gone` that are still registered. */
 export function servicesAmiss(
   wanted: readonly RegisteredService[],
   gone: readonly string[],

@@ -11,13 +11,13 @@ import { has } from '../versions/index.js';
 import { placeOf, secretRoot } from './places.js';
 import type { DesiredSnapshots } from './types.js';
 
-/** Files beside the archives on a host: what a restore elsewhere needs. */
+/** Files stored next to the archives on a host, needed to restore on other machines. */
 export const BESIDE_SNAPSHOTS = {
   /** Document, agents and names of the keys, as JSON. */
   record: 'cluster.json',
   /** Encrypted with the passphrase of the cluster's recovery kit. */
   kit: 'recovery-kit.json',
-  /** A line for each version of Consul: since when, and which. */
+  /** One line per Consul version, with the time it was first seen. */
   versions: 'versions',
 } as const;
 
@@ -26,9 +26,9 @@ export const DAILY_SNAPSHOTS = '20??-??-??T??-??-??Z.snap';
 
 const MINUTES_A_DAY = 1440;
 
-/** Where the timer of a cluster lives on a host, and its snapshots. */
+/** Host paths of a cluster's timer and snapshots. */
 export interface SnapshotPlaces {
-  /** Name of the systemd units, without their ending. */
+  /** Name of the systemd units, without the suffix. */
   readonly unit: string;
   readonly script: string;
   readonly service: string;
@@ -40,7 +40,7 @@ export interface SnapshotPlaces {
   readonly token: string;
 }
 
-/** Returns the places for a cluster. @param clusterId names the units, so that clusters can share a host */
+/** Returns the paths for a cluster. @param clusterId names the units, so that clusters can share a host */
 export function snapshotPlaces(clusterId: string, workdir: string): SnapshotPlaces {
   const unit = `raftyard-snapshot-${clusterId.slice(0, 8)}`;
   return {
@@ -58,8 +58,8 @@ export function snapshotPlaces(clusterId: string, workdir: string): SnapshotPlac
 export const snapshotToken = (node: string): string => `acl-snapshot/${node}`;
 
 /**
- * Returns a command that runs a script in the container `$container` with the token of a file, if the API's port is that container's. The token
- * goes by standard input. Should the agent end after the proof, the script ends with it: they share a PID namespace.
+ * Returns a command that runs a script in the container `$container` with the token from a file, after verifying that this container owns
+ * the API port. The token is passed on standard input. If the agent exits after the check, so does the script: they share a PID namespace.
  */
 export function withTokenOf(file: string, inside: string): string {
   const reading = `read -r CONSUL_HTTP_TOKEN && export CONSUL_HTTP_TOKEN CONSUL_HTTP_ADDR=127.0.0.1:${API_PORT} && ${inside}`;
@@ -68,7 +68,7 @@ export function withTokenOf(file: string, inside: string): string {
 docker exec -i -u 0 "$container" sh -c ${quote(reading)} < ${quote(file)}`;
 }
 
-/** Attempts of a timer's run: at boot, the container and a leader can take minutes. */
+/** Attempts per timer run: after a boot, it can take minutes until the container runs and a leader is elected. */
 const ATTEMPTS = 40;
 const RETRY_SECONDS = 15;
 
@@ -77,7 +77,10 @@ const savedOnce = (command: string): string => `trap 'rm -f -- "$new"' EXIT
 ${command} > "$new"
 gzip -t < "$new"`;
 
-/** Like {@link savedOnce}, with retries. Users other than root learn the time of the last snapshot from the folder, so a failure keeps it. */
+/**
+ * Like {@link savedOnce}, with retries. A failure preserves the folder's modification time, from which non-root users read the time of the
+ * last snapshot.
+ */
 const savedWithRetries = (command: string): string => `${SEARCH_PATH}
 keep_time() {
   latest=$(find "$folder" -maxdepth 1 -name '${DAILY_SNAPSHOTS}' | sort | tail -n 1)
@@ -136,8 +139,8 @@ ${byAge}`;
 };
 
 /**
- * Returns how many daily snapshots a node keeps; undefined if it saves none. With ACLs, a snapshot needs a token that can do everything, which
- * a host gets only if the document agrees.
+ * Returns how many daily snapshots a node keeps; undefined if it saves none. With ACLs, a snapshot needs a management token, which a host
+ * gets only if the document allows it.
  */
 export const dailyKept = (topology: Topology, { role }: Node): number | undefined =>
   role === 'server' && (!topology.secure.acl || topology.snapshotToken === true)

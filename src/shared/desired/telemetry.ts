@@ -7,7 +7,7 @@ import type { DesiredNode, Settings } from './types.js';
 const TELEMETRY = {
   // An agent drops a series that was not updated for this long, and an idle leader commits only once a minute.
   prometheus_retention_time: '2m',
-  // Otherwise the names of gauges contain the host's name, and no query fits two agents.
+  // Otherwise gauge names contain the hostname, and a query cannot cover several agents.
   disable_hostname: true,
 };
 
@@ -16,7 +16,7 @@ export const TELEMETRY_OPTION = `-hcl=telemetry { ${Object.entries(TELEMETRY)
   .map(([key, value]) => `${key} = ${JSON.stringify(value)}`)
   .join(', ')} }`;
 
-/** Returns whether a version of Consul has the format; an agent does not start with a key that it does not know. */
+/** Returns whether a Consul version supports the Prometheus format. An agent does not start with an unknown key. */
 export const hasPrometheus = (version: string | undefined): boolean =>
   has(version, 'key', 'telemetry.prometheus_retention_time');
 
@@ -31,12 +31,12 @@ export const telemetryOptions = (
 ): readonly string[] =>
   prometheus === true && hasPrometheus(version) && bootstrap === 'classic' ? [TELEMETRY_OPTION] : [];
 
-/** Returns whether the document gives an agent these settings, in either way. */
+/** Returns whether the document gives an agent these settings, in a file or as an option. */
 export const wantsPrometheus = ({ container, files }: DesiredNode): boolean =>
   container.command.includes(TELEMETRY_OPTION) ||
   files.some(({ content }) => content.includes('"prometheus_retention_time"'));
 
-/** The least that reads metrics. Source: https://developer.hashicorp.com/consul/api-docs/agent#view-metrics */
+/** Minimum permissions for reading metrics. Source: https://developer.hashicorp.com/consul/api-docs/agent#view-metrics */
 export const PROMETHEUS_POLICY: AclPolicy = {
   name: 'raftyard-prometheus',
   description: 'Raftyard: Prometheus scrapes the agents',

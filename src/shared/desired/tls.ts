@@ -43,10 +43,13 @@ export interface CertificateWish {
   readonly addresses: readonly string[];
 }
 
-/** Returns whether Consul knows auto-encrypt (1.5 and later), by which clients get certificates from the servers, and renew them. */
+/** Returns whether Consul supports auto-encrypt (1.5 and later), with which clients obtain and renew certificates from the servers. */
 const hasAutoEncrypt = (family: ImageFamily): boolean => has(family.version, 'key', 'auto_encrypt');
 
-/** Returns whether Consul knows the `tls` block. The keys before it are deprecated but still read: safer if the version is unknown. */
+/**
+ * Returns whether Consul supports the `tls` block. The older keys are deprecated but still read, so they are safer if the version is
+ * unknown.
+ */
 const hasTlsBlock = (family: ImageFamily): boolean => has(family.version, 'key', 'tls');
 
 function domainOf(options: readonly string[]): string {

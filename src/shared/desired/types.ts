@@ -13,7 +13,7 @@ export interface DesiredFile {
   readonly content: string;
 }
 
-/** Rounds of a roll-out, see desired/secrets. */
+/** Rounds of a rollout, see desired/secrets. */
 export type Stage = 1 | 2 | 3;
 
 /** DNS settings of a host. */
@@ -38,7 +38,7 @@ export type Settings = Readonly<Record<string, unknown>>;
 
 export interface SecretPart {
   readonly part: SecurePart;
-  /** Settings in the secret file, from the first stage of a roll-out to the last, which a new cluster gets. */
+  /** Settings in the secret file, from the first stage of a rollout to the last, which a new cluster gets. */
   readonly stages: readonly [Settings, Settings, Settings];
   /** Settings with which a new agent starts, if they are not those of the last stage. */
   readonly fresh?: Settings;
@@ -48,7 +48,7 @@ export interface SecretPart {
 export interface SecretFile {
   readonly path: string;
   readonly mode: number;
-  /** Parent directory that only root may enter, mode 0700. */
+  /** Root-only parent directory, mode 0700. */
   readonly root: string;
   readonly parts: readonly SecretPart[];
   /** Files in the same directory, with the same mode. */
@@ -57,7 +57,7 @@ export interface SecretFile {
 
 export interface DesiredMount {
   readonly type: 'bind' | 'volume';
-  /** Others use it too: with SELinux it must keep its label. */
+  /** Shared with other users of the path, so it must keep its SELinux label. */
   readonly shared?: true;
   /** Absolute path (bind) or volume name. */
   readonly source: string;
@@ -77,10 +77,10 @@ export interface DesiredContainer {
   readonly dockerUser?: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly mounts: readonly DesiredMount[];
-  /** Options that limit its log, for engines whose log driver takes them; absent: the engine's defaults. */
+  /** Log size options, for engines whose log driver supports them; absent: the engine's defaults. */
   readonly logOptions?: Readonly<Record<string, string>>;
   readonly networkMode: 'host';
-  /** Docker refuses the host's network to containers whose users it maps (`userns-remap`). */
+  /** With `userns-remap`, Docker allows host networking only for containers in the host's user namespace. */
   readonly usernsMode: 'host';
   readonly restart: 'always';
 }
@@ -139,7 +139,7 @@ export interface DesiredServices {
   readonly registered: readonly RegisteredService[];
 }
 
-/** What a server's host has for its daily snapshots. */
+/** Desired state of daily snapshots on a server's host. */
 export interface DesiredSnapshots {
   readonly keep: number;
   /** Time of day on the host's clock, `03:17`. */
@@ -163,20 +163,20 @@ export interface DesiredNode {
   readonly advertise: string;
   /** Address at which servers of other datacenters reach it. */
   readonly wanAddress: string;
-  /** Where the document says that the agent's HTTP API answers; absent: where Raftyard sets it up. */
+  /** Address of the agent's HTTP API as set in the document; absent: the address that Raftyard configures. */
   readonly httpApi?: string;
   readonly workdir: string;
   /** consul-start.sh first, then configuration files (none in the classic style). */
   readonly files: readonly DesiredFile[];
   /** Document settings in a server's configuration file; absent for a client, and in the classic style. */
   readonly fileSettings?: FileSettings;
-  /** What the document's `config` keys give this agent, merged; absent if nothing. Its file is in `files`. */
+  /** The merged `config` keys for this agent; absent if empty. Its file is in `files`. */
   readonly config?: ConsulConfig;
   /** Absent if the cluster has no secrets. */
   readonly secret?: SecretFile;
   /** Absent in the classic style. Its file is in `files` too. */
   readonly services?: DesiredServices;
-  /** Absent on clients, and if the document asks for none or Consul needs a token for them. */
+  /** Absent on clients, if the document disables snapshots, or if they need a token that it does not allow. */
   readonly snapshots?: DesiredSnapshots;
   /** Named data volume, absent for anonymous data. */
   readonly volume?: { readonly name: string; readonly labels: Readonly<Record<string, string>> };

@@ -73,7 +73,7 @@ function secretsTest({ container }: DesiredNode, secret: SecretFile): Record<str
     image: dollar(container.image),
     network_mode: 'none',
     userns_mode: container.usernsMode,
-    // With SELinux, a label of its own would take the directory away from an agent that runs.
+    // With SELinux, relabeling the directory would deny the running agent access to it.
     security_opt: ['label=disable'],
     volumes: [dollar(`${directory}:${directory}:ro`)],
     entrypoint: ['sh', '-c'],

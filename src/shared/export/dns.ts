@@ -1,4 +1,4 @@
-/** DNS in exports: one script for every format, which does manually what the app does on a host. */
+/** DNS in exports: one script for every format, the manual equivalent of an apply's DNS steps on a host. */
 import { resolverFile } from '../desired/index.js';
 import type { DesiredDns, DesiredNode } from '../desired/types.js';
 import { commandLine, quote } from '../shell/quote.js';

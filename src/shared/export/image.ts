@@ -15,7 +15,7 @@ const where = ({ image, container }: DesiredNode): string =>
 
 /**
  * Returns the section on the image.
- * @param script whether consul-start.sh pulls it, run manually or by the playbook; otherwise commands of each README do
+ * @param script whether consul-start.sh pulls the image, run manually or by the playbook; otherwise each README lists the pull commands
  */
 export function imageSection(
   nodes: readonly DesiredNode[],

@@ -29,7 +29,7 @@ export function exportTopology(
   format: ExportFormat,
   options: ExportOptions = {},
 ): ExportedFile[] {
-  // Copying composes each file, so that nothing is refused after the first one was written.
+  // Copying evaluates every file, so that errors occur before the first file is written.
   return previewExport(topology, format, options).map((file) => ({ ...file }));
 }
 

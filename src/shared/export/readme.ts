@@ -31,7 +31,7 @@ function portTable({ firewall }: DesiredNode): string {
   ].join('\n');
 }
 
-/** Returns the rules that open a node's ports, labelled with the cluster if the firewall supports it. */
+/** Returns the rules that open a node's ports, labeled with the cluster if the firewall supports it. */
 export function rulesFor(node: DesiredNode, kind: OpenableFirewall): string[] {
   const label = `raftyard-${node.clusterId.slice(0, 8)}`;
   return firewallRules(kind, node.firewall.rules, node.firewall.sources, label);

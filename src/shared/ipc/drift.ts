@@ -3,6 +3,6 @@ import { ask } from './channel.js';
 import { nothing } from './fields.js';
 
 export const driftChannels = {
-  /** Returns what differs from the document that is being watched; never prompts. */
+  /** Returns the drift from the watched document; never prompts. */
   'live:drift': ask(nothing).answers<Drift>(),
 };

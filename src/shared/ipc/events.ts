@@ -38,12 +38,12 @@ export interface Events {
   'yard:changed': readonly KnownCluster[];
   'lab:opened': { readonly task: string };
   'lab:news': LabNews & { readonly round: string };
-  /** null when the shell has ended. Text would lose its control characters on the way to the window. */
+  /** null when the shell has exited. Not sent as text, because IPC strips control characters from strings. */
   'lab:output': { readonly terminal: string; readonly base64: string | null };
   'live:snapshot': LiveSnapshot;
   'live:figures': readonly (readonly [node: string, NodeFigures])[];
   'live:events': readonly LiveEvent[];
-  /** The time for changes to keys is over. */
+  /** The period in which keys may be changed has ended. */
   'kv:forbidden': undefined;
   'logs:lines': { readonly stream: string; readonly lines: readonly LogLine[] };
   'logs:ended': { readonly stream: string; readonly error?: ErrorEnvelope };

@@ -1,4 +1,4 @@
-/** Schemas of the values that requests are made of. */
+/** Schemas of common request fields. */
 
 import { z } from 'zod';
 import { MAX_TEXT } from '../values/limits.js';
@@ -54,7 +54,7 @@ export const snapshot = { task, text: documentText, name: name.regex(/^[^/\\]+$/
 export const prefix = z.string().max(4096);
 /** Consul's largest value, in base64. */
 export const value = z.string().max(700_000).nullable();
-/** Files with Consul for practice hosts. */
+/** Consul image or binary files for practice hosts. */
 export const consul = z.array(path).max(8).readonly().optional();
 export const cells = z.number().int().min(1).max(2000);
 export const nothing = z.undefined();

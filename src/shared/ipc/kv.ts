@@ -23,7 +23,10 @@ export const kvChannels = {
   ).answers<KvValue | null>(),
   /** Returns until when keys may be changed, in milliseconds since the epoch; null: they are read-only. */
   'kv:allow': ask(z.strictObject({ allow: z.boolean().optional() })).answers<number | null>(),
-  /** Returns what a wish would change. `text: null` deletes; an import asks for its file, and returns null if that is dismissed. */
+  /**
+   * Returns the changes that a request would make. `text: null` deletes; an import shows a file dialog, and returns null if it is
+   * dismissed.
+   */
   'kv:plan': ask(
     z.strictObject({
       datacenter: name,

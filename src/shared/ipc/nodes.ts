@@ -10,7 +10,7 @@ export const nodeChannels = {
       node: name,
       datacenter: name,
       operation: z.enum(['start', 'stop', 'restart']),
-      /** Also if the other servers would lose quorum. */
+      /** Proceed even if the other servers would lose quorum. */
       anyway: z.boolean().optional(),
     }),
   ),

@@ -11,7 +11,7 @@ import { ask } from './channel.js';
 import { bucket, consul, documentText, name, path, snapshot, task } from './fields.js';
 
 export const snapshotChannels = {
-  /** Snapshots of Consul’s state on this computer, and with the document also on its hosts; newest first. `unread`: hosts without an answer. */
+  /** Lists the snapshots on this computer and, given the document, on its hosts; newest first. `unread`: hosts that did not respond. */
   'snapshots:list': ask(z.strictObject({ cluster: z.uuid(), text: documentText.optional() })).answers<{
     readonly snapshots: readonly StoredSnapshot[];
     readonly unread: readonly string[];

@@ -60,7 +60,7 @@ export interface OpenedDocument {
   readonly copyOf?: string;
   /** Restored from an unsaved draft of a previous run. */
   readonly recovered?: boolean;
-  /** The user came for the state of a cluster that is watched: connect to it, and show its problems. */
+  /** Opened from a watched cluster's status: connect to the cluster and show its problems. */
   readonly connect?: boolean;
 }
 
@@ -93,12 +93,12 @@ export interface PlanOptionsInput {
   readonly keepData?: boolean | undefined;
   /** false: save no snapshot before servers are upgraded or their data is deleted. */
   readonly snapshot?: boolean | undefined;
-  /** The cluster's name, typed by the user to confirm that agents are re-created although there is no leader. */
+  /** The cluster's name, typed by the user to confirm that agents are recreated although there is no leader. */
   readonly withoutLeader?: string | undefined;
-  /** Recover datacenters that have lost their quorum; contains the servers that the user has declared gone for good, each by typing its name. */
+  /** Recover datacenters that have lost quorum. Lists the servers that the user declared permanently lost by typing their names. */
   readonly recover?: readonly string[] | undefined;
   readonly adopt?: boolean | undefined;
-  /** Only bring this image to every host, for a later stop of an upgrade. */
+  /** Only distribute this image to every host, for a later version in an upgrade. */
   readonly image?: string | undefined;
   /** With `image`: plan the whole document with that image, instead of only pulling it. */
   readonly upgrade?: boolean | undefined;
@@ -116,16 +116,16 @@ export interface PlanView {
   readonly applicable: boolean;
   /** Duration of the last run of this kind; absent if unknown. */
   readonly lastMs?: number;
-  /** Whether plans of its kind can be tried on a twin. */
+  /** Whether this kind of plan can be rehearsed on practice hosts. */
   readonly rehearsable?: boolean;
-  /** The last rehearsal of this very plan. */
+  /** The last rehearsal of this exact plan. */
   readonly rehearsal?: Rehearsal;
-  /** What the hosts have of the cluster. */
+  /** Whether preflight found any part of the cluster on the hosts. */
   readonly looked: Presence;
 }
 
 export type Question =
-  /** The name of a production cluster has to be typed; `effects` say what is about to happen. */
+  /** The user must type the name of a production cluster; `effects` describe the pending changes. */
   | {
       readonly id: string;
       readonly kind: 'production';
@@ -294,7 +294,7 @@ export interface KvValue {
   readonly session?: string;
 }
 
-/** What happens during an experiment of the lab. */
+/** Progress event of a lab experiment. */
 export interface LabNews {
   readonly snapshot?: LiveSnapshot;
   readonly events?: readonly LiveEvent[];
@@ -302,7 +302,7 @@ export interface LabNews {
   readonly step?: StepResult;
 }
 
-/** What a document requests for one of its hosts, and the user has not yet approved. */
+/** Permissions that a document requests for one of its hosts, and that the user has not yet approved. */
 export interface ConsentHost {
   readonly host: string;
   readonly user: string;
@@ -314,6 +314,6 @@ export interface ConsentHost {
   readonly unknown: boolean;
   /** Secrets of this computer that would be sent to the host: `the environment variable PW`. */
   readonly secrets: readonly Text[];
-  /** The document has this computer's `ssh` connect, whose configuration may run programs for the host. */
+  /** The document selects this computer's `ssh`, whose configuration may run programs for the host. */
   readonly openssh: boolean;
 }

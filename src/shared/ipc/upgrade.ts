@@ -5,7 +5,7 @@ import { ask } from './channel.js';
 import { documentText, name, task } from './fields.js';
 
 export const upgradeChannels = {
-  /** Returns the way to a version of Consul, and what is done on it, in order. Changes nothing. */
+  /** Returns the upgrade path to a Consul version, and its steps in order. Changes nothing. */
   'cluster:upgrade': ask(z.strictObject({ task, text: documentText, version: name })).answers<{
     readonly way: ClusterWay;
     readonly tasks: readonly UpgradeTask[];

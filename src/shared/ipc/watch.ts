@@ -6,7 +6,7 @@ import { documentText, name, nothing, path } from './fields.js';
 
 export const watchChannels = {
   'yard:list': ask(nothing).answers<readonly KnownCluster[]>(),
-  /** Turns the watch of a known document in the background on or off. */
+  /** Enables or disables background watching of a known document. */
   'yard:watch': ask(z.strictObject({ path, on: z.boolean() })),
   /** One watch per window; a second one replaces the first. */
   'live:start': ask(z.strictObject({ text: documentText })),

@@ -1,4 +1,4 @@
-/** Experiments on networks and disks that fail under running agents. */
+/** Experiments on network and disk failures while agents are running. */
 import { type Message, msg } from '../text/index.js';
 import {
   API,
@@ -18,7 +18,7 @@ import {
 } from './steps.js';
 import type { Agent, Experiment, LabStep } from './types.js';
 
-/** Shell text for the folder of an agent's data on its host, which has no other volume. */
+/** Shell expression for an agent's data directory on its host, which has no other volume. */
 const DATA = 'data=$(echo /var/lib/docker/volumes/raftyard-*/_data)';
 
 const outdated = (agent: Agent): LabStep =>

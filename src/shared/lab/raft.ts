@@ -1,4 +1,4 @@
-/** Experiments on leaders, majorities and what servers store. Source: https://developer.hashicorp.com/consul/docs/concept/consensus */
+/** Experiments on leader election, quorum and server state. Source: https://developer.hashicorp.com/consul/docs/concept/consensus */
 import { msg } from '../text/index.js';
 import {
   API,

@@ -1,4 +1,4 @@
-/** Experiments on what applications use: names and locks. */
+/** Experiments on features that applications use: DNS and locks. */
 import { type Message, msg } from '../text/index.js';
 import { API, addressOf, consul, failed, kill, on, start, whole } from './steps.js';
 import type { Agent, Experiment, LabStep } from './types.js';

@@ -1,4 +1,4 @@
-/** Steps that several experiments share. Their values are those of practice hosts, never a person's input. */
+/** Steps shared by several experiments. Their values come from practice hosts, never from user input. */
 import { type Message, msg } from '../text/index.js';
 import type { Agent, Agents, LabStep } from './types.js';
 
@@ -26,7 +26,7 @@ export const write = (agent: Agent, value: string, says = msg`Write a key.`): La
 export const holds = (agent: Agent, value: string, says = msg`${agent.node} has the new value.`): LabStep =>
   consul(agent, says, 'kv get -stale colour', { until: new RegExp(`^${value}$`) });
 
-/** Ends an agent without letting it leave. */
+/** Kills an agent without a graceful leave. */
 export const kill = (agent: Agent): LabStep =>
   on(agent, msg`Kill ${agent.node}.`, `docker kill ${agent.container}`);
 
@@ -38,13 +38,13 @@ export const start = (agent: Agent): LabStep =>
 export const addressOf = (...agents: readonly Agent[]): string =>
   `(${agents.map(({ address }) => address.replaceAll('.', '\\.')).join('|')})`;
 
-/** Waits until an agent names one of the candidates as its leader. */
+/** Waits until an agent reports one of the candidates as leader. */
 export const leads = (asked: Agent, says: Message, ...candidates: readonly Agent[]): LabStep =>
   on(asked, says, `curl -s ${API}/status/leader`, {
     until: new RegExp(`"${addressOf(...candidates)}:8300"`),
   });
 
-/** Waits until an agent names no leader. */
+/** Waits until an agent reports no leader. */
 export const leaderless = (agent: Agent): LabStep =>
   on(agent, msg`${agent.node} reports no leader.`, `curl -s ${API}/status/leader`, { until: /^""$/ });
 
@@ -54,13 +54,13 @@ export const refuses = (agent: Agent): LabStep =>
     shows: /No cluster leader/,
   });
 
-/** Waits until LAN gossip has given a member up. */
+/** Waits until LAN gossip marks a member as failed. */
 export const failed = (asked: Agent, { node }: Agent): LabStep =>
   consul(asked, msg`LAN gossip reports ${node} as failed.`, 'members', {
     until: new RegExp(`^${node} .* failed `, 'm'),
   });
 
-/** Waits for words in an agent's log. */
+/** Waits for text to appear in an agent's log. */
 export const logs = (agent: Agent, words: string): LabStep =>
   on(
     agent,

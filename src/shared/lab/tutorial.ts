@@ -1,4 +1,4 @@
-/** The tutorial that Raftyard grew from, with its own commands. */
+/** The tutorial on which Raftyard is based, with its original commands. */
 import { msg } from '../text/index.js';
 import { API, leaderless, leads, on } from './steps.js';
 import type { Agent, Experiment, LabStep } from './types.js';

@@ -1,4 +1,4 @@
-/** What an experiment of the lab consists of. */
+/** Types of lab experiments. */
 import type { Message } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 
@@ -15,7 +15,7 @@ export type Agents = readonly [Agent, Agent, Agent];
 
 /** A command that is shown exactly as it is run. Without a pattern, its exit code must be 0. */
 export interface LabStep {
-  /** What the command does, or what its output proves. */
+  /** Explains the command or what its output demonstrates. */
   readonly says: Message;
   readonly host: string;
   /** For bash, as root. */
@@ -35,7 +35,7 @@ export interface Experiment {
   readonly about: Message;
   readonly question: Message;
   readonly answers: readonly Message[];
-  /** Index of the answer that the steps prove. */
+  /** Index of the correct answer. */
   readonly right: number;
   readonly why: Message;
   /** How its cluster differs from three plain servers. */
@@ -48,7 +48,7 @@ export interface Experiment {
 export interface StepResult {
   readonly part: LabPart;
   readonly index: number;
-  /** `differs`: the host did not answer as the step says. */
+  /** `differs`: the output did not match the step's expectation. */
   readonly state: 'running' | 'seen' | 'differs';
   /** Standard output and standard error of the last try. */
   readonly output: string;

@@ -1,13 +1,13 @@
-/** Decides which problems of a watched cluster are worth telling someone who is not looking. Pure. */
+/** Decides which problems of a watched cluster trigger an alert. Pure. */
 
 import { groupBy } from '../group-by.js';
 import { LEADERLESS } from './status.js';
 import type { LiveProblem, LiveProblemCode, LiveSnapshot } from './types.js';
 
-/** How long a problem has to last, or to be gone: longer than an election. */
+/** How long a problem must persist, or stay resolved, before an alert: longer than a leader election. */
 const SETTLED_MS = 5000;
 
-/** What has changed since the last alert. */
+/** Changes since the last alert. */
 export interface Alert {
   /** Whether no error is left; warnings do not count. */
   readonly healthy: boolean;
@@ -15,7 +15,7 @@ export interface Alert {
   readonly ended: readonly LiveProblem[];
 }
 
-/** Returns what identifies a problem. Not the message: its figures change while the problem stays. */
+/** Returns a problem's identity. It excludes the message, whose figures change while the problem persists. */
 export const keyOf = ({ code, datacenter, node, host, service }: LiveProblem): string =>
   JSON.stringify([code, datacenter, node, host, service]);
 
@@ -23,7 +23,7 @@ export const keyOf = ({ code, datacenter, node, host, service }: LiveProblem): s
 export const hasError = (problems: readonly LiveProblem[]): boolean =>
   problems.some(({ severity }) => severity === 'error');
 
-/** What a host says of itself. */
+/** Health conditions that a host reports about itself. */
 const OF_HOSTS: readonly LiveProblemCode[] = [
   'clock-apart',
   'disk-filling',
@@ -41,7 +41,7 @@ const OF_LEADERS: readonly LiveProblemCode[] = [
 const SILENT: readonly LiveProblemCode[] = ['node-failed', 'node-unreachable'];
 const BLIND: readonly LiveProblemCode[] = ['stale', 'token-needed'];
 
-/** Returns whether a problem may be missing only because nothing answers where it was. */
+/** Returns whether a problem may appear resolved only because its source is unreachable. */
 const isHidden = ({ code, datacenter }: LiveProblem, now: readonly LiveProblem[]): boolean =>
   now.some(
     (other) =>
@@ -51,15 +51,15 @@ const isHidden = ({ code, datacenter }: LiveProblem, now: readonly LiveProblem[]
         (SILENT.includes(other.code) && OF_HOSTS.includes(code))),
   );
 
-/** Tells each problem of one cluster once when it has begun, and once when it has ended. */
+/** Reports each problem of a cluster once when it occurs and once when it resolves. */
 export class Alerts {
   readonly #told: Map<string, readonly LiveProblem[]>;
-  /** Since when a problem differs from what was told. */
+  /** When each problem's state began to differ from its reported state. */
   #differs = new Map<string, number>();
-  /** No end of an error will say that the cluster is healthy: at first, and after an alert during an error too brief to be told. */
+  /** A healthy state must be reported explicitly: initially, and after an alert sent during an error too brief to be reported. */
   #owesHealth = true;
 
-  /** @param told what an earlier watch has told, and not seen end */
+  /** @param told unresolved problems that an earlier watch reported */
   constructor(told: readonly LiveProblem[] = []) {
     this.#told = new Map(groupBy(told, keyOf));
   }
@@ -68,14 +68,14 @@ export class Alerts {
     return [...this.#told.values()].flat();
   }
 
-  /** Whether something has changed that has not lasted long enough yet. */
+  /** Whether a change is still within the settling period. */
   get unsettled(): boolean {
     return this.#differs.size > 0;
   }
 
   /**
-   * Returns what to tell now; null if nothing. The first alert may have no problems: it says that the cluster is healthy.
-   * @param now milliseconds of a steady clock
+   * Returns the alert that is due; null if none. The first alert may have no problems, to report that the cluster is healthy.
+   * @param now milliseconds on a monotonic clock
    */
   next(snapshot: LiveSnapshot, now: number): Alert | null {
     const problems = snapshot.problems.filter(({ severity }) => severity !== 'note');

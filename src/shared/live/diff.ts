@@ -1,4 +1,4 @@
-/** Computes the timeline events between two snapshots. */
+/** Computes the timeline events between two live states. */
 import { isMaintenanceCheck } from './maintenance.js';
 import type { LiveDatacenter, LiveEvent, LiveNode, LiveSnapshot } from './types.js';
 
@@ -24,7 +24,7 @@ function statusEvent(before: LiveNode | undefined, after: LiveNode): Draft[] {
   if (from === to || from === 'none') return [];
   if (to === 'failed') return [{ kind: 'node-failed', node, ...(from === undefined ? {} : { from }), to }];
   if (to === 'left') {
-    // A member that left before the first snapshot is not an event.
+    // A member that left before the first live state is not an event.
     return from === undefined ? [] : [{ kind: 'node-left', node, from, to }];
   }
   if (to !== 'alive') return [];
@@ -175,7 +175,7 @@ function wanEvents(before: LiveSnapshot, after: LiveSnapshot): LiveEvent[] {
   });
 }
 
-/** Returns the events between two snapshots, in reading order; empty for the first snapshot. Pure. */
+/** Returns the events between two live states, in reading order; empty for the first state. Pure. */
 export function diffLive(before: LiveSnapshot | null, after: LiveSnapshot): LiveEvent[] {
   if (before === null) return [];
   const within = after.datacenters.flatMap((now) => {

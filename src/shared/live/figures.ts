@@ -1,4 +1,4 @@
-/** Numbers over time: the last hour of what matters in a datacenter. Pure. */
+/** Time series of a datacenter's key metrics over the last hour. Pure. */
 import type { LiveEvent, LiveSnapshot } from './types.js';
 
 /** Agents aggregate their metrics over this time. https://developer.hashicorp.com/consul/docs/reference/agent/telemetry */
@@ -8,7 +8,7 @@ const KEPT_MS = 60 * 60_000;
 export const OF_NODES = ['commitMs', 'lastContactMs', 'appliedIndex', 'rpcPerS', 'memoryMiB'] as const;
 /** Clients take no part in Raft. */
 export const OF_CLIENTS = ['rpcPerS', 'memoryMiB'] as const;
-/** Clients of a datacenter that are sampled without being chosen. */
+/** Number of clients per datacenter that are sampled by default. */
 export const SAMPLED_CLIENTS = 7;
 export const OF_DATACENTERS = ['leaderChanges', 'members', 'checks'] as const;
 export type Chart = (typeof OF_NODES | typeof OF_DATACENTERS)[number];
@@ -25,8 +25,8 @@ export interface Sample {
 }
 
 /**
- * Adds the present to the samples, and drops what is older than an hour. A datacenter that does not answer gets a gap, not its last values.
- * @param figures by node; without those whose sample failed
+ * Appends the current sample and drops those older than an hour. An unreachable datacenter gets a gap instead of its last values.
+ * @param figures by node; excludes nodes whose sample failed
  */
 export function withSamples(
   samples: readonly Sample[],

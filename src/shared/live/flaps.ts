@@ -1,4 +1,4 @@
-/** History of service check state changes, kept apart from the snapshots to keep those small. */
+/** History of service check state changes, kept separate from the live state to keep that small. */
 import type { CheckStatus, LiveSnapshot } from './types.js';
 
 export interface CheckChange {
@@ -33,7 +33,7 @@ function statesOf(snapshot: LiveSnapshot): Map<string, CheckStatus> {
 }
 
 /**
- * Returns the history including the changes between two snapshots; the same object if there are none. A check that is new or was
+ * Returns the history including the changes between two live states; the same object if there are none. A check that is new or was
  * temporarily absent does not count as changed. Pure.
  */
 export function rememberChanges(

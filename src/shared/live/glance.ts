@@ -1,4 +1,4 @@
-/** A cluster in a few facts, for a list of all clusters. Pure. */
+/** Summary of a cluster for the cluster list. Pure. */
 import { type Message, msg, type Text } from '../text/index.js';
 import { statusOf } from './status.js';
 import type { LiveSnapshot } from './types.js';
@@ -8,33 +8,33 @@ export interface Glance {
   /** Problems, then warnings. */
   readonly findings: readonly Message[];
   readonly leaders: readonly string[];
-  /** Nodes that are alive and answer. */
+  /** Nodes that are alive and reachable. */
   readonly alive: readonly string[];
   readonly versions: readonly string[];
-  /** How many more servers the weakest datacenter can lose; null if that is unknown. */
+  /** Lowest failure tolerance of any datacenter, in servers; null if unknown. */
   readonly tolerates: number | null;
-  /** ISO 8601: of the servers' certificate that ends first. */
+  /** ISO 8601: earliest expiry among the server certificates. */
   readonly certificateEnds: string | undefined;
-  /** ISO 8601: of the latest snapshot. */
+  /** ISO 8601: time of the latest snapshot. */
   readonly savedAt: string | undefined;
 }
 
-/** A document that this computer knows. */
+/** A document that is known on this computer. */
 export interface KnownCluster {
   readonly path: string;
-  /** That of the file if it cannot be read. */
+  /** Cluster name, or the file name if the document cannot be read. */
   readonly name: string;
   readonly label: string | undefined;
   readonly datacenters: readonly { readonly servers: readonly string[]; readonly clients: number }[];
   /** `battery`, `asleep`: watched, and paused for that reason. */
   readonly watch: 'off' | 'on' | 'battery' | 'asleep';
-  /** null unless it is being watched: nothing old passes for the present. */
+  /** null unless the cluster is being watched, so that stale data is never shown as current. */
   readonly glance: Glance | null;
   /** Why it cannot be watched. */
   readonly error: Text | null;
 }
 
-/** Reduces a snapshot to a glance. @param savedAt time of the latest snapshot of Consul's state */
+/** Summarizes a live state. @param savedAt time of the latest Consul snapshot */
 export function glanceOf(snapshot: LiveSnapshot, savedAt: string | undefined): Glance {
   const { healthy, problems, warnings, datacenters } = statusOf(snapshot);
   const alive = snapshot.datacenters
@@ -60,7 +60,7 @@ const UNSEEN = {
   asleep: msg`paused`,
 };
 
-/** Returns the state of a cluster in a word or two. */
+/** Returns a short label for the state of a cluster. */
 export function stateOf({ watch, glance, error }: KnownCluster): {
   readonly tone: 'good' | 'warn' | 'bad' | 'muted';
   readonly text: Message;

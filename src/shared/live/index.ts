@@ -1,4 +1,4 @@
-/** Domain of the live view: merges the servers' views into one snapshot, and computes changes between snapshots. */
+/** Domain of the live view: merges the servers' views into one live state, and computes changes between states. */
 
 export * from './alerts.js';
 export * from './coordinates.js';

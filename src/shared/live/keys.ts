@@ -1,4 +1,4 @@
-/** Changes to keys: what differs, and how it is taken back. Pure. */
+/** Computes changes to keys and how to undo them. Pure. */
 
 export interface KeyContent {
   readonly base64: string;
@@ -16,7 +16,7 @@ export interface KeyWish {
   readonly key: string;
   /** null: deleted. Without flags, the key keeps its own. */
   readonly after: (Pick<KeyContent, 'base64'> & Partial<KeyContent>) | null;
-  /** The value that the user believes it has, in base64; null: none. */
+  /** The value that the user last saw, in base64; null: the key did not exist. */
   readonly seen?: string | null;
 }
 
@@ -24,7 +24,7 @@ export interface KeyChange {
   readonly key: string;
   readonly before: StoredKey | null;
   readonly after: KeyContent | null;
-  /** Somebody has changed it since the user saw it. */
+  /** The key was modified after the user last saw it. */
   readonly overtaken: boolean;
 }
 
@@ -48,7 +48,7 @@ export interface KeySession {
   readonly locks: readonly string[];
 }
 
-/** Returns the wishes that change something, each with what it replaces. */
+/** Returns the requests that change a key, each with the previous content. */
 export const keyChanges = (
   wishes: readonly KeyWish[],
   stored: ReadonlyMap<string, StoredKey | null>,
@@ -60,7 +60,7 @@ export const keyChanges = (
     return { key, before, after, overtaken: seen !== undefined && seen !== (before?.base64 ?? null) };
   });
 
-/** Returns the wishes that take changes back. */
+/** Returns the requests that undo the changes. */
 export const undoing = (changes: readonly KeyChange[]): KeyWish[] =>
   changes.map(({ key, before, after }) => ({ key, after: before, seen: after?.base64 ?? null }));
 
@@ -70,7 +70,7 @@ export const TRANSACTION_OPERATIONS = 64;
 /** Limits of a transaction, with room for its JSON. https://developer.hashicorp.com/consul/api-docs/txn */
 const MOST = { operations: TRANSACTION_OPERATIONS, bytes: 400_000 };
 
-/** Splits changes into as few transactions as Consul takes. */
+/** Splits changes into as few transactions as Consul's limits allow. */
 export function inTransactions(changes: readonly KeyChange[]): KeyChange[][] {
   const all: KeyChange[][] = [];
   const sizeOf = (some: readonly KeyChange[]): number =>
@@ -84,7 +84,7 @@ export function inTransactions(changes: readonly KeyChange[]): KeyChange[][] {
   return all;
 }
 
-/** Returns a value as text; null if it is not UTF-8, or has characters that no editor shows. */
+/** Returns a value as text; null if it is not UTF-8 or has non-printable characters. */
 export function textOfValue(base64: string): string | null {
   try {
     const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));

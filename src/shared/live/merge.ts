@@ -3,11 +3,11 @@ import { addressOf } from '../values/index.js';
 import type { DatacenterSeen, MemberSeen, RaftSeen, ServerView } from './observations.js';
 
 /**
- * Returns the leader's address according to the answering servers; empty if there is none. A leader that answers and names itself is confirmed; one that does not answer
- * counts as gone as soon as another server has noticed. If two name themselves (a partitioned old leader does so for a moment), the one
- * with more followers wins, then the one named last.
+ * Returns the leader's address according to the responding servers; empty if there is none. A leader that responds and reports itself is
+ * confirmed; one that does not respond counts as gone once another server has noticed. If two report themselves (a partitioned old leader
+ * does so briefly), the one with more followers wins, then the most recently reported one.
  *
- * @returns null if no server answers.
+ * @returns null if no server responds.
  */
 export function mergedLeader(
   servers: readonly ServerView[],
@@ -31,7 +31,7 @@ export function mergedLeader(
   const asked = (address: string): boolean =>
     servers.some((view) => view.answering !== null && addressFor(view.node) === address);
   const candidates = [...named].filter(
-    // A leader that we do not query ourselves is accepted if other servers name it.
+    // Accept a leader that is not queried directly if other servers report it.
     ([address, entry]) =>
       entry.confirmed || !asked(address) || (!noticed && !disputed) || isNews(entry, named),
   );
@@ -42,8 +42,8 @@ export function mergedLeader(
 }
 
 /**
- * Returns the servers that lead Raft clusters of their own, as after `-bootstrap` on two of them; empty if there is only one cluster. An old
- * leader that still names itself is none of them: its successor is in its Raft configuration.
+ * Returns the leaders of separate Raft clusters (split brain), as after `-bootstrap` on two servers; empty if there is only one cluster. An
+ * old leader that still reports itself is excluded, because its successor is in its Raft configuration.
  */
 export function rivalLeaders(
   servers: readonly ServerView[],
@@ -61,12 +61,12 @@ export function rivalLeaders(
   return isSplit ? leaders.map(({ node }) => node) : [];
 }
 
-/** Returns whether all answering servers name the same leader, or all report none. */
+/** Returns whether all responding servers report the same leader, or all report none. */
 export const isAgreed = (servers: readonly ServerView[]): boolean =>
   new Set(servers.filter(({ answering }) => answering === true).map(({ leader }) => addressOf(leader)))
     .size === 1;
 
-/** Returns whether a leader was named later than all others: it is new and has not been queried since its election. */
+/** Returns whether a leader is the most recently reported one: it is new and has not been queried since its election. */
 function isNews(
   entry: { readonly since: number },
   named: ReadonlyMap<string, { readonly since: number }>,

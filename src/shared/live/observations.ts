@@ -39,11 +39,11 @@ export interface ServerView {
   /** null: not queried yet. */
   readonly answering: boolean | null;
   readonly answeredAt: number | null;
-  /** Why it does not answer. */
+  /** Why the server is unreachable. */
   readonly silence: Text | null;
   /** `address:port`; empty if it knows no leader. */
   readonly leader: string;
-  /** When it first named this leader. */
+  /** When it first reported this leader. */
   readonly leaderSince: number;
   readonly members: readonly (MemberSeen & { readonly since: number })[] | null;
   /** null: this Consul cannot report it; undefined: not queried yet. */
@@ -52,9 +52,9 @@ export interface ServerView {
   readonly security: LiveSecurity | null;
   /** It answers but hides members or Raft: ACLs are enabled, and we have no token. */
   readonly locked: boolean;
-  /** ID of its data in Raft; absent if it has not told it. */
+  /** Its Raft server ID; absent if not reported. */
   readonly id?: string | undefined;
-  /** The datacenter that its agent runs in; absent if it has not told it. */
+  /** The datacenter that its agent runs in; absent if not reported. */
   readonly datacenter?: string | undefined;
 }
 
@@ -118,9 +118,9 @@ export interface ClusterSeen {
   readonly datacenters: readonly DatacenterSeen[];
   /** By node name; absent: unknown. */
   readonly containers: Readonly<Record<string, ContainerState | null>>;
-  /** Why agents do not start or join, by node name, if their logs say so. */
+  /** Why agents fail to start or join, by node name, as diagnosed from their logs. */
   readonly causes?: Readonly<Record<string, Pick<LiveProblem, 'message' | 'hint'> | undefined>>;
-  /** Problems that hosts and agents were asked for, apart from the rest. */
+  /** Problems found by separate checks of hosts and agents. */
   readonly found?: readonly LiveProblem[];
   readonly hosts: readonly HostSeen[];
   readonly wan: readonly WanSeen[];

@@ -1,24 +1,27 @@
-/** What is known of whether a cluster is there: one answer for its cards, its hosts, the top bar and the inspector. Pure. */
+/** Determines whether a cluster is deployed, consistently for its cards, its hosts, the top bar and the inspector. Pure. */
 import type { LiveNode, LiveProblemCode, LiveSnapshot } from './types.js';
 
-/** `unseen`: not looked at yet, or without an answer; `absent`: looked at, nothing of it is there; `present`: something is there. */
+/** `unseen`: not checked yet, or no response; `absent`: checked, and nothing is deployed; `present`: at least part of it is deployed. */
 export type Presence = 'unseen' | 'absent' | 'present';
 
-/** The last look at a cluster. */
+/** The latest observation of a cluster. */
 export interface Look {
   readonly snapshot: LiveSnapshot | null;
-  /** What the last check, plan or removal found, for as long as there is no snapshot. */
+  /** Result of the last check, plan or removal; used until a live state is available. */
   readonly looked: Presence;
 }
 
 function seenOf({ status, container }: Pick<LiveNode, 'status' | 'container'>): Presence {
   if (status !== 'none' && status !== 'missing' && status !== 'unreachable') return 'present';
-  // Docker cannot be asked.
+  // Docker cannot be queried.
   if (container === null) return 'unseen';
   return container === 'missing' ? 'absent' : 'present';
 }
 
-/** Returns what is known of a node of the document. @param node absent: the snapshot does not have it; it was drawn later, and runs nowhere */
+/**
+ * Returns whether a node of the document is deployed. @param node absent: the node was added to the document later, so it is not in the
+ * live state and not deployed
+ */
 export function nodePresence(
   { snapshot, looked }: Look,
   node: Pick<LiveNode, 'status' | 'container'> | undefined,
@@ -27,7 +30,7 @@ export function nodePresence(
   return node === undefined ? 'absent' : seenOf(node);
 }
 
-/** Returns what is known of the whole cluster. */
+/** Returns whether the cluster is deployed. */
 export function clusterPresence({ snapshot, looked }: Look): Presence {
   const nodes = (snapshot?.datacenters ?? []).flatMap((datacenter) =>
     datacenter.nodes.filter(({ inTopology }) => inTopology).map(seenOf),
@@ -37,10 +40,12 @@ export function clusterPresence({ snapshot, looked }: Look): Presence {
   return nodes.every((presence) => presence === 'absent') ? 'absent' : 'unseen';
 }
 
-/** How a host answers; `noDocker`: its Docker Engine does not. */
+/** Reachability of a host; `noDocker`: the host responds but its Docker Engine does not. */
 export type HostReach = 'reachable' | 'unreachable' | 'noDocker';
 
-/** Returns how a host answers the live view; undefined if it was not asked yet, or is not watched. @param node its node's name */
+/**
+ * Returns a host's reachability in the live view; undefined if it has not been queried yet or is not watched. @param node its node's name
+ */
 export function hostReach(
   { problems, datacenters }: LiveSnapshot,
   host: string,
@@ -56,6 +61,6 @@ export function hostReach(
   return isListed ? 'reachable' : undefined;
 }
 
-/** Returns whether Consul has ever said who its members are; if not, a stale snapshot has no earlier data to show. */
+/** Returns whether Consul has ever reported its members; if not, a stale live state has no earlier data to show. */
 export const hasMembers = ({ datacenters }: LiveSnapshot): boolean =>
   datacenters.some(({ nodes }) => nodes.some(({ status }) => status !== 'none' && status !== 'unreachable'));

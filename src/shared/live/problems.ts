@@ -1,4 +1,4 @@
-/** Derives the problems of a cluster from what is seen of it. The window and `raftyard status` show the same ones. Pure. */
+/** Derives a cluster's problems from its observed state, for both the window and `raftyard status`. Pure. */
 import { type Message, msg, suggest, type Text } from '../text/index.js';
 import { canonicalAddress, isIpAddress } from '../values/index.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
@@ -64,7 +64,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
 };
 const ORDER: readonly ProblemSeverity[] = ['error', 'warning', 'note'];
 
-/** Returns a problem with the severity of its code. @param place what it concerns */
+/** Returns a problem with the severity of its code. @param place the affected part of the cluster */
 export const problem = (
   code: LiveProblemCode,
   place: Pick<LiveProblem, 'datacenter' | 'node' | 'host' | 'service'>,
@@ -88,16 +88,16 @@ const STOPPED: Readonly<Record<Exclude<ContainerState, 'running'>, (node: string
 const because = (message: Message, why: Text | undefined): Message =>
   why === undefined || why === '' ? message : msg`${message}: ${why}`;
 
-/** What is known of a datacenter besides its snapshot. */
+/** Information about a datacenter in addition to its live state. */
 interface Sight {
   readonly seen: DatacenterSeen;
   readonly causes: ClusterSeen['causes'];
-  /** Nodes on hosts that cannot be reached, which is a problem of its own. */
+  /** Nodes on unreachable hosts, which are reported separately. */
   readonly cutOff: ReadonlySet<string>;
   /** The document's nodes, by name. */
   readonly planned: ReadonlyMap<string, PlannedNode>;
   readonly members: ReadonlyMap<string, MemberSeen>;
-  /** A leader that answers and names itself; null if there is none. */
+  /** A leader that responds and reports itself as leader; null if there is none. */
   readonly confirmed: string | null;
 }
 
@@ -133,7 +133,7 @@ function difference(
     : undefined;
 }
 
-/** Returns what keeps an agent from its work: the first cause only. @param stale what Consul says of it is outdated */
+/** Returns the first cause of an agent's failure. @param stale Consul's data about the agent is outdated */
 function agentProblem(
   datacenter: string,
   { name, container, status, role, voter }: LiveNode,
@@ -215,7 +215,7 @@ function nodeProblems(datacenter: string, node: LiveNode, sight: Sight): LivePro
 
 const MOST_OUTPUT = 160;
 
-/** Returns what a critical check says; maintenance is a check as well, and intentional. */
+/** Returns the problem for a critical check. Maintenance mode is also a critical check, but intentional. */
 function checkProblem(datacenter: string, check: CheckSeen): LiveProblem[] {
   const { node, id, name, service, serviceId, output } = check;
   const place = { datacenter, node };
@@ -270,12 +270,12 @@ function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProbl
       ...nodes.flatMap((node) => (node.inTopology ? (agentProblem(name, node, sight, true) ?? []) : [])),
     ];
   const { servers, checks, servicesTruncated } = sight.seen;
-  // A server without a leader does not dispute one that confirms itself: it has a problem of its own.
+  // A server that reports no leader does not dispute a confirmed leader; it is reported as a separate problem.
   const disputed = !isAgreed(
     sight.confirmed === null ? servers : servers.filter((view) => view.leader !== ''),
   );
   const leader = disputed ? null : datacenter.leader;
-  // A leader that confirms itself has a quorum, whatever others say that cannot reach it.
+  // A confirmed leader has quorum, even if servers that cannot reach it report otherwise.
   const loss = quorumLoss(datacenter, datacenter.leader);
   const own = new Set(nodes.flatMap((node) => (node.inTopology ? [node.name] : [])));
   return [
@@ -299,7 +299,7 @@ function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProbl
           ),
         ]
       : []),
-    // Without a leader, that is the problem.
+    // Without a leader, report only the missing leader.
     ...(datacenter.leader === null ? [] : unreadListings(sight.seen)),
     ...nodes.flatMap((node) => nodeProblems(name, node, sight)),
     ...checks
@@ -323,7 +323,7 @@ export function problemsOf(
   );
   const lost = new Set(seen.hosts.flatMap(({ name, problem: why }) => (why === null ? [] : [name])));
   const cutOff = new Set(nodes.flatMap(({ name, host }) => (lost.has(host) ? [name] : [])));
-  // Nothing is applied yet.
+  // The document has not been applied yet.
   const absent = datacenters.every((entry) => entry.nodes.every(({ container }) => container === 'missing'));
   const byName = new Map(nodes.map((node) => [node.name, node]));
   const found = [

@@ -3,8 +3,8 @@ import { type Quorum, quorumOf } from '../values/index.js';
 import type { LiveDatacenter, LiveNode, LiveSnapshot } from './types.js';
 
 /**
- * Returns who is missing in a datacenter that has no leader because too few of its voters are alive, and what helps, mildest first; null if
- * it has quorum, or its voters are unknown. Gossip needs seconds to mark an agent as failed: one that does not answer us counts at once.
+ * Returns the missing voters of a datacenter that has lost quorum, and the remedies, least invasive first; null if it has quorum or its
+ * voters are unknown. Gossip takes seconds to mark an agent as failed, so an unreachable agent counts as missing immediately.
  * @param leader node name; null if there is none
  */
 export function quorumLoss(
@@ -46,8 +46,8 @@ const isStopped = ({ container }: LiveNode): boolean => container !== null && co
 
 /**
  * Returns the quorum after losing some servers: '2 of 3 left: losing one more stops writes'.
- * @param losing number of living voters, or node names (only living voters among them count).
- * @returns null for a datacenter that is not in the snapshot or has no known server.
+ * @param losing number of alive voters, or node names (only alive voters among them count).
+ * @returns null for a datacenter that is not in the live state or has no known server.
  */
 export function quorumAfterLosing(
   snapshot: LiveSnapshot,

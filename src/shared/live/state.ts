@@ -1,4 +1,4 @@
-/** Builds the snapshot for the live view from the observations. Pure. */
+/** Builds the live state from the observations. Pure. */
 import { groupBy } from '../group-by.js';
 import { addressOf, quorumOf } from '../values/index.js';
 import { lanRtt, wanRtt } from './coordinates.js';
@@ -157,7 +157,7 @@ function toDatacenter(
   // While no server answers, the last known leader stays, marked as stale.
   const named = address === null ? (previous?.leader ?? null) : address === '' ? null : resolve(address);
   const rivals = rivalLeaders(seen.servers, addressFor);
-  // A second leader has not replaced the first.
+  // In a split brain, keep the previous leader: the second one has not replaced it.
   const leader = rivals.find((node) => node === previous?.leader) ?? named;
   const raft =
     seen.servers.find(({ node }) => node === leader && rivals.includes(node))?.raft ?? mergedRaft(seen);
@@ -251,7 +251,7 @@ function wanState({ wanViews, datacenters }: ClusterSeen, a: string, b: string):
 }
 
 /**
- * Returns the snapshot of the cluster. Unchanged parts are taken from `previous`, with the same identity.
+ * Returns the live state of the cluster. Unchanged parts are taken from `previous`, with the same identity.
  * @param now milliseconds since the epoch
  */
 export function buildSnapshot(
@@ -287,7 +287,7 @@ export function buildSnapshot(
   return previous === null ? snapshot : reuse(previous, snapshot);
 }
 
-/** Returns whether anything changed except the time of the snapshot and the Raft statistics. */
+/** Returns whether anything changed except the timestamp and the Raft statistics. */
 export function isNews(before: LiveSnapshot | null, after: LiveSnapshot): boolean {
   if (before === null) return true;
   const plain = (snapshot: LiveSnapshot): unknown => ({

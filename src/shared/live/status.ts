@@ -1,4 +1,4 @@
-/** Result of `status`: the live view's snapshot after querying every agent once. Pure. */
+/** Result of `status`: the live state after querying every agent once. Pure. */
 import { maintenanceOf } from './maintenance.js';
 import type { DatacenterSeen } from './observations.js';
 import type {
@@ -47,14 +47,14 @@ export interface ClusterStatus {
   readonly datacenters: readonly DatacenterStatus[];
   /** Why it is unhealthy. */
   readonly problems: readonly LiveProblem[];
-  /** What is going to be a problem; the cluster is healthy all the same. */
+  /** Conditions that may become problems; the cluster still counts as healthy. */
   readonly warnings: readonly LiveProblem[];
-  /** What is intentional (maintenance), and what could not be checked. */
+  /** Intentional conditions (maintenance), and checks that could not be run. */
   readonly notes: readonly LiveProblem[];
   readonly asOf: string;
 }
 
-/** Problems of a datacenter without a leader that all its servers follow. */
+/** Problems that mean a datacenter has no agreed leader. */
 export const LEADERLESS: ReadonlySet<LiveProblemCode> = new Set([
   'stale',
   'no-leader',
@@ -78,9 +78,9 @@ function nodeOf(node: LiveNode, leader: string | null): NodeStatus {
 }
 
 /**
- * Returns the status of a cluster. Healthy: in each datacenter all answering servers agree on one leader, all servers are voters, all nodes
- * are alive, no check is critical, and the datacenters reach each other.
- * @param seen the checks of each datacenter: a snapshot has only those of the services that were read
+ * Returns the status of a cluster. Healthy: in each datacenter all responding servers agree on one leader, all servers are voters, all
+ * nodes are alive, no check is critical, and the datacenters reach each other.
+ * @param seen the checks of each datacenter: the live state has only those of the services that were read
  */
 export function statusOf(
   { cluster, asOf, ...snapshot }: LiveSnapshot,

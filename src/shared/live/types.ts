@@ -1,4 +1,4 @@
-/** Types of the live view: a snapshot of the cluster as reported by Consul, and the changes between two snapshots. */
+/** Types of the live view: the cluster's state as reported by Consul, and the changes between two states. */
 
 import type { Message } from '../text/message.js';
 import type { Quorum } from '../values/index.js';
@@ -123,7 +123,7 @@ export interface LiveWanLink {
   readonly ms: number | null;
 }
 
-/** `error`: the cluster is not healthy; `warning`: it is, and this can become a problem; `note`: it is intentional, or was not checked. */
+/** `error`: the cluster is unhealthy; `warning`: healthy, but this can become a problem; `note`: intentional, or not checked. */
 export type ProblemSeverity = 'error' | 'warning' | 'note';
 
 export type LiveProblemCode =
@@ -175,7 +175,7 @@ export interface LiveProblem {
   readonly host?: string;
   readonly service?: string;
   readonly message: Message;
-  /** What it means, or what to do. */
+  /** Explanation or suggested action. */
   readonly hint?: Message;
 }
 

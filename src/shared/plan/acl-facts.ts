@@ -1,4 +1,4 @@
-/** What preflight finds of a cluster's ACLs. Contains no secrets. */
+/** Preflight facts about a cluster's ACLs. Contains no secrets. */
 import type { Registrations } from '../features/applications/plan-types.js';
 
 /** Raftyard's tokens and policies in Consul. */
@@ -18,7 +18,7 @@ export interface TokenFacts {
 }
 
 export interface AclFacts {
-  /** The server that was asked. */
+  /** The queried server. */
   readonly node: string;
   readonly container: string;
   /** `no-token`: the store has no management token. `rejected`: Consul does not know it. */

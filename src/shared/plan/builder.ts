@@ -48,7 +48,7 @@ export class PlanBuilder {
     this.issues.push(issue);
   }
 
-  /** Returns the IDs of the steps so far that some later work has to wait for. */
+  /** Returns the IDs of the existing steps that a kind of later work depends on. */
   before(work: LaterWork): string[] {
     return this.steps.flatMap((step) => (traitsOf(step).precedes.includes(work) ? [step.id] : []));
   }
@@ -83,10 +83,7 @@ export class Lane {
     return id;
   }
 
-  /**
-   * Adds the file steps of an agent that is about to be stopped. The first of them waits for `needs`, and until the cluster can spare the
-   * agent.
-   */
+  /** Adds the file steps of an agent that is about to be stopped. The first waits for `needs`, and until the agent is safe to stop. */
   turn(needs: readonly string[], add: () => void): void {
     this.#turn = { needs, begun: false };
     add();

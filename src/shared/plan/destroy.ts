@@ -13,7 +13,7 @@ import { certificateValidity } from './security/certificate-dates.js';
 import type { Plan } from './types.js';
 
 /**
- * Plans the removal of a cluster: only what Raftyard labelled or recorded. A firewall is restored only if it is still as Raftyard left it.
+ * Plans the removal of a cluster: only what Raftyard labeled or recorded. A firewall is restored only if it is still as Raftyard left it.
  * Adopted containers stay.
  */
 export function planDestroy(

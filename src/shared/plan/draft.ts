@@ -23,7 +23,7 @@ export interface Draft extends Written {
   readonly observed: Facts;
   readonly options: PlanOptions;
   readonly nodes: readonly DesiredNode[];
-  /** Progress of the TLS, gossip and ACL roll-out, and what this plan does about it. */
+  /** Progress of the TLS, gossip and ACL rollout, and what this plan does about it. */
   readonly rollOut: RollOut;
   /** Current and former nodes. */
   readonly membership: Membership;
@@ -31,7 +31,7 @@ export interface Draft extends Written {
   readonly datacenters: readonly Datacenter[];
   /** Steps that save snapshots before an upgrade: no agent is stopped before them. */
   readonly saved: readonly string[];
-  /** Steps that prove that the agents are running; empty before the agents are started. */
+  /** Steps that verify that the agents are running; empty before the agents are started. */
   readonly ordered: Ordered;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Drift: what on the hosts or in Consul is not as the document says, read from the plan that would put it right, and grouped by cause.
- * Pure; the command line and the window show the same groups.
+ * Configuration drift: differences between the document and the hosts or Consul, derived from the plan that would correct them and grouped
+ * by cause. Pure; the CLI and the app show the same groups.
  */
 import { parseAgentCommand } from '../consul/index.js';
 import { type Message, msg, suggest } from '../text/index.js';
@@ -15,7 +15,7 @@ import { leftOut, stoppers } from './plan.js';
 import { STEP_KINDS } from './step-kinds.js';
 import type { Plan, PlanIssue, Step } from './types.js';
 
-/** Who can take a difference over: `apply` puts it back, `document` adopts it, `hand` needs someone on the host. */
+/** How a difference can be resolved: `apply` reverts it, `document` adopts it, `hand` requires manual work on the host. */
 export type TakeOver = 'apply' | 'document' | 'hand';
 
 interface Cause {
@@ -116,7 +116,7 @@ export type DriftCause = keyof typeof CAUSES;
 export interface Difference {
   readonly host?: string;
   readonly what: Message;
-  /** What to do about this one, if the ways of its cause do not say it. */
+  /** How to resolve this difference, if the remedies of its cause do not cover it. */
   readonly hint?: Message;
 }
 
@@ -126,16 +126,16 @@ export interface DriftGroup extends Cause {
 }
 
 export interface Drift {
-  /** `unknown`: nothing differs as far as was seen, and something could not be looked at. */
+  /** `unknown`: no drift was found, but some checks could not be run. */
   readonly state: 'none' | 'drift' | 'unknown';
   readonly groups: readonly DriftGroup[];
-  /** Why the answer is incomplete. */
+  /** Why the result is incomplete. */
   readonly unseen: readonly Difference[];
 }
 
 type Found = Difference & { readonly cause: DriftCause };
 
-/** Issues that are differences themselves: the plan has no step for them. */
+/** Issues that count as drift, although the plan has no step for them. */
 const DIFFERS: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'foreign-container',
   'foreign-volume',
@@ -160,7 +160,7 @@ const DIFFERS: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'restarts-wait',
 ]);
 
-/** Issues of a computer without the right secrets: its plan would write them all anew, which says nothing about the hosts. */
+/** Issues raised when this computer lacks the right secrets. The plan would then rewrite them all, which does not indicate drift. */
 const BLIND: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'secrets-missing',
   'secrets-needed',
@@ -169,7 +169,7 @@ const BLIND: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'other-tokens',
 ]);
 
-/** Names of the options that two commands have differently; never their values, among which may be a key. */
+/** Returns the names of the options that differ between two commands; never their values, which may include a key. */
 function optionsApart(have: readonly string[], want: readonly string[]): readonly string[] {
   const all = [have, want].map((command) => parseAgentCommand(command));
   const told = (options: (typeof all)[number] | undefined, name: string): string =>
@@ -185,7 +185,7 @@ function containerOf(facts: Facts, host: string, id: string): ContainerFacts | u
   return found?.reachable === true ? found.containers.find((container) => container.id === id) : undefined;
 }
 
-/** Returns the difference that a step puts right; null if it only follows from another step. */
+/** Returns the difference that a step corrects; null if the step only follows from another step. */
 function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'> | null {
   const { action, node = step.host } = step;
   switch (action.kind) {
@@ -237,7 +237,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
         ? null
         : { cause: 'file', what: msg`${node}: ${step.before}` };
     case 'services': {
-      // An agent that is started or re-created registers its services by itself.
+      // An agent that is started or recreated registers its services by itself.
       const reloads = plan.steps.some(
         ({ host, action: other }) => host === step.host && other.kind === 'agent-reload',
       );
@@ -274,12 +274,12 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
   }
 }
 
-/** Returns the servers that vote in a datacenter and that neither the document nor the plan knows. */
+/** Returns a datacenter's voters that are in neither the document nor the plan. */
 function strangers(topology: Topology, facts: Facts, plan: Plan): readonly Found[] {
   const known = [
     ...topology.hosts.map(({ advertise }) => advertise),
     ...plan.steps.flatMap(({ action }) => (action.kind === 'leave' ? [action.address] : [])),
-    // A former node that the plan cannot make leave is told as an issue.
+    // A former node that the plan cannot remove is already reported as an issue.
     ...plan.issues.flatMap(({ address }) => address ?? []),
   ];
   const seen = new Map<string, Found>();
@@ -302,7 +302,7 @@ const toldBy = ({ host, message, hint }: PlanIssue): Difference => ({
 });
 
 /**
- * Returns what differs from the document, grouped by cause. A document that was edited and is not applied yet differs as well.
+ * Returns the drift from the document, grouped by cause. Edits to the document that have not been applied count as drift.
  * @param plan of these facts, made by {@link planApply}
  */
 export function driftOf(topology: Topology, facts: Facts, plan: Plan): Drift {

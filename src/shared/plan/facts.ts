@@ -1,4 +1,4 @@
-/** Facts that preflight collects from a host. Serialisable; a plan is a pure function of these facts and the document. */
+/** Facts that preflight collects from a host. Serializable; a plan is a pure function of these facts and the document. */
 
 import type { AutopilotValues } from '../consul/index.js';
 import type { FileSettings } from '../desired/file-settings.js';
@@ -54,7 +54,7 @@ export interface ContainerFacts {
     readonly target: string;
     readonly readOnly: boolean;
   }[];
-  /** Options with which someone else started it and that no document carries; only for a container that a node may adopt. */
+  /** Options of an unmanaged container that a document cannot represent; only for a container that a node may adopt. */
   readonly beyond?: readonly string[];
   /** Named volume or directory of the host with its data; only for such a container. */
   readonly dataIn?: string;
@@ -189,7 +189,7 @@ export interface HostState {
   }[];
   /** The container was adopted, not created, by Raftyard. */
   readonly adopted?: boolean;
-  /** Options of the adopted container that no document carries: Raftyard creates no other in its place without them. */
+  /** Options of the adopted container that a document cannot represent. Raftyard does not replace the container without them. */
   readonly beyond?: readonly string[];
   /** Named volume or directory of the host with the data of the adopted container. */
   readonly dataIn?: string;
@@ -197,13 +197,13 @@ export interface HostState {
   readonly minQuorum?: boolean;
   /** The systemd timer for daily snapshots is Raftyard's; absent: there is none. */
   readonly snapshots?: true;
-  /** Servers that `recover` gave up: with their old data they must not run again. */
+  /** Servers that `recover` declared permanently lost. They must not run again with their old data. */
   readonly gone?: readonly GoneServer[];
 }
 
 export interface GoneServer {
   readonly node: string;
-  /** Its ID in Raft, which its data keeps: a server with new data has another one. */
+  /** Its Raft server ID, which is stored with its data: a server with new data has a new ID. */
   readonly id: string;
   /** Time of the recovery, ISO 8601. */
   readonly since: string;
@@ -220,11 +220,11 @@ export interface PastRun {
   readonly plan: string;
   /** Image of the document. */
   readonly image: string;
-  /** Its most telling steps, in English: all that earlier versions of Raftyard record and read. */
+  /** Titles of its most significant steps, in English. Earlier Raftyard versions record and read only this field. */
   readonly what: readonly string[];
-  /** The same steps, for every language. */
+  /** The same titles as translatable messages. */
   readonly titles?: readonly Message[];
-  /** Number of agents that it started or re-created; absent in older records. */
+  /** Number of agents that it started or recreated; absent in older records. */
   readonly agents?: number;
   /** Absent while it runs, and for one that was killed. */
   readonly end?: {
@@ -237,11 +237,11 @@ export interface PastRun {
 /** Stage that an agent has reached for each part; 0 is off (unencrypted). */
 export type InForce = Readonly<Partial<Record<SecurePart, 0 | Stage>>>;
 
-/** Note that a roll-out round leaves on a host before it writes a file that needs a restart. */
+/** Marker that a rollout round leaves on a host before it writes a file that needs a restart. */
 export interface RestartDue {
   /** Docker's container ID. */
   readonly container: string;
-  /** Start time in the engine's format; the note is valid for this start only. */
+  /** Start time in the engine's format; the marker is valid for this start only. */
   readonly startedAt: string;
   readonly inForce: InForce;
 }
@@ -302,7 +302,7 @@ export interface ReachableFacts {
     readonly runs?: readonly PastRun[];
     /** Image that was loaded from an archive and verified against the pinned digest. */
     readonly proven?: ProvenImage;
-    /** Left by a roll-out round; {@link restartDueOf} returns it only while it is valid. */
+    /** Left by a rollout round; {@link restartDueOf} returns it only while it is valid. */
     readonly restartDue?: RestartDue;
   };
   /** Collected if the document enables DNS, or if Raftyard changed DNS settings here. */
@@ -326,7 +326,7 @@ export interface MemberFacts {
   readonly name: string;
   readonly address: string;
   readonly alive: boolean;
-  /** It is dead and did not leave: its name and its vote stay taken. */
+  /** It failed without leaving, so it still holds its name and its vote. */
   readonly failed?: true;
 }
 

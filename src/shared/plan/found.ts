@@ -1,4 +1,4 @@
-/** Derives from the hosts' facts what the agents' configuration depends on. Pure. */
+/** Derives the inputs of the agents' configuration from the hosts' facts. Pure. */
 import { imageFamily, versionOfImage } from '../consul/index.js';
 import {
   DOCKER_SOCKET,
@@ -36,10 +36,10 @@ function versionOn(facts: ReachableFacts, running: ContainerFacts | undefined): 
 }
 
 /**
- * Returns the variables that an image's entrypoint reads, if it is the script of hashicorp/consul under another name (a mirror's path). Not
- * those that a container lacks because it was created before this was detected: it is not re-created for them, unless it does not come up.
- * An image that is not on the host yet may have this entrypoint: without access to port 53 its container would start again and again, and
- * other entrypoints ignore the variable.
+ * Returns the variables that an image's entrypoint reads, if it is the hashicorp/consul script under another name (a mirror's path).
+ * Variables that an existing container lacks are omitted, so that it is not recreated for them, unless it fails to start. An image that is
+ * not on the host yet is assumed to have this entrypoint: without access to port 53 its container would restart in a loop, and other
+ * entrypoints ignore the variable.
  */
 function entrypointOf(
   topology: Topology,
@@ -62,8 +62,8 @@ function entrypointOf(
 }
 
 /**
- * Returns what the agents' configuration needs to know of each host, by host name. If the image's name does not tell the version, a host
- * with an unknown Consul version is assumed to have the version of the others.
+ * Returns the host facts that the agents' configuration depends on, by host name. If the image name has no version, a host with an unknown
+ * Consul version is assumed to have the version of the others.
  */
 export function foundOf(topology: Topology, facts: Facts): FoundOnHosts {
   const nodes = new Map(
@@ -76,7 +76,7 @@ export function foundOf(topology: Topology, facts: Facts): FoundOnHosts {
     return [{ found, running, version: versionOn(found, running) }];
   });
   const { family, version: named } = imageFamily(topology.image);
-  // In other repositories than Consul's own, what another host says of the same image counts more than the tag.
+  // Outside Consul's own repositories, prefer the version that another host reports for the same image to the tag.
   const shared =
     named === undefined || family === 'plain'
       ? looked.find(({ version }) => version !== undefined)?.version
@@ -99,7 +99,8 @@ export function foundOf(topology: Topology, facts: Facts): FoundOnHosts {
 }
 
 /**
- * Returns whether hosts have anything of a cluster, such as stopped containers; `unseen` if only a host that could not be asked may have it.
+ * Returns whether the hosts have any resources of a cluster, such as stopped containers; `unseen` if only an unreachable host may have
+ * them.
  * @param cluster its ID
  */
 export function presenceOn(facts: Facts, cluster: string): 'unseen' | 'absent' | 'present' {

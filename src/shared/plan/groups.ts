@@ -1,4 +1,4 @@
-/** A plan for people: steps that do the same on several hosts are one. Pure. */
+/** Groups identical steps on several hosts for display. Pure. */
 import { groupBy } from '../group-by.js';
 import {
   causeOf,
@@ -15,7 +15,7 @@ import {
 import type { HostCheck } from './checks/index.js';
 import type { Risk, Step } from './types.js';
 
-/** Hosts that a step finds in the same state. */
+/** Hosts that have the same state before a step. */
 export interface StepCase {
   readonly hosts: readonly string[];
   /** null if it is long, or different on each host. */
@@ -61,7 +61,7 @@ function changeOf(steps: readonly Step[]): StepCase['change'] {
   return before === null || after === null ? null : { before, after };
 }
 
-/** Returns steps by what they find or leave; long texts count as the same. */
+/** Groups steps by their before or after state; long texts count as equal. */
 const alike = (steps: readonly Step[], text: (step: Step) => Message): readonly Step[][] => [
   ...groupBy(steps, (step) => (isLong(text(step)) ? '' : patternIn(step, text(step)))).values(),
 ];
@@ -71,7 +71,7 @@ const MOST_SINGLE = 3;
 /** Number of cases that are shown, and of hosts that are named. */
 export const MOST_CASES = 3;
 
-/** Returns on which hosts a case is: the names of a few, the number of many. */
+/** Describes the hosts of a case: by name if there are few, otherwise by count. */
 export const hostsOf = ({ hosts }: StepCase): Message =>
   hosts.length > MOST_CASES ? hostsIn(hosts.length) : msg`${named(hosts)}`;
 
@@ -79,7 +79,7 @@ function casesOf(steps: readonly Step[]): readonly StepCase[] {
   return alike(steps, (step) => step.before)
     .flatMap((same) => {
       const apart = alike(same, (step) => step.after);
-      // Many hosts that have nothing in common would be as many cases.
+      // Avoid one case per host when many hosts all differ.
       return apart.length === same.length && same.length > MOST_SINGLE ? [same] : apart;
     })
     .sort((a, b) => b.length - a.length)
@@ -100,8 +100,8 @@ function groupOf(steps: readonly [Step, ...Step[]]): StepGroup {
 }
 
 /**
- * Returns the steps in plan order, those that do the same on several hosts as one. What a host does a second time, such as the next round of
- * restarts, is another group.
+ * Returns the steps in plan order, grouping identical steps on several hosts. A repeated step on the same host, such as the next round of
+ * restarts, starts a new group.
  */
 export function groupsOf(steps: readonly Step[]): readonly StepGroup[] {
   const times = new Map<string, number>();
@@ -117,7 +117,7 @@ export function groupsOf(steps: readonly Step[]): readonly StepGroup[] {
 
 type OfHost = readonly [HostCheck, ...HostCheck[]];
 
-/** Returns the checks of each host; many hosts with the same findings are one group, unless they are wanted `apart`. */
+/** Returns the checks of each host. Many hosts with the same findings are grouped, unless `apart` is set. */
 export function checksByHosts(
   checks: readonly HostCheck[],
   apart: boolean,

@@ -1,4 +1,4 @@
-/** Plans only the image: every host gets it before the first agent is stopped for it. */
+/** Plans image distribution only, so that every host has the image before the first agent is stopped. */
 import { desiredNodes } from '../desired/index.js';
 import { msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
@@ -12,8 +12,8 @@ import { finishPlan } from './plan.js';
 import type { Plan } from './types.js';
 
 /**
- * Plans to pull or load the document's image on every host with a node. A client whose host cannot be reached is left out; a server blocks
- * the plan, because the others would go on to a version that it cannot follow to.
+ * Plans to pull or load the document's image on every host with a node. An unreachable client is skipped; an unreachable server blocks the
+ * plan, because the others would move to a version that it could not upgrade to.
  */
 export function planImages(
   topology: Topology,

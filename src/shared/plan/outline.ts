@@ -1,4 +1,4 @@
-/** What matters most of a plan, before its steps. Pure. */
+/** Summary of a plan, shown before its steps. Pure. */
 import { type Message, type MessageValue, msg, named, durationText } from '../text/index.js';
 import { OLD_HOST } from './cluster/old-hosts.js';
 import { NO_SNAPSHOT } from './safety-snapshots.js';
@@ -33,7 +33,7 @@ const does =
  */
 export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly OutlineLine[] {
   const old = issues.filter(({ code }) => code === OLD_HOST);
-  // What happens on a node's old host does not happen to the node.
+  // Steps on a node's old host do not affect the node.
   const ofNodes = steps.filter(
     (step) => !old.some(({ host, node }) => host === step.host && node === step.node),
   );
@@ -45,7 +45,7 @@ export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly Ou
     ),
   ];
   const begun = where(does('create', 'start'), 'node');
-  // An old container that gives way to its successor has no running agent.
+  // An old container that is being replaced has no running agent.
   const ended = where(
     (action) =>
       action.kind === 'container-stop' ||
@@ -55,7 +55,7 @@ export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly Ou
   const replaced = where(does('recreate', 'restart'), 'node');
   const restarted = [...new Set([...replaced, ...begun.filter((name) => ended.includes(name))])];
   const others = (names: readonly string[]) => names.filter((name) => !restarted.includes(name));
-  // With live-restore, which a note says, no container notices.
+  // With live-restore, which the plan reports in a note, containers are unaffected.
   const kept = issues.flatMap(({ code, severity, host = '' }) =>
     code === 'engine-restart' && severity === 'note' ? [host] : [],
   );

@@ -60,12 +60,12 @@ const checkImages = phase((builder, { nodes, facts, options }) => {
   for (const issue of [unpulled, unproven]) if (issue !== null) builder.issue(issue);
 });
 
-/** Reports what prevents the cluster from being secured as the document says. */
+/** Reports blockers for the document's `secure` settings. */
 const checkSecrets = phase((builder, { topology, nodes, facts, rollOut, options }) =>
   secretIssues(topology, nodes, facts, rollOut, options.secrets, builder),
 );
 
-/** Reports what becomes of nodes that the document no longer has, or has on another host. */
+/** Reports the effects on nodes that were removed from the document or moved to another host. */
 const checkFormerNodes = phase((builder, draft) => leavingIssues(builder, draft));
 
 /** Blocks changes that would lose the data of a datacenter. */
@@ -99,7 +99,7 @@ const tokenMaker =
   (needs) =>
     addTokens(builder, draft, worksOf(draft), needs);
 
-/** Starts and re-creates agents, with the tokens that they need. */
+/** Starts and recreates agents, with the tokens that they need. */
 const startAgents = findingPhase((builder, draft) => ({
   ordered: addInOrder(builder, {
     ...draft,
@@ -141,7 +141,7 @@ const moveNodes = findingPhase((builder, draft) => {
   };
 });
 
-/** Makes former nodes leave, and removes what their hosts still have. Needs a leader. */
+/** Makes former nodes leave, and cleans up their hosts. Needs a leader. */
 const removeFormerNodes = findingPhase((builder, draft) => {
   const { membership, ordered, facts, options } = draft;
   if (!membership.known || stoppedIn(draft).length > 0) return {};
@@ -219,7 +219,7 @@ const setMinQuorum = phase((builder, draft) => {
     );
 });
 
-/** Sets what the document says of autopilot. */
+/** Applies the document's autopilot settings. */
 const configureAutopilot = phase((builder, { datacenters, facts, topology }) => {
   for (const { works } of datacenters) addSettings(builder, works, facts, topology.autopilot);
 });
@@ -238,13 +238,13 @@ const scheduleSnapshots = phase((builder, draft) => {
   addTimers(builder, works, led ? { make, remove } : null);
 });
 
-/** Starts, re-creates or removes the registrars. Without a leader they stay as they are. */
+/** Starts, recreates or removes the registrars. Without a leader they stay as they are. */
 const deployRegistrars = phase((builder, draft) => {
   if (stoppedIn(draft).length === 0 || aclSeen(draft.facts) !== undefined)
     addRegistrars(builder, draft, tokenMaker(builder, draft));
 });
 
-/** Removes containers that an interrupted re-creation left. */
+/** Removes containers that an interrupted recreation left. */
 const removeLeftoverContainers = phase((builder, draft) => addAsideRemovals(builder, worksOf(draft)));
 
 /** Repeats the checks that failed in an earlier run. */
@@ -259,7 +259,7 @@ const reportConsequences = phase((builder, draft) => {
   askedIssue(builder, rollOut, options.secrets?.asked);
 });
 
-/** Reports what remains to be done in datacenters without a leader. */
+/** Reports the changes that are deferred in datacenters without a leader. */
 const reportLeaderless = phase((builder, draft) => {
   const alone = !draft.steps.some(changesHost);
   const restarts = draft.rollOut.change !== 'none';
@@ -267,7 +267,7 @@ const reportLeaderless = phase((builder, draft) => {
     sayLeaderless(builder, datacenter, { restarts, alone, cluster: draft.topology.name });
 });
 
-/** Reports servers that a recovery gave up and that are back, and the hosts that nodes have left behind. */
+/** Reports servers that were declared lost and have returned, and the old hosts of moved nodes. */
 const reportReturnedServers = phase((builder, { topology, observed }) => {
   reportReturned(builder, topology, observed);
   noteOldHosts(builder, topology);

@@ -85,15 +85,15 @@ const LEFT_OUT: ReadonlySet<IssueCode> = new Set<IssueCode>([
 ]);
 
 /**
- * Returns whether the hosts match the document: nothing to change, no blocker or conflict, and nothing left out, such as a host. An adopted
- * container with another image does not match; but no apply changes it, so none has failed for it.
+ * Returns whether the hosts match the document: no changes, no blocker or conflict, and nothing skipped, such as a host. An adopted
+ * container with another image does not match, but apply never changes it, so this is not an apply failure.
  */
 export const isAsWanted = (plan: Plan): boolean =>
   changeCount(plan) === 0 &&
   stoppers(plan).length === 0 &&
   !plan.issues.some((issue) => leftOut(issue) || issue.code === ADOPTED_STAYS);
 
-/** Returns what a plan without changes says if the hosts do not match the document. */
+/** Returns the message for a plan without changes whose hosts do not match the document. */
 export const nothingPlanned = ({ issues }: Pick<Plan, 'issues'>): Message =>
   issues.some(({ code }) => code === 'host-unreachable')
     ? msg`0 changes; unreachable hosts were not checked.`

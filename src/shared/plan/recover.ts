@@ -1,6 +1,6 @@
 /**
- * Plans the recovery of a datacenter that has lost its quorum for good: its remaining servers get a new list of voters.
- * Source: https://developer.hashicorp.com/consul/docs/manage/disaster-recovery#manual-recovery-using-peers-json
+ * Plans the recovery of a datacenter that has permanently lost quorum: its remaining servers get a new list of voters. Source:
+ * https://developer.hashicorp.com/consul/docs/manage/disaster-recovery#manual-recovery-using-peers-json
  */
 import { desiredNodes } from '../desired/index.js';
 import { commandLine } from '../shell/quote.js';
@@ -24,7 +24,7 @@ import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js
 import type { Plan, PlanIssue } from './types.js';
 
 export interface RecoverOptions extends SnapshotOptions {
-  /** Names of servers that a person has declared gone for good. */
+  /** Names of servers that the user declared permanently lost. */
   readonly gone: readonly string[];
   /** Time of the recovery, ISO 8601: names the copies. */
   readonly at: string;
@@ -46,7 +46,7 @@ function outagesOf(topology: Topology, facts: Facts, gone: readonly string[]): r
   });
 }
 
-/** Returns why a datacenter cannot be recovered, whoever is gone; empty if it can. */
+/** Returns why a datacenter cannot be recovered, regardless of which servers are lost; empty if it can. */
 function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
   const { datacenter, survivors, restartable, notOff, needed, voters, known } = outage;
   const blocker = (code: IssueCode, words: Pick<PlanIssue, 'message' | 'hint' | 'host'>): PlanIssue[] => [
@@ -95,8 +95,8 @@ function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
 }
 
 /**
- * Returns the servers of which a person has to say that they are gone for good before their datacenter can be recovered; none if it cannot.
- * @param gone names for which that was said
+ * Returns the servers that the user must declare permanently lost before their datacenter can be recovered; none if it cannot be recovered.
+ * @param gone names already declared lost
  */
 export function missingServers(
   topology: Topology,

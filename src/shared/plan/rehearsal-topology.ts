@@ -1,4 +1,4 @@
-/** A cluster as it is and as a plan leaves it, small enough for practice hosts and without anything that leads elsewhere. Pure. */
+/** Scaled-down topologies of a cluster before and after a plan, which fit on practice hosts and reference nothing outside them. Pure. */
 
 import { API_PORT, carriedOptions, parseAgentCommand } from '../consul/index.js';
 import { withFileSettings } from '../desired/file-settings.js';
@@ -16,7 +16,7 @@ import type { Plan, Step } from './types.js';
 
 const MOST_HOSTS = 9;
 
-/** Returns whether an agent option means the same on other hosts. */
+/** Returns whether an agent option is portable to other hosts. */
 const isPortable = (option: string): boolean => !/^-[\w-]*(bind|join|advertise|cidrs)/.test(option);
 
 export interface Miniature {
@@ -25,7 +25,7 @@ export interface Miniature {
   readonly before: Topology | null;
   /** With the hosts of both. */
   readonly after: Topology;
-  /** How it differs from the cluster. */
+  /** Differences from the real cluster. */
   readonly limits: readonly Message[];
 }
 
@@ -60,7 +60,7 @@ function apiOf({ container, host }: Running): ApiExposure {
   return isThere ? 'containers' : 'loopback';
 }
 
-/** Returns the datacenter in which a plan does most to agents: the others may only get new firewall rules and scripts. */
+/** Returns the datacenter with the most agent changes in a plan; the others may only get new firewall rules and scripts. */
 function busiest({ datacenters }: Topology, facts: Facts, { steps }: Plan) {
   const weightOf = ({ name, nodes }: Datacenter): number =>
     steps.reduce((sum, { host, action: { kind } }) => {
@@ -75,14 +75,14 @@ function busiest({ datacenters }: Topology, facts: Facts, { steps }: Plan) {
   return datacenters.toSorted((a, b) => weightOf(b) - weightOf(a))[0];
 }
 
-/** Returns the document of what runs, by one of its servers; null if there is none. */
+/** Returns the topology of the running cluster, derived from one of its servers; null if there is none. */
 function present(
   after: Topology,
   name: string,
   running: readonly Running[],
   { steps }: Plan,
 ): Topology | null {
-  // In the middle of an upgrade, the plan is about those that are behind.
+  // During an upgrade, use the servers that have not been upgraded yet.
   const servers = running.filter(({ node }) => node.role === 'server');
   const server = servers.find(({ container }) => container.image !== after.image) ?? servers[0];
   if (server === undefined) return null;
@@ -111,8 +111,8 @@ function present(
 }
 
 /**
- * Returns the miniature of the datacenter that a plan changes most: all servers, and as many clients as fit, first those that it changes.
- * @throws RaftyardError blocked if its present state cannot be rebuilt
+ * Returns a scaled-down copy of the datacenter that a plan changes most: all servers, and as many clients as fit, changed ones first.
+ * @throws RaftyardError blocked if its current state cannot be reproduced
  */
 export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Miniature {
   const changed = new Set(
@@ -208,12 +208,12 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
   };
 }
 
-/** What depends on the hosts, not on the cluster. */
+/** Steps that depend on the hosts rather than the cluster. */
 const OF_HOSTS = /^(firewall-|image-|docker-chains|directory)/;
 
 /** Returns the changes of a plan on these hosts that another plan does not make. */
 export function stepsBeyond(plan: Plan, other: Plan, hosts: readonly string[]): readonly Step[] {
-  // Files of systemd are named after the cluster, and a twin has an ID of its own.
+  // systemd files are named after the cluster ID, which differs in a twin cluster.
   const keyOf = ({ host, action }: Step, { clusterId }: Plan): string =>
     `${host} ${action.kind} ${'path' in action ? action.path.replace(clusterId.slice(0, 8), '') : ''}`;
   const made = new Set(other.steps.map((step) => keyOf(step, other)));

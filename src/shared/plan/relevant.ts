@@ -16,7 +16,7 @@ function relevant(facts: HostFacts): unknown {
   const { updated: _updated, ...state } = facts.workdir.state ?? { updated: '' };
   const due = restartDueOf(facts);
   const { offForS: _off, ...volume } = facts.volume ?? {};
-  // What the registry says may come too late, or differ; what follows from it is an issue of the plan.
+  // The registry's response may time out or vary; its consequences are already issues of the plan.
   const { pullable: _pullable, schema1: _schema1, pullProblem: _problem, ...image } = facts.image ?? {};
   return {
     user: facts.user,

@@ -1,4 +1,4 @@
-/** Puts a snapshot before all other steps of a plan that deletes a server's data, or says why none can be saved. */
+/** Adds a safety snapshot before all other steps of a plan that deletes a server's data, or reports why none can be saved. */
 import { primaryDatacenter } from '../desired/index.js';
 import { commandLine } from '../shell/quote.js';
 import { type Message, msg, suggest } from '../text/index.js';
@@ -16,7 +16,7 @@ export const NO_SNAPSHOT = 'no-snapshot';
 export interface SnapshotOptions {
   /** false: save no snapshot. */
   readonly snapshot?: boolean | undefined;
-  /** Absent: every server that answers can give one. */
+  /** Absent: every responding server can provide a snapshot. */
   readonly snapshotAccess?: SnapshotAccess | undefined;
 }
 
@@ -56,7 +56,7 @@ function statesOf(datacenter: string, all: readonly FoundServer[]): readonly Sta
   ];
 }
 
-/** Returns the servers to ask, best first: those with a leader, or else the one with the longest Raft log. */
+/** Returns the servers to query, best first: those with a leader, or else the one with the longest Raft log. */
 function candidatesOf({ servers }: State): readonly Answering[] {
   const answering = servers.filter(answers);
   const led = answering.filter((one) => leaderOf(one) !== '');
@@ -94,7 +94,7 @@ const running = ({ node, host, container, agent }: Answering): RunningServer => 
 
 type Saving = Extract<Step['action'], { kind: 'snapshot' }>;
 
-/** Returns the action that saves a state, or what prevents it. */
+/** Returns the action that saves a snapshot of a state, or the reason that none can be saved. */
 function savingOf(
   topology: Topology,
   state: State,
@@ -105,7 +105,7 @@ function savingOf(
   const candidates = candidatesOf(state);
   const [best] = candidates;
   const acl = topology.secure.acl && best?.agent.acl?.enabled !== false;
-  // Without a token, an agent with ACLs looks like one that does not answer.
+  // Without a token, an agent with ACLs appears unreachable.
   if (acl && !token && state.servers.some(({ container }) => container?.running === true)) return 'no-token';
   if (best === undefined) return 'silent';
   if (!has(best.agent.version, 'command', 'consul snapshot')) return 'too-old';

@@ -19,7 +19,7 @@ export interface FoundServer {
   readonly agent: AgentFacts | undefined;
   /** The document has a node on its host. */
   readonly placed: boolean;
-  /** A recovery gave it up. */
+  /** It was declared lost in a recovery. */
   readonly returned: boolean;
 }
 

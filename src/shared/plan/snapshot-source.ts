@@ -1,4 +1,4 @@
-/** Where the snapshot comes from that a plan saves before it deletes a server's data. */
+/** Source of the safety snapshot that a plan saves before it deletes a server's data. */
 
 /** A running server. The document may no longer have it, or have it on another host. */
 export interface RunningServer {
@@ -12,16 +12,16 @@ export interface SnapshotSource {
   readonly server: RunningServer;
   /** Server of the primary datacenter that forwards the request: no other one receives the management token. */
   readonly through?: RunningServer;
-  /** The server knows no leader, so the snapshot has its own state. */
+  /** The server has no leader, so the snapshot contains its local state. */
   readonly stale: boolean;
   /** The server is not part of the running datacenter, and its state may have diverged. */
   readonly diverged: boolean;
 }
 
-/** Why a server that answers gives no snapshot. */
+/** Why a responding server provides no snapshot. */
 export type SnapshotRefusal = 'token-rejected' | 'no-forwarding' | 'no-state' | 'servers-changed';
 
-/** What is known on this computer about saving snapshots. */
+/** Local information on whether snapshots can be saved. */
 export interface SnapshotAccess {
   /** The management token is available. */
   readonly token: boolean;

@@ -1,15 +1,15 @@
 /** The traits of every kind of step. A new kind does not compile until each of them is declared here. */
 import type { StepAction, StepKind } from './types.js';
 
-/** What a step changes. `none`: it only checks, waits or keeps records, and does not count as a change. */
+/** The resource that a step changes. `none`: it only checks, waits or keeps records, and does not count as a change. */
 type Changes = 'none' | 'host' | 'image' | 'container';
 
-/** What a step does to the agent on its host. `engine`: it may restart Docker, which stops the agent unless live-restore is on. */
+/** A step's effect on the agent on its host. `engine`: it may restart Docker, which stops the agent unless live-restore is on. */
 type AgentEffect = 'none' | 'create' | 'start' | 'recreate' | 'restart' | 'stop' | 'engine';
 
 /**
  * Later work that waits for a step: removing former nodes (`leaving`), changing autopilot's settings (`autopilot`), removing containers
- * left by an interrupted run (`cleanup`), closing firewall rules (`closing`), and taking rights from tokens (`revoking`).
+ * left by an interrupted run (`cleanup`), closing firewall rules (`closing`), and taking permissions from tokens (`revoking`).
  */
 export type LaterWork = 'leaving' | 'autopilot' | 'cleanup' | 'closing' | 'revoking';
 

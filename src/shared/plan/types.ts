@@ -1,4 +1,4 @@
-/** A plan: steps as serialisable data, shown before they run, stored and applied by ID. */
+/** A plan: steps as serializable data, shown before they run, stored and applied by ID. */
 
 import type { AutopilotValues } from '../consul/index.js';
 import type { AclPolicy, AclToken, RegisteredService } from '../desired/index.js';
@@ -80,7 +80,7 @@ export type StepAction =
       readonly root: string;
       /** Content with placeholders for the secrets: a plan contains none. */
       readonly template: string;
-      /** Set if a running container reads the file at its next restart: a note at `path` records what is in force until then. */
+      /** Set if a running container reads the file at its next restart: a marker at `path` records the effective settings until then. */
       readonly due?: { readonly container: string; readonly path: string; readonly inForce: InForce };
     }
   | {
@@ -148,7 +148,7 @@ export type StepAction =
       readonly server: boolean;
       /** Container on the step's host; absent if its host is out of reach: the servers then remove a member that is dead. */
       readonly container?: { readonly id: string; readonly name: string };
-      /** Former servers that are still voters; asked as well, since the document's may not run yet. */
+      /** Former servers that are still voters. They are queried too, since the document's servers may not be running yet. */
       readonly peers?: readonly {
         readonly name: string;
         readonly address: string;
@@ -193,7 +193,7 @@ export type StepAction =
   | { readonly kind: 'container-start'; readonly name: string; readonly id: string }
   /** Stops a server of a datacenter that has lost its quorum. */
   | { readonly kind: 'container-stop'; readonly name: string; readonly id: string }
-  /** Copies the Raft data of a stopped server, and writes the servers that it shall know from its next start on. */
+  /** Backs up the Raft data of a stopped server, and writes the peer list for its next start. */
   | {
       readonly kind: 'raft-peers';
       readonly name: string;
@@ -213,7 +213,7 @@ export type StepAction =
       readonly oldId: string;
       /** Consul version that the new agent should report; absent if unknown. */
       readonly version?: string;
-      /** The datacenter has a leader: the agent is stopped only while the others can spare it, and must be healthy afterwards. */
+      /** The datacenter has a leader: the agent is stopped only when that is safe, and must be healthy afterwards. */
       readonly live: boolean;
       /** The running agent is a client, and becomes a server. */
       readonly promoted?: true;
@@ -286,7 +286,7 @@ export type StepAction =
       readonly image: string;
       /** Whether ACLs are in force. */
       readonly acl: boolean;
-      /** Absent before an upgrade, where any server of the document is asked. */
+      /** Absent before an upgrade, when any server in the document is queried. */
       readonly source?: SnapshotSource;
     }
   /** Starts the systemd timer that saves snapshots, or removes it; with `folder` its snapshots too. */
@@ -295,7 +295,7 @@ export type StepAction =
       readonly unit: string;
       readonly on: boolean;
       readonly folder?: string;
-      /** Script that takes the rights from the timers' tokens. */
+      /** Script that revokes the permissions of the timers' tokens. */
       readonly revoke?: string;
     }
   /** Checks from the host that Consul's DNS answers at this address. */
@@ -324,7 +324,7 @@ export interface Step {
   readonly before: Message;
   readonly after: Message;
   readonly risk: Risk;
-  /** Reason for the risk, or what the step affects; empty if there is nothing to say. */
+  /** Reason for the risk, or the step's effects; empty if there is no note. */
   readonly note?: Message;
   /** Equivalent command lines, as a user would type them. */
   readonly commands: readonly string[];
@@ -334,8 +334,8 @@ export interface Step {
   /** IDs of steps that must have finished first, successfully or not: keeps the starts of servers close together. */
   readonly startAfter?: readonly string[];
   /**
-   * Writes files for the next start of an agent that is about to be stopped. The first such step waits until the cluster can spare the
-   * agent: its files must not change earlier.
+   * Writes files for the next start of an agent that is about to be stopped. The first such step waits until the agent is safe to stop,
+   * because its files must not change earlier.
    */
   readonly turn?: 'begins' | 'goes on';
   /** How to undo the step, if possible. */
@@ -352,7 +352,7 @@ export interface PlanIssue {
   /** Address of a member that the plan cannot make leave. */
   readonly address?: string;
   readonly message: Message;
-  /** What to do, or the choices. */
+  /** Suggested action, or the available options. */
   readonly hint?: Message;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The way from the Consul that runs to another version: every stop, and what changes there for this cluster. Pure. Each stop is applied as a
- * document with its image, by the same plan as any other change.
+ * The upgrade path from the running Consul version to a target version: each version on the path, and its changes for this cluster. Pure.
+ * Each version is applied as a document with that image, using the same plan as any other change.
  */
 import { imageFamily, isEnterprise, listensOn, parseAgentCommand } from '../consul/index.js';
 import { desiredNodes } from '../desired/index.js';
@@ -36,11 +36,11 @@ import type { Plan } from './types.js';
 
 export interface UpgradeStop {
   readonly version: string;
-  /** Image of the document at this stop; without a digest. */
+  /** The document's image at this version, without a digest. */
   readonly image: string;
-  /** What is different from here on for this cluster. */
+  /** Changes in this version that affect this cluster. */
   readonly changes: readonly Message[];
-  /** Known faults, and what else speaks against staying at this version. */
+  /** Known faults and other reasons not to stay on this version. */
   readonly warnings: readonly Message[];
 }
 
@@ -52,14 +52,14 @@ export interface UpgradeWay {
   readonly stops: readonly UpgradeStop[];
 }
 
-/** An upgrade that the history of the cluster has. */
+/** An upgrade in the cluster's run history. */
 export interface PastUpgrade {
   readonly from: string;
   readonly to: string;
   readonly ms: number;
 }
 
-/** The way of a cluster, with what its hosts say. */
+/** A cluster's upgrade path, with the facts from its hosts. */
 export interface ClusterWay extends UpgradeWay {
   /** Agents that do not run the version yet. */
   readonly behind: readonly Behind[];
@@ -67,19 +67,22 @@ export interface ClusterWay extends UpgradeWay {
   readonly last?: PastUpgrade;
 }
 
-/** Returns how long the last upgrade took, for people who plan the next one. */
+/** Describes how long the last upgrade took, as an estimate for the next one. */
 export const lastUpgradeText = ({ from, to, ms }: PastUpgrade): Message =>
   msg`The last upgrade, from Consul ${from} to ${to}, took ${durationText(ms)}.`;
 
 /** A part of an upgrade; the parts are done in order. */
 export interface UpgradeTask {
-  /** `images`: hosts get the image of a stop. `apply`: agents run it, and the document names it from the first step on. */
+  /**
+   * `images`: distributes a version's image to the hosts. `apply`: upgrades the agents to it; the document is updated before the first
+   * step.
+   */
   readonly kind: 'images' | 'apply';
   readonly version: string;
   readonly image: string;
 }
 
-/** What is done on every way, and what cannot be undone. */
+/** Describes the procedure of every upgrade, and the parts that cannot be undone. */
 export const UPGRADE_ORDER = msg`All hosts fetch the images first. Then, for each version, a snapshot is saved and the agents are recreated one at a time.`;
 export const NO_WAY_BACK = msg`An upgrade cannot be undone: an earlier Consul may not be able to read the data. To go back, restore a snapshot into a new cluster.`;
 
@@ -109,7 +112,7 @@ export function imageAt(image: string, version: string): string {
 const crossed = (boundary: string | undefined, from: string, to: string): boolean =>
   boundary !== undefined && reaches(from, boundary) === false && reaches(to, boundary) === true;
 
-/** Returns what becomes of an agent option that the document uses. */
+/** Returns how an upgrade affects an agent option that the document uses. */
 function optionChange(row: Capability, value: string | undefined, from: string, to: string): Message | null {
   const { name, until, deprecated, only } = row;
   if (crossed(until, from, to)) return msg`-${name} no longer exists and is omitted`;
@@ -185,9 +188,9 @@ export const runningVersions = (facts: Facts): readonly string[] =>
 /** An agent that does not run a version. */
 export interface Behind {
   readonly node: string;
-  /** What it runs; absent if it does not answer. */
+  /** Its current version; absent if it does not respond. */
   readonly version?: string;
-  /** It runs in a container that Raftyard did not create, and so does not re-create. */
+  /** It runs in a container that Raftyard did not create, and so does not recreate. */
   readonly kept: boolean;
   /** For a client that an upgrade leaves out: its host, which cannot be reached. */
   readonly away?: string;
@@ -223,7 +226,7 @@ export function leftOutText({ behind }: Pick<ClusterWay, 'behind'>): Message | n
     : msg`Skipped because their hosts are unreachable: ${clients}. These clients keep their Consul version until you upgrade again.`;
 }
 
-/** Returns whether a run has done all of its plan, or left out nothing but these hosts. */
+/** Returns whether a run completed its plan, skipping at most these hosts. */
 export function didAllBut(
   hosts: readonly string[],
   { issues }: Pick<Plan, 'issues'>,
@@ -243,12 +246,12 @@ function sorted({ image }: Topology, told: readonly string[]): readonly string[]
 }
 
 /**
- * Returns the way to a version. An interrupted upgrade continues: it begins at the oldest agent, and leaves out stops that another agent
- * has passed.
+ * Returns the upgrade path to a version. An interrupted upgrade resumes: the path starts at the oldest agent and skips versions that
+ * another agent has passed.
  * @param told versions of the agents, in any order; empty if none is known
  * @param to full version, `1.18.2`
  * @param legacy undefined if the cluster cannot have such tokens
- * @throws RaftyardError usage if there is no way
+ * @throws RaftyardError usage if there is no upgrade path
  */
 export function upgradeWay(
   topology: Topology,
@@ -273,7 +276,8 @@ export function upgradeWay(
   const enterprise = isEnterprise(image, from);
   const stops = stopsBetween(from, to, enterprise);
   const named = parseVersion(versionNamed(image) ?? '');
-  // The tags of other repositories may number anything. After an interruption, the document can name a stop that no agent has reached.
+  // Tags of other repositories are not necessarily Consul versions. After an interruption, the document can name a version that no agent
+  // runs yet.
   const likely = [...running, ...(stops ?? []), to];
   if (imageFamily(image).family === 'plain' && !likely.some((version) => isSame(named, version)))
     throw refuse(

@@ -1,4 +1,4 @@
-/** How a run ended: each cause of a failure once, with its hosts and with what did not begin because of it. Pure. */
+/** Groups a run's failures by cause, each with its hosts and the steps that it blocked. Pure. */
 import type { ErrorEnvelope } from '../errors.js';
 import { groupBy } from '../group-by.js';
 import { groupsOf, ownNames } from '../plan/groups.js';
@@ -7,30 +7,30 @@ import type { Plan } from '../plan/types.js';
 import { msg, patternOf, type Text, type Told, together } from '../text/index.js';
 import type { ApplySummary } from './types.js';
 
-/** Introduces what did not begin. */
+/** Heading for the steps that did not start. */
 export const NOT_BEGUN = msg`Not started as a result:`;
-/** What to do after a failure. */
+/** Hint shown after a failure. */
 export const GOES_ON = msg`Completed steps are kept. Fix the cause and run this again to continue.`;
 
 export interface Cause {
-  /** With its host only if it is the only one. */
+  /** Includes the host only if a single host is affected. */
   readonly error: ErrorEnvelope;
   /** Empty if it concerns no host. */
   readonly hosts: readonly string[];
-  /** What did not begin because of it, without preparations; the same steps of several hosts are one. */
+  /** Steps that it blocked, excluding preparation steps; identical steps on several hosts are merged. */
   readonly notBegun: readonly Text[];
 }
 
 type Failure = ApplySummary['failed'][number];
 
 /**
- * Returns the causes of what failed, in plan order.
+ * Returns the causes of the failures, in plan order.
  * @param steps of the plan that was applied
  */
 export function causesOf(steps: Plan['steps'], failed: ApplySummary['failed']): readonly Cause[] {
   const planned = new Map(steps.map((step) => [step.id, step]));
   const failures = new Map(failed.map((failure) => [failure.step, failure]));
-  /** Returns the failure that a step waited for in vain; the step's own if there is none. */
+  /** Returns the failed dependency that blocked a step; the step's own failure if there is none. */
   const rootOf = (failure: Failure): Failure => {
     const needs = planned.get(failure.step)?.needs ?? [];
     const earlier = needs.flatMap((id) => failures.get(id) ?? [])[0];
@@ -40,7 +40,7 @@ export function causesOf(steps: Plan['steps'], failed: ApplySummary['failed']): 
     text,
     own: [host, planned.get(step)?.node ?? host],
   });
-  /** What fails for one reason differs in numbers: ports of connections, bytes, times. */
+  /** Ignore numbers: errors with the same cause differ in ports, byte counts and times. */
   const reasonOf = (root: Failure): string => {
     const { code, message, hint } = root.error;
     return `${code} ${patternOf(tell(root, message))} ${patternOf(tell(root, hint))}`.replaceAll(/\d+/g, '#');
@@ -68,7 +68,7 @@ export function causesOf(steps: Plan['steps'], failed: ApplySummary['failed']): 
   });
 }
 
-/** Returns how hosts ended, those that ended alike as one. */
+/** Returns the final states of the hosts, grouping identical ones. */
 export function hostStates(
   steps: Plan['steps'],
   hosts: ApplySummary['hosts'],

@@ -1,4 +1,4 @@
-/** The history of a cluster: who changed it, when, by which plan, and how that ended. Contains no secrets. Pure. */
+/** The run history of a cluster: each run's user, time, plan and result. Contains no secrets. Pure. */
 
 import type { PastRun } from '../plan/facts.js';
 import { DIRECT_ACCESS, ON_AGENT, type Operation } from '../plan/operation.js';
@@ -11,7 +11,9 @@ import type { Rehearsal } from './rehearsal.js';
 
 /** A run as the history holds it. Its `kind` is `apply` for everything but a destroy, because earlier versions drop records of other kinds. */
 export interface RecordedRun extends PastRun {
-  /** What was done; absent in records that an earlier version wrote or rewrote. `plan` is empty for an operation without a plan. */
+  /**
+   * The operation performed; absent in records that an earlier version wrote or rewrote. `plan` is empty for an operation without a plan.
+   */
   readonly operation?: Operation;
   /** Kind of the step that describes the run best; absent if there is none, and in records of earlier versions. */
   readonly mainStep?: string;
@@ -20,22 +22,22 @@ export interface RecordedRun extends PastRun {
 export interface History {
   /** Latest first. */
   readonly runs: readonly RecordedRun[];
-  /** Those on this computer, latest first; absent if there are none. */
+  /** Rehearsals run on this computer, latest first; absent if there are none. */
   readonly rehearsals?: readonly Rehearsal[];
-  /** Hosts that could not be asked: runs that only they know are missing. */
+  /** Hosts that could not be queried; runs recorded only there are missing. */
   readonly unread: readonly string[];
 }
 
 const RESULT = { done: msg`done`, partial: msg`partly done`, failed: msg`failed`, cancelled: msg`cancelled` };
 
-/** Returns how a run ended, in words. */
+/** Describes the outcome of a run. */
 export const endOf = ({ end }: RecordedRun): Message =>
   end === undefined ? msg`no result recorded` : RESULT[end.result];
 
 /** Returns the operation of a run; earlier versions of Raftyard recorded only its kind. */
 export const operationOf = ({ operation, kind }: RecordedRun): Operation => operation ?? kind;
 
-/** Returns what a history lacks. */
+/** Returns the note for an incomplete history. */
 export const unreadNote = ({ unread }: History): Message =>
   msg`Could not reach ${unread}: runs recorded only there are missing.`;
 
@@ -61,7 +63,7 @@ export const rankedSteps = (steps: readonly Step[]): readonly Step[] =>
     .filter((step) => traitsOf(step).historyRank !== null)
     .sort((a, b) => (traitsOf(a).historyRank ?? 0) - (traitsOf(b).historyRank ?? 0));
 
-/** Returns the titles of the steps that tell best what a plan does. */
+/** Returns the titles of the steps that best describe a plan. */
 export function tellingTitles({ steps }: Pick<Plan, 'steps'>): Titles {
   return recordedTitles(rankedSteps(steps).map(({ title }) => title));
 }
@@ -72,13 +74,13 @@ export function doneTitles(done: readonly Step[]): Titles {
   return main.titles.length > 0 ? main : recordedTitles(done.filter(changesHost).map(({ title }) => title));
 }
 
-/** Returns how many agents a plan starts or re-creates. */
+/** Returns how many agents a plan starts or recreates. */
 export const agentsIn = ({ steps }: Pick<Plan, 'steps'>): number =>
   steps.filter((step) => traitsOf(step).createsAgent).length;
 
 /**
- * Returns the last run after which agents ran a later Consul than before it; undefined if it did not get to its end: the run that continued
- * it took only a part of the time.
+ * Returns the last run that upgraded Consul; undefined if it was interrupted, since the run that resumed it covers only part of the
+ * duration.
  * @param runs latest first
  */
 export function lastUpgrade(runs: readonly RecordedRun[]): PastUpgrade | undefined {
@@ -95,7 +97,7 @@ export function lastUpgrade(runs: readonly RecordedRun[]): PastUpgrade | undefin
 }
 
 /**
- * Returns how many milliseconds the last run took that did the same to as many agents; undefined if none is known.
+ * Returns the duration in milliseconds of the last run with the same changes and number of agents; undefined if there is none.
  * @param runs latest first
  */
 export function lastDuration(runs: readonly RecordedRun[], plan: Plan): number | undefined {
@@ -132,7 +134,7 @@ export function withRun(runs: readonly RecordedRun[], run: RecordedRun): readonl
 const completeness = ({ end, operation }: RecordedRun): number =>
   (end === undefined ? 0 : 2) + (operation === undefined ? 0 : 1);
 
-/** Returns the runs that hosts and this computer know, each once, latest first. */
+/** Merges the runs recorded on the hosts and on this computer, without duplicates, latest first. */
 export function mergedRuns(lists: readonly (readonly RecordedRun[])[]): readonly RecordedRun[] {
   const found = new Map<string, RecordedRun>();
   for (const run of lists.flat()) {

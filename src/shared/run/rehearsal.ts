@@ -1,12 +1,12 @@
-/** The report of a plan that was tried on a twin. Pure. */
+/** Report of a rehearsal: a plan applied to a twin cluster on practice hosts. Pure. */
 import { type Message, msg, durationText } from '../text/index.js';
 
-/** What a writer and a reader noticed. */
+/** Results of the test writes and reads during the rehearsal. */
 export interface Traffic {
   readonly writePauseMs: number;
   readonly readPauseMs: number;
   readonly written: number;
-  /** Acknowledged writes that are gone; null if writing or reading did not work in the end. */
+  /** Number of acknowledged writes that were lost; null if writes or reads still failed at the end. */
   readonly lost: number | null;
 }
 
@@ -14,17 +14,17 @@ export interface Rehearsal {
   /** ISO 8601 */
   readonly at: string;
   readonly plan: string;
-  /** It ran to its end, lost nothing, and left the twin as the document says. */
+  /** The run completed, lost no writes, and left the twin cluster matching the document. */
   readonly good: boolean;
   readonly ms: number;
   /** null: there was no cluster before the plan. */
   readonly traffic: Traffic | null;
-  /** Step in which the run was cut off. */
+  /** Step at which the run was interrupted. */
   readonly cutIn: Message | null;
   readonly failure: Message | null;
-  /** Steps that a new plan has afterwards. */
+  /** Steps remaining in a new plan afterwards. */
   readonly left: readonly Message[];
-  /** What this rehearsal cannot show. */
+  /** Limitations of this rehearsal. */
   readonly limits: readonly Message[];
 }
 
@@ -32,7 +32,7 @@ export interface Rehearsal {
 export const verdictOf = ({ good, ms }: Rehearsal): Message =>
   good ? msg`The rehearsal succeeded in ${durationText(ms)}.` : msg`The rehearsal failed.`;
 
-/** Returns what was seen, line by line. */
+/** Returns the report's details, one per line. */
 export function rehearsalLines({ traffic, cutIn, failure, left }: Rehearsal): readonly Message[] {
   return [
     ...(failure === null ? [] : [failure]),

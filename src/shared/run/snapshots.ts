@@ -1,4 +1,4 @@
-/** What the summary of a run says about the snapshots that it saved. */
+/** Notes in a run's summary on the snapshots that it saved. */
 import type { Plan, StepAction } from '../plan/types.js';
 import { type Message, msg, suggest } from '../text/index.js';
 import type { ApplySummary } from './types.js';

@@ -101,7 +101,7 @@ export function readEngineFile(file: EngineFile, text: string): EngineFileText {
   return { good: true, used: Object.keys(parsed.value).length > 0, dns, search };
 }
 
-/** Serialises the object with the file's previous indentation and key order. */
+/** Serializes the object with the file's previous indentation and key order. */
 function jsonText(before: string, value: Json): string {
   const indent = /^\s*\{\s*\n([ \t]+)"/.exec(before)?.[1] ?? '  ';
   const end = before === '' || before.endsWith('\n') ? '\n' : '';

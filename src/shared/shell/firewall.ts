@@ -199,7 +199,8 @@ const overBus = (verb: BusVerb, rules: readonly string[], { bus }: FirewallTarge
   bus === true ? [busShown(verb, rules)] : [];
 
 /**
- * Returns what opening does on a host, line by line, for review before confirmation: the command lines, and any D-Bus calls used instead.
+ * Returns the actions that open the rules on a host, one per line, for review before confirmation: command lines, or the D-Bus calls used
+ * instead.
  */
 export function opening(
   kind: OpenableFirewall,
@@ -211,7 +212,7 @@ export function opening(
   return openShown(kind, rules, target.keptIn ?? {});
 }
 
-/** Returns what closing does on a host, line by line. */
+/** Returns the actions that close the rules on a host, one per line. */
 export function closing(
   kind: OpenableFirewall,
   rules: readonly string[],

@@ -1,4 +1,4 @@
-/** Proves on a host that a port belongs to a container, before a token is sent there. */
+/** Verifies on a host that a port belongs to a container, before a token is sent there. */
 
 /**
  * $1 port, $2 the container's first process; further arguments are run if the check succeeds. Every socket that a connection to 127.0.0.1

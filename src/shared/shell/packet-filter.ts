@@ -145,7 +145,7 @@ function fileShown(kind: PacketFilter, rules: readonly string[], keptIn: KeptIn,
   });
 }
 
-/** Returns what opening does, line by line: first the file, then the running filter. */
+/** Returns the actions that open the rules, one per line: first the file, then the running filter. */
 export function openShown(kind: PacketFilter, rules: readonly string[], keptIn: KeptIn): string[] {
   return [
     ...fileShown(kind, rules, keptIn, 'added to'),
@@ -153,7 +153,7 @@ export function openShown(kind: PacketFilter, rules: readonly string[], keptIn: 
   ];
 }
 
-/** Returns what closing does, line by line. */
+/** Returns the actions that close the rules, one per line. */
 export function closeShown(kind: PacketFilter, rules: readonly string[], keptIn: KeptIn): string[] {
   return [
     ...fileShown(kind, rules, keptIn, 'taken out of'),

@@ -41,7 +41,7 @@ const TYPES: Readonly<Record<number, string>> = {
 /** Records that are read as a whole; all others are only counted. */
 const WHOLE: ReadonlySet<string> = new Set(['Register', 'ConnectCAConfig']);
 
-/** No service is as large: more would only fill the memory. */
+/** Limits memory use; no service record is this large. */
 const MOST_WHOLE = 1 << 20;
 
 /** Marks types that older servers may ignore. */
@@ -181,12 +181,12 @@ export class RecordCounter {
     return Object.fromEntries(this.#services);
   }
 
-  /** Returns who signs the certificates of the service mesh: `consul`, `vault`, …; undefined without a mesh. */
+  /** Returns the service mesh CA provider: `consul`, `vault`, …; undefined without a mesh. */
   get caProvider(): string | undefined {
     return this.#caProvider;
   }
 
-  /** Whether no record has begun that has not ended. */
+  /** Whether the input ends at a record boundary. */
   get #complete(): boolean {
     return this.#readable && this.#values === 0 && this.#skip === 0 && this.#size === null;
   }

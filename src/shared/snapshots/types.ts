@@ -1,4 +1,4 @@
-/** What the archive itself says, read while its checksums are verified. */
+/** Metadata from the archive itself, read while its checksums are verified. */
 import type { Message } from '../text/index.js';
 export interface SnapshotContent {
   /** Raft index of the last change in it. */
@@ -12,7 +12,7 @@ export interface SnapshotContent {
   readonly records: Readonly<Record<string, number>> | null;
   /** Number of instances of each service. */
   readonly services: Readonly<Record<string, number>>;
-  /** Who signs the certificates of the service mesh: `consul`, `vault`, …; absent without a mesh. */
+  /** Service mesh CA provider: `consul`, `vault`, …; absent without a mesh. */
   readonly caProvider?: string;
 }
 
@@ -22,11 +22,11 @@ export interface DrillRecord {
   readonly at: string;
   /** Version of the Consul that restored it. */
   readonly consul: string;
-  /** Whether everything came back. */
+  /** Whether all data was restored. */
   readonly good: boolean;
 }
 
-/** What a restore needs besides the archive. Kept in a file next to it; has no secrets. */
+/** Metadata that a restore needs in addition to the archive. Stored in a file next to it; contains no secrets. */
 export interface SnapshotRecord {
   readonly cluster: { readonly id: string; readonly name: string };
   readonly datacenter: string;
@@ -77,7 +77,7 @@ export interface Receiver {
   readonly hostKey: string;
 }
 
-/** A restore that nothing speaks against. */
+/** A restore that has passed all checks. */
 export interface PlannedRestore {
   readonly archive: string;
   readonly datacenter: string;
@@ -90,15 +90,15 @@ export interface PlannedRestore {
   readonly to: Receiver | null;
 }
 
-/** What a restore has brought back. */
+/** Result of a restore. */
 export interface Restored {
   /** The state before the restore. */
   readonly before: SavedSnapshot;
   /** Whether the archive had this computer's management token, which is valid afterwards in any case; null without ACLs. */
   readonly tokens: boolean | null;
-  /** What Consul reports afterwards; null if it could not be read. */
+  /** Data that Consul reports afterwards; null if it could not be read. */
   readonly found: { readonly services: readonly string[]; readonly keys: number } | null;
-  /** What else was done, or is left to do. */
+  /** Additional actions taken, and remaining manual steps. */
   readonly notes: readonly Message[];
 }
 
@@ -113,7 +113,7 @@ export interface BucketAccess {
   readonly region?: string;
 }
 
-/** What the archive contains of one kind, and what Consul has of it after the restore. */
+/** One kind of data in the archive, compared with Consul's data after the restore. */
 export interface Returned {
   readonly what: Message;
   readonly archived: number;
@@ -130,8 +130,8 @@ export interface DrillReport {
   readonly returned: readonly Returned[];
   /** Names of the services that Consul lists. */
   readonly services: readonly string[];
-  /** What a drill cannot show of this snapshot. */
+  /** Parts of this snapshot that a drill cannot verify. */
   readonly notDrilled: readonly Message[];
-  /** Whether everything came back. */
+  /** Whether all data was restored. */
   readonly good: boolean;
 }

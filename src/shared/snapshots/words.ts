@@ -13,7 +13,7 @@ interface Target {
   }[];
 }
 
-/** Returns what a restore replaces by what. @param cluster the one that the snapshot is restored into */
+/** Describes the data that a restore replaces and the snapshot that replaces it. @param cluster the target of the restore */
 export function restoreWords(
   cluster: Target,
   { datacenter, content, record, to }: PlannedRestore,
@@ -55,7 +55,7 @@ export function restoreWords(
   };
 }
 
-/** Returns what Consul has after a restore. */
+/** Describes Consul's data after a restore. */
 export function restoredWords(
   { content }: PlannedRestore,
   { before, found, notes }: Restored,

@@ -1,4 +1,4 @@
-/** Finds what many hosts have in common, so that a list of findings tells one cause once. */
+/** Groups findings that many hosts share, so that a list shows each cause once. */
 import { groupBy } from '../group-by.js';
 import type { Text } from './message.js';
 import { patternOf } from './together.js';
@@ -13,27 +13,27 @@ export interface Noted {
   readonly hint?: Text;
 }
 
-/** As many are read faster than unfolded. */
+/** Show up to three findings without collapsing them. */
 const MOST_APART = 3;
 
-/** Returns whom a finding is about. */
+/** Returns the host or node that a finding is about. */
 export const subjectOf = ({ host, node }: Noted): string => host ?? node ?? '';
 
 /** Returns the same text for findings that differ only in their own names and addresses. */
 export function causeOf(noted: Noted): string {
   const { severity, code, host = '', node = '', message, hint = '' } = noted;
-  // The loss of each server is confirmed by its own name.
+  // Do not group these: the user confirms the loss of each server by name.
   if (subjectOf(noted) === '' || code === 'maybe-there') return JSON.stringify(noted);
   const own = [host, node];
   const pattern = [severity, code, patternOf({ text: message, own }), patternOf({ text: hint, own })].join(
     ' ',
   );
-  // Each host has its own address and SSH port. Other numbers, such as free space or days left, are what a finding tells.
+  // Ignore each host's address and SSH port. Other numbers, such as free space or days left, distinguish findings.
   if (code === 'host-unreachable') return pattern.replaceAll(/\d+/g, '#');
   return severity === 'confirm' ? pattern : pattern.replaceAll(/\d+(\.\d+){3}/g, '#');
 }
 
-/** Returns items in their order, each in a group of its own; many with the same key are one group, at the place of the first. */
+/** Returns the items in order, one per group. Many items with the same key are collapsed into one group at the position of the first. */
 export function folded<T>(items: readonly T[], key: (item: T) => string): (readonly [T, ...T[]])[] {
   const many = [...groupBy(items, key).values()].filter(({ length }) => length > MOST_APART);
   const groups = new Map(many.flatMap((group) => group.map((item) => [item, group] as const)));

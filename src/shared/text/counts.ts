@@ -1,4 +1,4 @@
-/** Numbers with what they count. */
+/** Counts with singular and plural nouns. */
 import { type Message, msg, plural } from './message.js';
 
 /** Returns `1 change` or `2 changes`. */
@@ -17,5 +17,5 @@ export const secretsIn = (n: number): Message => plural(n, msg`1 secret`, msg`${
 export const serversIn = (n: number): Message => plural(n, msg`1 server`, msg`${n} servers`);
 /** Returns `1 step` or `2 steps`. */
 export const stepsIn = (n: number): Message => plural(n, msg`1 step`, msg`${n} steps`);
-/** Says how many findings are folded behind one. */
+/** Returns the message with the number of collapsed findings. */
 export const moreAlike = (n: number): Message => msg`${n} more like this`;

@@ -1,7 +1,7 @@
-/** Puts messages that say the same of different things into one: 64 hosts that fail alike are one sentence. */
+/** Merges messages that differ only in names, so that 64 hosts with the same failure produce one sentence. */
 import { isList, isMessage, type Message, type MessageValue, type Text } from './message.js';
 
-/** A text, and the names in it that are its own: those of its host, its node or its container. */
+/** A text, and the host, node or container names in it. */
 export interface Told {
   readonly text: Text;
   readonly own: readonly string[];
@@ -13,18 +13,18 @@ export const patternOf = ({ text, own }: Told): string =>
     typeof value === 'string' && own.includes(value) ? '\u0000' : value,
   );
 
-/** Created at its first use: that takes longer than all else in `raftyard --help`. */
+/** Created on first use: creating it takes longer than everything else in `raftyard --help`. */
 let collator: Intl.Collator | undefined;
 const MOST_NAMED = 3;
 
-/** Returns names for a message: all of a few, the first and the last of many. */
+/** Formats names for a message: all of them if there are few, otherwise the first and the last. */
 export function named(names: readonly string[], most = MOST_NAMED): MessageValue {
   collator ??= new Intl.Collator('en', { numeric: true });
   const sorted = [...new Set(names)].sort(collator.compare);
   return sorted.length <= most ? sorted : `${sorted[0]} … ${sorted.at(-1)}`;
 }
 
-/** Returns one text for several with the same pattern: it has the names of all. */
+/** Merges texts with the same pattern into one that lists all names. */
 export function together(told: readonly Told[]): Text {
   const own = new Set(told.flatMap((one) => one.own));
   const merged = (values: readonly MessageValue[]): MessageValue => {

@@ -1,4 +1,4 @@
-/** Warns of agent options that no known version of Consul has: an agent does not start with them. */
+/** Warns of agent options that no known Consul version supports; an agent does not start with them. */
 import { msg } from '../text/message.js';
 import { CAPABILITIES } from '../versions/capability-rows.js';
 import { flagName } from '../versions/index.js';

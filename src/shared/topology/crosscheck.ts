@@ -278,7 +278,7 @@ function checkAddresses(report: Report, hosts: readonly DraftHost[], nodes: read
   }
 }
 
-/** Checks that an HTTP API is that of the host itself: requests, and tokens with them, must not be led elsewhere. */
+/** Checks that an HTTP API address belongs to the host itself, so that requests and their tokens cannot be sent elsewhere. */
 function checkAdopted(report: Report, hosts: readonly DraftHost[], secure: Draft['secure']): void {
   for (const { httpApi, token, address, advertise, advertiseWan, path } of hosts) {
     const place = httpApi === undefined ? undefined : parseEndpoint(httpApi)?.address;

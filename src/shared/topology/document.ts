@@ -27,7 +27,7 @@ export class TopologyDocument {
   #document: Document | undefined;
   /** Scalars to replace in the text, by their offset in it. */
   readonly #splices = new Map<number, { readonly end: number; readonly written: string }>();
-  /** Whether a change is more than such a replacement: the document is then printed anew. */
+  /** Whether a change is more than such a replacement, so that the whole document is printed again. */
   #reshaped = false;
 
   private constructor(text: string) {
@@ -180,7 +180,7 @@ export class TopologyDocument {
     if (start === end || old.includes('\n')) return false;
     const candidates = typeof value === 'string' ? writeText(value, old) : [String(value)];
     for (const written of candidates) {
-      // Within brackets the fewest characters are plain: what is read right there is read right everywhere.
+      // Test inside brackets, where plain scalars are most restricted: a value that parses there parses everywhere.
       const alone = parseDocument(`[${written}]`, PARSE_OPTIONS);
       const scalar = alone.get(0, true);
       if (alone.errors.length > 0 || !isScalar(scalar) || scalar.value !== value) continue;

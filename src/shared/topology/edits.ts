@@ -99,7 +99,7 @@ function insertDatacenter(document: TopologyDocument, name?: string): number {
   return datacenters.length;
 }
 
-/** An index behind the last entry of any list. */
+/** An index past the end of any list. */
 const END = Number.POSITIVE_INFINITY;
 
 /** Returns a function that adds a node; the document is read once, however often it is called. */
@@ -318,7 +318,7 @@ const OPTIONAL: ReadonlySet<unknown> = new Set([
   ...Object.entries(SETTINGS).flatMap(([key, { settings }]) => (settings === undefined ? [] : [key])),
 ]);
 
-/** Sets a value, or removes it if `undefined`, which restores the default; a mapping of options goes with its last entry. */
+/** Sets a value, or removes it if `undefined`, which restores the default. An options mapping is removed with its last entry. */
 export function setField(text: string, path: DocumentPath, value: DocumentValue | undefined): string {
   return edit(text, (document) => {
     if (value !== undefined) return document.set(path, value);

@@ -39,7 +39,7 @@ export const clusterName: Rule = (v) =>
         msg`"${show(v)}" is not a valid cluster name: begin with a letter or digit, at most 64 characters`,
       );
 
-/** What a cluster is for, in a word or two. */
+/** The cluster's purpose, in a word or two. */
 export const label: Rule = (v) =>
   /^[\p{L}\p{N}]+(?:[ ._-][\p{L}\p{N}]+)*$/u.test(v)
     ? undefined
@@ -60,7 +60,7 @@ export const datacenterName: Rule = (v) =>
         msg`Consul does not accept the datacenter name "${show(v)}": use lowercase letters, digits, - and _, at most 64 characters`,
       );
 
-/** Also fully qualified names and names with underscores, which Consul's DNS does not resolve: a warning says so. */
+/** Also accepts fully qualified names and names with underscores, which Consul's DNS does not resolve and which cause a warning. */
 export const nodeName: Rule = (v) =>
   isNodeName(v)
     ? undefined

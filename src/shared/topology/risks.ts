@@ -1,4 +1,4 @@
-/** What a secured cluster requires of the document, and valid but risky choices: warnings here, confirmations in a plan. */
+/** Document requirements of a secured cluster, and valid but risky choices, which are warnings here and confirmations in a plan. */
 import { checkContainerApi } from '../features/container-api/document.js';
 import { msg } from '../text/message.js';
 import { familyOf, isGone, parseImage } from '../values/index.js';

@@ -117,7 +117,7 @@ const TYPES: Readonly<Record<string, Message>> = {
   record: MAPPING,
 };
 
-/** What a person meets first on an empty canvas. */
+/** Messages for empty lists, the first errors that a user sees on an empty canvas. */
 const EMPTY: Readonly<Record<string, Message>> = {
   datacenters: msg`the cluster has no datacenter yet`,
   nodes: msg`this datacenter has no server yet`,

@@ -1,4 +1,4 @@
-/** Serialises a topology to a readable document: choices are written out, defaults are omitted. */
+/** Serializes a topology to a readable document: choices are written out, defaults are omitted. */
 import { Document } from 'yaml';
 import { configOf } from '../features/agent-config/document.js';
 import { defaultAdvertise, defaultAgent } from './read.js';

@@ -125,7 +125,7 @@ export function readSource(text: string): Source {
   };
   if (text.length > MAX_TEXT) return fail('too-large', msg`the document is larger than 4 MiB`);
   if (nestsTooDeep(text)) return fail('too-deep', TOO_DEEP);
-  // The parser creates an Error for each fault; their stacks would be most of what a hostile text costs.
+  // The parser creates an Error for each syntax error; capturing their stacks would dominate the cost of malicious input.
   const stack: unknown = Reflect.get(Error, 'stackTraceLimit');
   Reflect.set(Error, 'stackTraceLimit', 0);
   try {

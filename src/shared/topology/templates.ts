@@ -99,7 +99,7 @@ export function fromTemplate(template: TemplateName, choice: TemplateChoice): st
       ...(user === undefined || user === '' ? {} : { ssh: { user } }),
     })),
   });
-  // With ACLs, the hosts have no token for snapshots; the tutorial's form has nothing that the tutorial does not have.
+  // With ACLs, the hosts have no token for snapshots. The classic style adds nothing to the tutorial's setup.
   const whole = secure || shape.style === 'classic' ? made : { ...made, dailySnapshots: DAILY_SNAPSHOTS };
   const [first = 0, ...rest] = shape.datacenters;
   const dealt = split(whole, [first + (shape.clients ?? 0), ...rest]);

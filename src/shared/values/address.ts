@@ -85,7 +85,7 @@ export const sameAddress = (a: string, b: string): boolean => canonicalAddress(a
  * `172.28.5.1/16` → `172.28.0.0/16`
  */
 export function ipv4Network(text: string): string | undefined {
-  // The library finds out by an exception, and a plan asks for each pair of hosts.
+  // Avoid the library's exception for non-subnets: it is slow, and a plan calls this for each pair of hosts.
   if (!text.includes('/') || !ipaddr.IPv4.isValidCIDRFourPartDecimal(text)) return undefined;
   const [, bits] = ipaddr.IPv4.parseCIDR(text);
   return `${ipaddr.IPv4.networkAddressFromCIDR(text)}/${bits}`;

@@ -52,8 +52,8 @@ export const firstWith = (kind: CapabilityKind, name: string): string =>
   (rowOf(kind, name).since ?? '').replace(/\.0$/, '');
 
 /**
- * Returns the first version with a capability if an image is older by its name alone; undefined if it is not, or the name does not tell. The
- * tags of repositories other than Consul's own may number anything.
+ * Returns the first version with a capability if the image name shows an older version; undefined if it does not, or has no version. Tags
+ * outside Consul's own repositories are not necessarily Consul versions.
  *
  * @throws Error for a capability that is not in the table: a programming error
  */

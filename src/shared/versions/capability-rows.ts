@@ -195,7 +195,7 @@ const DATA: readonly Capability[] = [
   },
 ];
 
-/** What Raftyard offers only from some version on, for more than one key or option. */
+/** Raftyard features with a minimum Consul version that depend on more than one key or option. */
 const FEATURES: readonly Capability[] = [
   { kind: 'feature', name: 'secure.gossip', since: '1.4.0' },
   { kind: 'feature', name: 'secure.tls', since: '1.4.0' },

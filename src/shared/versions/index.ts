@@ -1,3 +1,3 @@
-/** What Raftyard knows of Consul's versions: two tables, and the questions that are asked of them. */
+/** The Consul capability and release tables, and queries on them. */
 export * from './capabilities.js';
 export * from './releases.js';

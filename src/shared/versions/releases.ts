@@ -11,7 +11,7 @@ import { compareVersions, parseVersion, reaches, type Version } from '../values/
 /** A release line: major and minor version. */
 export interface Release {
   readonly line: string;
-  /** Its last patch without a fault in {@link FAULTS}; upgrade paths through the line stop at it. */
+  /** Its last patch without a fault in {@link FAULTS}; used as the intermediate version in upgrade paths. */
   readonly patch: string;
   /** The same for Enterprise, if its line continued longer. */
   readonly enterprise?: string;
@@ -121,7 +121,7 @@ export const firstWithoutLegacyAcl = '1.11.0';
 export const endsLegacyTokens = (from: string | undefined, to: string | undefined): boolean =>
   reaches(from, firstWithoutLegacyAcl) !== true && reaches(to, firstWithoutLegacyAcl) !== false;
 
-/** A version from which on Consul behaves differently for those who use it. */
+/** A version with a user-visible behavior change. */
 export interface Turn {
   readonly since: string;
   /** One clause, without a full stop. */
@@ -211,7 +211,7 @@ function position({ major, minor }: Version): number | undefined {
   return LAST_MINOR.slice(0, major).reduce((sum, last) => sum + last + 1, minor);
 }
 
-/** Number of releases that Consul can skip to in one upgrade without dedicated instructions. */
+/** Number of releases that one upgrade can span without dedicated instructions. */
 const AT_ONCE = 2;
 
 /** Wider jumps with dedicated instructions: from any version between `from` and `to`, to that patch or a later one of its line. */
@@ -251,7 +251,7 @@ function isOneJump(from: Version, to: Version, enterprise: boolean): boolean {
   return end - start <= AT_ONCE || isDedicated(from, to) || (enterprise && isLongTerm(from, to));
 }
 
-/** Returns the latest patch in the table that one jump reaches on the way to a version; undefined if there is none. */
+/** Returns the latest patch in the table that one jump toward a version can reach; undefined if there is none. */
 function nextStop(from: Version, to: Version, enterprise: boolean): string | undefined {
   // The 1.21 long-term line leads to 2.0; 1.22 is not a long-term release.
   if (enterprise && isShortOf2(from, to)) return ENTERPRISE_TO_2;

@@ -1,4 +1,4 @@
-/** What clusters that are watched in the background cost the app, beside an app that watches none. */
+/** Measures the cost of background watching, compared with an app that watches nothing. */
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,7 +8,7 @@ import { electron } from './electron.mjs';
 import { section, within } from './report.mjs';
 
 const COUNTS = [0, 1, 9];
-/** Five rounds have one of the looks at all hosts, which come every ten minutes. */
+/** Five rounds include one full check of all hosts, which runs every ten minutes. */
 const ROUND_MS = 120_000;
 const SETTLE_MS = 60_000;
 
@@ -16,7 +16,7 @@ const SETTLE_MS = 60_000;
 const countHealthy = async () =>
   (await window.raftyard.invoke('yard:list')).value.filter(({ glance }) => glance?.healthy).length;
 
-/** Runs an app for each count, all at the same time, so that they share their libraries alike. */
+/** Runs one app per count concurrently, so that shared libraries are accounted for equally. */
 function withApps(withApp, homes, work, apps = []) {
   const home = homes[apps.length];
   return home === undefined

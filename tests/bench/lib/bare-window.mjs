@@ -1,4 +1,4 @@
-/** The least that an Electron app is: one window of Raftyard's size, shown when its page is painted. */
+/** A minimal Electron app: one window of Raftyard's size, shown when its page is painted. */
 import { app, BrowserWindow } from 'electron';
 
 app.setPath('userData', process.env.RAFTYARD_HOME);

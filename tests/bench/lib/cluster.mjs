@@ -1,9 +1,9 @@
-/** A running cluster for the app to look at. */
+/** Provides a running cluster for the app to watch. */
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { apply } from './ways.mjs';
 
-/** Raises a document on bare hosts for as long as a piece of work takes, which gets its path. */
+/** Deploys a document on clean hosts while `work` runs; `work` receives the document's path. */
 export async function withCluster(hosts, text, work) {
   const document = join(hosts.folder, 'running.raftyard');
   writeFileSync(document, text);

@@ -11,7 +11,7 @@ import { output } from './hosts.mjs';
 
 const PROBE = fileURLToPath(new URL('probe.cjs', import.meta.url));
 const GIVE_UP_MS = 90_000;
-/** Of the clock in /proc/PID/stat. */
+/** Clock tick of /proc/PID/stat. */
 const TICK_MS = 10;
 
 /** Returns the processor time and the proportional set size of a process and its descendants. */
@@ -30,7 +30,7 @@ async function usageOf(pid) {
   return usage;
 }
 
-/** Returns Electron's version, and `withApp`, which runs an app with a home folder for as long as a piece of work takes. */
+/** Returns Electron's version, and `withApp`, which runs an app with a home folder for the duration of a callback. */
 export async function electron() {
   await installElectronPackages({ display: !hasDisplay() });
   const [{ executable, version }, { env }] = await Promise.all([electronRuntime(), display()]);

@@ -1,10 +1,10 @@
-/** How the cost of a look grows with the hosts, beside Ansible. */
+/** Measures how preflight scales with the number of hosts, compared with Ansible. */
 import { plot } from '../plot.mjs';
 import { atMost, looksTable, median, section } from './report.mjs';
 import { measureLook, SIZES as REPORTED } from './speed.mjs';
 
 const SIZES = [1, 4, 16, 64, 256];
-/** A round of more hosts takes long, and evens out by itself. */
+/** Rounds with more hosts are slow, and vary less. */
 const REPEATED = 4;
 const PICTURE = 'images/growth-by-hosts.svg';
 

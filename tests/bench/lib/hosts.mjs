@@ -1,4 +1,4 @@
-/** The hosts of the bench: commands over ssh, bare hosts, and an observer that sees leaders. */
+/** Benchmark hosts: SSH commands, host clean-up, and a leader observer. */
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { Agent, get } from 'node:http';
@@ -11,7 +11,7 @@ import { Stop } from '../../../scripts/lib/run.mjs';
 const POLL_MS = 20;
 const GIVE_UP_MS = 180_000;
 
-/** A program's output; its failure is a Stop that shows what it said. */
+/** Returns a program's output. On failure, throws a Stop that includes it. */
 export function output(program, argv, { input, env, onLine } = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(program, argv, { env: env ?? process.env, stdio: ['pipe', 'pipe', 'pipe'] });
@@ -45,7 +45,7 @@ function freePort() {
   });
 }
 
-/** What is left on a host by one round must not help or hinder the next. */
+/** Leftovers of one round must not affect the next. */
 const BARE = `
 ids=$(docker ps -aq); [ -z "$ids" ] || docker rm -fv $ids
 vols=$(docker volume ls -q); [ -z "$vols" ] || docker volume rm -f $vols
@@ -68,7 +68,7 @@ export class Hosts {
     );
   }
 
-  /** Options of ssh alike for all; without a shared connection, as a person's ssh is. */
+  /** Returns the ssh options used by all methods: no connection sharing, as in a default ssh set-up. */
   options() {
     return [
       '-q',
@@ -94,7 +94,7 @@ export class Hosts {
     return join(this.folder, `${host.name}.sock`);
   }
 
-  /** Opens a lasting connection to every host, with a way to Consul's API on its loopback. */
+  /** Opens a persistent connection to every host, with a port forward to Consul's API on its loopback. */
   async open() {
     for (const host of this.list) {
       const port = await freePort();
@@ -169,7 +169,7 @@ export class Hosts {
     return JSON.parse(found).Config.Version;
   }
 
-  /** Asks every agent again and again who leads; resolves with the time at which all named the same one. */
+  /** Polls every agent for the leader; resolves with the time at which all agreed. */
   observe() {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     const seen = new Map();

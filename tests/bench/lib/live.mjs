@@ -1,4 +1,4 @@
-/** The leader is killed again and again: how long until the app's window shows it, beside an observer of Consul itself. */
+/** Repeatedly kills the leader, and measures how long the window takes to show it, compared with polling Consul directly. */
 import { spawn } from 'node:child_process';
 import { Agent, get } from 'node:http';
 import { createServer } from 'node:net';
@@ -41,12 +41,12 @@ function leaderAt(port, agent) {
   });
 }
 
-/** Asks every server on an ssh connection of its own, every 20 ms. */
+/** Polls every server over its own ssh connection, every 20 ms. */
 class Observer {
   #ways = [];
   #stopped = false;
   #loops = [];
-  /** By host: what it says, and when it said something else for the last time. */
+  /** By host: its last response, and when that last changed. */
   said = new Map();
 
   async open(hosts) {
@@ -65,7 +65,7 @@ class Observer {
       const asked = now();
       const leader = await leaderAt(port, agent);
       const before = this.said.get(host.name);
-      // The change came between the answer before and this one: the earlier moment is the stricter.
+      // The change happened between the previous response and this one; the earlier time is the stricter baseline.
       if (before === undefined || before.leader !== leader)
         this.said.set(host.name, { leader, changed: before?.heard ?? asked, heard: now() });
       else before.heard = now();
@@ -108,7 +108,7 @@ const whole = (snapshot) =>
     (dc) => dc.leader !== null && dc.nodes.every((node) => node.status === 'alive' && node.voter),
   );
 
-/** Runs in the page: connects, and keeps the latest snapshot. */
+/** Runs in the page: connects, and keeps the latest live state. */
 function connect() {
   window.raftyard.on('live:snapshot', (snapshot) => {
     window.latest = snapshot;
@@ -116,7 +116,7 @@ function connect() {
   document.querySelector('[data-testid=health] + button').click();
 }
 
-/** Runs in the page: returns when it was told that the leader is gone, and when it had painted that node without its crown. */
+/** Runs in the page: returns when the leader's loss was received, and when the node was painted without its leader mark. */
 function dethroned(old) {
   const crown = document.querySelector('.react-flow__node .lucide-crown');
   return new Promise((done) => {
@@ -138,7 +138,7 @@ async function round(hosts, inPage, observer) {
     const said = [...observer.said.values()].map((view) => view.leader);
     return said.length === hosts.list.length && said[0] && new Set(said).size === 1;
   });
-  await sleep(1000 + Math.random() * 500); // the kill meets the polls at any moment
+  await sleep(1000 + Math.random() * 500); // the kill happens at a random point of the polling cycle
   const [datacenter] = (await latest()).datacenters;
   const old = datacenter.nodes.find((node) => node.leader);
   const host = hosts.list.find((entry) => entry.address === old.address);
@@ -180,7 +180,7 @@ async function killLeaders(hosts, inPage, kills) {
 /** The part `leader` of the bench. @param text a document of three servers on the hosts */
 export async function leaderPart(hosts, text, rounds) {
   const { version, withApp } = await electron();
-  // Five rounds are enough for a 95th percentile that is not the worst.
+  // Five rounds give enough samples for the 95th percentile to differ from the maximum.
   const kills = 4 * rounds;
   let consul;
   const results = await withCluster(hosts, text, async (document) => {

@@ -1,4 +1,4 @@
-/** The canvas beside vis-network, and how costs grow with the nodes of a document. No host takes part. */
+/** Compares the canvas with vis-network, and measures how costs scale with the number of nodes. Needs no hosts. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runnerImport } from 'vite';

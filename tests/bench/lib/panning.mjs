@@ -10,7 +10,7 @@ import { percentile } from './live.mjs';
 
 export const VIS = '10.1.5';
 export const FRAMES = 120;
-/** Otherwise every frame that is fast enough takes the 16.7 ms of the screen. */
+/** Otherwise every fast frame takes the display's refresh interval of 16.7 ms. */
 const UNLIMITED = ['--disable-frame-rate-limit', '--disable-gpu-vsync'];
 /** Cards in a view that has been fitted; a crowded canvas paints its tiles in the same frame. */
 const SHOWN = '.react-flow__viewport:not([style*="translate(0px, 0px)"]) .react-flow__node-card';
@@ -89,7 +89,7 @@ async function visNetwork() {
   return pathToFileURL(script);
 }
 
-/** Pans labelled boxes at the places of Raftyard's cards, without physics or edges, in the views that `panRaftyard` had. */
+/** Pans labelled boxes at the positions of Raftyard's cards, without physics or edges, in the viewports that `panRaftyard` used. */
 export async function panVis(withApp, home, areas, { near, whole }) {
   const nodes = areas.flatMap((area) =>
     area.nodes.map(({ id, draft, x, y, width, height }) => ({

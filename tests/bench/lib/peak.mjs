@@ -1,4 +1,4 @@
-/** Loaded into a process before its program: writes the most memory that it had, in KiB, when it ends. */
+/** Preloaded into a process: writes its peak memory in KiB on exit. */
 import { writeFileSync } from 'node:fs';
 
 const file = process.env.RAFTYARD_BENCH_PEAK;

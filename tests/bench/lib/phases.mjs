@@ -1,6 +1,6 @@
-/** Where the time of an apply goes: its journal has the moment of every event. */
+/** Splits the duration of an apply into phases, using the timestamps in its journal. */
 
-/** What is told of, in the order of an apply, with the kinds of its steps. */
+/** Reported phases in the order of an apply, with their step kinds. */
 export const PHASES = {
   look: { title: 'startup, locks, host checks, plan', kinds: [] },
   firewalld: { title: 'firewalld', kinds: ['firewall-open', 'firewall-disable', 'docker-chains'] },
@@ -21,7 +21,7 @@ const phaseOf = (step) => {
   return Object.keys(PHASES).find((name) => PHASES[name].kinds.includes(kind)) ?? 'rest';
 };
 
-/** Length of what intervals cover together. */
+/** Returns the length of the union of intervals. */
 function covered(intervals) {
   let sum = 0;
   let reached = Number.NEGATIVE_INFINITY;
@@ -33,12 +33,12 @@ function covered(intervals) {
 }
 
 /**
- * For each phase, how long at least one host was at it. Hosts are at different phases at a time: the sum may be more than the whole.
- * @param {string} journal as the command line writes it, with earlier runs before this one
- * @param {number} began when the command was started, milliseconds of the clock
- * @param {number} ended when it had ended
+ * Returns how long at least one host was in each phase. Phases overlap across hosts, so the sum may exceed the total.
+ * @param {string} journal as written by the command line; may include earlier runs
+ * @param {number} began start of the command, in epoch milliseconds
+ * @param {number} ended end of the command
  * @returns {Record<string, number>} milliseconds by the names of {@link PHASES}
- * @throws {Error} when the journal has no whole run of that time
+ * @throws {Error} if the journal has no complete run in that period
  */
 export function phasesOf(journal, began, ended) {
   const events = journal

@@ -19,7 +19,7 @@ export const RESTART_ENGINE = 'systemctl reset-failed docker.service docker.sock
 /** Returns the end of a `docker run` command for a web server. As process 1, BusyBox's httpd ignores SIGTERM. */
 export const webServer = (hosts) => `--entrypoint httpd ${hosts.range.images[0]} -f -p 80`;
 
-/** Repeats a question until its answer is truthy, and returns that. */
+/** Polls until the result is truthy, and returns it. */
 export async function waitFor(what, ms, question, pauseMs = 100) {
   const deadline = Date.now() + ms;
   for (;;) {

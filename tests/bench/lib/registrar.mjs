@@ -1,4 +1,4 @@
-/** The registrar's speed and cost, beside gliderlabs/registrator if its program is given. */
+/** Measures the registrar's speed and cost, compared with gliderlabs/registrator if its binary is given. */
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -15,7 +15,7 @@ export function spread(values) {
   return `${s(Math.min(...values))}–${s(Math.max(...values))}`;
 }
 
-/** A quotient of medians and the most that it may be. */
+/** A ratio of medians and its limit. */
 export const atMost = (what, over, under, most) => ({
   what,
   ratio: (over / under).toFixed(2),
@@ -23,7 +23,7 @@ export const atMost = (what, over, under, most) => ({
   met: over / under <= most,
 });
 
-/** A value and the most that it may be. */
+/** A value and its limit. */
 export const within = (what, value, most, unit, digits = 0) => ({
   what,
   ratio: `${value.toFixed(digits)} ${unit}`,
@@ -34,7 +34,7 @@ export const within = (what, value, most, unit, digits = 0) => ({
 /** The peak memory of these plans at any number of addresses, in MiB. */
 const MOST_MIB = 200;
 
-/** The targets of Raftyard's own time. */
+/** Evaluates the targets for Raftyard's own overhead. */
 function judgeSpeed({ looks, lives }) {
   const of = (what) => median(lives.map((life) => life[what]));
   const peak = Math.max(...looks.flatMap((row) => row.peak));
@@ -49,7 +49,7 @@ function judgeSpeed({ looks, lives }) {
   ];
 }
 
-/** The targets, judged by medians of one run. */
+/** Evaluates the targets by the medians of one run. */
 export function judge({ scripts, ansible, floor, apply }, speed) {
   const [a, b, c, d] = [scripts, ansible, floor, apply].map((way) => median(way.quorum));
   return [
@@ -75,13 +75,13 @@ export function machine() {
   try {
     os = /^PRETTY_NAME="?(.*?)"?$/m.exec(readFileSync('/etc/os-release', 'utf8'))?.[1] ?? os;
   } catch {
-    // Not a Linux with os-release: the kernel's name must do.
+    // Without os-release, fall back to the kernel's name.
   }
   const gib = (totalmem() / 1024 ** 3).toFixed(0);
   return `${cpus().length} cores, ${gib} GiB of memory, ${os}, Node ${process.versions.node}`;
 }
 
-/** What is measured in the life of a cluster of three servers, in its order. */
+/** The measured operations on a three-server cluster, in order. */
 const LIFE = {
   floor: 'parallel `docker run` over new SSH connections, until a leader',
   apply: '**`raftyard apply --yes`** until exit',
@@ -101,7 +101,7 @@ export const goals = (verdicts) =>
     ),
   ].join('\n');
 
-/** The table of looks beside Ansible. */
+/** Renders the table that compares preflight with Ansible. */
 export const looksTable = (looks) =>
   [
     '| Addresses | Plan, s | Range | Ansible, s | Range | Peak memory, MiB |',
@@ -112,7 +112,7 @@ export const looksTable = (looks) =>
     ),
   ].join('\n');
 
-/** What a part returns that has a section of docs/benchmarks.md to itself. */
+/** Builds the result of a part that has its own section in docs/benchmarks.md. */
 export const section = (part, title, verdicts, body) => ({
   verdicts,
   text: `## ${title}

@@ -1,4 +1,4 @@
-/** What the users of a cluster notice while its agents are re-created: by Raftyard, by hand, by Ansible, and in a mere election. */
+/** Measures the disruption to clients while agents are re-created by Raftyard, manually, or by Ansible, and during a plain election. */
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,7 +29,7 @@ async function until(what, condition) {
   }
 }
 
-/** Asks one server again and again, and the next one after each failure. @returns its answers with their times, and how to end */
+/** Polls one server, and switches to the next after each failure. @returns the timed responses, and a function that stops polling */
 function keepAsking(ask) {
   const answers = [];
   let going = true;
@@ -48,8 +48,8 @@ function keepAsking(ask) {
 }
 
 /**
- * Runs a change with a writer and a reader at work, until both are served as before.
- * @param change may return, by node, from when to when it re-created that node
+ * Runs a change under read and write traffic, until both have recovered.
+ * @param change may return the start and end of each node's re-creation
  */
 async function noticed(hosts, clients, change) {
   const folder = `kv/${randomUUID()}/`;
@@ -101,7 +101,7 @@ async function noticed(hosts, clients, change) {
   }
 }
 
-/** Raises the cluster of a document, with a service on each client, and measures each way so many times. */
+/** Deploys a document with a service on each client, and measures each method for the given number of rounds. */
 async function measureForm(hosts, folder, text, rounds) {
   const topology = parse(text);
   const [{ nodes }] = topology.datacenters;

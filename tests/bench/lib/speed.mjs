@@ -1,4 +1,4 @@
-/** The product's own time, each figure beside its comparison in the same round: look, apply, again, destroy. */
+/** Measures Raftyard's own time against a baseline in the same round: preflight, apply, second apply, destroy. */
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +8,7 @@ import { output } from './hosts.mjs';
 import { phasesOf } from './phases.mjs';
 import { ansibleIn, floor } from './ways.mjs';
 
-/** Addresses that are looked at, all of them on the range's three hosts. */
+/** Numbers of addresses to inspect, all on the range's three hosts. */
 export const SIZES = [3, 16, 64];
 /** Last part of the first address that the bench adds to a host. */
 const FIRST = 120;
@@ -24,7 +24,7 @@ async function timed(work) {
   return performance.now() - began;
 }
 
-/** The addresses: those of the hosts, then as many more as are missing, put onto the hosts in turn. */
+/** Returns the hosts' addresses, followed by extra ones assigned round-robin to the hosts. */
 function places(hosts, count) {
   const net = hosts.list[0].address.split('.').slice(0, 3).join('.');
   return Array.from({ length: count }, (_, index) => {
@@ -36,10 +36,10 @@ function places(hosts, count) {
   });
 }
 
-/** Where sshd is told to take as many log-ins at once as the hosts that one stands for would. */
+/** sshd configuration that allows as many concurrent logins as the simulated hosts would. */
 const SSHD = '/etc/ssh/sshd_config.d/raftyard-bench.conf';
 
-/** The hosts answer on all addresses until they boot again, and turn nobody away until {@link asBefore}. */
+/** The hosts answer on all addresses until they reboot, and accept unlimited logins until {@link asBefore}. */
 async function addAddresses(hosts, all) {
   for (const host of hosts.list) {
     const lines = all
@@ -95,7 +95,7 @@ function documentOf(hosts, all, image) {
   });
 }
 
-/** `raftyard` with its most memory in MiB. */
+/** Runs `raftyard` and records its peak memory in MiB. */
 async function raftyard(folder, argv) {
   const peak = join(folder, 'peak');
   const env = { ...process.env, RAFTYARD_BENCH_PEAK: peak };
@@ -133,7 +133,7 @@ function factsByAnsible(hosts, all, folder) {
   };
 }
 
-/** Looks at each number of addresses, beside Ansible. @returns a row for each, milliseconds and MiB */
+/** Runs a preflight for each number of addresses, compared with Ansible. @returns one row each, in milliseconds and MiB */
 export async function measureLook(hosts, folder, image, sizes, roundsAt) {
   const all = places(hosts, Math.max(...sizes));
   await addAddresses(hosts, all);
@@ -145,7 +145,7 @@ export async function measureLook(hosts, folder, image, sizes, roundsAt) {
     const facts = factsByAnsible(hosts, some, folder);
     const row = { size, look: [], ansible: [], peak: [] };
     const look = async () => row.peak.push(await raftyard(folder, ['plan', document, '--json']));
-    // Once each before the clock runs: files are in memory.
+    // One untimed run of each warms the file cache.
     if (rows.length === 0) {
       await raftyard(folder, ['plan', document, '--json']);
       await facts();
@@ -165,7 +165,7 @@ export async function measureLook(hosts, folder, image, sizes, roundsAt) {
   return rows;
 }
 
-/** Everywhere at once, over connections of their own, as a person's ssh is. */
+/** Runs a command on all hosts in parallel, over separate connections. */
 const everywhere = (hosts, command) => Promise.all(hosts.list.map((host) => hosts.ssh(host, command)));
 
 /** Bare hosts whose firewalld runs; with `open`, the ports of a cluster are open already. */
@@ -185,7 +185,7 @@ async function journalOf(document) {
   return readFileSync(join(raftyardHome(), 'journal', `${id}.jsonl`), 'utf8');
 }
 
-/** One life of a cluster: the floor, apply, the same again, a plan, docker stop, destroy. */
+/** Measures one cluster lifecycle: baseline, apply, second apply, plan, docker stop, destroy. */
 async function life(hosts, document, start, folder) {
   await walled(hosts, true);
   await start.prepare();

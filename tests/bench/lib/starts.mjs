@@ -1,4 +1,4 @@
-/** Starts of the command line and of the window, each beside the least that a program of its kind needs, in turn. */
+/** Measures start-up of the command line and the window, alternating with a minimal program of the same kind. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { root } from '../../../scripts/lib/run.mjs';
@@ -8,7 +8,7 @@ import { atMost, median, s, section, spread, within } from './report.mjs';
 
 /** Chromium writes its code cache over the first starts. */
 const UNCACHED = 3;
-/** Until what follows the first screen is loaded. */
+/** Time for the code behind the first screen to load. */
 const SETTLE_MS = 1000;
 const raftyard = join(root, 'bin', 'raftyard.js');
 const example = join(root, 'assets', 'examples', 'three-servers.raftyard');
@@ -26,7 +26,7 @@ const STARTS = {
 
 /** @returns {Promise<Record<keyof STARTS, number[]>>} milliseconds from the start of each to its end */
 async function measureCommands(count) {
-  // Reading extra certificates takes Node longer than its whole start, which would flatter every ratio.
+  // Loading extra certificates takes Node longer than its whole start-up, which would distort every ratio.
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
   const times = Object.fromEntries(Object.keys(STARTS).map((name) => [name, []]));
   // The first round warms the file system's cache.
@@ -53,7 +53,7 @@ const WINDOWS = {
   },
 };
 
-/** @returns for each window the milliseconds of its very first start and of those that count, and their memory */
+/** @returns for each window, the milliseconds of its first start and of the measured starts, and their memory */
 async function measureWindows(withApp, folder, count) {
   const results = Object.fromEntries(Object.keys(WINDOWS).map((name) => [name, { times: [], mb: [] }]));
   for (let round = 0; round < UNCACHED + count; round++)

@@ -1,4 +1,4 @@
-/** The four ways from bare hosts to a cluster that are compared. */
+/** The four compared methods of deploying a cluster on clean hosts. */
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
@@ -7,7 +7,7 @@ import { output } from './hosts.mjs';
 export const raftyard = (argv, options) =>
   output(process.execPath, [join(root, 'bin', 'raftyard.js'), ...argv], options);
 
-/** The tutorial's script for the host at this place, with this host's addresses and image. */
+/** Returns the classic-style start script for the host at this index, with its addresses and image. */
 export function seedScript(hosts, index, image) {
   const number = String(index + 1).padStart(2, '0');
   const flags = index === 0 ? '-bootstrap-expect 3' : `-retry-join ${hosts[0].address}`;
@@ -22,7 +22,7 @@ docker run -d \\
 `;
 }
 
-/** The tutorial's steps by hand: for one host after the other, make the script, then run it. */
+/** Manual deployment: creates and runs the start script on one host after another. */
 export function scripts(hosts, image) {
   return async () => {
     for (const [index, host] of hosts.list.entries())
@@ -51,7 +51,7 @@ const playbook = (serial) => `- hosts: consul
       ansible.builtin.command: sh /opt/consul/consul-start.sh
 `;
 
-/** A playbook with the tutorial's steps, pipelining on, `serial` hosts at a time. @param starts the script of each host */
+/** Runs a playbook with the same steps, with pipelining, `serial` hosts at a time. @param starts the script of each host */
 export function ansible(hosts, starts, folder, serial = '100%') {
   const place = mkdtempSync(join(folder, 'ansible-'));
   const list = hosts.list.slice(0, starts.length);
@@ -73,7 +73,7 @@ export function ansible(hosts, starts, folder, serial = '100%') {
   return () => output('ansible-playbook', ['-i', join(place, 'hosts.ini'), join(place, 'site.yml')], { env });
 }
 
-/** The environment of Ansible with what it needs, and all that it keeps, in one folder. */
+/** Returns an environment that keeps all of Ansible's files in one folder. */
 export const ansibleIn = (place) => ({
   ...process.env,
   LC_ALL: 'C.UTF-8',
@@ -83,8 +83,8 @@ export const ansibleIn = (place) => ({
 });
 
 /**
- * The floor: the very containers that Raftyard makes, by `docker run` on all hosts at once; what they mount is there
- * before the clock starts. `shared`: over connections that are open already, else each logs in first.
+ * The baseline: starts the same containers as Raftyard with `docker run` on all hosts at once; mounted files are written before timing
+ * starts. With `shared`, connections are already open; otherwise each logs in first.
  */
 export async function floor(hosts, document, { shared = true } = {}) {
   const { plan } = JSON.parse(await raftyard(['plan', document, '--json']));
@@ -111,7 +111,7 @@ export async function floor(hosts, document, { shared = true } = {}) {
   };
 }
 
-/** `raftyard apply`; gives the quorum time of its own summary, in milliseconds. */
+/** Runs `raftyard apply`; returns the time to quorum from its summary, in milliseconds. */
 export function apply(document) {
   return async () => {
     const lines = (await raftyard(['apply', document, '--yes', '--json'])).trim().split('\n');

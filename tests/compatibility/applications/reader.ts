@@ -1,4 +1,4 @@
-/** A reader who follows the guide's page on applications: edits the document, and runs Compose on the hosts. */
+/** Follows the guide's page on applications as a user would: edits the document, and runs Compose on the hosts. */
 import { createReadStream, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -30,7 +30,7 @@ export async function shell(host: string, script: string, input?: string | Reada
 const upload = (host: string, path: string, content: string | Readable, mode: string): Promise<string> =>
   shell(host, `mkdir -p ${dirname(path)}; cat > ${path}; chmod ${mode} ${path}`, content);
 
-/** Gives a host Compose and these images. They stay for the next story. */
+/** Installs Compose and these images on a host. They are kept for the next story. */
 async function equip(host: string, images: readonly ImageName[]): Promise<void> {
   await upload(host, PLUGIN, createReadStream(await conda(COMPOSE)), '755');
   for (const name of images) {

@@ -7,7 +7,7 @@ interface Point {
   readonly y: number;
 }
 
-/** The topology as a picture: cards of nodes in their datacenters. */
+/** The canvas: node cards in their datacenters. */
 export class CanvasPage extends Screen {
   node(name: string): Locator {
     return this.page.getByTestId(`node-card-${name}`);
@@ -28,7 +28,7 @@ export class CanvasPage extends Screen {
     return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
   }
 
-  /** Drags a card as a hand does: down, some way, to the place, up. */
+  /** Drags a card as a user would: press, move a little, move to the target, release. */
   async drag(name: string, to: Point): Promise<void> {
     const from = await this.centreOf(this.node(name));
     await this.page.mouse.move(from.x, from.y);
@@ -38,7 +38,7 @@ export class CanvasPage extends Screen {
     await this.page.mouse.up();
   }
 
-  /** The picture moves for a moment: a place is read once it stands. */
+  /** Waits until an element has stopped moving. */
   async stands(locator: Locator): Promise<void> {
     let last = '';
     await expect
@@ -57,7 +57,7 @@ export class CanvasPage extends Screen {
       .evaluate((element) => new DOMMatrix(getComputedStyle(element).transform).a);
   }
 
-  /** Which nodes' cards are on the canvas from edge to edge. */
+  /** Returns the nodes whose cards are fully visible. */
   async inSight(names: readonly string[]): Promise<string[]> {
     const pane = await this.page.getByTestId('canvas').boundingBox();
     const boxes = await Promise.all(names.map((name) => this.node(name).boundingBox()));

@@ -3,7 +3,7 @@ import { Screen } from './screen.js';
 
 export type ViewName = 'Topology' | 'Plan' | 'Services' | 'Access' | 'Consul UI' | 'Logs' | 'Export';
 
-/** What stands around every view of a document: rail and top bar. */
+/** The frame around every view of a document: navigation rail and top bar. */
 export class MainPage extends Screen {
   get health(): Locator {
     return this.page.getByTestId('health');

@@ -19,7 +19,7 @@ export class PlanPage extends Screen {
     return this.page.getByTestId('steps');
   }
 
-  /** A host among those of the plan: shows how it is doing, and chooses its steps. */
+  /** A host of the plan: shows its status, and filters the steps. */
   lane(host: string): Locator {
     return this.page.getByTestId(`lane-${host}`);
   }
@@ -28,14 +28,14 @@ export class PlanPage extends Screen {
     return this.page.getByTestId(`issue-${code}`);
   }
 
-  /** Plans, and waits for the new plan on the screen: one made before stays there until then. */
+  /** Plans, and waits for the new plan to replace the previous one on the screen. */
   async make(): Promise<void> {
     await new MainPage(this).button(/^Plan/).click();
     await this.page.getByTestId('looking').waitFor({ state: 'detached', timeout: 60_000 });
     await this.counts.waitFor({ timeout: 60_000 });
   }
 
-  /** The way of an upgrade, with the state of each part. */
+  /** The upgrade path, with the state of each part. */
   get upgrade(): Locator {
     return this.page.getByTestId('upgrade-way');
   }
@@ -45,7 +45,7 @@ export class PlanPage extends Screen {
     return this.page.getByTestId('upgrade-start');
   }
 
-  /** Chooses another Consul for the cluster, and waits for the way there. */
+  /** Selects another Consul version, and waits for the upgrade path. */
   async showUpgrade(version: string): Promise<void> {
     await new MainPage(this).show('Topology');
     await this.page.locator('.react-flow__pane').click({ position: { x: 8, y: 8 } });
@@ -55,20 +55,20 @@ export class PlanPage extends Screen {
     await this.upgrade.waitFor({ timeout: 60_000 });
   }
 
-  /** Ticks all that wants a yes. */
+  /** Ticks all confirmations. */
   async confirmAll(): Promise<void> {
     for (const box of await this.page.getByRole('checkbox', { name: 'I have read this' }).all())
       await box.check();
   }
 
-  /** Confirms all, applies, and waits for the end. @throws where the run does not begin, with what is said */
+  /** Confirms everything, applies, and waits for the end. @throws with the displayed error if the run does not start */
   async apply(): Promise<string> {
     await this.confirmAll();
     await this.applyButton.click();
     return await this.ended();
   }
 
-  /** Waits for the end of a run, and gives its result. @throws where it ends without one, with what is said instead */
+  /** Waits for the end of a run, and returns its result. @throws with the displayed error if there is no result */
   async ended(): Promise<string> {
     const summary = this.page.getByTestId('summary');
     const refused = this.page.getByTestId('run-error');

@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
 import { Screen } from './screen.js';
 
-/** What the app asks while it works: keys of hosts, passwords, passphrases. */
+/** The app's prompts: host keys, passwords, passphrases. */
 export class QuestionDialogs extends Screen {
-  /** Answers for as many unknown host keys, one after another. */
+  /** Answers this many host key prompts in sequence. */
   async hostKeys(count: number, answer: 'trust' | 'refuse'): Promise<void> {
     const fingerprint = this.page.getByTestId('fingerprint');
     for (let asked = 0; asked < count; asked++) {

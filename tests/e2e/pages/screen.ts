@@ -1,6 +1,6 @@
 import type { Page } from 'playwright';
 
-/** A part of the window. The page is asked for each time: an app that is started again has another. */
+/** A part of the window. The page is looked up on each use, because a restarted app has a new one. */
 export abstract class Screen {
   constructor(private readonly window: { readonly page: Page }) {}
 

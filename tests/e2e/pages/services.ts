@@ -20,7 +20,7 @@ export class ServicesPage extends Screen {
     return this.page.getByRole('region', { name });
   }
 
-  /** Asks for a name, by default for the one that stands there. */
+  /** Looks up a name, by default the one already entered. */
   async lookUp(name?: string): Promise<void> {
     if (name !== undefined) await this.page.getByTestId('lookup-name').fill(name);
     await this.page.getByTestId('lookup-go').click();

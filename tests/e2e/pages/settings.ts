@@ -18,7 +18,7 @@ export class SettingsDialog extends Screen {
     await this.dialog.waitFor();
   }
 
-  /** Chooses a theme or a language by its words. */
+  /** Selects a theme or a language by its label. */
   async choose(words: string): Promise<void> {
     await this.dialog.getByText(words, { exact: true }).click();
   }

@@ -157,7 +157,7 @@ describe('the way from the system’s browser', () => {
     for (const close of closers.splice(0)) close();
   });
 
-  /** A tunnel to an agent that answers with what it was asked. */
+  /** A tunnel to an agent that echoes requests. */
   async function tunnel(): Promise<Tunnel> {
     const agent = createServer((request, response) => response.end(`${request.method} ${request.url}`));
     await new Promise<void>((resolve) => agent.listen(0, '127.0.0.1', resolve));
@@ -215,7 +215,7 @@ describe('the way from the system’s browser', () => {
     }
   });
 
-  // Only root can be somebody else for a moment.
+  // Only root can temporarily switch users.
   it.runIf(process.platform === 'linux' && process.getuid?.() === 0)(
     'is closed to programs of other users, who can read the arguments of the browser',
     async () => {
@@ -245,7 +245,7 @@ describe('the server that answers', () => {
   });
   const read: Upstream = { method: 'GET', path: '/ui/', headers: {} };
 
-  /** Hosts that answer or do not, and who was asked in which order. */
+  /** Fake hosts, some unreachable; records the order in which they are tried. */
   function pool(dead: ReadonlySet<string>) {
     const order: string[] = [];
     let held = 0;

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { leaveInOrder } from '../../../src/main/app/leaving.js';
 import { Tasks } from '../../../src/main/ipc/tasks.js';
 
-/** Electron's app, as far as it is told to quit. */
+/** A stand-in for the quit behaviour of Electron's app. */
 class StandInApp extends EventEmitter {
   gone = false;
 
@@ -25,7 +25,7 @@ const start = (log: string[], isOpen = () => false, mostMs?: number) => {
   return { app, tasks };
 };
 
-/** A step that comes to its end after it was cancelled, as a container that is being replaced. */
+/** A step that finishes after cancellation, like a container replacement. */
 const step = (log: string[]) => async (signal: AbortSignal) => {
   while (!signal.aborted) await sleep(1);
   await sleep(30);

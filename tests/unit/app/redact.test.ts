@@ -28,7 +28,7 @@ describe('what must not be in a log', () => {
         const redactor = new Redactor();
         redactor.learn(secret);
         const clean = redactor.redact(`${before}${secret}${after}`).replaceAll('[hidden]', '');
-        // What is left and what comes behind may meet to the same letters: not the secret itself.
+        // Exclude inputs whose surrounding text happens to spell the secret.
         fc.pre(!`${before}${after}`.includes(secret) && !'[hidden]'.includes(secret));
         expect(clean.length).toBeLessThanOrEqual(before.length + after.length);
       }),

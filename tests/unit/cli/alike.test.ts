@@ -1,4 +1,4 @@
-/** What many hosts have in common is told once, and nothing that differs is folded away. */
+/** Output common to many hosts is printed once, and differences are never hidden. */
 import { expect, it } from 'vitest';
 import { checkLines, issueLines } from '../../../src/main/cli/print/plan.js';
 import { styleIn } from '../../../src/main/cli/print/style.js';

@@ -272,7 +272,7 @@ describe('apply', () => {
     expect(refused.stderr).toContain('--expose-api');
     const forced = await raftyard(['apply', document, '--yes', '--expose-api'], fakeIo(), services);
     expect([forced.code, applied.length]).toEqual([0, 1]);
-    // What runs already is opened by nobody.
+    // The API is already exposed, so this plan does not expose it.
     const facts = appliedFacts(open, bareFacts(open), planApply(open, bareFacts(open)));
     const same = await raftyard(['apply', document, '--yes'], fakeIo(), cluster({ facts }));
     expect(same.code).toBe(0);

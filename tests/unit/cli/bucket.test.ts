@@ -22,7 +22,7 @@ import { fakeIo, raftyard } from './fake-io.js';
 const real = process.env['RAFTYARD_TEST_BUCKET'];
 const { AWS_ACCESS_KEY_ID = 'id', AWS_SECRET_ACCESS_KEY = 'secret' } = real === undefined ? {} : process.env;
 const objects = new Map<string, Buffer>();
-/** What the storage makes of an object when it is read. */
+/** Transforms an object when it is read from the storage. */
 let served = (_key: string, content: Buffer): Buffer => content;
 const server = createServer(async (request, response) => {
   const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');

@@ -1,4 +1,4 @@
-/** `raftyard snapshot drill`: what it compares, with which token, and that nothing of it is left. */
+/** `raftyard snapshot drill`: what it compares, which token it uses, and its clean-up. */
 import { createReadStream, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';

@@ -47,7 +47,7 @@ const writable = (sink: string[]): Writable =>
     },
   });
 
-/** A terminal, or none, with answers prepared. */
+/** Fake I/O, with or without a terminal, with prepared answers. */
 export function fakeIo({ tty = false, answers = [], env }: FakeOptions = {}): FakeIo {
   const out: string[] = [];
   const errors: string[] = [];
@@ -118,7 +118,7 @@ function only(names: readonly string[], given: object): object {
   return { ...Object.fromEntries(names.map((name) => [name, unexpected])), ...given };
 }
 
-/** As the real one, with nothing to lock. */
+/** Like the real one, but without locks. */
 const unlocked = ({ applyPlan = unexpected }: Partial<Fakes>) =>
   (async (topology, context, { plan: make, agreed, begin, ...options }) => {
     const plan = await make(context);

@@ -1,4 +1,4 @@
-/** What scripts rely on, for every command. `raftyard()` also holds each output with `--json` against the schema. */
+/** The JSON contract of every command. `raftyard()` also validates each `--json` output against the schema. */
 import { Writable } from 'node:stream';
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';

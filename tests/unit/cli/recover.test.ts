@@ -1,4 +1,4 @@
-/** `raftyard recover`: nobody is given up without a person who types the name. */
+/** `raftyard recover`: a server is given up only if the user types its name. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';

@@ -51,7 +51,7 @@ let count = 0;
 const newVault = (): string => join(folder, `vault-${++count}.json`);
 
 describe('a host that never had the keys of a cluster', () => {
-  /** Every host shows this key, and has nothing of the cluster. */
+  /** Every host presents this key, and has nothing of the cluster installed. */
   const showing = (hostKey: string): Services => {
     const connection = (host: Host) =>
       ({ host, hostKey, script: async () => ({ stdout: '' }) }) as unknown as HostConnection;
@@ -85,7 +85,7 @@ describe('a host that never had the keys of a cluster', () => {
     const declined = await run('SHA256:evil', fakeIo({ tty: true, answers: ['n'] }));
     expect([declined.code, given.length]).toEqual([130, before]);
     expect(declined.stdout).toContain('192.0.2.1, host key SHA256:evil');
-    // Declined is not agreed to: it needs the flag.
+    // Declining gives no consent, so the flag is still required.
     expect((await run('SHA256:evil', fakeIo(), '--yes', '--allow-secret-references')).code).toBe(0);
   });
 });
@@ -209,7 +209,7 @@ describe('the vault of the command line', () => {
     expect(await besideSnapshots()).toContain(key);
     expect(given.at(-1)?.value(GOSSIP_KEY)).toBe(key);
 
-    // Another key of the same cluster is not written over by accident.
+    // Another key of the same cluster is not overwritten by accident.
     const third = newVault();
     const there = ['--vault', third, '--vault-passphrase-file', passphraseFile];
     await raftyard(['apply', document, '--yes', ...there], fakeIo(), services());
@@ -225,7 +225,7 @@ describe('the vault of the command line', () => {
     await raftyard(['apply', document, '--yes', ...there], fakeIo(), services());
     expect(given.at(-1)?.value(GOSSIP_KEY)).toBe(key);
 
-    // After a change of the key, the kit says of itself that it is the older one.
+    // After a key rotation, the kit is reported as outdated.
     await given.at(-1)?.makeNextKey();
     await given.at(-1)?.promote(GOSSIP_KEY_NEXT, GOSSIP_KEY);
     const outdated = await raftyard(['secrets', 'restore', kit, ...there, ...withKit], fakeIo());
@@ -344,7 +344,7 @@ describe('certificates on the command line', () => {
     expect(agent.checkPrivateKey(createPrivateKey(read('agent-key.pem')))).toBe(true);
     for (const name of ['ca.pem', 'agent.pem', 'agent-key.pem'])
       expect(statSync(join(out, 'docker02', name)).mode & 0o777).toBe(0o600);
-    // The same ones a second time: nothing is made anew behind the hosts' back.
+    // A second export returns the same certificates; none is regenerated without the hosts getting it.
     const first = read('agent.pem');
     expect((await raftyard(argv, fakeIo(), services())).stderr).toContain('already exists');
     expect((await raftyard([...argv, '--force'], fakeIo(), services())).code).toBe(0);

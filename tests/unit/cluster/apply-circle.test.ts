@@ -17,7 +17,7 @@ import type { Secure, Topology } from '../../../src/shared/topology/types.js';
 import { VERSIONS } from '../consul-client/stand-in.js';
 import { StandInCluster } from './stand-in-cluster.js';
 
-/** They are between Raftyard and the host's firewall, engine and network, whatever the Consul: the stand-in does what they are for. */
+/** Steps that depend on the host's firewall, engine and network, not on the Consul version; the stand-in simulates their effect. */
 const OF_THE_HOST: ReadonlySet<StepKind> = new Set(['firewall-open', 'image-pull', 'network-check']);
 const APPLY: Change = { kind: 'apply', options: {} };
 

@@ -1,4 +1,4 @@
-/** The first management token, where Consul's answer is lost on the way. */
+/** ACL bootstrap when Consul's response is lost. */
 import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
@@ -18,7 +18,7 @@ const topology = newTopology({
   secure: { ...NOT_SECURED, acl: true },
 });
 
-/** @param takes whether it makes the token that is proposed, as from 1.15 on */
+/** @param takes whether it accepts the proposed token, as Consul 1.15 and later do */
 async function cluster(takes: boolean, madeBefore = false) {
   const store = memoryStore();
   const secrets = await ClusterSecrets.of(topology, store);
@@ -111,7 +111,7 @@ describe('the first management token', () => {
     expect(await bootstrapAcl({ kind: 'acl-bootstrap', reset: false }, context)).toBe('done');
     expect(made).toContain(secrets.token(MANAGEMENT_TOKEN));
     expect(secrets.has(MANAGEMENT_TOKEN_NEXT)).toBe(false);
-    // Kept before it was sent, and sent to nobody but the agent.
+    // The token is stored before it is sent, and is sent only to the agent.
     expect(seen).toMatchObject({ keptBefore: true, listeners: new Set(['consul01']), resets });
   });
 

@@ -24,7 +24,7 @@ const WISH: CertificateOrder = {
   addresses: ['198.18.0.11', '127.0.0.1', 'fd00::11'],
 };
 
-/** The certificate that a server presents to somebody who trusts the CA and asks for the name. */
+/** Returns the certificate that a server presents to a client that trusts the CA and verifies the name. */
 async function presented(server: KeyPair, ca: string, client: KeyPair | undefined, name: string) {
   const listener = createServer({
     cert: server.certificate,
@@ -181,7 +181,7 @@ describe('a CA of the user’s own', () => {
     const own = files(EC);
     const now = Date.now();
     const ca = await readCa(own.certificate, own.key, now);
-    // What `openssl ecparam` writes before a key is no key.
+    // The parameters block that `openssl ecparam` writes before a key is not a key.
     const key = `-----BEGIN EC PARAMETERS-----\nBgUrgQQAIg==\n-----END EC PARAMETERS-----\n${own.key}`;
     for (const chosen of [
       [own.certificate, key],

@@ -54,7 +54,7 @@ function applied(
 }
 
 const FIRST = new Map<string, Promise<Plan>>();
-/** A new cluster that the plan for bare hosts was applied to; that one is the same each time. */
+/** Returns a newly deployed cluster; the initial plan is the same each time. */
 async function raised(version: string, secure: Secure): Promise<StandInCluster> {
   const topology = documentOf(version, secure);
   const cluster = new StandInCluster(version, topology);
@@ -129,7 +129,7 @@ describe.each([VERSIONS[0], VERSIONS.at(-1)].flatMap((version) => version ?? [])
     it.each([
       ['gossip', { rotate: true, asked: 'rotate' }, true],
       ['gossip', { asked: 'reset-acl' }, true],
-      // A roll-out of ACLs makes the tokens anew on its way.
+      // An ACL roll-out regenerates the tokens anyway.
       ['acl', { asked: 'reset-acl' }, false],
       ['acl', { rotate: true, asked: 'rotate' }, true],
     ] as const)('with %s on its way, %o does what it says or is refused', async (part, asked, refused) => {
@@ -142,13 +142,13 @@ describe.each([VERSIONS[0], VERSIONS.at(-1)].flatMap((version) => version ?? [])
       const plan = planApply(topology, await cluster.look(topology), { secrets: secretsKnown(asked) });
       const codes = plan.issues.filter(({ severity }) => severity === 'blocker').map(({ code }) => code);
       expect(codes).toEqual(refused ? ['roll-out-first'] : []);
-      // Without the wish the roll-out goes on.
+      // Without the request, the roll-out continues.
       expect(changeCount(await planned(cluster, topology))).toBeGreaterThan(0);
     });
   },
 );
 
-/** Nobody sends in the clear while another takes nothing but what is encrypted, and the other way about. */
+/** Asserts that no agent sends plaintext while another accepts only encrypted traffic, and vice versa. */
 function understood(cluster: StandInCluster): void {
   const { inForce } = cluster;
   const takesOnlyEncrypted = inForce.some(
@@ -168,7 +168,7 @@ function understood(cluster: StandInCluster): void {
 }
 
 const CUT: readonly (readonly [string, string, Secure])[] = [
-  // The last line that says what is in force, and one that says what its files say.
+  // The last release line that reports effective settings, and one that reports its files.
   ['1.12.9', 'gossip', { ...NOT_SECURED, gossip: true }],
   ['1.22.0', 'gossip', { ...NOT_SECURED, gossip: true }],
   ['1.22.0', 'all', ALL],
@@ -182,7 +182,7 @@ describe.each(CUT)('on Consul %s a roll-out of %s that is cut short', (version, 
     const whole = inOrder(plan);
     const first = whole.findIndex(({ action }) => action.kind === 'container-restart');
     const cuts = whole.flatMap(({ action }, index) =>
-      // What is before the first restart changes agents as any apply does.
+      // Steps before the first restart change agents like any other apply.
       index >= first - 1 && (action.kind === 'secret-file' || action.kind === 'container-restart')
         ? [index + 1]
         : [],

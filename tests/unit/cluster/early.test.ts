@@ -1,4 +1,4 @@
-/** Consul 0.5.2, the tutorial's own: no autopilot, no API of Raft. */
+/** Consul 0.5.2 has no autopilot and no Raft API. */
 import { type PassThrough, Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
@@ -17,7 +17,7 @@ import type { Host, Topology } from '../../../src/shared/topology/types.js';
 import { type EarlyAgent, type EarlyMember, earlyAnswer, earlyInfo } from '../consul-client/early.js';
 import { appliedFacts, bareFacts } from '../plan/fixture.js';
 
-/** The tutorial's cluster. */
+/** A classic-style cluster. */
 const topology: Topology = {
   ...newTopology({
     name: 'shop',
@@ -45,7 +45,7 @@ interface Cluster {
   readonly checks?: (host: string) => HttpResponse | undefined;
 }
 
-/** Docker, as far as a program is run in a container: `consul info` alone. */
+/** A Docker stand-in that can only exec `consul info`. */
 const dockerOf = (agent: EarlyAgent, applied: number | undefined) => ({
   getContainer: () => ({
     exec: async ({ Cmd }: { readonly Cmd: readonly string[] }) => {
@@ -267,7 +267,7 @@ describe('its cluster', () => {
   it('plans nothing where it is as the document says', async () => {
     const bare = bareFacts(topology);
     const first = planApply(topology, bare);
-    // It has no autopilot that could be told anything.
+    // This version has no autopilot to configure.
     expect(first.steps.map(({ action }) => action.kind)).not.toContain('autopilot');
     const facts = appliedFacts(topology, bare, first);
     const seen = await Promise.all(
@@ -283,7 +283,7 @@ describe('its cluster', () => {
 });
 
 describe('an answer that cannot be read', () => {
-  /** A server that says something else than Consul does, at one path. */
+  /** A server that returns an invalid response at one path. */
   const lying = (path: string) =>
     status(topology, {
       connector: {

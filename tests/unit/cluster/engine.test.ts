@@ -1,4 +1,4 @@
-/** An engine's restart takes the host's agent with it: it passes the same gate. */
+/** Restarting an engine also restarts the host's agent, so it passes the same gate. */
 import { describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import { executeStep } from '../../../src/main/cluster/apply/executor.js';
@@ -24,9 +24,9 @@ class Hosts {
   readonly flushed = new Set(NAMES);
   /** Agents that do not answer. */
   readonly away = new Set<string>();
-  /** What Docker's chains were, where that was written down. */
+  /** Whether a snapshot of Docker's chains was saved. */
   snapshot = false;
-  /** Most servers that were away at the same time. */
+  /** Maximum number of servers that were down at once. */
   most = 0;
   readonly restarted: string[] = [];
 
@@ -92,7 +92,7 @@ class Hosts {
           signal: abort.signal,
           progress: (_part: undefined, message: Text) => {
             said.push(english(message));
-            // Nothing that is restarted here comes back sooner: who waits for the others waits in vain.
+            // Restarted servers cannot return earlier, so waiting for them would be in vain.
             if (this.restarted.length === 0) abort.abort();
           },
           apply: { away: new Map(), turns },

@@ -1,4 +1,4 @@
-/** Files that an agent's turn wrote are put back as they were. */
+/** Files written for an agent's restart are restored on rollback. */
 import { describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import { executeStep } from '../../../src/main/cluster/apply/executor.js';
@@ -31,7 +31,7 @@ function host(start: Readonly<Record<string, string>>) {
       connection,
       apply: { former },
       topology: { workdir: '/opt/consul' },
-      // A client can always be spared.
+      // A client is always safe to stop.
       nodes: new Map([['node1', { role: 'client' }]]),
       step: { node: 'node1', ...step },
     }) as unknown as StepContext;

@@ -1,4 +1,4 @@
-/** Whether the servers that stay can do without one, and whether one that was started again is back. */
+/** Whether a server is safe to stop, and whether a restarted one is healthy again. */
 import { describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import {
@@ -37,15 +37,15 @@ describe('a server is spared', () => {
     ['HHH'],
     ['HHHHH'],
     ['HHHHx'],
-    // It is ill itself, and all others are well: this is how it is mended.
+    // This server is the only unhealthy one, and restarting it is the repair.
     ['xHH'],
     ['xHHHH'],
-    // One or two: the plan has asked.
+    // With one or two servers, the plan has already asked for confirmation.
     ['H'],
     ['x'],
     ['HH'],
     ['xH'],
-    // Not a voter (yet): the others are a quorum of themselves.
+    // Not a voter yet, so the others have quorum on their own.
     ['hHHH'],
   ])('of %s', (states) => {
     expect(first(states)).toBeNull();
@@ -184,7 +184,7 @@ function recorded(
     connectionOf: async (host: string) => connection(host),
     step: { node },
     signal: abort.signal,
-    // It waits, so that it can be given up.
+    // Cancel as soon as it waits.
     progress: (_part: undefined, message: Text) => {
       said.push(english(message));
       abort.abort();
@@ -223,7 +223,7 @@ it('a server that was just stopped is ill, though autopilot does not know it yet
   expect(await said(spare, ['node3'])).toBeUndefined();
 });
 
-/** What keeps an agent from being called back; null when it is. */
+/** Returns why an agent is not considered healthy; null if it is. */
 async function missing(
   version: string,
   node: string,
@@ -262,8 +262,8 @@ describe.each(['1.8.7', '1.12.9', '1.21.4'])('an agent of Consul %s that was sta
 });
 
 /**
- * Spares a server, and tells what it was asked about the leader's office.
- * @param takesMs how long the cluster takes to have another leader after it was told to
+ * Prepares to stop a server, and returns the leadership transfer requests.
+ * @param takesMs how long the cluster takes to elect another leader after the request
  */
 async function handingOver(version: string, node: string, leads: string, takesMs = 0) {
   const { context, said } = recorded(version, node);

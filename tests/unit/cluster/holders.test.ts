@@ -1,4 +1,4 @@
-/** Who is given a cluster's secrets: shown by what the hosts of a document with its id receive. */
+/** Verifies which hosts get a cluster's secrets, by what the hosts of a document with its id receive. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,7 +27,7 @@ const real: Topology = {
   }),
   workdir: join(folder, 'real'),
 };
-/** Written by somebody who has seen the cluster's id, and has a host and a folder of his own. */
+/** Written by an attacker who knows the cluster's id, and controls a host and a folder. */
 const evil: Topology = {
   ...real,
   workdir: join(folder, 'evil'),
@@ -59,7 +59,7 @@ function hostsOf(key: string): { connector: HostConnector; tokens: string[] } {
   };
 }
 
-/** What every look does: it connects, and asks the agent. */
+/** Connects and queries the agent, as every preflight does. */
 async function look(topology: Topology, connector: HostConnector): Promise<void> {
   for (const host of topology.hosts) {
     const { connection } = await connector.connect(host);
@@ -87,7 +87,7 @@ describe('the secrets of a cluster', () => {
     expect(tokens).toEqual([secrets.value(READ_TOKEN)]);
     await secrets.keepManagementToken('all-rights');
     await look(real, applying({ connector }, secrets).connector);
-    // An apply reads with no more either.
+    // An apply also reads with the read-only token.
     expect(tokens).toEqual([secrets.value(READ_TOKEN), secrets.value(READ_TOKEN)]);
   });
 
@@ -151,7 +151,7 @@ describe('the secrets of a cluster', () => {
     await look(real, reading({ connector }, opened).connector);
     expect(tokens).toEqual([secrets.value(READ_TOKEN)]);
     expect(opened.forPlan().newcomers).toEqual([]);
-    // Written down: the next time it is known.
+    // The host is recorded, so it is known next time.
     expect(JSON.parse(store.kept.get(`hosts/${real.id}`) ?? '')).toEqual(['SHA256:real 192.0.2.1']);
   });
   it('are for all hosts that two Raftyards add at the same time', async () => {
@@ -163,7 +163,7 @@ describe('the secrets of a cluster', () => {
       ...store,
       read: async (prefix) => {
         const found = await store.read(prefix);
-        // The other one writes between this reading and the next writing.
+        // The other process writes between this read and the next write.
         if (racing && prefix === record)
           store.kept.set(record, JSON.stringify(['SHA256:real 192.0.2.1', other]));
         return found;

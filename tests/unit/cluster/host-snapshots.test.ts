@@ -85,7 +85,7 @@ it('are listed with index, size and time, downloaded with what is known of them,
 
   await deleteHostSnapshot(topology, latest ?? '', context);
   expect(readdirSync(folder).sort()).toEqual([files[0], 'mine.snap']);
-  // The folder tells everybody the time of the last snapshot.
+  // The folder's timestamp shows every user the time of the last snapshot.
   expect(statSync(folder).mtimeMs).toBe(1_800_000_000_000);
   await expect(deleteHostSnapshot(topology, latest ?? '', context)).rejects.toMatchObject({ code: 'io' });
   await deleteHostSnapshot(topology, older ?? '', context);
@@ -117,7 +117,7 @@ it('have beside them what a restore elsewhere needs, once a timer saves them, an
   expect(recordOf(saved.path)).toMatchObject({ ...record, consul: '1.8.7', index: 54 });
   expect(readFileSync(kitOf(saved.path) ?? '', 'utf8')).toBe('sealed');
 
-  // Root writes through no link of another user.
+  // Root must not write through another user's symlink.
   const theirs = join(home, 'theirs');
   writeFileSync(theirs, 'untouched');
   symlinkSync(theirs, join(folder, '.cluster.json.new'));

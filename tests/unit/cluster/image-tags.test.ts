@@ -1,4 +1,4 @@
-/** Which versions a registry has: asked of real HTTP servers, good ones and hostile ones. */
+/** Listing a registry's versions, against well-behaved and hostile HTTP servers. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { imageVersions } from '../../../src/main/features/images/versions/index.js';
 import { listVersions } from '../../../src/main/features/images/versions/list.js';
@@ -233,7 +233,7 @@ describe('what is no list', () => {
   });
 });
 
-/** A host whose curl is this computer's fetch: what it is given stays to be looked at. */
+/** A host whose curl is backed by this computer's fetch; records its arguments and input. */
 function hostWithCurl(ran: { argv: readonly string[]; stdin: string }[], code = 0): HostConnector {
   const exec = async (argv: readonly string[], { stdin, onOutput }: ExecOptions) => {
     const text = String(stdin);
@@ -303,7 +303,7 @@ describe('the document’s versions', () => {
   it('are asked through a host where this computer gets no list, with no secret among the arguments', async () => {
     let first = true;
     const { at } = await registry((request, response, own) => {
-      // This computer stands behind a portal.
+      // Simulates a captive portal in front of this computer.
       if (first) response.writeHead(302, { location: '/portal' }).end();
       else locked(request, response, own);
       first = false;

@@ -1,4 +1,4 @@
-/** Clusters as people start them (public reports): what the agents say becomes the document, and the rest is named. */
+/** Imports clusters started as in public reports: the agents' settings become the document, and the rest is listed in notes. */
 import { describe, expect, it } from 'vitest';
 import { applyUnderLock } from '../../../src/main/cluster/apply/under-lock.js';
 import { containerFacts } from '../../../src/main/cluster/preflight/docker.js';

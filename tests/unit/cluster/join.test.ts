@@ -1,4 +1,4 @@
-/** Joining agents of which some do not come. */
+/** Joining agents when some are unreachable. */
 import { describe, expect, it, vi } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import { joinAgents } from '../../../src/main/cluster/apply/steps/join.js';

@@ -1,4 +1,4 @@
-/** The end of a change of the gossip key, on servers that say what real ones do. */
+/** The last phase of a gossip key rotation, with real servers' responses. */
 import { describe, expect, it, vi } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import { promoteSecret } from '../../../src/main/cluster/apply/steps/secrets.js';
@@ -20,9 +20,7 @@ type Counts = readonly [has: Readonly<Record<string, number>>, sends: Readonly<R
 const hosts = [1, 2, 3].map((n) => ({ name: `docker0${n}`, address: `192.0.2.${n}` }));
 const topology = newTopology({ name: 'shop', hosts, secure: { ...NOT_SECURED, gossip: true } });
 
-/**
- * @param said by the last server of its LAN pool at each look, the last one for ever; with the others all is well
- */
+/** @param said the last server's LAN pool response at each poll; the last one repeats. The other servers are healthy. */
 async function promote(
   version: string,
   said: (old: string, next: string) => readonly Counts[],
@@ -50,7 +48,7 @@ async function promote(
     host: { name, address: '192.0.2.1' },
     hostKey: `SHA256:${name}`,
     http: async (request: HttpRequest) => {
-      // Every look takes ten seconds of the step's time.
+      // Every poll takes ten seconds of the step's time.
       vi.advanceTimersByTime(10_000 / hosts.length);
       if (name === 'docker03' && request.path.startsWith('/v1/operator/keyring') && failures-- > 0)
         return {
@@ -63,7 +61,7 @@ async function promote(
       });
     },
   });
-  // As after a look at the hosts, and a yes to the plan.
+  // State after a preflight and a confirmed plan.
   await secrets.meet(connection('docker01') as unknown as HostConnection);
   await secrets.admit();
   const context = {

@@ -15,7 +15,7 @@ const VERSIONS = Object.keys(RECORDED);
 
 const logOf = (version: string, cause: string): string | undefined => RECORDED[version]?.[cause]?.join('\n');
 
-/** What is said of agents that exited. */
+/** Expected causes for agents that exited. */
 const STARTING: Readonly<Record<string, string>> = {
   'advertise-any':
     'node1 cannot start: it advertises an address that no other agent can reach (0.0.0.0 or ::)',
@@ -44,7 +44,7 @@ const ACCEPTED: Readonly<Record<string, (version: string) => boolean>> = {
   'tls-block': (version) => version !== '1.8.7',
 };
 
-/** What is said of agents that run without their cluster, or whose servers log another one that tries to join. */
+/** Expected causes for agents that run but have not joined, or whose servers log a failed join. */
 const JOINING: Readonly<Record<string, string>> = {
   'other-gossip-key.cluster':
     'another agent tries to join node1 with a different gossip key, or one of the two has none',

@@ -1,4 +1,4 @@
-/** An agent leaves for good: never while the others need it, and never half. */
+/** An agent leaves permanently: never while quorum needs it, and never partially. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import { executeStep } from '../../../src/main/cluster/apply/executor.js';

@@ -1,6 +1,6 @@
 /**
- * Hosts on which people started Consul with `docker run`: their engines inspect the containers, and the agents in them answer what real ones
- * of a version did (tests/fixtures/consul-answers), with the values of these.
+ * Hosts with manually started Consul containers. Their engines can inspect the containers, and the agents return recorded responses
+ * (tests/fixtures/consul-answers) with these values substituted.
  */
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
@@ -64,7 +64,7 @@ export interface MadeHost {
   /** As given to import: an IP address or a name. */
   readonly address: string;
   readonly containers: readonly MadeContainer[];
-  /** Containers that end between the list and the look at them. */
+  /** Containers that exit between being listed and inspected. */
   readonly vanishing?: number;
 }
 

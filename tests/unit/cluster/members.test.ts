@@ -1,4 +1,4 @@
-/** Agents that were started have to be known to a server. */
+/** Started agents must appear in a server's member list. */
 import { describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import { waitForMembers } from '../../../src/main/cluster/apply/steps/members.js';
@@ -8,7 +8,7 @@ type Members = readonly (readonly [string, number])[];
 const ALIVE = 1;
 const FAILED = 4;
 
-/** Answers one after the other, the last one for ever. */
+/** Responses in order; the last one repeats. */
 async function wait(answers: readonly Members[], members: readonly string[], aborted = 99) {
   const said: string[] = [];
   const controller = new AbortController();

@@ -1,4 +1,4 @@
-/** A person stops and restarts a node: the servers that stay are asked first. */
+/** Stopping or restarting a node first checks the remaining servers. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { containerOperation } from '../../../src/main/features/nodes/operation.js';
 import type { HostConnector, HttpRequest } from '../../../src/main/host/types.js';
@@ -23,9 +23,9 @@ if (first === undefined || second === undefined || client === undefined)
   throw new Error('four nodes were asked for');
 
 let engine: StandInEngine;
-/** What the hosts answer to whoever wants their locks. */
+/** The hosts' response to a lock request. */
 let lock: string;
-/** Hosts that answer so; the others give their locks to anyone. */
+/** Hosts that give that response; the others grant the lock. */
 let lockedHosts: readonly string[];
 /** Servers that Consul calls unhealthy. */
 let sick: readonly string[];
@@ -110,7 +110,7 @@ describe('a server', () => {
 
 describe('two servers that are stopped at once', () => {
   it('are checked one after the other, and Consul’s delay does not hide the first', async () => {
-    // Autopilot goes on calling the stopped one healthy.
+    // Autopilot still reports the stopped server as healthy.
     const [one, two] = await Promise.allSettled([operate(first.name, 'stop'), operate(second.name, 'stop')]);
     expect(one).toMatchObject({ status: 'fulfilled' });
     expect(two).toMatchObject({

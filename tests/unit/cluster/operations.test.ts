@@ -1,4 +1,4 @@
-/** What command line and window share: when secrets are unlocked and made, and what is run. */
+/** Shared by command line and window: when secrets are unlocked and generated, and what is run. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -23,7 +23,7 @@ let count = 0;
 let vault = '';
 /** What was asked for, and what happened on hosts, in order. */
 let log: string[] = [];
-/** Facts of each look; the last ones stay. */
+/** Facts of each preflight; the last entry repeats. */
 let looks: Facts[] = [];
 
 beforeEach(() => {
@@ -32,7 +32,7 @@ beforeEach(() => {
   looks = [bareFacts(secured)];
 });
 
-/** Operations on hosts that are made up, for a person who gives these passphrases. */
+/** Operations on fake hosts, with these passphrases as the user's answers. */
 function operations(...answers: readonly (string | null)[]): Promise<ClusterOperations> {
   const left = [...answers];
   const caller: Caller = {

@@ -32,7 +32,7 @@ const VERSIONS = readdirSync(FOLDER, { withFileTypes: true }).flatMap((entry) =>
   entry.isDirectory() ? [entry.name] : [],
 );
 
-/** Secrets as they were; what the recorded cluster knew nothing of, nobody knows. */
+/** The recorded secrets; those that were not recorded are unknown. */
 const secretsOf = ({ digests }: Recorded) => ({
   rotate: false,
   digest: (template: string) => digests[sha256Hex(template)] ?? undefined,

@@ -47,7 +47,7 @@ function contextOf(source: string, { running = false, leader = '', path = '' } =
             resolve({ code: error === null ? 0 : Number(error.code), stdout, stderr }),
           );
           ends.push(once(child, 'exit'));
-          // As sshd does when the channel is closed: the program goes on, and nobody reads what it says.
+          // Like sshd when the channel closes: the program keeps running, and its output is not read.
           signal?.addEventListener('abort', () => {
             child.stdout?.destroy();
             child.stderr?.destroy();

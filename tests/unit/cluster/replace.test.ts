@@ -1,4 +1,4 @@
-/** A container that another one takes the place of goes when the new agent is back, and never before. */
+/** A replaced container is removed only after the new agent is healthy. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import { executeStep } from '../../../src/main/cluster/apply/executor.js';
@@ -167,7 +167,7 @@ describe('a container that was put aside', () => {
   it('is kept through another try that fails, whatever that was', async () => {
     engine.failing.add(NEW);
     engine.start(successor);
-    // The same image as the old one's; but the one in between was newer, and was started.
+    // Same image as the old container, but a newer one was started in between.
     engine.failing.add(OLD);
     await expect(replace(successor, OLD)).rejects.toThrow(/kept as consul02-before$/);
     expect(engine.containers).toEqual(['consul02 exited always', 'consul02-before created no']);

@@ -1,4 +1,4 @@
-/** The note of a restart that is due: written before the file it tells of, and read by the next look. */
+/** The pending-restart marker is written before the file that it refers to, and read by the next preflight. */
 import { describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import { writeSecretFile } from '../../../src/main/cluster/apply/steps/secrets.js';

@@ -1,6 +1,6 @@
 /**
- * What the agents of one cluster decide together, over the HTTP API: leader, ACLs, gossip keys, autopilot. Answers have the form that real
- * agents of the version gave them (tests/fixtures/consul-answers), with the names of this cluster.
+ * Simulates the shared state of a cluster's HTTP API: leader, ACLs, gossip keys, autopilot. Responses have the format recorded from real
+ * agents of that version (tests/fixtures/consul-answers), with this cluster's names.
  */
 import { randomUUID } from 'node:crypto';
 import type { HttpRequest } from '../../../src/main/host/types.js';

@@ -1,7 +1,7 @@
 /**
- * A cluster of stand-in agents that changes as the steps of a plan change it, and is looked at through the real readers.
- * What an agent has in force is what its files said when it was started; what it says of that, a real agent of its version
- * said (tests/fixtures/consul-answers), with the values of its settings put in wherever that one has them.
+ * A cluster of stand-in agents that applies the steps of a plan, and is read through the real parsers. An agent's effective settings are
+ * those of its files when it started. It reports them by substituting them into responses recorded from a real agent of its version
+ * (tests/fixtures/consul-answers).
  */
 
 import { agentFacts } from '../../../src/main/cluster/preflight/agent.js';
@@ -31,7 +31,7 @@ export const secretsKnown = (more: Partial<PlanSecrets> = {}): PlanSecrets => ({
 
 type Tree = Record<string, unknown>;
 
-/** Puts a value in wherever a key stands, whatever it is in. @returns how often */
+/** Sets every occurrence of a key, at any depth. @returns the number of occurrences */
 function putIn(tree: Tree, key: string, value: unknown): number {
   let count = 0;
   for (const [name, below] of Object.entries(tree)) {
@@ -44,7 +44,7 @@ function putIn(tree: Tree, key: string, value: unknown): number {
   return count;
 }
 
-/** From 1.15 on what is said after a reload is the file, of all settings. */
+/** From 1.15 on, a reloaded agent reports the values in its files for all settings. */
 const SHOWS_FILES = '1.15';
 
 export class StandInCluster {
@@ -72,7 +72,7 @@ export class StandInCluster {
     host.start({ ...info, startedAt: `start ${this.#clock}` });
   }
 
-  /** An agent reads its files again: by a service, a certificate, a person. */
+  /** Reloads an agent's files, as after a service change, a new certificate or a manual reload. */
   reload(name: string): void {
     const host = this.#at(name);
     if (host.container !== undefined && reaches(this.version, SHOWS_FILES) === true)
@@ -95,7 +95,7 @@ export class StandInCluster {
     );
   }
 
-  /** Does what a step does to a host; what only waits or looks does nothing. */
+  /** Simulates a step on a host; steps that only wait or read do nothing. */
   run(plan: Plan, step: Step): void {
     const { action } = step;
     const host = this.#at(step.host);
@@ -176,7 +176,7 @@ export class StandInCluster {
     };
     put('Config', 'NodeName', node.node);
     put('Config', 'Datacenter', node.datacenter);
-    // Of Serf itself: no reload changes it.
+    // Reported by Serf, so a reload does not change it.
     put('Stats', 'encrypted', String(inForce.encrypt !== undefined));
     put('DebugConfig', 'EncryptVerifyOutgoing', shown.encrypt_verify_outgoing ?? true);
     put('DebugConfig', 'EncryptVerifyIncoming', shown.encrypt_verify_incoming ?? true);
@@ -236,8 +236,8 @@ export class StandInCluster {
   }
 
   /**
-   * What a look finds.
-   * @param form agents say of themselves what those of a recorded cluster said, untouched
+   * Returns the preflight facts.
+   * @param form if given, agents return the recorded cluster's responses unmodified
    */
   async look(topology: Topology, form?: Form): Promise<Facts> {
     const bare = bareFacts(topology);

@@ -10,7 +10,7 @@ interface Held {
   policy: string;
   state: 'created' | 'running' | 'exited';
   startedAt: string;
-  /** Ends at once, and is restarted by the engine between two looks; undefined where it keeps running. */
+  /** Set if it exits immediately and the engine restarts it between two inspections; undefined if it keeps running. */
   restarts?: number;
 }
 
@@ -26,7 +26,7 @@ export class StandInEngine {
   nextEnds = false;
   /** The container that is started next ends at once each time that the engine restarts it. */
   nextLoops = false;
-  /** Questions in a row that the engine does not answer once a container is to be created, as while it restarts. */
+  /** Number of consecutive requests that fail once a container is to be created, as during an engine restart. */
   awayAtCreate = 0;
   /** What the engine says when it is to start a container, from the second start on. */
   refusesStart: string | undefined;
@@ -100,7 +100,7 @@ export class StandInEngine {
       id: key,
       inspect: async () => {
         const held = this.#find(key);
-        // Two looks at an agent in a loop of crashes: between two starts, then just started again.
+        // Two inspections of a crash-looping agent: between starts, then just restarted.
         const between = held.restarts !== undefined && held.restarts % 2 === 0;
         if (held.restarts !== undefined) {
           held.restarts += 1;

@@ -70,7 +70,7 @@ export class StandInHost {
   due: RestartDue | undefined;
   hasImage = false;
   readonly engine = new StandInEngine();
-  /** Raftyard's own, which a look tells apart from its files. */
+  /** Raftyard's own marker files, which preflight reports separately. */
   readonly #notes = new Map<string, string>();
 
   constructor(readonly node: DesiredNode) {

@@ -1,4 +1,4 @@
-/** A registry on this computer's loopback: its API as far as tags are listed, and what a hostile one makes of it. */
+/** A registry on loopback that lists tags, with well-behaved and hostile variants. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
@@ -41,7 +41,7 @@ export const sends = (
   response.end(JSON.stringify(body));
 };
 
-/** Lists tags to whoever has the authorization; others are told how to come by it. */
+/** Lists tags for authorised requests, and challenges the others. */
 export const guarded =
   (wanted: string, challenge: (at: string) => string, tags: readonly unknown[]): Answer =>
   (request, response, at) => {

@@ -1,4 +1,4 @@
-/** What an agent reads at its start is written within its turn: whoever waits for it, starts as before. */
+/** An agent's files are written only right before its restart, so that agents still waiting would start with their old files. */
 import { describe, expect, it } from 'vitest';
 import type { ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
@@ -73,7 +73,7 @@ describe.each(CHANGES)('%s', (_name, version, first, change) => {
       const own = turns.findIndex((turn) => turn.host === step.host && before(plan, turn).has(step.id));
       for (const turn of turns.slice(0, own)) expect(needs, `${step.id} after ${turn.id}`).toContain(turn.id);
     }
-    // The first step of each waits for the cluster to be able to spare the agent.
+    // The first step of each restart waits until the agent is safe to stop.
     for (const turn of turns.filter(({ host }) => written.some((step) => step.host === host)))
       expect(plan.steps.filter((step) => step.turn === 'begins' && step.host === turn.host)).not.toEqual([]);
   });
@@ -91,7 +91,7 @@ describe.each(CHANGES)('%s', (_name, version, first, change) => {
       if (host === head.host) expect(workdir.files).not.toEqual(found[host]?.workdir.files);
       else {
         expect(workdir.files, host).toEqual(found[host]?.workdir.files);
-        // What is recorded is what is there: destroy finds it, and nobody is said to have edited it.
+        // The recorded state matches the files: destroy finds them, and none is reported as edited.
         expect(workdir.state?.files, host).toEqual(found[host]?.workdir.state?.files);
       }
     }

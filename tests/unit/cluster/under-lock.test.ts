@@ -1,4 +1,4 @@
-/** Locks on hosts that are made up: what is locked when, and what a run may do then. */
+/** Locks on fake hosts: what is locked when, and what a run may do meanwhile. */
 import { execFile as execFileWithCallback, spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -29,7 +29,7 @@ class Hosts {
   readonly log: string[] = [];
   readonly unreachable = new Set<string>();
   readonly dials = new Map<string, number>();
-  /** Answers that are lost on their way, of the next questions. */
+  /** Number of upcoming responses that are lost. */
   lost = 0;
   open = 0;
   readonly #folder = temporaryFolder('raftyard-run-');
@@ -91,7 +91,7 @@ const contextOf = (hosts: Hosts, signal?: AbortSignal): UseCaseContext => ({
   ...(signal === undefined ? {} : { signal }),
 });
 
-/** A look at every host, as preflight does it: a host that cannot be reached does not fail the others. */
+/** Inspects every host like preflight: an unreachable host does not fail the others. */
 const look =
   (hosts: Hosts, plan: Plan) =>
   async ({ connector }: UseCaseContext): Promise<Plan> => {
@@ -219,7 +219,7 @@ describe('the lock of a host', () => {
       const hosts = new Hosts();
       hosts.hold('docker01', holder);
       await expect(lockOf(hosts, 'me').take(false)).rejects.toMatchObject({ code: 'lock-held' });
-      // What was taken beside it is given back.
+      // The other locks that were taken are released.
       expect(hosts.locked).toEqual([`docker01${lockPath(topology.id).replace('/run', '')}`]);
     }
   });

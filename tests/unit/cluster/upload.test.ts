@@ -16,7 +16,7 @@ writeFileSync(from, content);
 const lost = (): RaftyardError =>
   new RaftyardError('connection-lost', 'the connection was lost while running sh', { retryable: true });
 
-/** A host with one file. Each sending is cut after the next of the numbers of bytes, where there is one. */
+/** A host with one file. Each transfer is cut after the next of the given byte counts, if any. */
 class FakeHost {
   file: Buffer | null;
   sent = 0;
@@ -106,7 +106,7 @@ describe('an upload', () => {
     const lost = run(host, { pausesMs: [5, 10, 20, 40, 80] });
     await expect(lost).rejects.toMatchObject({ code: 'connection-lost' });
     expect(host.file?.length).toBe(1_000_000);
-    // The one that got on, then six without a byte: five pauses lie between them.
+    // One attempt with progress, then six without, with five pauses between them.
     expect(host.sendings).toBe(7);
   });
 

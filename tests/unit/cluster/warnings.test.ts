@@ -89,7 +89,7 @@ describe('a host', () => {
     expect(signs.vitals?.diskFreeBytes).toBeGreaterThan(0);
     const old = 'warning the last snapshot of dc1 was saved at 2023-11-14T22:13:20.000Z';
     expect(told(foundBy(topology, [signs], [], []))).toContain(old);
-    // A good one anywhere counts, and without a schedule there is no limit.
+    // One recent snapshot anywhere is enough, and without a schedule there is no age limit.
     const latest = (hours: number) => new Date(Date.now() - hours * 3600_000).toISOString();
     const here = (hours: number) => [{ datacenter: 'dc1', takenAt: latest(hours) }];
     const aboutAge = (...given: Parameters<typeof foundBy>) =>
@@ -163,7 +163,7 @@ describe('agents', () => {
     });
     const [view] = seen({ answering: true, leader: '192.0.2.3:8300' }).servers;
     if (view === undefined) throw new Error('no server');
-    // The second one was asked in the middle of the upgrade, and no more.
+    // The second server was last queried in the middle of the upgrade.
     const first = sawMembers(sawMembers(view, [member('1.8.7')], 1000), [member('2.0.3')], 3000);
     const second = { ...sawMembers(view, [member('1.8.7')], 2000), node: 'node2' };
     const datacenter = { ...seen({}), servers: [first, second] };

@@ -10,7 +10,7 @@ import type { Host } from '../../../src/shared/topology/types.js';
 
 const HOST = { name: 'docker01' } as Host;
 
-/** A host that answers as told, and remembers with which token it was asked. */
+/** A host with scripted responses that records the token of each request. */
 function host(answer: (token: string | undefined, request: HttpRequest) => Partial<HttpResponse>) {
   const asked: (string | undefined)[] = [];
   const connection = {
@@ -53,7 +53,7 @@ describe('a connector with a token', () => {
     expect((await two.connection.http(get())).status).toBe(403);
     expect(denied.asked).toEqual(['weak']);
 
-    // Here the same words are about the token that is asked for.
+    // Here the same error text refers to the token being looked up.
     const about = host(() => ({ status: 403, body: 'ACL not found' }));
     const three = await authorised(about.connector, () => 'good').connect(HOST);
     await three.connection.http(get('/v1/acl/token/x'));

@@ -1,6 +1,6 @@
 /**
- * A server of Consul 0.5.2, the tutorial's: it has neither autopilot nor an API of Raft, says nothing of statistics, and tells
- * its configuration as it read it. Its endpoints and their answers' fields: command/agent/http.go and consul/structs of v0.5.2.
+ * A Consul 0.5.2 server: no autopilot, Raft API or statistics, and it reports its configuration as read. Endpoints and fields follow
+ * command/agent/http.go and consul/structs of v0.5.2.
  */
 import type { HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
 
@@ -88,7 +88,7 @@ const configuration = ({ name, address, server }: EarlyMember): object => ({
   VersionPrerelease: '',
 });
 
-/** What `consul info` prints there, as far as it is about Raft; with `applied` the last entry that it has taken in. */
+/** The Raft part of `consul info`; `applied` is the last applied entry. */
 export const earlyInfo = ({ self, leader }: EarlyAgent, applied: number): string =>
   [
     'agent:',
@@ -113,7 +113,7 @@ export const earlyInfo = ({ self, leader }: EarlyAgent, applied: number): string
     '',
   ].join('\n');
 
-/** Answers as such a server does; 404 with nothing in it for whatever came later. */
+/** Responds like such a server; endpoints added later return an empty 404. */
 export function earlyAnswer(
   { self, members, leader }: EarlyAgent,
   { method, path }: Pick<HttpRequest, 'method' | 'path'>,

@@ -6,7 +6,7 @@ import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/mai
 const FOLDER = join(import.meta.dirname, '../../fixtures/consul-answers');
 
 export interface Recorded {
-  /** What it is an answer to, in a word. */
+  /** Short name of the request. */
   readonly name: string;
   readonly agent: string;
   readonly request: string;
@@ -63,8 +63,8 @@ interface Entry {
 }
 
 /**
- * What is not recorded, from parts that are, as agents of 1.8.7 and 1.21.4 were seen to put it together: a node and its checks, a prepared
- * query for the service web, and the coordinates of servers. Undefined for anything else.
+ * Builds responses that have no recording from recorded parts, in the format of Consul 1.8.7 and 1.21.4: a node and its checks, a prepared
+ * query for the service web, and the coordinates of servers. Returns undefined for anything else.
  */
 function composed(version: string, form: Form, asked: string): unknown {
   const entries = jsonOf(version, form, 'health-web') as readonly Entry[];

@@ -24,7 +24,7 @@ const recorded = (version: string, form: Form, name: string) => {
   return found;
 };
 
-/** What differs between versions, and nothing else does. */
+/** The only fields that differ between versions. */
 const FORMS_OF_SECURED = {
   gossip: { encrypted: true, verifyOutgoing: true, verifyIncoming: true },
   server: { configured: true, verifyOutgoing: true, verifyIncoming: true, verifyServerHostname: true },
@@ -39,7 +39,7 @@ const FORMS_OF_PLAIN = {
   client: { configured: false, verifyOutgoing: false, verifyIncoming: false, verifyServerHostname: false },
   acl: { enabled: false, deny: false },
 };
-/** The word went with 1.11. */
+/** The term was removed in 1.11. */
 const MASTER = new Set(['1.8.7', '1.10.11']);
 const ALL = VERSIONS.flatMap((version) => FORMS.map((form) => [version, form] as const));
 
@@ -388,7 +388,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
   it('has a sample of its metrics, or none yet', async () => {
     const sample = await consul.metrics();
     const answered = recorded(version, form, 'metrics');
-    // What `NaN` is in is no JSON, and comes with 500 at times from 1.12 on.
+    // `NaN` is not valid JSON; from 1.12 on, such a response sometimes has status 500.
     if (answered.status === 500) {
       expect(answered.text).toBe('json: unsupported value: NaN');
       expect(sample).toBeNull();
@@ -398,7 +398,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
       readonly Gauges: readonly { readonly Name: string; readonly Value: number }[];
       readonly Samples: readonly { readonly Name: string; readonly Count: number }[];
     };
-    // One recording is of the first moment of an agent.
+    // One recording is from an agent that had just started.
     if (sample !== null && Gauges.length > 0)
       expect(Math.min(...Object.values(figuresOf(sample, 'server')).map(Number))).toBeGreaterThan(0);
     expect(sample?.gauges.map(({ name, value }) => [name, value])).toEqual(
@@ -424,7 +424,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
       retryable: true,
       message: 'Consul returned 500 for /v1/operator/autopilot/health: No cluster leader',
     });
-    // Any server answers what may be stale, and so does the reader ask.
+    // The reader allows stale reads, which any server can answer.
     expect(await alone.kvRead('app/name')).toMatchObject({ base64: 'cmFmdHlhcmQ=' });
   });
 

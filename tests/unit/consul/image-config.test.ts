@@ -21,7 +21,7 @@ describe('the version of an image by its configuration', () => {
     [['PRODUCT_NAME=consul-enterprise', 'PRODUCT_VERSION=1.21.4+ent'], {}, '1.21.4+ent'],
     [['PRODUCT_NAME=consul', 'PRODUCT_VERSION=1.21.4'], label('shop', '7.0.0'), '1.21.4'],
     [[], label('consul', '1.18.2'), '1.18.2'],
-    // Of the image it was built from, of another product, of nothing that is a version.
+    // Versions of the base image or another product, and values that are not versions.
     [[], label(undefined, '3.19.1'), undefined],
     [[], label('shop', '7.0.0'), undefined],
     [['PRODUCT_NAME=vault', 'PRODUCT_VERSION=1.15.0'], {}, undefined],

@@ -1,4 +1,4 @@
-/** Generated topologies that validation would let through, with as odd values as it lets through. */
+/** Generates valid topologies with the most unusual values that validation accepts. */
 import fc from 'fast-check';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Datacenter, Host, Topology } from '../../../src/shared/topology/types.js';
@@ -112,7 +112,7 @@ export const topologyArbitrary: fc.Arbitrary<Topology> = fc
     ...build(of),
   }));
 
-/** The tutorial's cluster as data. */
+/** A classic-style cluster. */
 export function seedTopology(change: Partial<Topology> = {}): Topology {
   const numbers = [1, 2, 3];
   return {

@@ -67,7 +67,7 @@ describe('desiredNodes', () => {
       ) ?? false;
     expect(said(quiet)).toBe(true);
     expect(said({})).toBe(false);
-    // It has no option for it, and would not start with one that it does not know.
+    // This version has no such option, and does not start with unknown ones.
     expect(said({ ...quiet, image: 'progrium/consul' })).toBe(false);
   });
 

@@ -113,7 +113,7 @@ describe('consul-start.sh of a cluster with encrypted gossip', () => {
 
 const pem = (name: string): string => `-----BEGIN ${name}-----\nreally\n-----END ${name}-----\n`;
 
-/** What a full disk leaves of a file that is written in place: nothing, or its beginning. */
+/** What a full disk leaves of a file written in place: nothing, or a prefix. */
 const CUT_OFF = ['', '{\n', '{\n  "encrypt": ""\n}\n'];
 
 describe('consul-start.sh that finds a file without the secrets', () => {
@@ -205,7 +205,7 @@ describe('consul-start.sh of a cluster with TLS', () => {
   });
 });
 
-/** The old container is put aside, and removed when its successor runs. */
+/** The old container is renamed, and removed once its replacement runs. */
 const REPLACED = ['inspect', 'inspect', 'update', 'stop', 'rename', 'run', 'rm abc123'];
 
 describe('consul-start.sh', () => {
@@ -310,7 +310,7 @@ describe('consul-start.sh', () => {
     // It is listed for three more days, and has no vote.
     expect(run(others('left')).code).toBe(0);
     const all = `${line('node1', 'alive')}${line('node2', 'alive')}${client}`;
-    // With ACLs that are new, the agent has no token to see anyone with.
+    // Right after ACLs are enabled, the agent has no token to list members with.
     expect(run(all).calls.at(-1)).toEqual(['rm', 'abc123']);
     const file = join(workdir(), '.secret', 'agent', 'secret.json');
     const tokens = '"tokens": {\n      "agent": "a-b-c"\n    },\n    "enabled"';

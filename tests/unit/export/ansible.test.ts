@@ -9,7 +9,7 @@ import { at, HOSTILE_OPTION, readYaml, UNREADABLE, Unsafe } from './parse.js';
 
 type Variables = Record<string, unknown>;
 
-/** Templates that are ours: everything else in which Ansible could see one has to be literal. */
+/** Raftyard's own templates; every other value that Ansible could read as a template must be marked literal. */
 const OURS =
   /^(\{\{ lookup\('ansible\.builtin\.(env', '\w+'|file', raftyard_\w+_file)\) \}\}|[^{}]*\{\{ inventory_dir \}\}\/known_hosts[^{}]*)$/;
 

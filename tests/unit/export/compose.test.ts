@@ -8,7 +8,7 @@ import { modernTopology, seedTopology, topologyArbitrary } from '../desired/arbi
 import { arbitraryTopology } from '../topology/arbitrary.js';
 import { at, HOSTILE_OPTION, readYaml, UNREADABLE } from './parse.js';
 
-/** As Compose replaces variables; one that is left is a fault. */
+/** Interpolates variables as Compose does; an unresolved one is an error. */
 function interpolate(value: unknown): unknown {
   if (typeof value === 'string') {
     // The variable that is set in .env: known on the host only.

@@ -161,7 +161,7 @@ describe('exportScripts', () => {
       fc.property(anyTopology, fc.constantFrom('robust' as const, 'classic' as const), (topology, style) => {
         const files = exportScripts(topology, { style });
         const nodes = topology.datacenters.flatMap((datacenter) => datacenter.nodes);
-        // Its script and its README, and what lets others ask it for names.
+        // Its script, its README, and the DNS script.
         expect(files).toHaveLength(1 + (topology.dns === undefined ? 2 : 3) * nodes.length);
         expect(new Set(files.map((file) => file.path)).size).toBe(files.length);
         for (const file of files) {

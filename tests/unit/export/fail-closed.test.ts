@@ -1,4 +1,4 @@
-/** What the READMEs tell people to run by hand: no agent is started without the key that its document asks for. */
+/** The READMEs' manual steps never start an agent without the key that its document requires. */
 import { chmodSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';

@@ -35,6 +35,6 @@ export function at(files: readonly ExportedFile[], path: string): string {
   return file.content;
 }
 
-/** A container's command line with everything that somebody might act on. */
+/** An agent option with the special characters of every format. */
 export const HOSTILE_OPTION =
   '-node-meta=k:{{ lookup("pipe", "id") }}{% raw %}{# #}$HOME$$\u0085\u2028\u202eüñ🚀\'"\\: #';

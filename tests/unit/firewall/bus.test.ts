@@ -19,7 +19,7 @@ import { temporaryFolder } from '../../temporary.js';
 const RICH = 'rule family="ipv4" source address="198.18.0.3" port port="8301" protocol="tcp" accept';
 const QUOTED = `"${RICH.replaceAll('"', '\\"')}"`;
 
-/** A host on which `busctl` answers by what its arguments hold (first match), and `firewall-cmd` tells that it ran. */
+/** A host whose `busctl` responds by the first pattern that matches its arguments, and whose `firewall-cmd` logs that it ran. */
 function host(answers: readonly (readonly [string, string])[]) {
   const folder = temporaryFolder('bus-');
   const log = join(folder, 'calls');
@@ -53,7 +53,7 @@ esac`,
   );
   program('firewall-offline-cmd', 'exit 0');
   program('ip', `echo '2: eth0    inet 198.18.0.2/24 brd 198.18.0.255 scope global eth0'`);
-  // Nobody: what only root asks is no part of this.
+  // An unprivileged user: root-only queries are not tested here.
   program('id', 'echo 1000');
   for (const absent of ['ufw', 'systemctl']) program(absent, 'exit 1');
   return {
@@ -104,7 +104,7 @@ describe('a whole look at a host', () => {
 });
 
 describe('the look at a firewalld', () => {
-  /** What a host may be like, and by which way its facts come. */
+  /** Host configurations, and the method by which their facts are read. */
   const ROWS: readonly [string, (readonly [string, string])[], 'bus' | 'programs'][] = [
     ['firewalld 0.4 and newer, any busctl', but(), 'bus'],
     ['no busctl, or none that talks to the bus', [], 'programs'],

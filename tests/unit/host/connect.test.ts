@@ -61,7 +61,7 @@ function host(port: number, ssh: Partial<SshSettings> = {}, name = 'a'): Host {
   };
 }
 
-/** Agrees to what the document refers to, and answers the rest. */
+/** Prompts that consent to the document's references, and answer the other questions. */
 const person = (hostKey: ConnectorPrompts['hostKey']): ConnectorPrompts => ({
   hostKey,
   consent: () => Promise.resolve('given'),
@@ -142,7 +142,7 @@ describe('a connection that several wait for', () => {
 });
 
 describe('a server that has no place at the moment', () => {
-  /** Hangs up on the first callers, as sshd does at MaxStartups, and leads the others to a server. */
+  /** Drops the first connections, as sshd does at MaxStartups, and forwards the others to a server. */
   async function busy(
     drops: number,
     words = 'Exceeded MaxStartups\r\n',

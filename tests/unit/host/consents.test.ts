@@ -1,4 +1,4 @@
-/** What a document gets of this computer, shown by what a real SSH server of somebody else receives. */
+/** Verifies what a document can obtain from this computer, by what a third-party SSH server receives. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
@@ -45,7 +45,7 @@ interface Peer {
   readonly got: string[];
 }
 
-/** Somebody's server: it lets everybody in, and notes with what. */
+/** A third-party server that accepts every login and records its credentials. */
 async function peer(key = newKeyPair()): Promise<Peer> {
   const got: string[] = [];
   const server = new ssh2.Server({ hostKeys: [key.private] }, (client) => {
@@ -71,7 +71,7 @@ const host = ({ port, key }: Peer, ssh: Partial<SshSettings> = {}, name = 'docke
 let count = 0;
 const newStore = (): string => join(folder, `known-${++count}`);
 
-/** A connector of a document, and all that the person is asked. */
+/** Returns a document's connector, and all prompts shown to the user. */
 function opening(
   hosts: readonly Host[],
   answer: Consent,
@@ -220,7 +220,7 @@ describe('a secret that a document refers to', () => {
     for (const file of files) {
       const { all, asked } = opening([host(evil, { password: `file:${file}` })], 'given');
       expect(await all()).toMatchObject([{ status: 'rejected', reason: { code: 'auth-failed' } }]);
-      // The key of the host may be asked about; the file is not worth a question of its own.
+      // A host key prompt is allowed; the file must not cause a separate one.
       expect(asked.length).toBeLessThanOrEqual(1);
     }
     expect(evil.got).toEqual([]);

@@ -1,4 +1,4 @@
-/** Ways to a host's Docker Engine. */
+/** Transports to a host's Docker Engine. */
 import { expect, it } from 'vitest';
 import { openDocker } from '../../../src/main/host/docker/client.js';
 

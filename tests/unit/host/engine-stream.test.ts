@@ -1,4 +1,4 @@
-/** An engine that lies, or is broken, answered by a real server: nothing of it ends the process, fills the memory or holds a run up. */
+/** A malicious or broken engine, simulated by a real server, cannot crash the process, exhaust memory or stall a run. */
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
@@ -114,7 +114,7 @@ describe('output of containers', () => {
 });
 
 it('reads no duration out of a long text', () => {
-  // A search through it all takes a quarter of an hour.
+  // Scanning the whole input would take 15 minutes.
   expect(measuredMs('1'.repeat(700_000))).toBeNull();
   expect(measuredMs('1m2.5s')).toBe(62_500);
 });

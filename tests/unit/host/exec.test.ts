@@ -86,7 +86,7 @@ it('a host that answers every command with its own words: they are the error', a
 });
 
 describe('sudo-rs', () => {
-  /** Does as sudo-rs 0.2.5 of Debian 13 did: its words, its prompt, and that it reads all input that is there. */
+  /** Imitates sudo-rs 0.2.5 of Debian 13: its messages, its prompt, and that it reads all available input. */
   const SUDO_RS = `
 if [ "$1" = -n ]; then echo 'sudo-rs: interactive authentication is required' >&2; exit 1; fi
 printf '[sudo: %s] Password: ' "$4" >&2

@@ -1,4 +1,4 @@
-/** This computer's own ssh as a client: what it is given, and what comes of it at a real SSH server. */
+/** The system's ssh as the client: its arguments, and the result against a real SSH server. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
@@ -74,7 +74,7 @@ describe('what ssh is given', () => {
     expect(argv).toContain('IdentitiesOnly=yes');
     expect(argv).toContain('-f');
     expect(argv).not.toContain('-F');
-    // What the document leaves open, the configuration decides.
+    // The SSH configuration decides what the document leaves unset.
     expect(settingsArguments(host({ open: ['user', 'port'] }, 'web1'), undefined)).toEqual([
       '-G',
       '--',
@@ -237,7 +237,7 @@ describe.runIf(hasSsh)('a server that only ssh reaches', () => {
   }
 
   let count = 0;
-  /** A person whose configuration names the host, and who answers like this. */
+  /** A user whose SSH configuration names the host, with these prompt answers. */
   function person(
     port: number,
     answer: Consent,

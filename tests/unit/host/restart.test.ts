@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { restartEngine } from '../../../src/main/host/docker/restart.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 
-/** Docker's unit: started three times and no more until its count is reset. */
+/** Docker's unit allows three starts until its counter is reset. */
 function host(starts: number) {
   let left = starts;
   const started: string[] = [];

@@ -48,11 +48,11 @@ interface Seen {
   readonly users: string[];
   /** Keys that were shown, in order, once each. */
   readonly shown: string[];
-  /** Ports that it was asked to lead to. */
+  /** Ports that it was asked to forward to. */
   readonly led: number[];
 }
 
-/** A server that takes one key from any user, runs nothing, and leads to loopback ports. */
+/** A server that accepts one key for any user, runs nothing, and forwards to loopback ports. */
 async function server(key: Key): Promise<{ port: number; seen: Seen; cut(): void }> {
   const seen: Seen = { users: [], shown: [], led: [] };
   const clients = new Set<Connection>();
@@ -203,7 +203,7 @@ describe('a host that ~/.ssh/config knows', () => {
 });
 
 describe('a host behind a jump host', () => {
-  /** A gate that leads nowhere. @param answer to the request for a connection; null: it forwards nothing */
+  /** A jump host that never connects. @param answer response to a forwarding request; null: forwarding is disabled */
   async function gate(answer: ((reject: () => void) => void) | null): Promise<string> {
     const made = new ssh2.Server({ hostKeys: [hostKey] }, (client) => {
       client.on('error', () => undefined);

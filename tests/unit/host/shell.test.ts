@@ -80,7 +80,7 @@ describe('what a login shell writes of its own', () => {
     const skipped = skipPreface(stream, mark);
     stream.write(`greeting ${mark.slice(0, 5)}`);
     stream.write(`${mark.slice(5)}`);
-    // The first piece ended in the beginning of the mark, not of another word.
+    // The first chunk ends with a prefix of the marker, not of other text.
     stream.write('HTTP/1.1 200');
     await skipped;
     stream.end();

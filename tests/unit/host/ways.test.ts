@@ -1,4 +1,4 @@
-/** Ways to log in, against a real SSH server in this process. */
+/** Authentication methods, against a real SSH server in this process. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
@@ -62,7 +62,7 @@ function host(port: number, ssh: Partial<SshSettings>): Host {
   };
 }
 
-/** A pool whose person answers by what is asked. */
+/** A connection pool whose prompts are answered by their text. */
 function pool(answers: Readonly<Record<string, string>>): { pool: HostConnector; asked: SecretQuestion[] } {
   const asked: SecretQuestion[] = [];
   const made = createConnector({
@@ -87,7 +87,7 @@ function pool(answers: Readonly<Record<string, string>>): { pool: HostConnector;
 
 type Questions = { readonly prompt: string; readonly echo: boolean }[];
 
-/** Asks, and takes exactly these answers. */
+/** Sends prompts, and accepts exactly these answers. */
 function questionnaire(context: KeyboardAuthContext, prompts: Questions, right: readonly string[]): void {
   context.prompt(prompts, (answers) => {
     if (JSON.stringify(answers) === JSON.stringify(right)) context.accept();

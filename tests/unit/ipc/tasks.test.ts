@@ -128,7 +128,7 @@ describe('a question', () => {
     expect(await first.questions.secret(password)).toBe('open sesame');
     expect([...durable.kept]).toEqual([[`password ${boundTo}`, 'open sesame']]);
     expect(first.learned).toEqual(['open sesame']);
-    // Of what is sent to the window only the question: the secret came from there and does not go back.
+    // Only the question is sent to the window; the secret comes from there and is never sent back.
     expect(JSON.stringify(first.sent)).not.toContain('open sesame');
 
     const fleeting = keeper(false);

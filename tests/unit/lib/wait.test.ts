@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { inTime, pause, pollUntil } from '../../../src/main/lib/wait.js';
 
-/** A pause that nobody would sit out: a test that returns has not waited for its end. */
+/** Longer than any test timeout: a test that returns cannot have waited for it. */
 const FOREVER_MS = 3_600_000;
 
 const counting = (answers: readonly (string | null)[]) => {

@@ -12,7 +12,7 @@ describe('what is shipped', () => {
     const names = shipped.map(({ name }) => name);
     for (const name of ['ssh2', 'dockerode', 'react', 'zustand', '@xyflow/react', '@xyflow/system'])
       expect(names).toContain(name);
-    // What only builds and tests is not.
+    // Build and test dependencies are not shipped.
     for (const name of ['vitest', 'playwright', 'typescript', 'electron-builder'])
       expect(names).not.toContain(name);
     const allowed = (licence: string): boolean =>

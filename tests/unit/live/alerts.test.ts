@@ -3,7 +3,7 @@ import { Alerts, type LiveProblemCode, problem } from '../../../src/shared/live/
 import { msg } from '../../../src/shared/text/index.js';
 import { healthy, snapshotOf } from './fixture.js';
 
-/** What is told of a cluster that has these problems, every three seconds the next ones. */
+/** Returns the alerts for a sequence of problem lists, three seconds apart. */
 function told(...moments: readonly (readonly LiveProblemCode[])[]): string[] {
   const alerts = new Alerts();
   return moments.flatMap((codes, index) => {

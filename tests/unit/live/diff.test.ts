@@ -30,7 +30,7 @@ const statuses = (seen: ClusterSeen, status: Record<string, LiveStatus>, now = 3
     ),
   );
 
-/** Kinds of events along a way of states. */
+/** Returns the kinds of events for a sequence of states. */
 function story(...states: readonly ClusterSeen[]): string[] {
   let before: LiveSnapshot | null = null;
   return states.flatMap((state) => {
@@ -107,7 +107,7 @@ describe('what happened', () => {
     const fewer = everywhere(seen, (view) => ({ ...view, raft: raft(['node1', 'node2'], 2) }));
     const again = everywhere(seen, (view) => ({ ...view, raft: raft(NAMES, 3) }));
     expect(story(seen, fewer, again)).toEqual(['voter-removed node3', 'voter-added node3']);
-    // Learning who votes is no change of it.
+    // First learning who votes is not a change.
     const unknown = everywhere(seen, (view) => ({ ...view, raft: undefined }));
     expect(story(unknown, seen)).toEqual([]);
   });
@@ -162,7 +162,7 @@ describe('what happened', () => {
       'node-failed',
       'leader-moved',
     ]);
-    // Beginning to see is not a return.
+    // The first observation is not a recovery.
     expect(story(nothingSeen(planned, 0), seen).map((event) => event.split(' ')[0])).toEqual(['fresh']);
   });
 });
@@ -207,7 +207,7 @@ describe('any sequence of answers', () => {
           const old = before.datacenters[0];
           const now = after.datacenters[0];
           if (old === undefined || now === undefined) throw new Error('no datacenter');
-          // At most one word on the leader, and exactly when it is another one.
+          // At most one leader event, and only if the leader has changed.
           const told = events.filter((event) => event.kind.startsWith('leader-'));
           expect(told).toHaveLength(old.leader === now.leader ? 0 : 1);
           if (now.leader === null && told.length > 0) expect(told[0]?.from).toBe(old.leader);

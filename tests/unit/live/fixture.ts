@@ -1,4 +1,4 @@
-/** A cluster as the watch would have seen it. */
+/** Fixtures of a cluster as observed by the watch. */
 import {
   buildSnapshot,
   type ClusterSeen,

@@ -13,7 +13,7 @@ import { healthy, snapshotOf } from './fixture.js';
 const START = Date.parse('2026-01-01T00:00:00Z');
 const at = (seconds: number): string => new Date(START + seconds * 1000).toISOString();
 
-/** A picture with so many services, all of whose checks are in one state. */
+/** A live state with this many services, whose checks all have one status. */
 function picture(status: CheckStatus, seconds: number, count = 1): LiveSnapshot {
   return {
     ...snapshotOf(healthy()),

@@ -54,13 +54,13 @@ describe('quorum', () => {
           1500,
         ),
       );
-    // Docker tells of a stopped container before gossip tells of a failed agent.
+    // Docker reports a stopped container before gossip reports a failed agent.
     const early = snapshotOf({ ...healthy(), containers: { node3: 'exited' } });
     expect(quorumAfterLosing(early, 'dc1', ['node2'])).toMatchObject({ aliveAfter: 1, stopsWrites: true });
     expect(quorumAfterLosing(early, 'dc1', ['node3'])).toMatchObject({ aliveAfter: 2, stopsWrites: false });
     const two = snapshotOf(seen);
     expect(quorumAfterLosing(two, 'dc1', ['node2'])).toMatchObject({ aliveAfter: 1, stopsWrites: true });
-    // One that is dead already is no loss.
+    // Losing an already failed server changes nothing.
     expect(quorumAfterLosing(two, 'dc1', ['node3'])).toMatchObject({ aliveAfter: 2, stopsWrites: false });
   });
 

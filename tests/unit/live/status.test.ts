@@ -46,7 +46,7 @@ describe('the status', () => {
       inServer(healthy(), 'dc1', 'node3', (view) => sawLeader(view, leaderAt('node3'), 1000)),
     );
     expect([status.datacenters[0]?.leader, status.healthy, said(status)]).toEqual([null, false, [problem]]);
-    // The same address, in another way.
+    // The same address in another notation.
     const same = inServer(healthy(), 'dc1', 'node3', (view) =>
       sawLeader(view, '[::ffff:10.0.0.1]:8300', 1000),
     );

@@ -1,4 +1,4 @@
-/** Faults of a cluster whose agents are all alive, and the words for agents that differ from the document. */
+/** Problems of a cluster whose agents are all alive, and the messages for agents that differ from the document. */
 import { describe, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
 import { formerServerProblems } from '../../../src/main/cluster/sessions/host-faults.js';

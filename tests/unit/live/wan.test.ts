@@ -23,7 +23,7 @@ const view = (from: string, alive: Readonly<Record<string, boolean>>): WanView =
   members: Object.entries(alive).map(([datacenter, lives]) => ({ datacenter, alive: lives })),
 });
 
-/** What is seen when these datacenters answer and say this. */
+/** Returns the observation when these datacenters respond with this data. */
 function seen(answering: readonly string[], wanViews: readonly WanView[]): ClusterSeen {
   const nothing = nothingSeen(planned, 0);
   return {
@@ -63,7 +63,7 @@ describe('links between datacenters', () => {
       ['dc1-west', 'connected'],
       ['east-west', 'connected'],
     ]);
-    // Never met is as good as cut.
+    // Datacenters that never joined count as partitioned.
     expect(linksOf(seen(ALL, [view('dc1', { dc1: true })]))[0]).toEqual(['dc1-east', 'cut']);
   });
 
@@ -93,7 +93,7 @@ describe('links between datacenters', () => {
       kind: 'wan-back',
       to: 'west',
     });
-    // What was not known before has not come back.
+    // A link that was unknown before is not reported as recovered.
     const unknown = buildSnapshot(planned, seen([], []), null, 0);
     expect(diffLive(unknown, before).map(({ kind }) => kind)).not.toContain('wan-back');
   });

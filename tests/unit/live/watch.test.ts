@@ -1,4 +1,4 @@
-/** The parts of the watch that decide: what to ask next, whom to read, when to give up. */
+/** The watch's decisions: what to query next, which server to read, and when to give up. */
 
 import { describe, expect, it } from 'vitest';
 import type { Indexed, Wait } from '../../../src/main/consul/client.js';
@@ -14,7 +14,7 @@ import { english } from '../../../src/shared/text/index.js';
 import type { Host, Node } from '../../../src/shared/topology/types.js';
 
 describe('blocking queries', () => {
-  /** Asks along a list of answers and gives what was asked with, and what was taken in. */
+  /** Follows a list of responses; returns the query parameters and the accepted values. */
   async function along(answers: readonly (Indexed<string> | null | Error)[]) {
     const end = new AbortController();
     const asked: (number | undefined)[] = [];

@@ -32,7 +32,7 @@ const saying = (facts: Facts, minQuorum: number, more = {}): Facts =>
     ),
   );
 
-/** As a Raftyard left it that knew nothing of MinQuorum. */
+/** As left by a Raftyard version without MinQuorum support. */
 const asByAnOlderOne = (facts: Facts): Facts =>
   Object.fromEntries(
     Object.entries(facts).map(([host, found]) => {

@@ -89,7 +89,7 @@ function after(topology: Topology, before: Look, plan: Plan): Look {
 const of = (plan: Plan, kind: Step['action']['kind']): Step[] =>
   plan.steps.filter(({ action }) => action.kind === kind);
 const codes = (plan: Plan): string[] => plan.issues.map(({ code }) => code);
-/** All steps that a step waits for, near and far. */
+/** Returns the direct and transitive dependencies of a step. */
 function waitsFor(plan: Plan, step: Step | undefined): Set<string> {
   const all = new Set<string>();
   const visit = (ids: readonly string[]): void => {
@@ -126,7 +126,7 @@ describe('DNS for containers', () => {
     expect(codes(plan).filter((code) => code === 'engine-restart')).toHaveLength(3);
     const then = after(topology, facts, plan);
     expect(changeCount(planApply(topology, then))).toBe(0);
-    // The host moves to other resolvers: said, and not followed by itself.
+    // The host's resolvers change: this is reported, but not followed automatically.
     const moved = Object.fromEntries(
       Object.entries(then).map(([host, value]) => [
         host,
@@ -154,7 +154,7 @@ describe('DNS for containers', () => {
     const servers = engines.slice(0, 3).map(({ id }) => id);
     for (const [index, step] of engines.entries())
       expect(steps(step).sort(), step.id).toEqual([...servers.slice(0, index), quorum?.id].sort());
-    // One at a time all the same.
+    // Hosts are still changed one at a time.
     const check = of(plan, 'dns-check').find(({ host }) => host === 'docker06');
     expect(check?.startAfter).toEqual([engines[3]?.id]);
   });
@@ -355,7 +355,7 @@ describe('what stops it', () => {
     };
     expect(blockers({})).toEqual(['dns-ubi', 'dns-ubi', 'dns-ubi']);
     expect(blockers({ containers: false })).toEqual([]);
-    // Where a host lets everybody listen there, an agent that answers already shows it.
+    // If the host lets any user bind that port, an agent that already answers there proves it.
     expect(blockers({}, listener('172.17.0.1', 'consul'))).toEqual([]);
   });
 

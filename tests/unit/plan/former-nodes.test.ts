@@ -30,7 +30,7 @@ const blockers = (plan: Plan): { code: string; message: string; hint: string | u
     .map(({ code, message, hint }) => ({ code, message, hint }));
 const steps = (plan: Plan, kind: StepKind): Step[] => plan.steps.filter(({ action }) => action.kind === kind);
 
-/** The facts as the agents of all hosts say otherwise. */
+/** Returns the facts with a change to the agent of every host. */
 const told = (facts: Facts, change: (agent: Agent) => Agent): Facts =>
   Object.fromEntries(
     Object.entries(facts).map(([host, found]) => [

@@ -120,7 +120,7 @@ describe('a pinned image', () => {
     // Engines with containerd’s store: the id is the digest.
     expect(hasImage(node, facts({ id: DIGEST }))).toBe(true);
     expect(hasImage(node, facts({}, { digest: DIGEST, id: OTHER }))).toBe(true);
-    // Proven for another digest, or for another image than the name stands for now.
+    // Verified for another digest, or for an image that the name no longer refers to.
     expect(hasImage(node, facts({}, { digest: OTHER, id: OTHER }))).toBe(false);
     expect(hasImage(node, facts({ id: `sha256:${'c'.repeat(64)}` }, { digest: DIGEST, id: OTHER }))).toBe(
       false,
@@ -182,12 +182,12 @@ describe('the version that a new agent has to say', () => {
   };
 
   it.each([
-    // The image on the host tells more than its tag.
+    // The image on the host takes precedence over its tag.
     ['hashicorp/consul:1.22', { present: true, consulVersion: '1.22.4' }, '1.22.4'],
     ['hashicorp/consul:1.22', {}, '1.22'],
     ['registry.corp/hashicorp/consul:1.21.4', {}, '1.21.4'],
     ['hashicorp/consul:latest', {}, undefined],
-    // Numbers of their own, it may be.
+    // A private registry may use its own version numbers.
     ['registry.corp/consul:3.4', {}, undefined],
     ['registry.corp/consul:3.4', { present: true, consulVersion: '1.21.4' }, '1.21.4'],
     ['progrium/consul', { present: true, consulVersion: '0.5.2' }, undefined],

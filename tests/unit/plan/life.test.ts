@@ -1,4 +1,4 @@
-/** What is planned where nobody leads: a first raise goes on, a cluster that lived is only started. */
+/** Plans without a leader: a first deployment continues, and a previously running cluster is only started. */
 import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { lifeOf } from '../../../src/shared/plan/cluster/life.js';
@@ -128,7 +128,7 @@ describe('without a leader', () => {
     expect(said(plan)).toEqual([]);
     const steps = of(plan, 'container-replace');
     expect(steps.map(({ node }) => node)).toEqual(['node1', 'node2', 'node3']);
-    // Nobody could say whether the others can spare one, nor that it is back.
+    // Without a leader, neither safety to stop nor recovery can be verified.
     expect(steps.map(({ action }) => 'live' in action && action.live)).toEqual([false, false, false]);
     expect(plan.steps.filter(({ turn }) => turn !== undefined)).toEqual([]);
     for (const [index, step] of steps.slice(1).entries()) expect(step.needs).toContain(steps[index]?.id);

@@ -205,7 +205,7 @@ describe('any edit of the document', () => {
       );
       if (stays) return;
       destructive += 1;
-      // Every old server goes. Some loss must wait for a new server's vote, and all of its host's data with it.
+      // Every old server is removed. At least one removal, with all data on its host, must wait until a new server votes.
       const afterVote = (loss: Step): boolean =>
         of(plan, 'quorum').some(
           (vote) => follows(plan, loss, vote) && created.some((start) => follows(plan, vote, start)),

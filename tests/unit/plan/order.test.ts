@@ -1,4 +1,4 @@
-/** In which order agents are changed: what is ill, servers, the leader, clients; and one datacenter after the other. */
+/** Order of agent changes: unhealthy agents, servers, the leader, clients; one datacenter at a time. */
 import { describe, expect, it } from 'vitest';
 import { aclObjects, desiredNodes, templateOf } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
@@ -149,7 +149,7 @@ describe('clients', () => {
     const was = documentOf([[3, size]]);
     return planApply({ ...was, image: IMAGE, ...change }, raised(was));
   };
-  /** How many re-creations of clients stand before each, in groups. */
+  /** Returns the number of client re-creations that precede each one, in batches. */
   const waits = (plan: Plan): number[] => {
     const own = replaced(plan).filter(({ node }) => node?.startsWith('c') === true);
     const ids = new Set(own.map(({ id }) => id));
@@ -186,7 +186,7 @@ describe('clients', () => {
     const started = before(plan, stepOf(plan, 'c12', 'container-run'));
     for (const server of ['s11', 's12', 's13'])
       expect(started).toContain(stepOf(plan, server, 'container-replace').id);
-    // Without another image nothing of the others stands before it.
+    // If the image is unchanged, it does not wait for the other datacenters.
     const same = planApply({ ...now, image: was.image }, facts, { secrets });
     expect(replaced(same)).toEqual([]);
     expect(stepOf(same, 'c12', 'container-run')).toBeDefined();
@@ -212,7 +212,7 @@ describe('clients', () => {
         members: [expect.stringMatching(/^s/), expect.any(String), expect.any(String)],
       });
     }
-    // Only what was started is waited for, by nobody else.
+    // Only started agents are awaited, and no other step depends on that.
     expect(of(still, 'members').map(({ action }) => action)).toEqual([
       { kind: 'members', datacenter: 'dc1', members: ['c11'] },
     ]);

@@ -9,7 +9,7 @@ export const idOf = (n: number): string => `00000000-0000-4000-8000-00000000000$
 /** What became of a host: `alone`: its server runs without a leader; `wiped`: it has new data. */
 export type Seat = 'lost' | 'alone' | 'stopped' | 'off' | 'wiped';
 
-/** The hosts of a raised cluster that has lost its quorum. */
+/** The hosts of a deployed cluster that has lost its quorum. */
 export function afterLoss(topology: Topology, ...seats: readonly Seat[]): Facts {
   const bare = bareFacts(topology);
   const raised = appliedFacts(topology, bare, planApply(topology, bare));

@@ -23,7 +23,7 @@ describe('phases of a plan', () => {
       expect({ ...draft, options: {} }).toEqual(before);
       expect(after.steps.slice(0, draft.steps.length)).toEqual(draft.steps);
       expect(after.issues.slice(0, draft.issues.length)).toEqual(draft.issues);
-      // Asked again, a phase gives the same.
+      // Calling a phase again returns the same result.
       expect(phase(draft).steps).toEqual(after.steps);
       draft = after;
     }

@@ -1,4 +1,4 @@
-/** Recovery of a datacenter whose quorum is lost for good: who has to be asked for, what is refused, and the order of the steps. */
+/** Recovery after a permanent loss of quorum: required confirmations, refusals, and the order of steps. */
 import { describe, expect, it } from 'vitest';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { missingServers, planApply, planDestroy, planRecover } from '../../../src/shared/plan/index.js';

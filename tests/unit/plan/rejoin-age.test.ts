@@ -1,4 +1,4 @@
-/** Servers that were off for longer than Consul takes: said before they are started, and by which step they start. */
+/** Servers that were offline longer than Consul allows: the warning before they start, and the step that starts them. */
 import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
@@ -21,7 +21,7 @@ interface Was {
   readonly reachable?: boolean;
 }
 
-/** A cluster that was raised, with servers that are what is given, in order. */
+/** A deployed cluster whose servers have the given states, in order. */
 function facts(topology: Topology, was: readonly Was[]): Facts {
   const bare = bareFacts(topology);
   const applied = appliedFacts(topology, bare, planApply(topology, bare));

@@ -102,7 +102,7 @@ describe('turning encryption on for a cluster that lives', () => {
     for (const id of replaced) expect(before(plan, restarts[0] as Step)).toContain(id);
     for (const [index, step] of restarts.entries())
       for (const earlier of restarts.slice(0, index)) expect(before(plan, step)).toContain(earlier.id);
-    // No file of a later round is written before everybody has ended the one before.
+    // No file of a later round is written before all agents have finished the previous one.
     const last = of(plan, 'secret-file').filter(({ after }) =>
       english(after).includes('encrypted traffic only'),
     );
@@ -119,7 +119,7 @@ describe('turning encryption on for a cluster that lives', () => {
       [[2, 2, 2], 3],
       [[3, 2, 2], 2],
       [[3, 3, 3], 0],
-      // Made anew by hand, or never restarted after its container was: everything from the first round.
+      // Re-created manually, or never restarted since its container was: all rounds run again.
       [[0, 0, 0], 9],
     ];
     for (const [stages, restarts] of expected) {
@@ -132,7 +132,7 @@ describe('turning encryption on for a cluster that lives', () => {
   describe('where an agent was not restarted since its file was written, and shows the file', () => {
     const ready = applied(secured);
     const STARTED = '2026-11-30T10:00:00.123456789Z';
-    /** Host with the note of a round, and which start of its container that tells of. */
+    /** A host with the marker of a round, and the container start that it refers to. */
     const noted = (stages: readonly number[], host: string, inForce: 0 | 1 | 2, startedAt = STARTED) => {
       const facts = at(stages, ready);
       const found = facts[host] as ReachableFacts;
@@ -145,7 +145,7 @@ describe('turning encryption on for a cluster that lives', () => {
     const notes = (plan: Plan) => plan.issues.filter(({ code }) => code === 'restart-due');
 
     it('the round is gone through again', () => {
-      // Its file and what it says are the second stage's; the third would cut it off.
+      // Its file and reported state are at the second stage; the third would disconnect it.
       const plan = planned(noted([1, 2, 1], 'docker02', 1));
       expect(blockers(plan)).toEqual([]);
       expect(restarted(plan)).toEqual([
@@ -195,7 +195,7 @@ describe('turning encryption on for a cluster that lives', () => {
       );
     expect(inForce([1, 1, 1])).toEqual([1, 1, 1, 2, 2, 2].map((gossip) => ({ gossip })));
     expect(inForce([0, 0, 0])).toEqual([0, 0, 0, 1, 1, 1, 2, 2, 2].map((gossip) => ({ gossip })));
-    // Made anew with the first stage's file.
+    // Re-created with the first stage's file.
     const first = planApply(secured, lived, { secrets: KNOWN });
     expect(
       of(first, 'secret-file').map(({ action }) => action.kind === 'secret-file' && action.due?.inForce),

@@ -1,4 +1,4 @@
-/** Plans of services: a file and a reload, never a restart; commands and the Docker socket are another matter. */
+/** Service changes need a file and a reload, never a restart; script checks and the Docker socket are exceptions. */
 import { describe, expect, it } from 'vitest';
 import {
   aclObjects,
@@ -107,7 +107,7 @@ describe('services of the document', () => {
   it('are read again where a run was cut short, or somebody took them away', () => {
     const plan = planApply(served, applied(served, []));
     expect(kinds(plan).filter((kind) => kind !== 'quorum')).toEqual(['agent-reload', 'services']);
-    // What others registered is not ours to judge.
+    // Services registered by others are ignored.
     const registered = desiredNodes(served)[0]?.services?.registered ?? [];
     const foreign: RegisteredService = {
       id: 'x',
@@ -188,7 +188,7 @@ describe('checks that run commands', () => {
     expect(run).toContain('/var/run/docker.sock:/var/run/docker.sock:ro ');
     expect(run).toContain('--user consul:DOCKER_GID');
     expect(changeCount(planApply(docker, applied(docker)))).toBe(0);
-    // The other check still wants commands, so that the configuration stays; the socket must go all the same.
+    // The other check still needs script checks, so the configuration stays; the socket must still be removed.
     const back = planApply(script, applied(docker));
     expect(steps(back, 'container-replace').map(({ host }) => host)).toEqual([HOST]);
   });

@@ -42,7 +42,7 @@ export const away = (facts: Facts, host: string): Facts => ({
     error: { code: 'host-unreachable', message: 'no answer', host, retryable: true },
   },
 });
-/** The members as the leader says it: these are dead. */
+/** Returns the facts with these members reported as failed by the leader. */
 export const dead = (facts: Facts, ...names: string[]): Facts =>
   told(facts, (agent) =>
     agent.members === undefined

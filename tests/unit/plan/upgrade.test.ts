@@ -44,7 +44,7 @@ describe('the way of an upgrade', () => {
       '1.12.9',
     ]);
     expect(stopsOf(upgradeWay(between, running('1.10.12'), '1.10.12'))).toEqual([]);
-    // No agent has reached the stop that the document names.
+    // No agent has reached the intermediate version that the document names.
     const mirrored = threeServers({ image: 'registry.example/library/consul:1.10.12' });
     expect(upgradeWay(mirrored, running('1.8.7'), '1.12.9').stops).toMatchObject([
       { image: 'registry.example/library/consul:1.10.12' },

@@ -1,4 +1,4 @@
-/** What a plan makes of the Consul that the hosts say they have. */
+/** How plans use the Consul version that the hosts report. */
 import { describe, expect, it } from 'vitest';
 import { desiredNodes, templateOf } from '../../../src/shared/desired/index.js';
 import { checkHosts } from '../../../src/shared/plan/checks/index.js';
@@ -345,7 +345,7 @@ describe('a tag of someone’s own numbering', () => {
     const [known, ...others] = Object.entries(bareFacts(topology));
     const image = { reference: topology.image, present: true, consulVersion: '1.21.4' };
     const facts = Object.fromEntries([[known?.[0], { ...known?.[1], image }], ...others]) as Facts;
-    // What one host says of the image holds for the others, which are to pull the same one.
+    // One host's image version also applies to the others, which will pull the same image.
     expect(codes(planApply(topology, facts))).not.toContain('secure-version');
   });
 });
@@ -391,7 +391,7 @@ describe('DNS on port 53 of an image under a mirror’s path', () => {
       ]),
     ) as Facts;
     expect(env(older)).toEqual([]);
-    // Pulled by the apply that created it: Consul may not bind port 53, and its container starts again and again.
+    // Pulled by the apply that created it: Consul cannot bind port 53, and its container is in a restart loop.
     const crashing = Object.fromEntries(
       Object.entries(older).map(([host, facts]) => [
         host,

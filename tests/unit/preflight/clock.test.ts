@@ -17,7 +17,7 @@ describe('the clock of a host', () => {
     watch.begin();
     vi.advanceTimersByTime(300);
     watch.asked();
-    // The first answer comes after the second question was sent: it took 300 ms all the same.
+    // The first response arrives after the second request was sent, but still took 300 ms.
     watch.came(line(START + 250 + 2000));
     expect(watch.best).toEqual({ latencyMs: 300, clockOffsetMs: 2100 });
     vi.advanceTimersByTime(20);

@@ -4,7 +4,7 @@ import { Engine } from '../../../src/main/cluster/preflight/docker.js';
 import { eachContainer } from '../../../src/main/cluster/preflight/each-container.js';
 import { agentContainers } from '../../../src/main/features/import/containers.js';
 
-/** An engine that lists as many containers as it likes, and counts the open questions about them. */
+/** An engine that lists any number of containers, and counts concurrent inspections. */
 function engine(count: number) {
   const seen = { open: 0, most: 0, all: 0 };
   const docker = {

@@ -1,4 +1,4 @@
-/** What a look tells of a gossip key: a digest, by which two computers know whether they have the same. */
+/** Preflight reports only a digest of the gossip key, which lets two computers compare keys. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

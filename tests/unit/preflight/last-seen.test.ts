@@ -96,7 +96,7 @@ describe('when a server was last seen', () => {
     ]);
     logs = 'peers.info\nsnapshots\nwal\n';
     expect((await withLastSeen(connection, engine, { containers: [], volume }, NOW)).volume?.wal).toBe(true);
-    // A container that has it was asked itself.
+    // A container that mounts the volume was already inspected directly.
     const mounts = [{ type: 'volume', source: 'data', target: '/consul/data', readOnly: false }];
     const taken = { containers: [{ ...container, mounts }], volume };
     expect(await withLastSeen(connection, engine, taken, NOW)).toEqual(taken);

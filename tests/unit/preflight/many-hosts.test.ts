@@ -4,7 +4,7 @@ import { preflight } from '../../../src/main/cluster/preflight/index.js';
 import { topologyOf } from '../../../src/main/ipc/topology-of.js';
 import { documentOf } from '../../bench/lib/documents.mjs';
 
-/** Looks at 150 hosts, none of which answers. */
+/** Runs preflight on 150 hosts, none of which responds. */
 function look(signal: AbortSignal) {
   const logins = { all: 0, open: 0, most: 0 };
   const connect = async (): Promise<never> => {

@@ -1,4 +1,4 @@
-/** Whether a silent server ever voted, read from its Raft store; and a look that meets an election. */
+/** Reading from its Raft store whether an unresponsive server ever voted; and a preflight during an election. */
 import type Docker from 'dockerode';
 import { pack } from 'tar-stream';
 import { describe, expect, it } from 'vitest';
@@ -24,7 +24,7 @@ const store = (...keys: string[]): Buffer =>
 
 async function voted(
   stores: Readonly<Record<string, Buffer | Error>>,
-  /** How many questions Docker refuses first. */
+  /** Number of initial requests that Docker refuses. */
   refused = 0,
 ): Promise<boolean | undefined> {
   let asked = 0;
@@ -65,7 +65,7 @@ describe('whether a server ever voted', () => {
 });
 
 describe('a look at an agent', () => {
-  /** Answers of a real agent, with a leader only from some question on. */
+  /** A real agent's responses, with a leader only after some number of requests. */
   function agent(ledFrom: number) {
     let asked = 0;
     const http = async (request: HttpRequest) => {

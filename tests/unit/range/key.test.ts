@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { newKeyPair } from '../../../src/main/range/state.js';
 import { runs } from '../generated.js';
 
-/** One key in 256 begins with a zero byte: with fewer, a fault that is there might not show. */
+/** One key in 256 begins with a zero byte; fewer runs could miss that case. */
 const MANY = runs(20);
 
 describe('a new key pair', () => {

@@ -46,7 +46,7 @@ describe('freeSubnet', () => {
     fc.assert(
       fc.property(fc.string(), used, (name, blocks) => {
         const found = freeSubnet(name, ipv4Subnets(blocks.map(cidr)));
-        // Blocks that together leave nothing over: a few large ones are enough.
+        // A few large blocks are enough to cover the whole range.
         if (found === null) return !all.some((start) => free(start, blocks));
         const own = startOf(found);
         return all.includes(own) && free(own, blocks);

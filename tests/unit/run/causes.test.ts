@@ -1,4 +1,4 @@
-/** What people are told of a run that failed: each cause once. */
+/** The summary of a failed run lists each cause once. */
 import { expect, it } from 'vitest';
 import { summaryLines } from '../../../src/main/cli/print/progress.js';
 import { styleIn } from '../../../src/main/cli/print/style.js';

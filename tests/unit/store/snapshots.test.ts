@@ -63,12 +63,12 @@ describe('an archive', () => {
       fc.asyncProperty(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), async (at, change) => {
         writeFileSync(path, bytes.subarray(0, at));
         await expect(readSnapshot(path)).rejects.toMatchObject({ code: 'io' });
-        // The header of gzip has a time and a system, which mean nothing.
+        // The gzip header has a timestamp and an OS field, which are irrelevant.
         if (at < 10) return;
         const changed = Buffer.from(bytes);
         changed[at] = (changed[at] ?? 0) ^ change;
         writeFileSync(path, changed);
-        // Another way to compress the same bytes is no damage.
+        // A different compression of the same bytes is not corruption.
         const read = await readSnapshot(path).catch((error: unknown) => error);
         if (!(read instanceof RaftyardError)) expect(gunzipSync(changed)).toEqual(gunzipSync(bytes));
       }),

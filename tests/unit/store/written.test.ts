@@ -1,4 +1,4 @@
-/** How files are written, which nobody sees afterwards: with which mode they are created, and what is on the disk when. */
+/** Properties of file writes that are not visible afterwards: the mode at creation, and the order of syncs. */
 import { readdirSync, statSync } from 'node:fs';
 import type * as promises from 'node:fs/promises';
 import { join } from 'node:path';

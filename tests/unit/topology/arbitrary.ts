@@ -16,7 +16,7 @@ const LOWER = [...'abcdefghijklmnopqrstuvwxyz0123456789'];
 const word = (chars: readonly string[], max: number) =>
   fc.string({ unit: fc.constantFrom(...chars), minLength: 1, maxLength: max });
 
-/** Text in which a shell, YAML or a terminal would find something to do, yet valid where free text is. */
+/** Valid free text with characters that are special to a shell, YAML or a terminal. */
 const freeText = fc.oneof(
   fc.constantFrom(
     "a'b",
@@ -87,7 +87,7 @@ const MOVES_DNS = /^-(domain|dns-port)=/;
 const hasDockerCheck = ({ services = [] }: Node): boolean =>
   services.some(({ checks }) => checks.some(({ docker }) => docker !== undefined));
 
-/** With `dns` where somebody asks, and then without what stands in its way. */
+/** Adds `dns` if it is enabled for anything, and removes conflicting settings. */
 function withDns(topology: Topology, chosen: DnsOptions | null): Topology {
   if (chosen === null) return topology;
   const socket = topology.datacenters.some(({ nodes }) => nodes.some(hasDockerCheck));
@@ -126,7 +126,7 @@ const image = fc.constantFrom(
 
 const interval = fc.constantFrom('1s', '10s', '1m30s', '500ms');
 
-/** Ways that every version of the generated images knows, and those that it does not: see {@link servicesFor}. */
+/** Check kinds that every generated image supports, and those that only newer ones do: see {@link servicesFor}. */
 const oldCheck: fc.Arbitrary<ServiceCheck> = fc.oneof(
   fc.record({ http: fc.constantFrom('http://127.0.0.1:80/a?b=$(id)&c', 'https://[::1]/'), interval }),
   fc.record({ ttl: fc.constantFrom('30s', '1h') }),
@@ -263,7 +263,7 @@ export function arbitraryTopology(): fc.Arbitrary<Topology> {
     })
     .map(assemble)
     .chain((topology) =>
-      // The classic style has no place for a key, and progrium/consul is too old.
+      // The classic style does not support a gossip key, and progrium/consul is too old.
       topology.bootstrap === 'classic' || topology.image.startsWith('progrium/')
         ? fc.constant(topology)
         : fc

@@ -39,7 +39,7 @@ describe('a new topology', () => {
       ssh: {
         user: 'root',
         port: 2222,
-        // The port is said, the user is left to ~/.ssh/config.
+        // The port is given; the user is left to ~/.ssh/config.
         open: ['user'],
         identity: '/k',
         agent: false,

@@ -96,7 +96,7 @@ describe('hosts', () => {
         `address: 192.0.2.2\n    advertiseWan: ${second}\n`,
       );
     expect(codes(wan('203.0.113.1', '203.0.113.2'))).toEqual([]);
-    // Its own advertise address once more is no harm.
+    // Repeating its own advertise address is allowed.
     expect(codes(wan('192.0.2.1', '203.0.113.2'))).toEqual([]);
     expect(codes(wan('203.0.113.1', '203.0.113.1'))).toEqual(['duplicate-advertise', 'duplicate-advertise']);
     expect(only(wan('192.0.2.3', '203.0.113.2'), 'duplicate-advertise').path).toEqual([

@@ -1,4 +1,4 @@
-/** A good document for the tests to spoil, and short views of what was found. */
+/** A valid document for tests to break, and compact views of the findings. */
 import { parseDocument } from 'yaml';
 import { type Said, said } from '../../../src/shared/text/index.js';
 import { type Finding, readTopology } from '../../../src/shared/topology/index.js';
@@ -45,7 +45,7 @@ export function only(text: string, code: string): Said<Finding> {
   return said(first);
 }
 
-/** What stands in the text at a finding's place. */
+/** Returns the text at a finding's position. */
 export function textAt(text: string, finding: Pick<Finding, 'line' | 'column'>, length: number): string {
   const line = text.split(/\r?\n/)[(finding.line ?? 0) - 1] ?? '';
   return line.slice((finding.column ?? 0) - 1, (finding.column ?? 0) - 1 + length);

@@ -1,4 +1,4 @@
-/** The document of a twin: of the same form as the cluster, and nothing in it leads elsewhere. */
+/** A twin's document has the cluster's shape, and no references to other machines. */
 import { expect, it } from 'vitest';
 import { serversIn, twinOf } from '../../../src/main/twin/twin.js';
 import {
@@ -22,7 +22,7 @@ const nodes = (name: string, role: Node['role']): readonly Node[] =>
   plain.datacenters.flatMap((datacenter) =>
     datacenter.nodes.map((node) => ({ ...node, name: `${name}-${node.name}`, role, services: [service] })),
   );
-/** Two datacenters with everything that leads to other machines. */
+/** Two datacenters with every setting that refers to other machines. */
 const cluster: Topology = {
   ...plain,
   secure: { ...WHOLLY_SECURED, gossip: false },

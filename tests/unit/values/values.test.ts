@@ -86,7 +86,7 @@ describe('an image reference', () => {
       tag: '1.2',
     });
     expect(parseImage('docker.io/library/consul')).toEqual({ registry: '', path: 'consul' });
-    // Docker Hub alone leaves it out.
+    // Only Docker Hub omits it.
     expect(parseImage('registry.example/library/consul').path).toBe('library/consul');
     expect(parseImage(`c:t@${digest}`)).toEqual({ registry: '', path: 'c', tag: 't', digest });
   });

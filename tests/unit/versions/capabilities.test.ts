@@ -1,4 +1,4 @@
-/** The table of capabilities, held against what real agents answered and said (recorded/versions.json). */
+/** Checks the capability table against responses and output recorded from real agents (recorded/versions.json). */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -14,12 +14,12 @@ import {
 } from '../../../src/shared/versions/index.js';
 
 interface Recorded {
-  /** Fields of `/v1/agent/self`’s DebugConfig, of those that a row is held against. */
+  /** The fields of DebugConfig in `/v1/agent/self` that rows are checked against. */
   readonly debug: readonly string[];
   readonly grpcTlsPort: number | null;
   /** Of a secured cluster, with the management token. */
   readonly status: Readonly<Record<string, number>>;
-  /** A configuration that an agent was started with; what it said, and how it ended. */
+  /** A configuration that an agent was started with, its output, and how it exited. */
   readonly faults?: Readonly<
     Record<
       string,
@@ -84,7 +84,7 @@ describe.each(recorded)('the table and Consul %s', (version, { debug, grpcTlsPor
     expect(has(version, 'key', 'tls')).toBe(ran('tls-block'));
     expect(takesOption({ version }, '-raft-protocol=2')).toBe(ran('raft-protocol-2'));
     expect(takesOption({ version }, '-raft-protocol=3')).toBe(true);
-    // What is written where nobody knows the version: every agent starts with it.
+    // Written when the version is unknown, so every agent must start with it.
     expect(ran('flat-tls-keys')).toBe(true);
     expect(has(undefined, 'key', 'tls')).toBe(false);
   });

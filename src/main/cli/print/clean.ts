@@ -1,4 +1,4 @@
-/** JSON output, and sanitising of remote and document text before it is printed to a terminal. */
+/** JSON output, and sanitizing of remote and document text before it is printed to a terminal. */
 import { english, isMessage } from '../../../shared/text/index.js';
 
 export { clean, cleaned } from '../../../shared/clean.js';

@@ -41,7 +41,7 @@ function hostLines({
   ];
 }
 
-/** Returns what a document requests of this computer's secrets, host by host, to be shown before the question. */
+/** Returns the local secrets that a document requests, by host, to show before the prompt. */
 export function consentLines(question: ConsentQuestion, style: Style): string[] {
   return [
     style.say(headOf(question)),

@@ -53,7 +53,7 @@ const CHECK: Record<HostCheck['severity'], Look> = {
   blocker: ['red', msg`blocker`],
 };
 
-/** How much of a plan to show: everything, or what fits. */
+/** How much of a plan to show: everything, or a condensed form. */
 export interface Detail {
   readonly verbose: boolean;
   /** Maximum width of a command in columns; unlimited without a terminal. */
@@ -78,7 +78,7 @@ function summed(text: string, style: Style, verbose: boolean): string {
   return verbose || rest.length === 0 ? text : style.say(msg`${first} (and ${rest.length} more)`);
 }
 
-/** Returns the line with a step's number, title and risk. @param where on which hosts; empty if that is said above */
+/** Returns the line with a step's number, title and risk. @param where its hosts; empty if they are shown above */
 function titleLine(
   number: number,
   { title, risk }: { readonly title: Text; readonly risk: Risk },
@@ -108,11 +108,11 @@ function stepLines(number: number, raw: Step, style: Style, detail: Detail): str
   ];
 }
 
-/** Returns the line that names those for whom the same was found; none if there are none. */
+/** Returns the line that lists the other hosts with the same finding; none if there are none. */
 export const alikeLines = (others: readonly Noted[], style: Style): string[] =>
   others.length === 0 ? [] : [`    ${style.say(msg`${moreAlike(others.length)}: ${others.map(subjectOf)}`)}`];
 
-/** Returns the lines for issues and their hints; what many hosts have in common once, unless `verbose`. */
+/** Returns the lines for issues and their hints. Issues that many hosts share are shown once, unless `verbose`. */
 export function issueLines(issues: readonly PlanIssue[], style: Style, verbose = false): string[] {
   const groups = verbose ? issues.map((issue) => [issue] as const) : folded(issues, causeOf);
   return groups.flatMap(([first, ...others]) => {
@@ -127,7 +127,7 @@ export function issueLines(issues: readonly PlanIssue[], style: Style, verbose =
 
 const ONCE = msg`Steps shared by several hosts are shown once; use --verbose to list them per host.`;
 
-/** Returns what changes on hosts that are in the same state; hosts in another state have a line of their own. */
+/** Returns the change for each group of hosts in the same state, one line per group. */
 function caseLines(cases: readonly StepCase[], style: Style): string[] {
   const shown = cases.slice(0, MOST_CASES).flatMap((one) => {
     if (one.change === null) return [];
@@ -173,8 +173,8 @@ function laneParts(plan: Plan, style: Style, detail: Detail): string[][] {
 }
 
 /**
- * Returns what matters most, the numbered steps, the issues, and a summary line. Steps that several hosts have in common are one, unless all
- * or one host is asked for.
+ * Returns the outline, the numbered steps, the issues, and a summary line. Steps that several hosts share are grouped, unless all steps or
+ * a single host are requested.
  */
 export function planLines(plan: Plan, style: Style, detail: Detail, lastMs?: number): string[] {
   const outline = outlineOf(plan, lastMs).map(({ text, lasting }) =>
@@ -202,7 +202,7 @@ export function planSummary(plan: Plan): Message {
   return changeCount(plan) === 0 ? nothingPlanned(plan) : msg`${changesOn(plan)}.`;
 }
 
-/** Returns the lines for preflight findings: all with `verbose`, otherwise passed checks are summarised in one line. */
+/** Returns the lines for preflight findings: all with `verbose`, otherwise passed checks are summarized in one line. */
 export function checkLines(checks: readonly HostCheck[], style: Style, verbose: boolean): string[] {
   const label = ([colour, word]: Look): string => style(colour, pad(style.say(word), 8));
   return checksByHosts(checks, verbose).flatMap(([own, ...others]) => {

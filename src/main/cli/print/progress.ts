@@ -15,7 +15,7 @@ const REDRAW_MS = 100;
 /** Without a terminal, a long step is reported again at this interval. */
 const REMIND_MS = 10_000;
 const BAR = 12;
-/** Maximum number of hosts below the log; of more, those that are at work or have failed are shown. */
+/** Maximum number of hosts shown below the log. Beyond that, active and failed hosts are shown. */
 const MOST_LANES = 12;
 
 const STATE: Record<StepState, Look> = {
@@ -40,7 +40,7 @@ const oneLine = (words: string): string => words.replaceAll(/\s+/g, ' ').trim();
 export class ApplyProgress {
   readonly #lanes = new Map<string, Lane>();
   readonly #reminded = new Map<string, number>();
-  /** Errors that were shown: a cause is told once, not for each host. */
+  /** Errors already shown, so that each cause is reported once instead of per host. */
   readonly #told = new Set<string>();
   readonly #hostWidth: number;
   #drawnAt = 0;
@@ -103,7 +103,7 @@ export class ApplyProgress {
   }
 
   #ended(event: StepEvent): void {
-    // What never began is named with its cause at the end.
+    // Steps that never started are listed with their cause at the end.
     if (event.state === 'cancelled' && event.error?.code !== 'cancelled') return;
     const took = event.ms === undefined || event.state === 'cancelled' ? '' : `  ${durationText(event.ms)}`;
     const state = this.#state(STATE[event.state]);
@@ -173,7 +173,7 @@ const RESULT: Record<ApplySummary['result'], Look> = {
   cancelled: ['yellow', msg`cancelled`],
 };
 
-/** Returns the lines for the result, how hosts ended, each cause of a failure once, notes and leaders. */
+/** Returns the summary lines: result, final host states, each failure cause once, notes and leaders. */
 export function summaryLines(raw: ApplySummary, steps: Plan['steps'], style: Style): string[] {
   const { say } = style;
   const summary = say(raw);

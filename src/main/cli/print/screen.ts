@@ -19,7 +19,7 @@ export class Screen {
     readonly style: Style,
   ) {}
 
-  /** Prints a line. A message is translated; a string is printed unchanged, including colours. */
+  /** Prints a line. A message is translated; a string is printed unchanged, including colors. */
   line(text: Text = ''): void {
     this.#erase();
     this.output.write(`${indented(typeof text === 'string' ? text : this.style.say(text))}\n`);

@@ -1,4 +1,4 @@
-/** Language, colours and columns of the command line's output. */
+/** Language, colors and columns of the command line's output. */
 
 import stringWidth from 'string-width';
 import { formatAll, type Language, type Message, type Said, type Text } from '../../../shared/text/index.js';
@@ -7,19 +7,19 @@ import { cleaned } from './clean.js';
 
 const CODES = { bold: '1', dim: '2', red: '31', green: '32', yellow: '33', blue: '34', cyan: '36' } as const;
 export type Colour = keyof typeof CODES;
-/** A word with its colour. */
+/** A word with its color. */
 export type Look = readonly [Colour, Message];
 
 /** Formats all output: translates messages, and leaves strings as they are. */
 export interface Style {
-  /** Returns a text in a colour, if colours are enabled. */
+  /** Returns a text in a color, if colors are enabled. */
   (colour: Colour, text: Text): string;
   /** Returns any data with its messages translated, and without characters that a terminal would interpret. */
   readonly say: <T>(value: T) => Said<T>;
   readonly language: Language;
 }
 
-/** Returns the style for a language, with or without colours. */
+/** Returns the style for a language, with or without colors. */
 export function styleIn(language: Language, colours: boolean): Style {
   const say = <T>(value: T): Said<T> => cleaned(formatAll(value, language));
   const paint = (colour: Colour, text: Text): string => {
@@ -30,7 +30,7 @@ export function styleIn(language: Language, colours: boolean): Style {
 }
 
 /**
- * Returns the style for an output: with colours if the terminal supports them, unless NO_COLOR (https://no-color.org) or --no-color is set.
+ * Returns the style for an output: with colors if the terminal supports them, unless NO_COLOR (https://no-color.org) or --no-color is set.
  */
 export function styleFor(output: Output, env: Io['env'], language: Language, wanted: boolean): Style {
   const refused = !wanted || (env['NO_COLOR'] ?? '') !== '' || env['TERM'] === 'dumb';

@@ -1,4 +1,4 @@
-/** `raftyard completion` and `raftyard man`: both are made from the command tree, so they cannot fall behind it. */
+/** `raftyard completion` and `raftyard man`. Both are generated from the command tree. */
 
 import type { Command, Help } from 'commander';
 import { groupBy } from '../../../shared/group-by.js';
@@ -7,7 +7,7 @@ import type { App } from '../app.js';
 import { EXIT } from '../exit.js';
 import type { Style } from '../print/style.js';
 
-/** Each script asks `raftyard complete` for the words so far, and offers files where that has no answer. */
+/** Each script calls `raftyard complete` with the words so far, and falls back to file names if it returns nothing. */
 export const COMPLETIONS = {
   bash: `_raftyard() {
   local IFS=$'\\n'
@@ -35,7 +35,7 @@ const optionsOf = (help: Help, command: Command) => [
   ...help.visibleGlobalOptions(command),
 ];
 
-/** Returns what the last of the words may become: a line each, with its description after a tab. */
+/** Returns the completions for the last word, one per line, each with its description after a tab. */
 export function candidates(program: Command, words: readonly string[]): readonly string[] {
   const help = program.createHelp();
   const typed = words.at(-1) ?? '';
@@ -75,7 +75,7 @@ export function commandGroups(program: Command): [string, Command[]][] {
 const roff = (text: string): string =>
   text.replaceAll('\\', '\\e').replaceAll('-', '\\-').replace(/^[.']/gm, '\\&$&');
 
-/** Returns the manual page, in the language of the help. @param exitCodes the sentence on them */
+/** Returns the manual page, in the language of the help. @param exitCodes text that describes the exit codes */
 export function manual(program: Command, { say }: Style, exitCodes: string): string {
   const help = program.createHelp();
   const item = (term: string, text: string): string[] => ['.TP', `\\fB${roff(term)}\\fR`, roff(text)];

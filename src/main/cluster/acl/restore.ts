@@ -100,8 +100,8 @@ async function regainManagement(reach: Reach, apiWith: ApiWith, secret: string):
 }
 
 /**
- * Makes Raftyard's valid tokens exactly the carried ones. Tokens that users created stay as the snapshot has them, and so does the token of
- * Prometheus if the cluster had none before.
+ * Makes Raftyard's valid tokens exactly the carried ones. User-created tokens stay as in the snapshot, and so does the Prometheus token if
+ * the cluster had none before.
  * @param otherCluster the snapshot may have tokens that Raftyard created under another cluster ID
  * @returns whether the snapshot had the stored management token
  * @throws RaftyardError consul-api, command-failed, and connection errors

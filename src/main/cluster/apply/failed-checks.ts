@@ -8,7 +8,7 @@ export async function recordFailure(
 ): Promise<never> {
   const kind = REPEATED_CHECKS.find((check) => check === step.action.kind);
   if (kind !== undefined)
-    // The check's own error says more than a failure to write the marker.
+    // Ignore a failure to write the marker: the check's own error is more useful.
     await connection
       .writeFile(failedCheckPath(topology.workdir, kind), '', 0o644, { signal: cutOff })
       .catch(() => undefined);

@@ -18,7 +18,7 @@ const SPARE_MS = 60_000;
 const WHOLE_MS = 90_000;
 /** How long to wait until a restarted agent is healthy, in milliseconds: it may have to restore a large snapshot. */
 const BACK_MS = 180_000;
-/** How long to wait for the services of a re-created agent: its first checks come within their intervals. */
+/** How long to wait for the services of a recreated agent: its first checks come within their intervals. */
 const SERVING_MS = 30_000;
 const HAND_OVER_MS = 10_000;
 const PAUSE_MS = 250;
@@ -37,7 +37,7 @@ async function reportedWait(
 }
 
 /**
- * Returns the agent's `/agent/self`; null if refused: during the ACL roll-out, an agent with ACLs enabled knows no token until the leader
+ * Returns the agent's `/agent/self`; null if denied: during the ACL rollout, an agent with ACLs enabled accepts no token until the leader
  * has ACLs too.
  */
 async function ownWord(api: ConsulApi): Promise<Self | null> {
@@ -92,7 +92,7 @@ export async function untilSparable(context: GateContext, node: string, withinMs
 }
 
 /**
- * Waits until the remaining servers of a datacenter hold quorum after one has left for good, and belong to its Raft cluster.
+ * Waits until the remaining servers of a datacenter belong to its Raft cluster and would have quorum after one has left permanently.
  * @param remaining the datacenter's servers in the document
  * @throws RaftyardError quorum-not-reached, also if the state of the servers is unknown
  */
@@ -146,7 +146,7 @@ export async function spare(context: GateContext, node: string, withinMs?: numbe
       .then((own) => raftOf(context.connection, place.container, own))
       .then(
         (raft) => raft?.lastIndex ?? null,
-        // The server may be down, which is why it is re-created.
+        // The server may be down, which is why it is recreated.
         () => null,
       ),
     serversOf(context, node).length > 1 ? handOver(context, api, place) : undefined,
@@ -231,7 +231,7 @@ export async function proveBack(
   });
 }
 
-/** Returns the IDs of a node's services that are in the catalog's answers, with no critical check. */
+/** Returns the IDs of a node's services that are in the catalog and have no critical check. */
 async function serving(api: ConsulApi, node: string): Promise<readonly string[]> {
   const services = await api.registeredServices(node);
   const critical =
@@ -242,12 +242,12 @@ async function serving(api: ConsulApi, node: string): Promise<readonly string[]>
 }
 
 /**
- * Notes the services of an agent that is about to be stopped, so that the next one is not stopped while these are still missing.
- * @returns a function that waits until those that the new agent has are back, and returns what is missing after that time, else null
+ * Records the services of an agent that is about to be stopped, so that the next agent is not stopped while they are missing.
+ * @returns a function that waits until those that the new agent has are healthy again; it returns the missing ones on timeout, else null
  */
 export async function noteServices(context: GateContext, node: string): Promise<() => Promise<Text | null>> {
   const api = agentApi(context.connection, context.nodes.get(node)?.container ?? '');
-  // The agent may be down, which is why it is re-created.
+  // The agent may be down, which is why it is recreated.
   const before = await serving(api, node).catch((): readonly string[] => []);
   const missing = async (): Promise<Text | null> => {
     if (before.length === 0) return null;

@@ -138,7 +138,7 @@ export class HostLock {
     await this.#ask('free', '');
   }
 
-  /** Checks, without root rights, that no other run holds the locks. @throws RaftyardError lock-held */
+  /** Checks, without root privileges, that no other run holds the locks. @throws RaftyardError lock-held */
   async refuseHeld(): Promise<void> {
     const { stdout } = await this.connection.script(SEEN, this.#paths);
     if (stdout.startsWith('held')) throw lockHeld(this.connection.host.name, parseHolder(stdout.slice(4)));

@@ -113,7 +113,7 @@ export const changingHosts = (plan: Plan): string[] => [
   ...new Set(plan.steps.filter(changesHost).map((step) => step.host)),
 ];
 
-/** How long the end of a run waits for what is put beside snapshots. */
+/** How long to wait at the end of a run for the files stored next to snapshots to be written. */
 const BESIDE_MS = 15_000;
 
 /** Returns whether a plan changes nothing but the images on hosts: the document is then not applied yet. */
@@ -241,7 +241,7 @@ export async function applyPlan(
           )),
         };
         const run = record.end(ended);
-        // Root writes nothing where another user could redirect it.
+        // Do not write as root to a directory that another user could redirect.
         const changeable = plan.issues.flatMap(({ code, host }) =>
           code === 'workdir-changeable' && host !== undefined ? [host] : [],
         );

@@ -14,7 +14,7 @@ import type { Interrupted, ProgressEvent } from '../types.js';
 
 /** About 2 MB: the events of some hundred applies. */
 const MOST_LINES = 10_000;
-/** Starts and ends of runs that outlast the other events. */
+/** Number of run start and end events to keep when older events are dropped. */
 const MOST_RUNS = 1_000;
 
 const rehearsalSchema = z.object({
@@ -86,7 +86,7 @@ export class Journal {
     this.#append({ type: 'run', run });
   }
 
-  /** Writes what a run has done so far. */
+  /** Writes a run's progress. */
   progress(run: RecordedRun): void {
     this.#append({ type: 'run-progress', run });
   }

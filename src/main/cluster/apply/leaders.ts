@@ -1,4 +1,4 @@
-/** What the summary of a run says about leaders and the time to quorum. */
+/** Leaders and time to quorum for the run summary. */
 import { traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Step } from '../../../shared/plan/types.js';
 import { addressOf } from '../../../shared/values/index.js';
@@ -33,8 +33,8 @@ function bootstraps(steps: readonly Step[], datacenter: string, servers: readonl
 }
 
 /**
- * Returns the leader of each datacenter that reached its quorum in a run, and the time to quorum of those that the run bootstrapped.
- * @param ask finds the leader among servers; needed after steps that stop agents, which can move the leadership
+ * Returns the leader of each datacenter that reached quorum in a run, and the time to quorum of those that the run bootstrapped.
+ * @param ask finds the leader among servers; needed after steps that stop agents, which can change the leader
  */
 export async function leadersAfter(
   steps: readonly Step[],

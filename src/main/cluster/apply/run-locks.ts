@@ -8,7 +8,7 @@ import { HostLock } from './host-lock.js';
 export interface LockOptions {
   /** Take over locks of other holders. */
   readonly breakLock?: boolean;
-  /** The command, for those who find the lock; default `apply`. */
+  /** The command, shown to other users who encounter the lock; default `apply`. */
   readonly why?: string;
 }
 
@@ -37,7 +37,7 @@ export class HostLocks {
   }
 
   /**
-   * Returns a context whose connections are locked before they are handed out. Each host is dialled only once, and a host that cannot be
+   * Returns a context whose connections are locked before they are handed out. Each host is dialed only once, and a host that cannot be
    * reached or locked does not delay the others. Call {@link refuseHeld} after all hosts have been inspected.
    */
   first(hosts: readonly string[]): UseCaseContext {

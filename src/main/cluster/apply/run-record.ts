@@ -8,7 +8,7 @@ import { agentsIn, doneTitles, rankedSteps } from '../../../shared/run/history.j
 import type { ApplySummary } from '../types.js';
 import type { Journal } from './journal.js';
 
-/** Returns the name of what a plan does. @param asked the operation that the user asked for; any apply can turn out to be an upgrade */
+/** Returns the operation that a plan performs. @param asked the requested operation; any apply can turn out to be an upgrade */
 export function operationOfPlan({ kind, issues }: Plan, asked: PlannedOperation = kind): PlannedOperation {
   return asked === 'apply' && issues.some(({ code }) => code === 'upgrade') ? 'upgrade' : asked;
 }

@@ -41,13 +41,13 @@ export function needed(servers: readonly ServerState[], address: string, wanted:
   const others = voters.filter((server) => !own.includes(server));
   const sick = others.filter(({ healthy }) => !healthy).map(({ name }) => name);
   const well = others.length - sick.length;
-  // With one or two voters, stopping any of them stops writes; the plan says so and asks for consent.
+  // With one or two voters, stopping any of them stops writes; the plan reports this and requires confirmation.
   const quorum = wanted <= 2 ? others.length : quorumOf(voters.length).needed;
   if (well < quorum)
     return sick.length === 0
       ? msg`${well} of ${voters.length} voters would remain healthy, and quorum needs ${quorum}`
       : msg`${well} of ${voters.length} voters would remain healthy, and quorum needs ${quorum}; unhealthy: ${sick}`;
-  // Re-creating an unhealthy server may repair it, but not while a second one is unhealthy.
+  // Recreating an unhealthy server may repair it, but not while a second one is unhealthy.
   if (!own.some(({ healthy }) => healthy) && sick.length > 0) return msg`unhealthy: ${sick}`;
   return null;
 }
@@ -97,7 +97,7 @@ export async function raftOf(
   return raft ?? (await raftInfo(connection, container));
 }
 
-/** Asks every server itself for the leader; leaves out those on hosts that cannot be reached. */
+/** Queries each server directly for the leader, skipping those on unreachable hosts. */
 async function viewsOf(
   { connectionOf }: GateContext,
   places: readonly NodePlace[],
@@ -125,7 +125,7 @@ async function healthNow(
     try {
       const health = await agentApi(await connectionOf(place.host), place.container).autopilotHealth();
       if (health !== null) return health;
-      // During the ACL roll-out one server may not know any token yet, while the next one needs none.
+      // During the ACL rollout, one server may not accept any token yet while the next one needs none.
       without = true;
     } catch (error) {
       problems.push(msg`${place.name}: ${inWords(error)}`);
@@ -137,8 +137,8 @@ async function healthNow(
 
 /**
  * Returns the server states where autopilot reports none (before 0.8, and with Raft protocol 2), from the leader, the peers and each
- * server's Raft state. A server that does not report its Raft state is healthy if it answers, names the same leader as all others, and is a
- * peer.
+ * server's Raft state. A server that does not report its Raft state is healthy if it responds, reports the same leader as all others, and
+ * is a peer.
  * @throws RaftyardError consul-api with the missing information
  */
 async function statesByRaft(
@@ -171,9 +171,9 @@ async function statesByRaft(
 }
 
 /**
- * Returns the current state of the servers: autopilot's, corrected by what each one answers itself, since autopilot reports a server that
- * was just stopped as healthy for some more seconds. Servers on unreachable hosts are as Consul says.
- * Source: https://developer.hashicorp.com/consul/api-docs/operator/autopilot
+ * Returns the current state of the servers: autopilot's report, corrected by each server's own response, since autopilot reports a stopped
+ * server as healthy for a few more seconds. Servers on unreachable hosts keep the state that Consul reports. Source:
+ * https://developer.hashicorp.com/consul/api-docs/operator/autopilot
  * @throws RaftyardError consul-api if no server reports it
  */
 export async function statesNow(context: GateContext, places: readonly NodePlace[]): Promise<ServerState[]> {

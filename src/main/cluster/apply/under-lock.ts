@@ -45,7 +45,7 @@ export async function applyUnderLock(
   context: UseCaseContext,
   { plan: make, agreed, begin, ...options }: LockedRun,
 ): Promise<ApplySummary | null> {
-  // Its second entry would wait for the lock of the first.
+  // A second entry for the same machine would wait for the first entry's lock.
   const [shared] = sharedMachines(topology);
   if (shared !== undefined)
     throw new RaftyardError('blocked', shared.message, { host: shared.host, hint: shared.hint });

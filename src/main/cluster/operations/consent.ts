@@ -41,7 +41,7 @@ export function refuseNewHolders({ issues }: Plan): void {
 }
 
 /**
- * Re-creating agents without a leader requires the cluster's name as confirmation: `--yes` does not cover it.
+ * Recreating agents without a leader requires the cluster's name as confirmation: `--yes` does not cover it.
  * @throws RaftyardError usage
  */
 export function refuseOtherName({ name }: Topology, typed: string | undefined): void {

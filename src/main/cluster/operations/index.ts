@@ -83,7 +83,7 @@ export class ClusterOperations {
   ): Promise<ApplySummary> {
     const { topology, change, imageArchive } = agreed;
     await this.#confirmPlan(agreed);
-    // These secrets know the hosts inspected during planning.
+    // This secrets object has recorded the hosts inspected during planning.
     const secrets = agreed.toAgree ? await this.#planner.secretsFor(topology, change, true) : agreed.secrets;
     signal.throwIfAborted();
     const given = {
@@ -161,8 +161,8 @@ export class ClusterOperations {
   }
 
   /**
-   * Has the user type the name of a cluster with the label `production`.
-   * @param effects what is about to happen
+   * Prompts the user to type the name of a cluster labeled `production`.
+   * @param effects the pending changes
    * @throws RaftyardError cancelled; errors of the caller
    */
   async confirmProduction({ name, label = '' }: Topology, effects: readonly Message[]): Promise<void> {

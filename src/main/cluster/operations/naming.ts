@@ -1,4 +1,4 @@
-/** Names a change for the history, and says what it does for the confirmation of a production cluster. */
+/** Names a change for the history, and describes its effects for the production confirmation. */
 import { outlineOf } from '../../../shared/plan/index.js';
 import type { PlannedOperation } from '../../../shared/plan/operation.js';
 import { doneTitles } from '../../../shared/run/history.js';
@@ -7,7 +7,7 @@ import { operationOfPlan } from '../apply/run-record.js';
 import type { Change } from '../secrets/change.js';
 import type { PlannedChange } from './types.js';
 
-/** The operation that each kind of change asks for. */
+/** The requested operation for each kind of change. */
 export const ASKED: Readonly<Record<Change['kind'], PlannedOperation>> = {
   apply: 'apply',
   images: 'images',
@@ -19,7 +19,7 @@ export const ASKED: Readonly<Record<Change['kind'], PlannedOperation>> = {
 
 type Planned = Pick<PlannedChange, 'change' | 'plan'>;
 
-/** Returns the name of what a planned change does. */
+/** Returns the operation that a planned change performs. */
 export const plannedOperation = ({ change, plan }: Planned): PlannedOperation =>
   operationOfPlan(plan, ASKED[change.kind]);
 
@@ -33,7 +33,7 @@ const PURPOSES: Readonly<Record<PlannedOperation, (cluster: string) => Message>>
   'token-reset': (cluster) => msg`This resets the ACL tokens of ${cluster}.`,
 };
 
-/** Returns what a planned change is for, and its main effects. */
+/** Returns the purpose of a planned change, and its main effects. */
 export function effectsOf(planned: Planned): readonly Message[] {
   const { plan } = planned;
   const outline = outlineOf(plan).map(({ text }) => text);

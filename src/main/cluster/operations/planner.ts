@@ -27,7 +27,7 @@ const CREATES: ReadonlySet<Change['kind']> = new Set(['apply', 'reset-acl']);
 
 type Refused = SnapshotAccess['refused'];
 
-/** Plans again without the servers that refuse a snapshot, until another one gives it or the plan says that none does. */
+/** Plans again without the servers that refuse a snapshot, until another server provides one or the plan reports that none can. */
 async function withWorkingSnapshots(
   make: (refused: Refused) => Plan,
   check: (plan: Plan) => Promise<Refused>,
@@ -56,7 +56,7 @@ export class Planner {
     return facts;
   }
 
-  /** Runs the preflight and plans a change, with what the journal knows of such a plan. */
+  /** Runs the preflight and plans a change, adding the journal's records of similar plans. */
   async planned(
     topology: Topology,
     change: Change,
@@ -100,7 +100,7 @@ export class Planner {
     };
   }
 
-  /** Adds what the plan needs to know about the given archive. */
+  /** Adds the information about the given image archive that the plan needs. */
   async withArchive(topology: Topology, change: Change, path: string | undefined): Promise<Change> {
     if ((change.kind !== 'apply' && change.kind !== 'images') || path === undefined) return change;
     const archive = new ArchiveSource(path, topology);
@@ -117,7 +117,7 @@ export class Planner {
   async secretsFor(topology: Topology, change: Change, create: boolean): Promise<KeptSecrets> {
     if (change.kind === 'images') return undefined;
     if (change.kind === 'destroy') return await this.#secretsToDestroy(topology, change);
-    // A recovery only asks the agents, so it needs no keys without ACLs.
+    // A recovery only queries the agents, so it needs no secrets without ACLs.
     if (change.kind === 'recover') return await this.secrets.forAsking(topology);
     refuseChange(topology, change);
     const secrets = await this.secrets.of(topology, { create: create && CREATES.has(change.kind) });
@@ -129,8 +129,8 @@ export class Planner {
   }
 
   /**
-   * A destroy needs secrets only for its snapshot. If nobody can be asked for the passphrase it goes on without them, and its plan says so;
-   * a wrong passphrase is an error.
+   * A destroy needs secrets only for its snapshot. If the passphrase cannot be prompted for, it continues without them and the plan reports
+   * that; a wrong passphrase is an error.
    */
   async #secretsToDestroy(
     topology: Topology,

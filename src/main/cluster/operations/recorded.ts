@@ -57,7 +57,7 @@ export class OperationRecord {
   async endOn(result: Result, names: readonly string[]): Promise<void> {
     const run = this.#end(result);
     const { hosts, id } = this.#topology;
-    // Not the operation's signal: what was done is recorded even after a cancellation.
+    // Do not use the operation's signal: the result is recorded even after a cancellation.
     const context = { connector: this.#context.connector, signal: AbortSignal.timeout(CONNECT_MS) };
     await Promise.allSettled(
       hosts

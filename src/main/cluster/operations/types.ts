@@ -14,8 +14,8 @@ import type { ProgressEvent } from '../types.js';
 export interface Caller extends ConnectionCaller {
   readonly secrets: SecretOptions;
   /**
-   * Says what is about to happen to a production cluster, and has the user type its name; returns whether it was right. Absent: such a
-   * cluster is not interrupted.
+   * Shows the pending changes to a production cluster and prompts for its name; returns whether it matched. Absent: no confirmation is
+   * requested.
    */
   readonly confirmName?: (name: string, effects: readonly Message[]) => Promise<boolean>;
   /** Called before the preflight of a document that registers containers: practice hosts then get the registrar's image. */
@@ -40,7 +40,7 @@ export interface PlannedChange extends Looked {
   readonly applicable: boolean;
   /** Duration of the last run of this kind from this computer; absent if there was none. */
   readonly lastMs?: number;
-  /** The last rehearsal of this very plan. */
+  /** The last rehearsal of this exact plan. */
   readonly rehearsal?: Rehearsal;
   /** Whether the plan needs confirmation: it changes hosts, or gives a host the cluster's keys for the first time. */
   readonly toAgree: boolean;

@@ -28,7 +28,7 @@ function serversOf(topology: Topology, facts: Facts): readonly Server[] {
     if (!found.reachable) return [];
     const own = found.containers.find((one) => one.running && one.labels[CLUSTER_LABEL] === topology.id);
     const place = places.find(({ host }) => host === found.host);
-    // An agent says nothing about itself if the read token is rejected.
+    // An agent returns no self-report if the read token is rejected.
     const server = found.agent?.server ?? place?.role === 'server';
     const { datacenter } = found.agent ?? place ?? {};
     const name = found.agent?.nodeName ?? place?.name;
@@ -39,7 +39,7 @@ function serversOf(topology: Topology, facts: Facts): readonly Server[] {
   return running.toSorted((a, b) => Number(b.stays) - Number(a.stays));
 }
 
-/** Returns what the management token shows; `api` must use it. @throws RaftyardError consul-api, and connection errors */
+/** Returns the token facts; `api` must use the management token. @throws RaftyardError consul-api, and connection errors */
 export async function compareTokens(api: ConsulApi, secrets: ClusterSecrets): Promise<AclFacts['found']> {
   const self = await api.aclSelf();
   if (self === null) return 'rejected';

@@ -145,8 +145,8 @@ async function containers(
 }
 
 /**
- * Checks whether the engine could pull a missing image: the engine queries the registry without credentials, since a login is sent to hosts
- * only after a plan is approved. Returns no facts if that login is required or the registry does not answer.
+ * Checks whether the engine could pull a missing image. The engine queries the registry without credentials, since a login is sent to hosts
+ * only after a plan is approved. Returns no facts if that login is required or the registry does not respond.
  */
 export async function pullable(
   docker: Docker,
@@ -158,7 +158,7 @@ export async function pullable(
     if (answer === undefined) return {};
     return { pullable: true, ...(/manifest\.v1\+/.test(JSON.stringify(answer)) ? { schema1: true } : {}) };
   } catch (error) {
-    // No answer from the engine proves nothing: the registry may only be slow.
+    // No response from the engine is inconclusive: the registry may only be slow.
     if (dockerStatus(error) === undefined) return {};
     const told = error instanceof Error ? error.message : String(error);
     const message = clean(told, 300);

@@ -1,4 +1,4 @@
-/** Limits how much of an engine's answers is in memory: a host decides how many containers it lists, and how long each answer is. */
+/** Limits the memory used for engine responses, since the host controls the number of containers and the size of each response. */
 import PQueue from 'p-queue';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';

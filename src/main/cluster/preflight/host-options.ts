@@ -1,9 +1,9 @@
-/** Names the options of `docker run` in a container's HostConfig that differ from what the engine sets by itself (Docker 20.10 to 29). */
+/** Lists the `docker run` options in a container's HostConfig that differ from the engine's defaults (Docker 20.10 to 29). */
 import type Docker from 'dockerode';
 
 type HostConfig = Docker.ContainerInspectInfo['HostConfig'];
 
-/** What an engine gives containers that ask for nothing else; from `docker info`. */
+/** The engine's defaults for containers, from `docker info`. */
 export interface EngineDefaults {
   readonly LoggingDriver?: string;
   readonly DefaultRuntime?: string;
@@ -31,7 +31,7 @@ const deviceLimits = (name: string, limits: unknown): string[] =>
     ({ Path, Rate, Weight }) => `${name} ${Path}:${Rate ?? Weight ?? 0}`,
   );
 
-/** The engine sets twice the memory where no swap was asked for. */
+/** Without a swap option, the engine sets twice the memory limit. */
 const swap = ({ Memory = 0, MemorySwap = 0 }: HostConfig): string[] =>
   Memory === 0 || MemorySwap === 0 || MemorySwap === 2 * Memory ? [] : [`--memory-swap ${MemorySwap}`];
 
@@ -61,7 +61,7 @@ const limits = (config: HostConfig): string[] => [
   ...((config.OomScoreAdj ?? 0) === 0 ? [] : [`--oom-score-adj ${config.OomScoreAdj}`]),
 ];
 
-/** Of logging options only the names: some are tokens. */
+/** Report only the names of logging options: some values are tokens. */
 const logging = ({ LogConfig }: HostConfig, { LoggingDriver = '' }: EngineDefaults): string[] => [
   ...other(
     '--log-driver',
@@ -83,7 +83,7 @@ const rights = (config: HostConfig, { DefaultRuntime = 'runc' }: EngineDefaults)
   ...several('--device-cgroup-rule', config.DeviceCgroupRules),
   ...isOn('--gpus', (config.DeviceRequests ?? []).length > 0),
   ...other('--pid', config.PidMode, []),
-  // Engines before 19.03, and those told so, set shareable.
+  // Engines before 19.03 default to shareable, and later ones can be configured to.
   ...other('--ipc', config.IpcMode, ['private', 'shareable']),
   ...other('--uts', config.UTSMode, []),
   ...other('--runtime', config.Runtime, ['runc', DefaultRuntime]),

@@ -140,7 +140,7 @@ async function hostFacts(
     path: first(all, 'docker-path'),
     version: first(all, 'docker-version'),
   }));
-  // Docker's facts ask for the client only if the engine answers; a lost connection is reported by `asked`.
+  // The Docker facts await the client only if the engine responds; a lost connection is reported by `asked`.
   client.catch(() => undefined);
   const engine = connection.docker().then((docker) => new Engine(docker));
   const answered = dockerFacts(connection, engine, nodes, client, registry, topology.id);

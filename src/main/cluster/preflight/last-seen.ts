@@ -1,7 +1,7 @@
 /**
- * Reads the data directory of a server that does not answer: when it was last seen running, and whether its Raft log is one that an older
- * Consul does not find. Consul 1.15.3 and later writes the time once an hour, and refuses to start if it is too old.
- * Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#server_rejoin_age_max
+ * Reads the data directory of an unresponsive server: when it was last seen running, and whether its Raft log has a format that older
+ * Consul versions ignore. Consul 1.15.3 and later writes the time once an hour, and refuses to start if it is too old. Source:
+ * https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#server_rejoin_age_max
  */
 import { posix } from 'node:path';
 import type Docker from 'dockerode';

@@ -91,7 +91,7 @@ function kernelAddress(hex: string): string {
 /** States of sockets without a peer: LISTEN, and CLOSE for UDP. https://docs.kernel.org/networking/proc_net_tcp.html */
 const KERNEL_STATES = { tcp: '0A', udp: '07' } as const;
 
-/** Parses lines of /proc/net/tcp and its like, `0: 0100007F:2134 00000000:0000 0A …`. */
+/** Parses lines of /proc/net/tcp and similar files, `0: 0100007F:2134 00000000:0000 0A …`. */
 function kernelListeners(all: Sections): ListenerFacts[] {
   return (['tcp', 'udp'] as const).flatMap((protocol) =>
     [protocol, `${protocol}6`].flatMap((name) =>
@@ -105,7 +105,7 @@ function kernelListeners(all: Sections): ListenerFacts[] {
   );
 }
 
-/** Parses `ss -lntup` with or without its head, else `netstat -lntup`, else the kernel's lists. */
+/** Parses `ss -lntup` with or without its header, else `netstat -lntup`, else the kernel's lists. */
 export function parseListeners(all: Sections): ListenerFacts[] {
   const found: ListenerFacts[] = [];
   const add = (protocol: string, local: string, process: string | undefined): void => {

@@ -1,4 +1,4 @@
-/** Reads how a container was created that Raftyard did not create: what it has besides that which a document can say. */
+/** Reads the options of an unmanaged container that a document cannot represent. */
 import type Docker from 'dockerode';
 import {
   type AgentOption,
@@ -77,7 +77,7 @@ function healthCheck({ Healthcheck: own }: Config, image: Image | null): string[
 const signalOf = (written = ''): string =>
   written === '' || written === '15' ? 'TERM' : written.toUpperCase().replace(/^SIG/, '');
 
-/** What starts, checks and stops the process, as far as the image does not say the same. */
+/** Options that start, check and stop the process, where they differ from the image's. */
 function processOptions(config: Config, image: Image | null): string[] {
   const { User = '', WorkingDir = '', StopSignal, StopTimeout } = config;
   const entrypoint = words(config.Entrypoint);
@@ -132,10 +132,10 @@ export async function imageOfContainer(
 }
 
 /**
- * Returns the options of the agent and of `docker run` that no document carries; without the values of variables and logging options, which
+ * Returns the agent and `docker run` options that a document cannot represent, without the values of variables and logging options, which
  * may be secrets.
  * @param image see {@link imageOfContainer}
- * @param engine the answer to `docker info`
+ * @param engine the response to `docker info`
  */
 export function beyondDocument(
   info: Info,
@@ -154,7 +154,7 @@ export function beyondDocument(
   ];
 }
 
-/** Returns what a container has that one created in its place would lack; for containers that a node may adopt. */
+/** Returns the settings of a container that a replacement would lack; for containers that a node may adopt. */
 export function adoptionFacts(
   info: Info,
   image: Image | null,

@@ -55,8 +55,8 @@ login=\${SUDO_UID:-$(id -u)} login_group=\${SUDO_GID:-$(id -g)}
 `;
 
 /**
- * Prints what listens on the host: from ss (before iproute2 4.5 without `-H`), else from netstat, else from the kernel, which does not name
- * the programs.
+ * Prints the host's listening sockets: from ss (before iproute2 4.5 without `-H`), else from netstat, else from the kernel, which does not
+ * report the programs.
  */
 export const LISTENERS_SCRIPT = `found=$(ss -H -lntup 2>/dev/null || ss -lntup 2>/dev/null)
 if [ -n "$found" ]; then printf '%s\\n' "$found" | section ss; exit; fi
@@ -71,8 +71,9 @@ const PRINT_STATE = `echo "state=$(head -c 262144 -- "$state" | base64 | tr -d '
 const PRINT_DISK = "df -Pk /var/lib/docker /var/lib /var / 2>/dev/null | sed -n '2s/^/df=/p'";
 
 /**
- * A brief look at a host of a running cluster, as the login user: clock, free space, our record if it is open to everybody, how the last
- * daily snapshot ended and when, and what listens. Arguments: the state file, the unit of the snapshots, and their folder.
+ * A quick health check of a running cluster's host, as the login user: clock, free space, the state file if it is world-readable, the
+ * result and time of the last daily snapshot, and listening sockets. Arguments: the state file, the snapshot unit, and the snapshot
+ * directory.
  */
 export const SIGNS_SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
 state=$1

@@ -131,13 +131,13 @@ export class SecretAccess {
   }
 
   /**
-   * Returns the seal that opens what was encrypted for a recovery kit: from the store, else with the passphrase of the kit.
+   * Returns the seal that decrypts data encrypted for a recovery kit: from the store, else from the kit's passphrase.
    * @param salt of the kit's passphrase
    * @param kit file of the kit; null if it is missing
    * @throws RaftyardError secrets-needed, cancelled, io
    */
   async sealOf(salt: string, kit: string | null): Promise<string> {
-    // A store that stays locked, or is broken, is no obstacle: the kit has its own passphrase.
+    // Ignore a locked or broken store: the kit has its own passphrase.
     const seals = await this.#existing()
       .then((store) => store?.read(sealName('')))
       .catch(() => undefined);

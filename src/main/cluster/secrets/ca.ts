@@ -101,7 +101,7 @@ export async function makeCertificate(wish: CertificateOrder, ca: KeyPair): Prom
           x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment,
           true,
         ),
-        // Agents are both: every server connects to the others.
+        // Agents act as both TLS server and client: every server connects to the others.
         new x509.ExtendedKeyUsageExtension([
           x509.ExtendedKeyUsage.serverAuth,
           x509.ExtendedKeyUsage.clientAuth,

@@ -59,7 +59,7 @@ export function expiriesOf(
 export const replacesCa = ({ certificate }: KeyPair): boolean =>
   Date.parse(endOf(certificate) ?? '') - Date.now() < RENEW_MS;
 
-/** Returns the expiry dates that a plan may know. */
+/** Returns the expiry dates for a plan. */
 export function certificatesForPlan(values: SecretValues): CertificateDates {
   const nodes = new Map(
     Object.entries(values).flatMap(([name, value]) => {

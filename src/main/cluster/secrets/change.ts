@@ -97,8 +97,9 @@ export function planChange(
 }
 
 /**
- * Creates the secrets that a change needs, only once its plan is confirmed: secrets made earlier for hosts that already have their own
- * would pass for the right ones, and every later apply would continue with a pending key. Also allows the plan's hosts to receive them.
+ * Creates the secrets that a change needs, but only once its plan is confirmed. Secrets created earlier for hosts that already have their
+ * own would be mistaken for the right ones, and every later apply would continue with a pending key. Also allows the plan's hosts to
+ * receive them.
  */
 export async function makeSecretsFor(change: Change, secrets: KeptSecrets): Promise<void> {
   const { kind } = change;

@@ -1,6 +1,6 @@
 /**
- * Tracks which hosts have a cluster's secrets. A cluster id proves nothing: it is on containers and in every copy of the document.
- * Recipients are therefore recorded beside the secrets, by host key and advertised address.
+ * Tracks which hosts have a cluster's secrets. A cluster ID is not evidence, since it is on containers and in every copy of the document.
+ * Recipients are therefore recorded next to the secrets, by host key and advertised address.
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { z } from 'zod';
@@ -61,7 +61,7 @@ export class Holders {
     return new Holders(store, topology, await recordOf(store, topology.id));
   }
 
-  /** Returns whether a host was given the secrets. One whose key is not known, as with OpenSSH over GSSAPI, could be any. */
+  /** Returns whether a host was given the secrets. A host without a known host key, as with OpenSSH over GSSAPI, cannot be identified. */
   has(connection: HostConnection): boolean {
     return connection.hostKey !== '' && this.#known?.has(identityOf(connection)) === true;
   }
@@ -121,7 +121,7 @@ export class Holders {
     return proven;
   }
 
-  /** Writes are serialised, because each one writes the complete record. */
+  /** Writes are serialized, because each one writes the complete record. */
   async #add(identities: readonly string[]): Promise<void> {
     this.#known = new Set([...(this.#known ?? []), ...identities]);
     const writing = this.#writing.then(async () => {

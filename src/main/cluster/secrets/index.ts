@@ -151,7 +151,7 @@ export class ClusterSecrets {
     });
   }
 
-  /** Whether a change of tokens from this store is unfinished. Otherwise a token that differs in Consul means that the store is outdated. */
+  /** Whether a token change from this store is unfinished. Otherwise, a token that differs in Consul means that the store is outdated. */
   get tokensAhead(): boolean {
     return this.has(TOKENS_AHEAD);
   }
@@ -225,7 +225,7 @@ export class ClusterSecrets {
     await this.#set({ [to]: value, [from]: null, [GOSSIP_GENERATION]: generation });
   }
 
-  /** Returns what a restore on other machines needs of the secrets: their names, and the recovery kit as it would be now. */
+  /** Returns the secret data that a restore on other machines needs: the secrets' names, and an up-to-date recovery kit. */
   async forSnapshot(): Promise<SnapshotKeys> {
     const name = sealName(this.#topology.id);
     const seal = (await this.#store.read(name))[name];
@@ -249,7 +249,7 @@ export class ClusterSecrets {
     return renderSecrets(template, this.#values);
   }
 
-  /** Returns what a plan may know about the secrets. */
+  /** Returns the non-secret information about the secrets for a plan. */
   forPlan(): PlanSecrets {
     const ca = this.#values[CA_CERTIFICATE] ?? '';
     // Certificates that the next apply renews count as missing in the plan.

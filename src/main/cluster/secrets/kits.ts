@@ -1,4 +1,4 @@
-/** Whether a recovery kit is older than the secrets on this computer, and what encrypts its copies. */
+/** Detects outdated recovery kits, and names the seal that encrypts kit copies. */
 import type { SecretValues } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
@@ -7,8 +7,8 @@ import { msg } from '../../../shared/text/index.js';
 export const GOSSIP_GENERATION = 'gossip-key-generation';
 
 /**
- * Returns the name in the store of what encrypts with the passphrase of a cluster's latest kit. It is not below the cluster's own prefix: no
- * kit contains it.
+ * Returns the store name of the seal derived from the passphrase of a cluster's latest kit. It is outside the cluster's prefix, so no kit
+ * contains it.
  */
 export const sealName = (cluster: string): string => `kits/${cluster}`;
 

@@ -7,7 +7,7 @@ import type { ClusterSecrets } from './index.js';
 
 type Known = ClusterSecrets | undefined | null;
 
-/** Returns a token source for hosts that have the cluster's secrets. All others get no token, whatever their document says. */
+/** Returns a token source for hosts that have the cluster's secrets. All others get no token, regardless of the document. */
 export const forHolders =
   (secrets: () => Known, token: (secrets: ClusterSecrets) => string | null): TokenSource =>
   async (connection) => {
@@ -38,7 +38,7 @@ export function reading<C extends { readonly connector: HostConnector }>(
   if (secrets == null) return context;
   const now = typeof secrets === 'function' ? secrets : (): Known => secrets;
   const token = forHolders(now, (known) => known.token(READ_TOKEN));
-  // `secrets` lets status and watch ask Consul whether it accepts the other tokens.
+  // `secrets` lets status and watch check whether Consul accepts the other tokens.
   return { ...context, secrets: now, connector: authorised(meeting(context.connector, now), token) };
 }
 

@@ -72,7 +72,7 @@ const AT_ONCE = 4;
 /**
  * Returns the instances of the first 500 services.
  * @param names from the catalog
- * @param instancesOf asks an agent for the instances of one service
+ * @param instancesOf queries an agent for the instances of one service
  */
 export async function readServices(
   names: readonly string[],

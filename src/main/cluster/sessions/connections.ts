@@ -9,7 +9,7 @@ import { holder } from '../../store/process-identity.js';
 import { connectorFor, type HostsOf } from '../secrets/registry-login.js';
 import type { UseCaseContext } from '../types.js';
 
-/** What a caller brings to every connection. */
+/** Caller-specific settings for every connection. */
 export interface ConnectionCaller {
   /** Prompts of connections: host keys, passwords. */
   readonly prompts: ConnectorPrompts;

@@ -1,4 +1,4 @@
-/** Faults that only a host can reveal: expired certificates, and former servers that still run. */
+/** Faults that can be detected only on a host: expired certificates, and former servers that still run. */
 
 import type Docker from 'dockerode';
 import { CLUSTER_LABEL, NODE_LABEL, secretDirectory, tlsPaths } from '../../../shared/desired/index.js';
@@ -76,7 +76,7 @@ export async function certificateProblems(
 /**
  * Returns a problem for each server of this cluster that runs on a host where the document does not have it.
  * @param own the document's node on this host, if any
- * @param known `gone`: servers that a recovery gave up; `isMember`: whether this host's agent of that name is in the cluster's gossip
+ * @param known `gone`: servers declared lost in a recovery; `isMember`: whether this host's agent of that name is in the cluster's gossip
  * pool, as during a migration, where it is reported as a member that is not in the document
  */
 export async function formerServerProblems(

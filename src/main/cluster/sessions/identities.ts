@@ -1,4 +1,4 @@
-/** Checks that Consul accepts who the agents and this computer claim to be: their node IDs and their ACL tokens. */
+/** Checks that Consul accepts the node IDs and ACL tokens of the agents and this computer. */
 
 import {
   agentToken,
@@ -17,7 +17,7 @@ import type { ClusterSecrets } from '../secrets/index.js';
 import { provenAgent } from './proven-agent.js';
 import { inWords, type NodePlace } from './servers.js';
 
-/** Gives a look at a cluster access to its secrets; absent if the vault is missing or locked. */
+/** Gives a status check access to the cluster's secrets; absent if the vault is missing or locked. */
 export interface WithSecrets {
   readonly secrets?: () => Promise<ClusterSecrets | null | undefined> | ClusterSecrets | null | undefined;
 }
@@ -48,7 +48,7 @@ export const tokensUnchecked = (topology: Topology, why: Text): LiveProblem =>
     msg`whether Consul accepts the ACL tokens: ${why}`,
   );
 
-/** Returns the note on what cannot be checked without the cluster's tokens. */
+/** Returns the note on the checks that cannot run without the cluster's tokens. */
 export const withoutVault = (topology: Topology): LiveProblem =>
   problem(
     'unchecked',

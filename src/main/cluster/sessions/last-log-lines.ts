@@ -5,12 +5,12 @@ import { FrameSplitter } from '../../host/docker/stream.js';
 import type { ConnectionOf } from '../../host/with-host.js';
 import type { NodePlace } from './servers.js';
 
-/** Enough for a cause that Consul does not repeat in its last words. */
+/** Enough lines to find a cause that Consul does not repeat at the end of its log. */
 const TAIL = 60;
-/** A host can send anything: what is longer is cut, so that searching it takes no time. */
+/** Host output is untrusted; truncate it to keep the search fast. */
 const MOST_BYTES = 64 * 1024;
 const LONGEST_LINE = 1000;
-/** What an error can show. */
+/** Number of lines to show in an error. */
 const MOST_LINES = 8;
 const MOST_CHARACTERS = 600;
 
@@ -60,7 +60,7 @@ export interface Asked {
   readonly answers: boolean;
 }
 
-/** Returns, for each of the nodes, why its agent does not start, or does not join if it answers; undefined if the log does not say. */
+/** Returns, for each node, why its agent fails to start, or fails to join if it responds; undefined if the log shows no known cause. */
 export async function causesOf(
   asked: readonly Asked[],
   connect: ConnectionOf,

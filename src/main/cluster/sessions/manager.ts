@@ -1,4 +1,4 @@
-/** Requests that need the management token, which only proven servers of the primary datacenter receive. */
+/** Requests that need the management token, which is sent only to verified servers of the primary datacenter. */
 import { MANAGEMENT_TOKEN, primaryDatacenter } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg, suggest } from '../../../shared/text/index.js';
@@ -37,8 +37,8 @@ export function needManagement(
 }
 
 /**
- * Queries a server about a datacenter: with ACLs one of the primary datacenter, else one of its own.
- * @param whom.node asks this server, if it may have the token
+ * Queries a server about a datacenter: with ACLs a server of the primary datacenter, else one of that datacenter.
+ * @param whom.node queries this server, if it may receive the token
  * @throws RaftyardError secrets-needed, usage, consul-api, and connection errors
  */
 export async function askManager<T>(

@@ -76,7 +76,7 @@ export function together([first = '', ...others]: readonly Text[]): Text {
   return others.reduce<Text>((all, one) => msg`${all}; ${one}`, first);
 }
 
-/** Asks a server for the leader; never throws. */
+/** Queries a server for the leader; never throws. */
 export async function viewOf(node: NodePlace, connect: ConnectionOf): Promise<ServerView> {
   try {
     const api = agentApi(await connect(node.host), node.container);

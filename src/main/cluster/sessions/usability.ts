@@ -1,4 +1,7 @@
-/** Finds what keeps applications from using a cluster although its agents are alive: read by `status` once, and by the live view regularly. */
+/**
+ * Finds problems that keep applications from using a cluster although its agents are alive. Run once by `status`, and periodically by the
+ * live view.
+ */
 
 import { MANAGEMENT_TOKEN, primaryDatacenter, READ_TOKEN } from '../../../shared/desired/index.js';
 import { type DatacenterSeen, type LiveProblem, mergedMembers } from '../../../shared/live/index.js';
@@ -19,10 +22,10 @@ import {
 import { inWords, type NodePlace, placesOf } from './servers.js';
 import type { HostSigns } from './warnings.js';
 
-/** What is already known of a cluster, and how to ask for more. */
+/** The cluster's known state, and the means to query more. */
 export interface Survey extends WithSecrets {
   readonly datacenters: readonly DatacenterSeen[];
-  /** Of the hosts that answer. */
+  /** Health data of the reachable hosts. */
   readonly signs: readonly Pick<HostSigns, 'host' | 'gone'>[];
   /** Runs `work` with the connection to a host. */
   on<T>(host: string, work: (connection: HostConnection, signal?: AbortSignal) => Promise<T>): Promise<T>;
@@ -78,7 +81,10 @@ async function aboutTokens(
   );
 }
 
-/** Returns expired certificates, former servers that run, failed registrars, outdated node IDs and rejected tokens, and notes on what could not be checked. */
+/**
+ * Returns expired certificates, running former servers, failed registrars, outdated node IDs and rejected tokens, and notes on skipped
+ * checks.
+ */
 export async function usabilityProblems(topology: Topology, survey: Survey): Promise<readonly LiveProblem[]> {
   const places = placesOf(topology);
   const gone = survey.signs.flatMap((one) => one.gone);
@@ -95,7 +101,7 @@ export async function usabilityProblems(topology: Topology, survey: Survey): Pro
       own === undefined || !topology.secure.tls
         ? []
         : [survey.on(host, (connection) => certificateProblems(topology, own, connection))];
-    // Before the first apply, and while its agent is down, a node's problem is its agent.
+    // Before the first apply, and while the agent is down, report only the agent's problem.
     const registrar =
       own === undefined ||
       topology.registerContainers === undefined ||

@@ -1,4 +1,4 @@
-/** What hosts and agents say before a fault, and servers that must not run: read by `status` once, and by the live view now and then. */
+/** Early warnings from hosts and agents, and servers that must not run. Checked once by `status`, and periodically by the live view. */
 
 import { API_PORT, isEnterprise } from '../../../shared/consul/index.js';
 import { dailyKept, snapshotPlaces } from '../../../shared/desired/index.js';
@@ -26,25 +26,25 @@ const MOST_BYTES = 512 * 1024;
 /** Docker's API without TLS. https://docs.docker.com/engine/daemon/remote-access/ */
 const DOCKER_PORT = 2375;
 
-/** What a host says of itself. */
+/** Health conditions that a host reports about itself. */
 export interface HostSigns {
   readonly host: string;
   /** null if its answer cannot be read. */
   readonly vitals: Vitals | null;
-  /** Servers that a recovery gave up, as this host has recorded them. */
+  /** Servers declared lost in a recovery, as recorded on this host. */
   readonly gone: readonly GoneServer[];
   /** The last run of the timer that saves daily snapshots; absent if there was none. */
   readonly snapshot?: { readonly at: string; readonly failed: boolean };
-  /** When this host's record was last changed, if that has the timer. */
+  /** When this host's state file was last changed, if it records the timer. */
   readonly timerSince?: string;
-  /** TCP ports that listen beyond the loopback and should not; absent if there are none. */
+  /** TCP ports that should listen only on loopback but do not; absent if there are none. */
   readonly open?: readonly number[];
 }
 
 /** When a snapshot of a datacenter was saved on this computer. */
 type SavedAt = Pick<StoredSnapshot, 'datacenter' | 'takenAt'>;
 
-/** Reads the signs of a host: one script, as the login user. @throws RaftyardError of the connection */
+/** Reads a host's health data with one script, as the login user. @throws RaftyardError of the connection */
 export async function signsOf(
   host: string,
   connection: HostConnection,
@@ -65,7 +65,7 @@ export async function signsOf(
   const disk = all.get('df')?.[0];
   const state = parseState(all.get('state')?.[0]);
   const saved = Number(all.get('snapshots')?.[0]);
-  // Former snapshots stay where none are saved any more.
+  // Old snapshots remain on hosts that no longer save any.
   const saves = topology.datacenters.some(({ nodes }) =>
     nodes.some((node) => node.host === host && dailyKept(topology, node) !== undefined),
   );
@@ -161,15 +161,15 @@ function snapshotProblems(
       nodes.flatMap((node) => (dailyKept(topology, node) === undefined ? [] : [node.host])),
     );
     const own = signs.filter(({ host }) => daily.has(host));
-    // Hosts that do not answer may have newer ones than this computer.
+    // Unreachable hosts may have newer snapshots than this computer.
     if (own.length === 0) return [];
     const last = lastSaved(
       own,
       saved.filter(({ datacenter }) => datacenter === name),
     );
-    // Where the last run failed, which is a problem of its own, there may be earlier ones.
+    // If the last run failed, which is reported separately, earlier snapshots may exist.
     if (last === undefined && own.some(({ snapshot }) => snapshot !== undefined)) return [];
-    // Before the first one, the latest change of a timer counts.
+    // Before the first snapshot, measure from the latest change of a timer.
     const since =
       last ??
       own
@@ -190,10 +190,10 @@ function snapshotProblems(
   });
 }
 
-/** Returns a warning if autopilot calls the datacenter unhealthy: a server may still run and answer, and be of no help when another fails. */
+/** Returns a warning if autopilot reports the datacenter as unhealthy: a server may run and respond, yet add no failure tolerance. */
 function autopilotProblems(datacenter: string, health: AutopilotHealth | null): readonly LiveProblem[] {
   const ill = (health?.servers ?? []).filter(({ healthy }) => !healthy).map(({ name }) => name);
-  // A new leader calls the datacenter unhealthy until it has looked at the servers.
+  // A new leader reports the datacenter as unhealthy until it has checked the servers.
   if (health === null || health.healthy || ill.length === 0) return [];
   return [
     problem('autopilot-unhealthy', { datacenter }, msg`autopilot reports ${datacenter} as unhealthy: ${ill}`),
@@ -202,7 +202,7 @@ function autopilotProblems(datacenter: string, health: AutopilotHealth | null): 
 
 /** Returns a warning for each version that runs and receives no fixes. Some Enterprise releases are supported for longer. */
 function versionProblems(image: string, seen: DatacenterSeen): readonly LiveProblem[] {
-  // Not every server is asked for its members again: the list of one can be older than an upgrade.
+  // Members are not queried again from every server, so one server's list can predate an upgrade.
   const members = mergedMembers(seen) ?? [];
   const versions = new Set(members.flatMap(({ status, version }) => (status === 'alive' ? [version] : [])));
   return [...versions]
@@ -217,7 +217,7 @@ function versionProblems(image: string, seen: DatacenterSeen): readonly LiveProb
 }
 
 /**
- * Returns what hosts and agents give cause for: warnings, and servers that a recovery gave up and that run again with their old data.
+ * Returns the problems found on hosts and agents: warnings, and servers that were declared lost but run again with their old data.
  * @param datacenters with the health that autopilot reports; null if it is not known
  * @param saved the snapshots on this computer
  */

@@ -14,7 +14,7 @@ import type { AgentContainer } from '../import/containers.js';
 /** Docker sends a folder with everything below it, which may be a data directory. */
 const MOST_BYTES = 16 * 1024 * 1024;
 const TIMEOUT_MS = 20_000;
-/** Files whose settings follow from a document's other keys. */
+/** Files whose settings are derived from other document keys. */
 const RAFTYARDS = /\/(raftyard|secret|services)\.json$/;
 
 interface Source {
@@ -64,7 +64,10 @@ function imageFolder({ image, info }: AgentContainer): string[] {
   return (info.Mounts ?? []).flatMap(({ Destination }) => (Destination === configDir ? Destination : []));
 }
 
-/** Returns what a document carries of an agent's files, CONSUL_LOCAL_CONFIG and `-hcl` options. Secrets never leave this function. */
+/**
+ * Returns the part of an agent's files, CONSUL_LOCAL_CONFIG and `-hcl` options that a document can represent. Secrets never leave this
+ * function.
+ */
 export async function importConfig(docker: Docker, container: AgentContainer): Promise<ImportedConfig> {
   const { id, info, options, localConfig } = container;
   const valuesOf = (...names: string[]): string[] =>

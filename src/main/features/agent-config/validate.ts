@@ -26,7 +26,7 @@ const STAND_IN = Buffer.alloc(32).toString('base64');
 /** Contents by path below {@link ROOT}. */
 type Files = readonly (readonly [`${(typeof DIRECTORIES)[number]}/${string}`, string | Buffer])[];
 
-/** Returns the agent's options, and what its image adds, as a configuration: `consul validate` takes no options. */
+/** Returns the agent's options and its image's defaults as a configuration file, because `consul validate` accepts no agent options. */
 function optionsFile({ image, hostname, command }: ValidateAction): string {
   const { settings } = settingsOf(parseAgentCommand(command));
   const configs = settings.map(

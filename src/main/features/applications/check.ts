@@ -1,4 +1,4 @@
-/** Proves an application's access from inside a container on each of its hosts. */
+/** Verifies an application's access from inside a container on each of its hosts. */
 import PQueue from 'p-queue';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { AccessCheck, AccessResult } from '../../../shared/features/applications/results.js';
@@ -22,7 +22,7 @@ function fileResult(path: string, found: string | undefined, wanted: string): Ac
   return { ...result, ok: false, problem: msg`${reason} — ${msg`Apply the document.`}` };
 }
 
-/** Uses the host's own env file if the application lists the host: that is what its containers get. */
+/** Uses the host's env file if the application lists the host, since its containers use that file. */
 async function checkOn(
   subject: Subject,
   host: string,
@@ -51,7 +51,7 @@ async function checkOn(
 }
 
 /**
- * Tries everything that the document grants an application, from a temporary container. A host that fails does not stop the others.
+ * Tests every grant of an application from a temporary container. A host that fails does not stop the others.
  * @throws RaftyardError usage, secrets-needed, cancelled
  */
 export async function checkApplication(
@@ -67,7 +67,7 @@ export async function checkApplication(
     const problem = hint === undefined ? message : msg`${message} — ${hint}`;
     return [{ kind: 'reach', what: msg`start a container on the host`, ok: false, problem }];
   };
-  // Also after a cancellation, every host is waited for: it removes its container.
+  // Wait for every host even after a cancellation, so that each removes its container.
   const hosts = await cluster.connections.use(topology, signal, (context) =>
     new PQueue({ concurrency: AT_ONCE }).addAll(
       subject.hosts.map((host) => async () => ({

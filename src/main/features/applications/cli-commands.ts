@@ -1,4 +1,4 @@
-/** What the `app` commands do and print. */
+/** Implementation and output of the `app` commands. */
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';

@@ -19,7 +19,7 @@ export interface ApplicationOptions {
   readonly signal: AbortSignal;
 }
 
-/** An application with what is known of the cluster. */
+/** An application with the cluster's facts and secrets. */
 export interface Subject {
   readonly topology: Topology;
   readonly application: Application;
@@ -54,7 +54,7 @@ export async function lookFor(
   });
   if (topology.secure.acl && secrets?.has(token) !== true) throw missing;
   const { facts } = await cluster.look(topology, signal);
-  // Unknown without a leader: the stored token is then the best that there is.
+  // Unknown without a leader; fall back to the stored token.
   const found = tokensSeen(facts);
   if (found !== undefined && found.tokens[token]?.stored !== true)
     throw found.storeAhead || found.tokens[token] === undefined

@@ -31,7 +31,7 @@ export interface ProbeSetting {
 }
 
 /**
- * Runs `use` with a probe, and removes its container afterwards. Requests cannot be cancelled, so that `use` can undo what it has done.
+ * Runs `use` with a probe, and removes its container afterwards. Requests cannot be cancelled, so that `use` can clean up.
  * @throws RaftyardError docker-failed; errors of `use`
  */
 export async function withProbe<T>(

@@ -1,6 +1,6 @@
 /**
- * Finds the service instances that applications registered. No API tells whose an instance is, but an agent saves each one with the token
- * that registered it. Those tokens are compared here and never become facts.
+ * Finds the service instances that applications registered. No API reports an instance's owner, but an agent persists each instance with
+ * the token that registered it. Those tokens are compared here and never become facts.
  */
 import PQueue from 'p-queue';
 import { z } from 'zod';
@@ -39,7 +39,7 @@ function parseLine(line: string): readonly Saved[] {
   }
 }
 
-/** Returns the instances that a node's agent has saved: none before its first start, null if it cannot be asked. */
+/** Returns the instances that a node's agent has persisted: none before its first start, null if they cannot be read. */
 async function savedOn(
   topology: Topology,
   facts: Facts,
@@ -59,7 +59,7 @@ async function savedOn(
   return lines.pop() === END ? lines.flatMap(parseLine) : null;
 }
 
-/** What is needed to tell whose a token is. */
+/** Data needed to identify a token's owner. */
 interface Known {
   readonly found: TokenFacts;
   readonly secrets: ClusterSecrets;

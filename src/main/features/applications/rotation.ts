@@ -1,4 +1,4 @@
-/** A rotation is planned and applied like any change; this tells which ones are open. */
+/** Finds unfinished token rotations. A rotation is planned and applied like any other change. */
 import { previousToken } from '../../../shared/features/applications/plan-rotation.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';

@@ -72,7 +72,7 @@ export async function deregisterServices(
     await persistently(context, async () => {
       await revoke();
       const description = `Raftyard: deregistration for ${application}`;
-      // Global: Consul creates a local token in the datacenter of the server that is asked, whatever `?dc=` says.
+      // Use a global token: Consul creates a local token in the queried server's datacenter, regardless of `?dc=`.
       await api.aclPutToken(
         { accessor, secret, description, policies: [applicationPolicy(application)] },
         false,

@@ -1,7 +1,6 @@
 /**
- * An application's tokens in Consul. A token's secret cannot change, and agents remember for 30 s that a token was missing, so a rotation
- * must not delete the previous token even briefly. An application therefore has two accessor IDs, and the description says which of the two
- * tokens is the current one.
+ * An application's tokens in Consul. A token's secret cannot change, and agents cache a missing token for 30 s, so a rotation must not
+ * delete the previous token even briefly. An application therefore has two accessor IDs, and the description marks the current token.
  */
 import { REPLACED } from '../../../shared/desired/index.js';
 import { applicationToken } from '../../../shared/features/applications/acl.js';
@@ -28,7 +27,7 @@ export async function tokensOfApplication(
 }
 
 /**
- * Makes a secret the current or the previous token of an application, as its description says. Write the previous one first: the token
+ * Makes a secret the current or the previous token of an application, according to its description. Write the previous one first: the token
  * that had this role is deleted. Can be repeated after a failure.
  * @throws RaftyardError consul-api
  */

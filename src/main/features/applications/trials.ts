@@ -1,4 +1,4 @@
-/** Tries each grant of an application with real requests. No key is written, and nothing that is created stays. */
+/** Tests each grant of an application with real requests. Writes no keys, and removes everything that it creates. */
 import { randomUUID } from 'node:crypto';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import {
@@ -25,7 +25,7 @@ function expectStatus({ status, body }: HttpResponse, ...good: readonly number[]
 const keyPath = (prefix: string): string =>
   `/v1/kv/${`${prefix}${unique()}`.split('/').map(encodeURIComponent).join('/')}`;
 
-/** Consul checks the right to write, and then refuses the check-and-set: the key does not exist, so it is not at index 1. */
+/** Consul checks write permission, then rejects the check-and-set: the key does not exist, so it is not at index 1. */
 const tryWrite = (probe: Probe, prefix: string): Promise<HttpResponse> =>
   probe('PUT', `${keyPath(prefix)}?cas=1`);
 
@@ -44,7 +44,7 @@ async function trySession(probe: Probe): Promise<void> {
   expectStatus(await probe('PUT', `/v1/session/destroy/${id}`), 200);
 }
 
-/** Without the right, Consul answers with an empty list instead of an error. */
+/** Without permission, Consul returns an empty list instead of an error. */
 async function tryCatalog(probe: Probe): Promise<void> {
   const response = await probe('GET', '/v1/catalog/service/consul');
   expectStatus(response, 200);
@@ -81,7 +81,7 @@ async function tryLimit(probe: Probe, prefix: string): Promise<void> {
 
 interface Trial extends Pick<AccessResult, 'kind' | 'name' | 'what'> {
   readonly attempt: () => Promise<void>;
-  /** What to do if it fails; the trials after it then make no sense. */
+  /** Hint if this test fails; the remaining tests are then skipped. */
   readonly essential?: Message;
 }
 
@@ -126,7 +126,7 @@ function trialsOf(probe: Probe, application: Application, { acl, bridged }: Tria
   ];
 }
 
-/** Tries the way to the agent, the token, every grant, and one thing that no grant allows. @throws RaftyardError cancelled */
+/** Tests connectivity to the agent, the token, every grant, and one operation that must be denied. @throws RaftyardError cancelled */
 export async function tryAccess(
   probe: Probe,
   application: Application,

@@ -1,4 +1,4 @@
-/** Recognises an imported agent that serves its API as `api: containers` does. */
+/** Recognizes an imported agent that serves its API as `api: containers` does. */
 import type Docker from 'dockerode';
 import { ipv4Network, isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
 import type { AgentAnswers } from '../import/agent.js';

@@ -35,7 +35,7 @@ export interface ConsulRequest extends Whom {
 
 /** Limits the damage if the token cannot be revoked when the command ends. */
 const WRITE_TTL_MS = 15 * 60_000;
-/** A client agent remembers for 30 seconds that a token was unknown. */
+/** A client agent caches an unknown token for 30 seconds. */
 const TOKEN_KNOWN = { everyMs: 200, withinMs: 40_000 };
 
 interface Agent {
@@ -110,7 +110,7 @@ async function untilAccepted(
     });
 }
 
-/** Only servers of the primary datacenter get management rights; other agents get those of the write token, which exclude ACLs. */
+/** Only servers of the primary datacenter get management permissions; other agents get those of the write token, which exclude ACLs. */
 function policiesFor(topology: Topology, { role, datacenter }: NodePlace): readonly string[] {
   if (role === 'server' && datacenter === primaryDatacenter(topology)) return [GLOBAL_MANAGEMENT];
   return aclObjects(topology).tokens.find(({ secret }) => secret === WRITE_TOKEN)?.policies ?? [];
@@ -141,7 +141,7 @@ export async function runConsul(
   const { args, write, signal } = request;
   const { name, readOnly, readsInput } = consulCall(args);
   const command = `consul ${name === '' ? '…' : name}`;
-  // Also with ACLs: the document may name them before the cluster enforces them.
+  // Applies with ACLs too: the document may enable them before the cluster enforces them.
   if (!write && !readOnly)
     throw new RaftyardError('usage', msg`${command} is not a read-only command`, {
       hint: msg`Add --write before the -- to run it.`,

@@ -38,8 +38,8 @@ if [ -n "$token" ]; then unset CONSUL_HTTP_TOKEN_FILE; export CONSUL_HTTP_TOKEN=
 exec consul "$@"`;
 
 /**
- * Docker never ends an exec. This second one ends the command if its own input closes without a line: on Ctrl-C or a lost connection.
- * `consul lock` needs some seconds to release its lock, and `consul monitor` of 1.8 does not end on SIGTERM.
+ * Docker never terminates an exec. This second exec kills the command if its own input closes without a line, on Ctrl-C or a lost
+ * connection. `consul lock` needs a few seconds to release its lock, and `consul monitor` of 1.8 ignores SIGTERM.
  */
 const WATCHDOG = `read -r _ && exit
 kill "$1"

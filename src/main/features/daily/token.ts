@@ -23,7 +23,7 @@ const REVOKE_MS = 20_000;
 
 /**
  * Creates a token that is valid in all datacenters.
- * @returns the token, and the host of the server that was asked
+ * @returns the token, and the host of the queried server
  * @throws RaftyardError consul-api, and connection errors
  */
 export function createTemporaryToken(

@@ -75,7 +75,7 @@ const viewOf = ({
   applicable,
   ...(lastMs === undefined ? {} : { lastMs }),
   ...(rehearsal === undefined ? {} : { rehearsal }),
-  // A twin has only containers that Raftyard starts.
+  // A twin cluster has only containers that Raftyard starts.
   rehearsable: change.kind === 'apply' && plan.steps.every(({ action }) => action.kind !== 'adopt'),
   looked: presenceOn(facts, topology.id),
 });

@@ -1,4 +1,4 @@
-/** `raftyard doctor`: what this computer lacks. Changes nothing, and connects to no host of a cluster. */
+/** `raftyard doctor`: checks this computer's prerequisites. Changes nothing, and connects to no cluster host. */
 import { execFile } from 'node:child_process';
 import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -11,7 +11,7 @@ import { localDocker } from '../../host/index.js';
 import { raftyardHome } from '../../store/paths.js';
 
 interface Finding {
-  /** `warning`: some features need it; `problem`: every change of a cluster does. */
+  /** `warning`: required by some features; `problem`: required for every change to a cluster. */
   readonly state: 'ok' | 'warning' | 'problem';
   readonly message: Text;
   readonly hint?: Message;
@@ -24,7 +24,7 @@ const STATES: Readonly<Record<Finding['state'], Look>> = {
 };
 const ENOUGH_BYTES = 1024 ** 3;
 
-/** Returns all that a program prints; null if it is missing or fails. */
+/** Returns a program's output; null if it is missing or fails. */
 const printedBy = ({ io, signal }: App, program: string, ...argv: string[]): Promise<string | null> =>
   promisify(execFile)(program, argv, { env: io.env, signal, timeout: 10_000 }).then(
     ({ stdout, stderr }) => `${stdout}${stderr}`.trim(),

@@ -11,7 +11,7 @@ const CODES: Readonly<Record<Drift['state'], number>> = {
   unknown: EXIT.failed,
 };
 
-/** `raftyard drift FILE`: exit code 2 if something is not as the document says, 1 if that is unknown. Changes nothing. */
+/** `raftyard drift FILE`: exit code 2 if there is drift, 1 if that is unknown. Changes nothing. */
 export async function drift(app: App, file: string): Promise<number> {
   const topology = await loadTopology(file);
   const found = await findDrift(await app.cluster(), topology, { signal: app.signal });

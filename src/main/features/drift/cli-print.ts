@@ -1,4 +1,4 @@
-/** Formats drift as text: a section for each cause, with who can take it over. */
+/** Formats drift as text: a section for each cause, with its remedies. */
 import type { Difference, Drift } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Look, Style } from '../../cli/print/style.js';

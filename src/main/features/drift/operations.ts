@@ -5,7 +5,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { AskOptions, ClusterOperations } from '../../cluster/index.js';
 import { planChange } from '../../cluster/secrets/change.js';
 
-/** Returns what differs from the document: the plan's own findings, by cause. @throws RaftyardError secrets-needed, cancelled */
+/** Returns the configuration drift, derived from the plan and grouped by cause. @throws RaftyardError secrets-needed, cancelled */
 export async function findDrift(
   cluster: ClusterOperations,
   topology: Topology,

@@ -7,7 +7,7 @@ import { EXIT } from '../../cli/exit.js';
 import { table } from '../../cli/print/style.js';
 import { readHistory } from './operations.js';
 
-/** `raftyard history FILE`: who changed the cluster, when, by which plan, and how that ended. Changes nothing. */
+/** `raftyard history FILE`: lists each run's user, time, plan and result. Changes nothing. */
 export async function history(app: App, file: string): Promise<number> {
   const topology = await loadTopology(file);
   const { runs, unread, rehearsals } = await readHistory(await app.cluster(), topology, app.signal);

@@ -1,4 +1,4 @@
-/** Asks a running agent about itself, wherever its HTTP API listens. */
+/** Queries a running agent's configuration, at whichever address its HTTP API listens. */
 import { API_PORT } from '../../../shared/consul/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
@@ -28,10 +28,10 @@ export interface AgentAnswers {
   readonly listens: readonly string[];
 }
 
-/** Why an agent does not answer, and what it tells everyone. */
+/** Why an agent could not be queried, and the data that it returns without a token. */
 export interface Silent {
   readonly problem: Text;
-  /** It answered, and wants an ACL token. */
+  /** It responded, but requires an ACL token. */
   readonly denied: boolean;
   /** Addresses of the servers, `host:port`. */
   readonly peers: readonly string[];
@@ -63,7 +63,7 @@ function publishedPorts({ info }: AgentContainer): ApiPlace[] {
   });
 }
 
-/** Returns where the API may be, most likely first. */
+/** Returns the candidate API addresses, most likely first. */
 function placesOf(container: AgentContainer, listeners: readonly Listening[]): readonly ApiPlace[] {
   const own = container.address;
   const first = (places: readonly ApiPlace[]): readonly ApiPlace[] =>
@@ -86,8 +86,8 @@ const wantsToken = (error: unknown): boolean =>
   error instanceof RaftyardError && 'status' in error && error.status === DENIED;
 
 /**
- * Returns whether status and the live view can ask there.
- * @param own the host's addresses: a document must not lead requests elsewhere
+ * Returns whether status and the live view can query this address.
+ * @param own the host's addresses; a document must not direct requests elsewhere
  */
 const canBeAsked = (place: ApiPlace, own: readonly string[]): place is Required<ApiPlace> => {
   const { address } = place;
@@ -111,7 +111,10 @@ const outOfReach = (
     },
   );
 
-/** Returns the error for an agent that only speaks HTTPS; undefined if it does not. Go's HTTPS servers answer HTTP requests in words. */
+/**
+ * Returns the error for an agent that serves only HTTPS; undefined otherwise. Go's HTTPS servers answer HTTP requests with a plain-text
+ * error.
+ */
 async function onlyHttps(
   connection: HostConnection,
   { name }: AgentContainer,
@@ -119,7 +122,7 @@ async function onlyHttps(
 ): Promise<RaftyardError | undefined> {
   if (address === undefined) return undefined;
   const request = { method: 'GET', address, port, path: '/v1/status/leader', timeoutMs: TIMEOUT_MS } as const;
-  // Without a token: whatever listens there has not proven itself.
+  // Send no token: the listener has not been verified.
   const answer = await connection.http(request).catch(() => undefined);
   return answer?.status === 400 && answer.body.includes('HTTPS server')
     ? new RaftyardError(
@@ -134,9 +137,9 @@ async function onlyHttps(
 }
 
 /**
- * Asks the agent in a container: through forwarding to the address where its API listens, and with `docker exec` where that fails.
- * @throws RaftyardError cancelled; auth-failed if the given ACL token cannot be used; conflict if the agent only speaks HTTPS, or answers
- * only where status and the live view cannot ask
+ * Queries the agent in a container: through TCP forwarding to its API address, falling back to `docker exec`.
+ * @throws RaftyardError cancelled; auth-failed if the given ACL token cannot be used; conflict if the agent serves only HTTPS, or listens
+ * only on addresses that status and the live view cannot query
  */
 export async function askContainer(
   connection: HostConnection,

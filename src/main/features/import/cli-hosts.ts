@@ -45,7 +45,7 @@ export function parseHosts(given: readonly string[], identity?: string): Host[] 
       address,
       advertise: isIpAddress(address) ? address : '',
       ssh: sshSettings({
-        // What is not given comes from ~/.ssh/config.
+        // Omitted values come from ~/.ssh/config.
         ...(port === undefined ? {} : { port: Number(port) }),
         ...(user === undefined ? {} : { user }),
         ...(identity === undefined ? {} : { identity }),

@@ -21,12 +21,12 @@ export interface AgentContainer {
   readonly address?: string;
   /** Removed when it stops (`--rm`). */
   readonly temporary: boolean;
-  /** Program that creates it anew when it likes: Docker Swarm, Kubernetes … */
+  /** Orchestrator that may recreate it at any time: Docker Swarm, Kubernetes … */
   readonly manager?: string;
   readonly info: Docker.ContainerInspectInfo;
 }
 
-/** Managers by the beginning of their labels. */
+/** Orchestrators by label prefix. */
 const MANAGERS = [
   ['com.docker.swarm.', 'Docker Swarm'],
   ['io.kubernetes.', 'Kubernetes'],
@@ -49,7 +49,7 @@ function localConfig(env: readonly string[]): Readonly<Record<string, unknown>> 
     const value: unknown = JSON.parse(text ?? '{}');
     return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
   } catch {
-    // In HCL: the agent itself knows.
+    // Probably HCL; the agent's API reports these settings.
     return {};
   }
 }

@@ -1,4 +1,4 @@
-/** What the document says of one agent: the agent's own word, else what its container was started with. */
+/** Describes an imported agent for the document: from the agent's API if possible, else from its container's options. */
 import { API_PORT, DEFAULT_DATACENTER, imageFamily } from '../../../shared/consul/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import {
@@ -20,9 +20,9 @@ export interface Found {
   readonly host: Host;
   readonly container: AgentContainer;
   readonly agent: AgentAnswers | Silent;
-  /** What its configuration files say. */
+  /** Settings from its configuration files. */
   readonly settings: ImportedConfig;
-  /** `docker run` options that the document does not carry. */
+  /** `docker run` options that the document cannot represent. */
   readonly beyond: readonly string[];
   /** Besides loopback, its HTTP API listens on Docker's default bridge only. */
   readonly onBridge?: boolean;
@@ -43,7 +43,7 @@ export interface Described {
   readonly advertiseWan?: string;
   /** Where its HTTP API answers, if not where Raftyard expects it. */
   readonly httpApi?: string;
-  /** Whether others than the host itself can reach its HTTP API. */
+  /** Whether its HTTP API is reachable from outside the host. */
   readonly exposed: boolean;
   /** Whether it serves metrics for Prometheus; absent if it does not answer. */
   readonly prometheus?: boolean;
@@ -59,7 +59,7 @@ const keptIn = ({ container: { info } }: Found, dataDir: string): Pick<Described
 const httpApiOf = ({ address, port }: Required<ApiPlace>): Pick<Described, 'httpApi'> =>
   address === '127.0.0.1' && port === API_PORT ? {} : { httpApi: endpoint(address, port) };
 
-/** Returns what an agent that answers says of itself. */
+/** Describes a responding agent from its API. */
 function told(found: Found, { self, setup, place, listens }: AgentAnswers): Described {
   const { advertise, advertiseWan, http, dataDir, expect } = setup;
   const published = Object.values(found.container.info.HostConfig.PortBindings ?? {}) as (
@@ -86,7 +86,7 @@ function told(found: Found, { self, setup, place, listens }: AgentAnswers): Desc
   };
 }
 
-/** Returns what the container was started with. */
+/** Describes an agent from its container's options. */
 function declared(found: Found, { peers, serves }: Silent): Described {
   const { container, host } = found;
   const { options, localConfig, hostname } = container;
@@ -105,7 +105,7 @@ function declared(found: Found, { peers, serves }: Silent): Described {
   return {
     found,
     name: value(['node'], 'node_name') ?? hostname,
-    // The servers' addresses are told without a token.
+    // The servers' addresses are available without a token.
     server:
       isSet('server') ||
       serves ||
@@ -119,6 +119,6 @@ function declared(found: Found, { peers, serves }: Silent): Described {
   };
 }
 
-/** Returns what the document says of an agent. */
+/** Returns an agent's description for the document. */
 export const describe = (found: Found): Described =>
   answers(found.agent) ? told(found, found.agent) : declared(found, found.agent);

@@ -1,4 +1,4 @@
-/** Creates the document of a cluster from what its agents say. */
+/** Creates a cluster's document from its agents' descriptions. */
 import { carriedOptions } from '../../../shared/consul/index.js';
 import { configOf } from '../../../shared/features/agent-config/document.js';
 import { sharedConfigs } from '../../../shared/features/agent-config/document-import.js';
@@ -89,7 +89,7 @@ export function documentOf(agents: readonly Described[]): string {
   });
   return serialiseTopology({
     ...base,
-    // One is enough: no agent that Raftyard re-creates may lose its metrics.
+    // Enable it if any agent has it, so that no recreated agent loses its metrics.
     ...(agents.some(({ prometheus }) => prometheus) ? { prometheus: true } : {}),
     agentOptions: [...common],
     ...settings,

@@ -19,7 +19,7 @@ import { notesOn } from './notes.js';
 export interface Imported {
   /** A `.raftyard` document. */
   readonly text: string;
-  /** What was found, and what the document does not carry. */
+  /** Import findings, and settings that the document cannot represent. */
   readonly notes: readonly Text[];
   /** Why the document is not valid yet; empty if it is. */
   readonly errors: readonly Text[];
@@ -78,7 +78,7 @@ function refuseTwoClusters(agents: readonly Described[]): void {
   for (const { found, name, datacenter, advertise = '' } of agents) {
     if (!answers(found.agent)) continue;
     const { members } = found.agent;
-    // Without itself, ACLs hide the members.
+    // If the agent does not list itself, ACLs are hiding the members.
     if (!members.some((member) => sameAddress(member.address, advertise))) continue;
     const stranger = agents.find(
       (other) =>
@@ -98,7 +98,7 @@ function refuseTwoClusters(agents: readonly Described[]): void {
 }
 
 /**
- * Creates a document from the Consul agents running on the given hosts, as they say of themselves; changes nothing. `plan --adopt` and
+ * Creates a document from the Consul agents running on the given hosts, based on their own reports; changes nothing. `plan --adopt` and
  * `apply --adopt` then adopt their containers unchanged.
  * @throws RaftyardError conflict if a host runs none or several, or if they are not one cluster; errors of the host connection
  */

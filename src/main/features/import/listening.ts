@@ -1,4 +1,4 @@
-/** Finds the TCP ports on which the processes of a container listen, in whatever way they were configured. */
+/** Finds the TCP ports on which a container's processes listen, however they were configured. */
 import { canonicalAddress } from '../../../shared/values/index.js';
 import type { HostConnection } from '../../host/types.js';
 

@@ -1,4 +1,4 @@
-/** Says what was found, and item by item what the document does not carry. */
+/** Import notes: the findings, and each setting that the document cannot represent. */
 import { groupBy } from '../../../shared/group-by.js';
 import { folded, msg, patternOf, type Text, type Told, together } from '../../../shared/text/index.js';
 import type { AgentAnswers } from './agent.js';
@@ -80,7 +80,7 @@ function agentNotes({ found, name, httpApi }: Described): readonly Text[] {
   ];
 }
 
-/** Returns notes on what protects the cluster with keys of its own. */
+/** Returns notes on the cluster's existing security features, whose keys Raftyard does not manage. */
 function secureNotes(agents: readonly Described[]): readonly Text[] {
   const known = agents.flatMap(({ found: { agent } }): AgentAnswers[] => (answers(agent) ? [agent] : []));
   const any = (is: (agent: AgentAnswers) => boolean): boolean => known.some(is);
@@ -149,7 +149,7 @@ function prometheusNotes(agents: readonly Described[]): readonly Text[] {
     : [];
 }
 
-/** Returns notes agent by agent; what holds for all of many agents is said once. */
+/** Returns notes per agent; a note that applies to all of many agents appears once. */
 function notesOnEach(agents: readonly Described[]): readonly Text[] {
   const classic = hasClassicStyle(agents);
   const notes = agents.flatMap((described) => {
@@ -165,7 +165,7 @@ function notesOnEach(agents: readonly Described[]): readonly Text[] {
     ].map((text) => ({ text, own: [host.name, container.name, name] }));
   });
   const alike = groupBy(notes, patternOf);
-  // Many names are shortened to the first and the last, which would hide whom a note on some agents is about.
+  // Do not merge a note on only some agents: a long list of names is shortened to the first and last, which would hide the affected agents.
   const keyOf = (note: Told): string =>
     alike.get(patternOf(note))?.length === agents.length ? patternOf(note) : JSON.stringify(note);
   return folded(notes, keyOf).map(together);

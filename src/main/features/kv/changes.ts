@@ -1,4 +1,4 @@
-/** Changes the keys of a datacenter: compares first, and writes only what is still as it was shown. */
+/** Changes the keys of a datacenter: compares first, and writes only keys that are unchanged since they were shown. */
 import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import {
@@ -18,7 +18,7 @@ import { exportedKeys, importedKeys } from '../../consul/kv.js';
 
 /** All methods throw RaftyardError consul-api, secrets-needed, and connection errors. */
 export class Keys {
-  /** With the datacenter named, its leader answers. */
+  /** Naming the datacenter makes its leader serve the request. */
   readonly #place: { readonly datacenter: string };
 
   constructor(
@@ -29,13 +29,15 @@ export class Keys {
     this.#place = { datacenter };
   }
 
-  /** Returns what these wishes change. */
+  /** Returns the changes that these requests would make. */
   plan(wishes: readonly KeyWish[]): Promise<readonly KeyChange[]> {
     const keys = wishes.map(({ key }) => key);
     return this.#read(async (api) => keyChanges(wishes, await api.kvReadMany(keys, this.#place)));
   }
 
-  /** Returns what a file of `consul kv export` changes; it deletes nothing. @throws RaftyardError usage if it is none */
+  /**
+   * Returns the changes that a `consul kv export` file would make; it deletes nothing. @throws RaftyardError usage if the file is invalid
+   */
   async planImport(json: string): Promise<readonly KeyChange[]> {
     const keys = importedKeys(json);
     if (keys === null) throw new RaftyardError('usage', msg`this is not JSON from consul kv export`);
@@ -66,7 +68,7 @@ export class Keys {
           }
           return null;
         } catch (error) {
-          // As a value: a write whose answer was lost must not be repeated at another server.
+          // Return the error instead of throwing it: a write whose response was lost must not be retried on another server.
           return toEnvelope(error);
         }
       }),
@@ -83,7 +85,7 @@ export class Keys {
     return this.#read(async (api) => exportedKeys(await api.kvTree(prefix, this.#place)));
   }
 
-  /** Returns all sessions, each with its locks below a prefix: Consul tells those only with the values. */
+  /** Returns all sessions, each with its locks below a prefix. Consul reports locks only together with the values. */
   sessions(prefix: string): Promise<readonly KeySession[]> {
     return this.#read(async (api) => {
       const all = await api.sessions();

@@ -32,7 +32,7 @@ function print(app: App, ...lines: readonly Text[]): void {
 const printStep = (app: App, { says, host, command }: LabStep): void =>
   print(app, '', app.style('cyan', msg`# ${host}: ${says}`), ...command.split('\n'));
 
-/** Returns a step with its login: pasted into a terminal of this computer, it must not stop this computer's firewall. */
+/** Wraps a step in its SSH login, so that pasting it into a local terminal cannot stop this computer's firewall. */
 function overSsh({ topology }: Bench, step: LabStep): LabStep {
   const { identity = '', port = 0 } = topology.hosts.find(({ name }) => name === step.host)?.ssh ?? {};
   const known = `UserKnownHostsFile="${join(raftyardHome(), 'known_hosts')}"`;
@@ -81,7 +81,7 @@ async function runPart(app: App, lab: Lab, bench: Bench, name: string, part: Lab
   });
 }
 
-/** Leads through one experiment. @returns whether no step differed from its text */
+/** Guides the user through one experiment. @returns whether every step had its expected output */
 async function guide(app: App, lab: Lab, name: string, { yes, byHand }: LabOptions): Promise<boolean> {
   const experiment = experimentNamed(name);
   const { title, about, question, answers, right, why } = experiment;
@@ -114,7 +114,7 @@ async function guide(app: App, lab: Lab, name: string, { yes, byHand }: LabOptio
   return true;
 }
 
-/** Lists the experiments, or runs some of them; exit code 1 if a host did not answer as a step says. */
+/** Lists the experiments, or runs some of them; exit code 1 if a step's output was not as expected. */
 export async function lab(app: App, names: readonly string[], options: LabOptions): Promise<number> {
   if (names.length === 0) {
     const experiments = [...EXPERIMENTS].map(([name, { title }]) => ({ name, title }));

@@ -1,4 +1,4 @@
-/** The lab of the window: its hosts, the experiment on them, and their terminals. */
+/** The lab in the app: its hosts, the current experiment, and their terminals. */
 import { once, setMaxListeners } from 'node:events';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { LabNews } from '../../../shared/ipc/index.js';
@@ -14,10 +14,10 @@ const PACE_MS = 900;
 
 const closed = (): RaftyardError => new RaftyardError('usage', msg`the lab is not ready`);
 
-/** One go at an experiment, from its set-up until the next one replaces it. */
+/** One run of an experiment, from its setup until the next one replaces it. */
 interface Round {
   readonly end: AbortController;
-  /** Has ended before the next round begins. */
+  /** Work that must finish before the next round starts. */
   readonly work: Promise<unknown>[];
   tell(news: LabNews): void;
   bench?: Bench;
@@ -27,7 +27,7 @@ interface Round {
 export class LabSession {
   #lab: Lab | null = null;
   #round: Round | null = null;
-  /** Settles when the hosts of the last visit are removed. */
+  /** Settles when the hosts of the previous lab session are removed. */
   #visit: Promise<unknown> = Promise.resolve();
   readonly #terminals = new Map<string, HostTerminal>();
 
@@ -48,7 +48,7 @@ export class LabSession {
     this.#lab = lab;
     this.outbox.send('lab:opened', { task });
     await once(signal, 'abort');
-    // Hosts that cannot be removed are an error, and no cancellation.
+    // Report a failure to remove the hosts as an error, not as a cancellation.
     this.tasks.complete(task);
     this.#lab = null;
     for (const terminal of this.#terminals.values()) terminal.close();

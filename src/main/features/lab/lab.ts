@@ -1,4 +1,4 @@
-/** The lab: three isolated practice hosts, on which experiments run their commands and check what they claim. */
+/** The lab: three isolated practice hosts on which experiments run their commands and verify the output. */
 import { readFile } from 'node:fs/promises';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { LogLine } from '../../../shared/ipc/types.js';
@@ -23,13 +23,13 @@ import { type Twin, type TwinServices, type TwinWish, withTwin } from '../../twi
 import { agentLogs } from '../nodes/logs.js';
 import { type WatchHandlers, watchCluster } from '../watch/index.js';
 
-/** The longest wait is for WAN gossip, which takes about a minute to give a server up. */
+/** The longest wait is for WAN gossip, which takes about a minute to mark a server as failed. */
 const STEP_MS = 180_000;
 const MOST_OUTPUT = 4000;
 
 interface PartRun {
   readonly signal: AbortSignal;
-  /** Milliseconds between steps, for a person to follow. */
+  /** Pause between steps in milliseconds, so that the user can follow. */
   readonly paceMs: number;
   onStep(result: StepResult, step: LabStep): void;
 }
@@ -49,7 +49,7 @@ export class Lab {
   ) {}
 
   /**
-   * Clears the hosts, and raises the cluster that an experiment begins with.
+   * Resets the hosts, and deploys an experiment's initial cluster.
    * @throws RaftyardError command-failed, cancelled, and errors of an apply
    */
   async setUp(experiment: Experiment, signal: AbortSignal): Promise<Bench> {
@@ -87,8 +87,8 @@ ${topology.firewall === 'leave' ? '' : 'systemctl enable --now firewalld'}`;
   }
 
   /**
-   * Runs the steps of one part, up to the first one whose claim is not seen.
-   * @returns whether all claims were seen
+   * Runs the steps of one part, stopping at the first one with unexpected output.
+   * @returns whether every step had its expected output
    * @throws RaftyardError docker-failed, cancelled
    */
   async run(
@@ -148,7 +148,7 @@ ${topology.firewall === 'leave' ? '' : 'systemctl enable --now firewalld'}`;
   ) {
     stopIfAborted({ signal });
     const once = async () => {
-      // A command goes on when nobody waits for it. One that changes the host must not do so during the next experiment.
+      // An abandoned command keeps running. Wait for it, so that it cannot change the host during the next experiment.
       const { code, output } = await this.hosts.run(host, command, (shows ?? until) && signal);
       const good = (shows ?? until)?.test(output) ?? code === 0;
       if (!good) onMiss?.(output);
@@ -174,7 +174,7 @@ ${topology.firewall === 'leave' ? '' : 'systemctl enable --now firewalld'}`;
 }
 
 /**
- * Starts the hosts of the lab, and removes them when `use` has ended. It takes no document, so it knows of no other host.
+ * Starts the lab's hosts, and removes them when `use` has finished. It takes no document, so it cannot reach any other host.
  * @throws as {@link withTwin}
  */
 export const withLab = <T>(

@@ -214,7 +214,7 @@ async function withOutputs(
         );
         for (const check of own.map(toCheck)) known.set(JSON.stringify([name, check.id]), check.output);
       } catch {
-        // Fall back to what the servers know.
+        // Fall back to the servers' data.
       }
     }),
   );

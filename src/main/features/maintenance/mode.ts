@@ -107,7 +107,7 @@ async function tokenFor(
   const secrets = needManagement(topology, kept);
   if (service === undefined) return secrets.value(agentToken(node));
   return await manage(topology, node, context, secrets, async (api, place) => {
-    // Consul creates a local token where it is asked, whatever `?dc=` says. Other datacenters get a global one by replication.
+    // Consul creates a local token in the queried datacenter, regardless of `?dc=`. Other datacenters get a global one by replication.
     const local = place === undefined;
     const accessor = accessorFor(topology, node, service, local);
     const there = await api.aclToken(accessor);

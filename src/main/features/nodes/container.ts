@@ -28,7 +28,7 @@ interface Found {
   readonly info: Docker.ContainerInspectInfo;
 }
 
-/** Returns the container with the node's container name, whoever made it. @throws RaftyardError conflict if it is missing; docker-* */
+/** Returns the container with the node's container name, managed or not. @throws RaftyardError conflict if it is missing; docker-* */
 export async function namedContainer(connection: HostConnection, node: Node): Promise<Found> {
   const docker = await connection.docker();
   const container = docker.getContainer(node.container);

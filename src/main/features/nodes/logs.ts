@@ -19,7 +19,9 @@ export interface LogOptions {
   readonly tail: number;
   /** Continue until the signal aborts, across container restarts and lost connections. */
   readonly follow: boolean;
-  /** A person makes and removes the container: read whichever has the node's container name, and wait while there is none. */
+  /**
+   * The user creates and removes the container manually: read any container with the node's container name, and wait while there is none.
+   */
   readonly byHand?: boolean;
   readonly signal?: AbortSignal;
   readonly onLine: (line: LogLine) => void;

@@ -23,9 +23,9 @@ export type ContainerOperation = 'start' | 'stop' | 'restart';
 export interface OperationOptions {
   /** Stop a server even if the cluster needs it. */
   readonly anyway?: boolean;
-  /** Wait for quorum and recovery as long as an apply does, and report what is awaited. */
+  /** Wait for quorum and recovery as long as an apply does, and report the reason for waiting. */
   readonly onWait?: (reason: Text) => void;
-  /** With the cluster's tokens, a leader hands over before it stops. */
+  /** With the cluster's tokens, a leader transfers leadership before it stops. */
   readonly secrets?: ClusterSecrets | undefined;
   /** Called while the host is still locked, if the container was changed or that was attempted. */
   readonly onEnd?: (result: 'done' | 'failed', connection: HostConnection) => Promise<void>;
@@ -48,7 +48,7 @@ const FAILED: Readonly<Record<ContainerOperation, (name: string) => Message>> = 
   restart: (name) => msg`cannot restart ${name}`,
 };
 
-/** Stops and restarts of servers begun here, by cluster and datacenter: each is checked when the one before has ended. */
+/** Server stops and restarts from this process, by cluster and datacenter; each is checked after the previous one has finished. */
 const turns = new Map<string, Map<string, PQueue>>();
 
 function turnsOf({ id }: Topology): Map<string, PQueue> {
@@ -72,7 +72,7 @@ async function lockedFor<T>(
   const isServer = gate.nodes.get(node)?.role === 'server';
   const others = isServer ? serversOf(gate, node).filter(({ name }) => name !== node) : [];
   const reached = await Promise.all(others.map(({ host }) => gate.connectionOf(host).catch(() => null)));
-  // In one order everywhere: of two computers that begin at once, one gets them all.
+  // Always lock in the same order, so that one of two concurrent callers gets all locks.
   const connections = [gate.connection, ...reached.filter((connection) => connection !== null)].sort(
     (a, b) => (a.host.name < b.host.name ? 1 : -1),
   );
@@ -160,7 +160,7 @@ export async function containerOperation(
       if (changed) await onEnd?.('done', connection);
       return { changed };
     };
-    // Without quorum, an agent that is restarted waits for the others: they must not wait for it.
+    // Without quorum, a restarted agent waits for the others, so their restarts must not queue behind it.
     return mustBeSpared
       ? await inTurn(gate, node, () => lockedFor(gate, topology.id, node, why, operate))
       : await locked(connection, topology.id, why, operate);

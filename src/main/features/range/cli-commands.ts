@@ -48,7 +48,7 @@ function rangeLines(raw: RangeStatus, style: Style): string[] {
 const isUp = (range: RangeStatus): boolean =>
   range.hosts.length > 0 && range.hosts.every((host) => host.running);
 
-/** Says what practice hosts are, and asks whether to start them. @throws RaftyardError cancelled */
+/** Explains practice hosts, and asks whether to start them. @throws RaftyardError cancelled */
 export async function agreeToHosts(app: App): Promise<void> {
   for (const line of ABOUT) app.err.line(line);
   if (!(await app.confirm(msg`Start them?`))) throw declined();

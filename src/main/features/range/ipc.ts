@@ -12,9 +12,9 @@ import { removeLeftovers } from '../../twin/leftovers.js';
 const { APPIMAGE, APPDIR } = process.env;
 const program = APPIMAGE && APPDIR && process.execPath.startsWith(APPDIR) ? APPIMAGE : process.execPath;
 
-/** What twins are made with. */
+/** Services used to create twin clusters. */
 export const twinServices = {
-  // It opens no page, and the display may have ended with the app. Only an app that is not packaged needs its folder.
+  // The cleanup process opens no window, and the display may be gone after the app exits. Only an unpackaged app needs its folder argument.
   tidyCommand: [
     program,
     fileURLToPath(new URL('../../..', import.meta.url)),
@@ -26,7 +26,7 @@ export const twinServices = {
   range: async () => ({ rangeUp, rangeDown, rangeTopology }),
 };
 
-/** Removes the twins of processes that were killed. */
+/** Removes the twin clusters of killed processes. */
 export const tidy = (): Promise<unknown> => removeLeftovers(rangeDown);
 
 /** Returns the handlers. */

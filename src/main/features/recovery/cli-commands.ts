@@ -9,13 +9,13 @@ import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
 
 export interface RecoverCommandOptions extends ExecuteOptions, VaultOptions {
-  /** Names of servers that are gone for good. */
+  /** Names of servers that are permanently lost. */
   readonly gone?: readonly string[];
   /** false: save no snapshot first. */
   readonly snapshot?: boolean;
 }
 
-/** Asks for each missing server whether it is gone for good: its name has to be typed. @throws RaftyardError cancelled */
+/** Prompts the user to confirm that each missing server is permanently lost, by typing its name. @throws RaftyardError cancelled */
 async function askWhoIsGone(
   app: App,
   topology: Topology,

@@ -9,15 +9,15 @@ import { agentApi } from '../../cluster/sessions/servers.js';
 import { dockerError } from '../../host/docker/errors.js';
 import type { ExecOptions } from '../../host/types.js';
 
-/** A large Raft log takes its time to copy. */
+/** Copying a large Raft log takes time. */
 const COPY_MS = 30 * 60_000;
 /** The leader applies its log after its election. */
 const INDEX = { everyMs: 250, withinMs: 30_000 };
 
 /**
- * Enters `raft` in the data directory, the first argument. Consul's user owns both and can put a link there, which root must not follow: what
- * the working directory is, no link can change any more. Consul ignores and deletes the list without `peers.info`, which it writes at a
- * server's first start.
+ * Changes into `raft` in the data directory, the first argument. Consul's user owns both and could place a symbolic link there, which root
+ * must not follow; once entered, the working directory cannot be redirected. Consul ignores and deletes the peer list unless `peers.info`
+ * exists, which it writes at a server's first start.
  */
 const ENTER_RAFT = `set -eu
 cd -P -- "$1"
@@ -31,8 +31,7 @@ enter raft
 `;
 
 /**
- * Arguments: data directory, name of the copy. The copy has its name only when it is complete; until then it is in a directory that only root
- * can enter.
+ * Arguments: data directory, name of the copy. The copy gets its name only when it is complete; until then it is in a root-only directory.
  */
 const COPY_RAFT = `${ENTER_RAFT}
 [ ! -e "$data/$2" ] || exit 0
@@ -54,7 +53,10 @@ wait "$copying"
 mv -T -- raft "$data/$2" 2>/dev/null || { [ ! -e "$data/$2" ] && mv -- raft "$data/$2"; } || exit 1
 `;
 
-/** Arguments: data directory, `peers.json`. Consul only reads and deletes the file, so root keeps it. With -C, the shell writes to no link. */
+/**
+ * Arguments: data directory, `peers.json`. Consul only reads and deletes the file, so it can stay owned by root. With -C, the shell does
+ * not write through a link.
+ */
 const WRITE_PEERS = `${ENTER_RAFT}
 rm -f -- peers.json
 umask 022
@@ -62,7 +64,7 @@ set -C
 printf '%s\\n' "$2" > peers.json || { rm -f -- peers.json; exit 1; }
 `;
 
-/** Stops a server that knows no leader. @throws RaftyardError conflict if it knows one again; docker-failed */
+/** Stops a server that has no leader. @throws RaftyardError conflict if it has one again; docker-failed */
 export async function stopServer(
   { name, id }: Action<'container-stop'>,
   context: StepContext,
@@ -87,7 +89,7 @@ export async function stopServer(
   }
 }
 
-/** Refuses to go on with the data of a server that runs. @throws RaftyardError conflict */
+/** Refuses to touch the data of a running server. @throws RaftyardError conflict */
 async function refuseRunning(
   { name, container }: Action<'raft-peers'>,
   { connection }: StepContext,
@@ -101,8 +103,8 @@ async function refuseRunning(
 }
 
 /**
- * Copies the Raft data of a stopped server, and writes the servers that it shall know. Only the copy can be cancelled.
- * Source: https://developer.hashicorp.com/consul/docs/manage/disaster-recovery#manual-recovery-using-peers-json
+ * Backs up the Raft data of a stopped server, and writes its new peer list. Only the backup can be cancelled. Source:
+ * https://developer.hashicorp.com/consul/docs/manage/disaster-recovery#manual-recovery-using-peers-json
  * @throws RaftyardError conflict if the server runs; cancelled, docker-failed, command-failed
  */
 export async function writePeers(action: Action<'raft-peers'>, context: StepContext): Promise<StepResult> {
@@ -130,7 +132,7 @@ export async function writePeers(action: Action<'raft-peers'>, context: StepCont
       );
   };
   await run(COPY_RAFT, [copy], { signal, timeoutMs: COPY_MS });
-  // A large copy takes its time.
+  // Check again: the server may have started during a long copy.
   await refuseRunning(action, context);
   stopIfCancelled(context);
   await run(WRITE_PEERS, [list], { signal: cutOff });

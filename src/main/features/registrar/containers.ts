@@ -63,7 +63,7 @@ async function onHost(
   node: Node,
   connection: HostConnection,
 ): Promise<Omit<HostContainers, 'host' | 'node' | 'datacenter'>> {
-  // The agent first: a container that starts in between is not registered yet, rather than its instance stale.
+  // Query the agent first, so that a container that starts in between appears unregistered instead of its instance appearing stale.
   const answer = await agentView(node, connection).catch((error: unknown) => toEnvelope(error));
   const agent = 'instances' in answer ? answer : undefined;
   const [mapped, health] = await Promise.all([

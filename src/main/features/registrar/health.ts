@@ -1,4 +1,4 @@
-/** Reads how a host's registrar is doing. Needs access to Docker, but not root. */
+/** Reads the health of a host's registrar. Needs access to Docker, but not root. */
 import type Docker from 'dockerode';
 import { parseRegistrarStatus, registrarProblem } from '../../../shared/features/container-labels/health.js';
 import { problemMessage } from '../../../shared/features/container-labels/messages.js';

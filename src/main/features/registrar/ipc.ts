@@ -9,7 +9,7 @@ import { removeInstance } from './deregister.js';
 /** Returns the handlers. */
 export function registrarHandlers(cluster: ClusterOperations, tasks: Tasks) {
   return {
-    // The window repeats this request, so it must not ask for the passphrase; the live view does.
+    // The app polls this request, so it must not prompt for the passphrase; the live view does that.
     'containers:list': ({ task, text }) =>
       tasks.run(task, (signal) => listContainers(cluster, topologyOf(text), { signal, unlock: false })),
     'containers:remove-instance': ({ task, text, node, id }) =>

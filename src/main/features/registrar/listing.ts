@@ -13,7 +13,7 @@ import type { CheckSeen } from '../../../shared/live/observations.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { NodeInstance } from '../../consul/instances.js';
 
-/** What a node's agent and the catalog have. */
+/** A node's instances at its agent and in the catalog. */
 export interface AgentView {
   readonly instances: readonly NodeInstance[];
   readonly checks: readonly Pick<CheckSeen, 'id' | 'serviceId' | 'status'>[];
@@ -21,7 +21,7 @@ export interface AgentView {
   readonly catalog: readonly NodeInstance[];
 }
 
-/** A container with the services that its labels ask for. */
+/** A container with the services that its labels define. */
 export type Mapped = ContainerMapping & Pick<ListedContainer, 'image' | 'state'>;
 
 function statusOf(container: string, id: string, agent: AgentView | undefined): ContainerService['status'] {

@@ -25,7 +25,7 @@ import { readRegistrarProgram } from '../../store/registrar-program.js';
 import { readStatus } from './health.js';
 import { withdraw } from './withdraw.js';
 
-/** An agent remembers for half a minute that it did not know a token. */
+/** An agent caches an unknown token for 30 seconds. */
 const SYNCHRONISED = { everyMs: 250, withinMs: 90_000 };
 
 /** Arguments: the registrar's folder, those below it, and the status file, which must not be taken for that of the new container. */

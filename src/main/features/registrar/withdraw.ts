@@ -5,7 +5,7 @@ import type { NodeInstance } from '../../consul/instances.js';
 
 /**
  * Removes the matching instances from a node's agent, and then those that the catalog still has: an agent before 1.15 cannot remove an
- * instance whose token was revoked or has lost its rights.
+ * instance whose token was revoked or has lost its permissions.
  * @param api of the node's own agent, with a token that can write these services
  * @returns the IDs of the instances that were found
  * @throws RaftyardError consul-api, and connection errors

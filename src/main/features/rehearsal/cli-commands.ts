@@ -1,4 +1,4 @@
-/** What is tried on a twin: `raftyard snapshot drill FILE`, `raftyard rehearse FILE`. */
+/** Commands that run on a twin cluster: `raftyard snapshot drill FILE`, `raftyard rehearse FILE`. */
 
 import { RaftyardError } from '../../../shared/errors.js';
 import { rehearsalLines, verdictOf } from '../../../shared/run/rehearsal.js';
@@ -26,7 +26,7 @@ export interface DrillOptions extends VaultOptions {
   readonly yes?: boolean;
 }
 
-/** Returns what a command asks of its practice hosts. */
+/** Returns a command's options for its practice hosts. */
 export const twinOptions = (app: App, { consul, consulImage }: DrillOptions) => ({
   ...(consul === undefined ? {} : { consul }),
   ...(consulImage === undefined ? {} : { consulImages: consulImage }),
@@ -49,7 +49,7 @@ function show(app: App, report: DrillReport): void {
   out.line(drillVerdict(report));
 }
 
-/** Restores a snapshot on practice hosts that are removed afterwards; exit code 1 if not everything came back. */
+/** Restores a snapshot on practice hosts that are removed afterwards; exit code 1 if not all data was restored. */
 export async function drillSnapshot(app: App, file: string, options: DrillOptions): Promise<number> {
   app.needAnswer(options.yes, 'snapshot drill');
   const cluster = await loadTopology(file);
@@ -79,7 +79,7 @@ export async function drillSnapshot(app: App, file: string, options: DrillOption
   return report.good ? EXIT.good : EXIT.failed;
 }
 
-/** Plans, and runs that plan on practice hosts that are removed afterwards; exit code 1 if it did not end well. */
+/** Creates a plan and runs it on practice hosts that are removed afterwards; exit code 1 if the rehearsal failed. */
 export async function rehearsePlan(
   app: App,
   file: string,

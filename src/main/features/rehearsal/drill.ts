@@ -1,4 +1,4 @@
-/** Restores a snapshot into a twin of the cluster, and compares what Consul has then with what the archive contains. */
+/** Restores a snapshot into a twin cluster on practice hosts, and compares the restored data with the archive. */
 
 import { join } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -39,7 +39,7 @@ const TOKENS = ['ACLToken', 'ACL'];
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
 
-/** Compares what an archive contains with what Consul saves after the restore; null if one of them cannot be read as a whole. */
+/** Compares the archive with a snapshot taken after the restore; null if either cannot be read completely. */
 export function compare(archived: SnapshotContent, restored: SnapshotContent): readonly Returned[] | null {
   const [before, after] = [archived.records, restored.records];
   if (before === null || after === null) return null;
@@ -64,7 +64,7 @@ export function compare(archived: SnapshotContent, restored: SnapshotContent): r
   ].filter((row) => row.archived > 0);
 }
 
-/** Returns what is in the archive and needs more than the servers to be tried. */
+/** Returns the parts of the archive that cannot be tested with servers alone. */
 export function leftOut({ services, records, caProvider = 'consul' }: SnapshotContent): readonly Message[] {
   return [
     ...(Object.keys(services).some((name) => name !== 'consul')
@@ -77,7 +77,7 @@ export function leftOut({ services, records, caProvider = 'consul' }: SnapshotCo
   ];
 }
 
-/** Restores the archive into the twin, and returns what Consul has right afterwards. */
+/** Restores the archive into the twin cluster, and returns Consul's data right afterwards. */
 async function restoreInto(
   { topology, operations, folder }: Twin,
   { archive, signal, onProgress }: DrillWish,
@@ -93,10 +93,10 @@ async function restoreInto(
 }
 
 /**
- * Restores a snapshot on practice hosts, which are removed afterwards with everything on them, and records the result beside the archive.
- * It needs nothing of the cluster itself: as in any restore onto new machines, the twin keeps its own tokens.
- * @throws RaftyardError io for a damaged archive; secrets-needed; blocked if no Consul at hand can read it; lock-held, cancelled, and errors
- *   of the practice range
+ * Restores a snapshot on practice hosts, which are removed afterwards with all their data, and records the result next to the archive. Does
+ * not need the real cluster: as in any restore onto new machines, the twin cluster keeps its own tokens.
+ * @throws RaftyardError io for a damaged archive; secrets-needed; blocked if no available Consul can read it; lock-held, cancelled, and
+ * errors of the practice range
  */
 export async function drill(wish: DrillWish, services: TwinServices): Promise<DrillReport> {
   const { cluster, archive, original = archive, signal, onProgress } = wish;
@@ -117,7 +117,8 @@ export async function drill(wish: DrillWish, services: TwinServices): Promise<Dr
       return { back, returned: compare(content, back) };
     };
     let { back, returned } = await attempt(1);
-    // Once a minute, the leader removes nodes that are not members, with their services and sessions. Then there is a minute's time.
+    // Once a minute, the leader removes non-member nodes with their services and sessions. If that hit the first attempt, a second one has
+    // a full minute.
     if (returned?.every(({ good }) => good) === false) ({ back, returned } = await attempt(2));
     return {
       archive: original,

@@ -1,4 +1,4 @@
-/** Runs a plan on a twin first, with a writer and a reader at work, and cuts it off once. */
+/** Rehearses a plan on a twin cluster, under read and write traffic, and interrupts it once. */
 
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
@@ -34,7 +34,7 @@ const APPLY: Change = { kind: 'apply', options: {} };
 
 export interface RehearsalWish extends Pick<TwinWish, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
   readonly planned: PlannedChange;
-  /** Of the real cluster: only its snapshots are read. */
+  /** Operations on the real cluster; used only to read its snapshots. */
   readonly cluster: ClusterOperations;
 }
 
@@ -48,7 +48,7 @@ function moved(topology: Topology, twin: Twin): Topology {
     ...host,
     name: topology.hosts[index]?.name ?? host.name,
   }));
-  // Validated like any document: hosts have told parts of it.
+  // Validate it like any document, since parts of it come from hosts.
   const read = readTopology(
     serialiseTopology({
       ...topology,
@@ -65,7 +65,7 @@ function moved(topology: Topology, twin: Twin): Topology {
   });
 }
 
-/** Returns the images that the twin lacks. @throws RaftyardError blocked if the plan is about one of them */
+/** Returns the images that the twin cluster lacks. @throws RaftyardError blocked if the plan changes one of them */
 function standIns(images: readonly string[], twin: Twin): readonly Message[] {
   const lacking = images.filter(
     (image) => imageFamily(twin.imageFor(image)).version !== imageFamily(image).version,
@@ -85,7 +85,7 @@ function standIns(images: readonly string[], twin: Twin): readonly Message[] {
   );
 }
 
-/** Gives the twin the data of the latest snapshot. @returns what it lacks */
+/** Restores the latest snapshot into the twin cluster. @returns the limitations of its data */
 async function restoreLatest(
   twin: Twin,
   before: Topology,
@@ -123,8 +123,8 @@ async function restoreLatest(
 }
 
 /**
- * Applies a plan. As its middle step begins, all its connections are cut, as by a kill: nothing is undone, and its locks stay. Then another run
- * goes on.
+ * Applies a plan, and simulates a kill when its middle step starts: all connections are cut, nothing is undone, and the locks stay. A
+ * second run then resumes.
  */
 async function cutAndContinued(
   twin: Twin,
@@ -179,7 +179,8 @@ async function onTwin(
   if (before !== null) {
     onProgress({ title: msg`Creating the cluster` });
     await twin.apply(before);
-    // A snapshot has all keys and tokens, and a rehearsal is where a doubtful document is tried.
+    // Do not restore into an image from another repository: a snapshot contains all keys and tokens, and a rehearsed document may be
+    // untrusted.
     if (new Set(images.map(withoutTag)).size > 1)
       limits.push(msg`the cluster’s data, which is not given to an image from another repository`);
     else limits.push(...(await restoreLatest(twin, before, miniature.datacenter, wish)));
@@ -216,9 +217,10 @@ async function onTwin(
 }
 
 /**
- * Rehearses a plan on practice hosts, which are removed afterwards with everything on them, and keeps the report in the cluster's journal.
+ * Rehearses a plan on practice hosts, which are removed afterwards with all their data, and stores the report in the cluster's journal.
  * Changes nothing on the real hosts.
- * @throws RaftyardError blocked if there is nothing to rehearse, or no twin for it; lock-held, cancelled, and errors of the practice range
+ * @throws RaftyardError blocked if there is nothing to rehearse, or no twin cluster can be built; lock-held, cancelled, and errors of the
+ * practice range
  */
 export async function rehearse(wish: RehearsalWish, services: TwinServices): Promise<Rehearsal> {
   const { topology, facts, plan, applicable, changes, change } = wish.planned;

@@ -1,4 +1,7 @@
-/** A writer and a reader at work on a twin. Never for a real cluster: it leaves its keys there, and sends its token to every host. */
+/**
+ * Generates read and write traffic on a twin cluster. Never use it on a real cluster: it leaves its keys behind, and sends its token to
+ * every host.
+ */
 import { randomUUID } from 'node:crypto';
 import type { Traffic } from '../../../shared/run/rehearsal.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -11,7 +14,10 @@ const EVERY_MS = 50;
 const PATIENCE_MS = 2000;
 const LAST_WORD_MS = 30_000;
 
-/** Runs work while both ask the leader, each through one agent and after a failure through the next. @throws errors of `work`, and of connecting */
+/**
+ * Runs `work` while a writer and a reader query the leader, each through one agent and failing over to the next. @throws errors of `work`,
+ * and of connecting
+ */
 export function underTraffic<T>(
   { hosts, datacenters }: Topology,
   context: HostContext,
@@ -62,7 +68,7 @@ export function underTraffic<T>(
     ]);
     const kept = await pollUntil(
       waiting,
-      // Every agent that answers: they might follow different leaders.
+      // Query every responding agent: they might follow different leaders.
       async () =>
         (await Promise.allSettled(agents.map((api) => api.kvKeys(folder, leader)))).flatMap((one) =>
           one.status === 'fulfilled' ? new Set(one.value) : [],

@@ -1,4 +1,4 @@
-/** Certificate commands: use of the user's own CA, and folders to copy to hosts that Raftyard cannot reach. */
+/** Certificate commands: import the user's own CA, and write certificate directories for hosts that Raftyard cannot reach. */
 import { desiredNodes } from '../../../shared/desired/index.js';
 import { dateText, filesIn, msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';

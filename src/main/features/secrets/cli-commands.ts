@@ -1,4 +1,4 @@
-/** Commands that hand secrets out or take them in: recovery kits, which have their own passphrase, and what Prometheus needs. */
+/** Commands that export or import secrets: recovery kits, which have their own passphrase, and Prometheus credentials. */
 
 import { msg, secretsIn } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
@@ -51,7 +51,7 @@ export async function writeScrapeCredentials(
   { out, force = false, renew = false }: ScrapeOptions,
 ): Promise<number> {
   const topology = await loadTopology(file);
-  // The file of a revoked token is not worth keeping.
+  // Overwrite the file of a revoked token.
   const overwrite = force || renew;
   await probeFolder(out, overwrite);
   const files = await prometheusFiles(await app.cluster(), topology, renew, app.signal);

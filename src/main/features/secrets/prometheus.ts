@@ -1,4 +1,4 @@
-/** What Prometheus needs to scrape a secured cluster, and no export contains. */
+/** Credentials that Prometheus needs to scrape a secured cluster. No export contains them. */
 
 import { randomUUID } from 'node:crypto';
 import { CA_CERTIFICATE, PROMETHEUS_POLICY, primaryDatacenter } from '../../../shared/desired/index.js';
@@ -14,7 +14,7 @@ import { askManager } from '../../cluster/sessions/manager.js';
 import type { ConsulApi } from '../../consul/client.js';
 import type { HostContext } from '../../host/with-host.js';
 
-/** Consul keeps the token, under an accessor that follows from the cluster's ID: every computer gets the same one. */
+/** Consul stores the token under an accessor ID derived from the cluster ID, so every computer gets the same token. */
 async function scrapeSecret(api: ConsulApi, clusterId: string, renew: boolean): Promise<string> {
   const { name } = PROMETHEUS_POLICY;
   await api.aclPutPolicy(PROMETHEUS_POLICY, (await api.aclPolicies())[name]);
@@ -25,8 +25,8 @@ async function scrapeSecret(api: ConsulApi, clusterId: string, renew: boolean): 
 }
 
 /**
- * Returns the CA's certificate and a token with `agent:read`, as far as the cluster has TLS and ACLs. Creates the token if there is none.
- * @param renew revokes the present token first
+ * Returns the CA certificate if the cluster has TLS, and a token with `agent:read` if it has ACLs. Creates the token if there is none.
+ * @param renew revokes the current token first
  * @throws RaftyardError usage if the cluster needs neither; secrets-needed, consul-api, and connection errors
  */
 export async function scrapeCredentials(

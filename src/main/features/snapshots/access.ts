@@ -1,4 +1,4 @@
-/** Checks while planning whether the servers that a plan asks for snapshots will give them. */
+/** Checks during planning whether the servers can provide the plan's snapshots. */
 
 import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -26,7 +26,7 @@ async function probe(
 ): Promise<void> {
   const { node: name, container } = through ?? server;
   const api = provenAgent(connection, { name, container, role: 'server' }, secrets, MANAGEMENT_TOKEN, signal);
-  // Only the request itself shows whether a server without a leader has a state; the body is not read.
+  // Only the snapshot request itself shows whether a server without a leader has any state; the body is not read.
   if (stale) await api.snapshot({ stale, ...(through === undefined ? {} : { from: server }) });
   else {
     const { address, port } = apiPlace(connection.host);
@@ -35,12 +35,12 @@ async function probe(
   }
 }
 
-/** Returns the refusal that an error means; undefined for one that may pass, which must not cost the snapshot. */
+/** Maps an error to a refusal; undefined for a possibly transient error, which must not cause the snapshot to be skipped. */
 function refusalOf(error: unknown): SnapshotRefusal | undefined {
   if (!(error instanceof RaftyardError)) return undefined;
   if (error.code === 'forwarding-refused') return 'no-forwarding';
   if (error instanceof Absent && error.status === FORBIDDEN) return 'token-rejected';
-  // Raft's own errors, which Consul passes on with status 500; without a leader they last.
+  // Raft's own errors, which Consul returns with status 500. Without a leader they are permanent.
   const text = english(error.text);
   if (AWAITS_ENTRY.test(text)) return 'servers-changed';
   return /nothing new to snapshot/.test(text) ? 'no-state' : undefined;

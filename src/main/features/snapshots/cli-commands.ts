@@ -42,7 +42,7 @@ const KEEP_SAFE = msg`It contains all of the cluster’s keys and tokens. Store 
 const documentOf = async (file: string | undefined): Promise<Topology | undefined> =>
   file === undefined ? undefined : await loadTopology(file);
 
-/** Returns a bucket with the access key in the variables that S3's own tools read. @throws RaftyardError usage */
+/** Returns a bucket with the access key from the standard S3 environment variables. @throws RaftyardError usage */
 function accessTo({ io: { env } }: App, url: string): BucketAccess {
   const {
     AWS_ACCESS_KEY_ID: accessKeyId,
@@ -79,7 +79,7 @@ export async function uploadSnapshot(
   return EXIT.good;
 }
 
-/** `raftyard snapshot save FILE`: takes a consistent snapshot, verifies it and keeps it with what a restore needs. */
+/** `raftyard snapshot save FILE`: takes a consistent snapshot, verifies it and stores it with its restore metadata. */
 export async function saveSnapshot(app: App, file: string, options: SaveOptions): Promise<number> {
   const topology = await loadTopology(file);
   const { datacenter, stale, encrypt, out, keep, bucket } = options;
@@ -92,7 +92,7 @@ export async function saveSnapshot(app: App, file: string, options: SaveOptions)
   const wish = { datacenter, stale, encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
   const cluster = await app.cluster();
   const { secrets } = cluster;
-  // Nothing else opens the vault of a cluster without ACLs, whose recovery kit is kept beside the snapshot.
+  // Open the vault explicitly: a cluster without ACLs would not, and its recovery kit is stored next to the snapshot.
   if (options.vaultPassphraseFile !== undefined || options.vaultPassphraseFd !== undefined)
     await secrets.of(topology, { create: false });
   const saved = await snapshots.save(cluster, topology, wish, app.signal);

@@ -17,7 +17,7 @@ export interface RestoreSnapshotOptions extends VaultOptions {
   readonly breakLock?: boolean;
 }
 
-/** Shows what will be replaced by what. */
+/** Shows the data to be replaced and the snapshot that replaces it. */
 function show(app: App, topology: Topology, planned: PlannedRestore): void {
   const { lines, notes } = restoreWords(topology, planned, Date.now(), app.language);
   for (const line of lines) app.err.line(line);
@@ -40,7 +40,7 @@ async function confirm(app: App, { name }: Topology, given: string | undefined):
   throw new RaftyardError('usage', msg`the cluster is named ${name}, not ${given}`);
 }
 
-/** Replaces the state of a running cluster with that of a snapshot, and reports what Consul has afterwards. */
+/** Replaces the state of a running cluster with a snapshot, and reports Consul's data afterwards. */
 export async function restoreSnapshot(
   app: App,
   file: string,

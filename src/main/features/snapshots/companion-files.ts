@@ -1,4 +1,4 @@
-/** A backup without the document and the keys is of little use: every apply puts them beside the daily snapshots. */
+/** Every apply stores the document and the recovery kit next to the daily snapshots, since a restore elsewhere needs them. */
 import { dailyKept } from '../../../shared/desired/index.js';
 import { allNodes, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -9,9 +9,8 @@ import type { ConnectionOf } from '../../host/with-host.js';
 import { putBeside } from './host-folder.js';
 
 /**
- * Puts beside the daily snapshots on hosts what a restore elsewhere needs, as it is now. Like the history, it must not fail a run: a host
- * that does not answer keeps what it has.
- * @param left hosts to leave alone
+ * Updates the restore metadata next to the daily snapshots on hosts. Must not fail a run: an unreachable host keeps its old files.
+ * @param left hosts to skip
  */
 export async function describeSnapshots(
   topology: Topology,

@@ -1,4 +1,4 @@
-/** The folder of daily snapshots on a host, which only root can read: archives, and beside them what a restore elsewhere needs. */
+/** The root-only directory of daily snapshots on a host: archives, and the metadata needed to restore them elsewhere. */
 import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS, snapshotPlaces } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { quote } from '../../../shared/shell/quote.js';
@@ -28,7 +28,7 @@ done
 exit 0
 `;
 
-/** Gives the folder the time of its latest archive: for everybody but root, it tells when the last snapshot was saved. */
+/** Sets the directory's modification time to that of its latest archive. Non-root users read the time of the last snapshot from it. */
 const KEEP_TIME = `latest=$(ls -1 | grep '^20.*\\.snap$' | tail -n 1)
 if [ -n "$latest" ]; then touch -r "$latest" .; else TZ=UTC0 touch -t 197001010000 .; fi
 `;
@@ -39,8 +39,8 @@ rm -f -- "$2"
 ${KEEP_TIME}`;
 
 /**
- * Writes files where a timer saves snapshots, unless another user could redirect root there. Arguments: the folder, the version of Consul,
- * and the timer's script.
+ * Writes files to the timer's snapshot directory, unless another user could redirect root's writes. Arguments: the directory, the Consul
+ * version, and the timer's script.
  */
 const put = (files: Readonly<Record<string, string>>): string => `set -eu
 [ -f "$3" ] || exit 0
@@ -57,7 +57,7 @@ last=$(tail -n 1 ${VERSIONS} 2>/dev/null || true)
 [ "\${last#* }" = "$2" ] || echo "$(date -u +%Y-%m-%dT%H:%M:%S.000Z) $2" >> ${VERSIONS}
 ${KEEP_TIME}`;
 
-/** A block travels as base64, within the time of one command even on a slow line. */
+/** A block is sent as base64, and must arrive within one command's timeout even on a slow connection. */
 const BLOCK_BYTES = 4 * 1024 * 1024;
 const BLOCK_MS = 10 * 60_000;
 
@@ -76,7 +76,7 @@ export interface SnapshotFolder {
 
 const folderOf = ({ id, workdir }: Topology): string => snapshotPlaces(id, workdir).folder;
 
-/** Returns when the timer's script saved an archive, which is its name. */
+/** Returns the time of an archive, parsed from its name. */
 const timeOf = (file: string): string =>
   file.replace(/^(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)Z\.snap$/, '$1:$2:$3.000Z');
 
@@ -94,7 +94,7 @@ async function run(
   });
 }
 
-/** Returns what the folder of a host has. @throws RaftyardError io if this user cannot read it, and connection errors */
+/** Returns the contents of a host's snapshot directory. @throws RaftyardError io if this user cannot read it, and connection errors */
 export async function readFolder(
   connection: HostConnection,
   topology: Topology,
@@ -109,7 +109,7 @@ export async function readFolder(
   };
   const versions = (found.get('version') ?? []).map((line) => line.split(' '));
   const archives = (found.get('archive') ?? []).flatMap((line): HostArchive[] => {
-    // Numbers of more digits are none that a host could mean.
+    // Reject implausibly long numbers.
     const [, file = '', size, index] =
       /^(20[\d-]{8}T[\d-]{8}Z\.snap) (\d{1,15}) (\d{1,15})$/.exec(line) ?? [];
     const takenAt = timeOf(file);
@@ -130,7 +130,7 @@ export async function* archiveContent(
   signal?: AbortSignal,
 ): AsyncGenerator<Buffer> {
   const block = `dd if="$1" bs=${BLOCK_BYTES} skip="$2" count=1 2>/dev/null | base64`;
-  // What a host says of the size must neither fill this computer's disk nor keep it asking.
+  // Cap the size that the host reports, so that it cannot fill this computer's disk or cause endless requests.
   const end = Math.min(size, MOST_SNAPSHOT_BYTES);
   for (let at = 0; at * BLOCK_BYTES < end; at += 1) {
     const { stdout } = await connection.exec(['sh', '-c', block, 'sh', path, String(at)], {
@@ -154,7 +154,7 @@ export async function deleteArchive(
 }
 
 /**
- * Puts beside the archives what a restore elsewhere needs, if a timer saves any; an earlier recovery kit stays if there is no new one.
+ * Writes the restore metadata next to the archives, if the host has a timer. An earlier recovery kit stays if there is no new one.
  * @param consul version that runs now
  * @throws RaftyardError io, sudo-denied, and connection errors
  */

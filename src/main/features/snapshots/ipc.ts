@@ -17,7 +17,7 @@ import { listSnapshots, readSnapshot } from './store/index.js';
 
 /** Returns the handlers. */
 export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks) {
-  /** The window confirms what was planned, and sends no archive of its own. `place`: where the archive is. */
+  /** The renderer confirms the planned restore and never sends an archive itself. `place`: the archive's location. */
   let held: {
     readonly topology: Topology;
     readonly place: string;

@@ -24,7 +24,7 @@ import {
 export interface FoundSnapshots {
   /** Newest first. */
   readonly snapshots: readonly StoredSnapshot[];
-  /** Hosts that could not be asked. */
+  /** Hosts that could not be queried. */
   readonly unread: readonly string[];
 }
 
@@ -101,12 +101,12 @@ async function withFound<T>(
 interface DownloadOptions {
   /** File to write; absent: one in the store, which is returned if it is there already. */
   readonly out?: string | undefined;
-  /** Encrypts the copy for this recovery kit, which is then beside it. */
+  /** Encrypts the copy for this recovery kit, which is stored next to it. */
   readonly keys?: SnapshotKeys | undefined;
 }
 
 /**
- * Downloads and verifies a snapshot from a host, with what is beside it.
+ * Downloads and verifies a snapshot from a host, with its companion files.
  * @param name as in the list, `host:file`
  * @throws RaftyardError io, conflict, cancelled, and connection errors
  */

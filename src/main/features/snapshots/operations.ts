@@ -1,4 +1,4 @@
-/** The operations on snapshots of Consul's state, wherever they are. */
+/** Operations on Consul snapshots on this computer, on hosts and in buckets. */
 
 import { createReadStream, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -39,7 +39,7 @@ import {
 } from './store/index.js';
 import { inFolder } from './store/temporary.js';
 
-/** Returns the document that says where a host is. @throws RaftyardError usage */
+/** Returns the document, which is required to locate a host. @throws RaftyardError usage */
 function documentOf(wanted: string, topology: Topology | undefined): Topology {
   if (topology !== undefined) return topology;
   throw new RaftyardError('usage', msg`${wanted} is on a host: specify its document with --of FILE`);
@@ -157,7 +157,7 @@ export async function inBucket(
 }
 
 /**
- * Copies a snapshot from a bucket to this computer, where it stays encrypted. That it opens proves that nobody but the holder of the
+ * Copies a snapshot from a bucket to this computer, where it stays encrypted. Successful decryption verifies that the holder of the
  * recovery kit wrote it.
  * @param wish.out file to write; absent: one in the store
  * @throws RaftyardError usage, secrets-needed, conflict, io, cancelled
@@ -236,8 +236,8 @@ export async function restore(
 }
 
 /**
- * Returns what is kept beside an archive of the cluster's secrets.
- * @param unlock may prompt for a passphrase, and throws if there is no way to the secrets
+ * Returns the secret data that is stored next to an archive.
+ * @param unlock may prompt for a passphrase, and throws if the secrets are unavailable
  */
 async function keysOf(
   cluster: ClusterOperations,

@@ -28,7 +28,7 @@ export async function removeFormerNodes(
   place?: OtherDatacenter,
 ): Promise<void> {
   const present = new Set(members.flatMap(({ name, status }) => (status === 'left' ? [] : [name])));
-  // Without rights, Consul lists no members at all.
+  // Without permission, Consul lists no members at all.
   if (present.size === 0) return;
   const [nodes, checks] = await Promise.all([api.catalogNodes(place), api.checks(undefined, place)]);
   const agents = new Set([
@@ -51,9 +51,9 @@ async function restart(connection: HostConnection, node: NodePlace, signal: Abor
 
 /**
  * Makes the agents register their services again. One that fails does not stop the others.
- * @param otherCa the servers no longer trust the Connect CA that signed the clients' auto-encrypt certificates. A client gets a certificate
- * without presenting one only when it starts, so clients are restarted.
- * @returns what the user should know
+ * @param otherCa the servers no longer trust the Connect CA that signed the clients' auto-encrypt certificates. Only a starting client can
+ * get a certificate without presenting one, so clients are restarted.
+ * @returns notes for the user
  */
 export async function reconnectAgents(
   nodes: readonly NodePlace[],
@@ -73,7 +73,7 @@ export async function reconnectAgents(
           restarted.push(node.name);
         } else if (await answers(connection, node)) await syncNow(connection, node, secrets, signal);
         if (secrets != null && secrets.token(WRITE_TOKEN) !== null)
-          // What is left, as on an agent that is stopped, is listed as stale by `raftyard containers`.
+          // `raftyard containers` lists any remaining instances as stale, such as those of a stopped agent.
           await withdrawRestored(provenAgent(connection, node, secrets, WRITE_TOKEN), node.name).catch(
             () => undefined,
           );

@@ -33,7 +33,7 @@ const EVERY_MS = 500;
 /** After a restore, the leader needs up to a minute. */
 const LEADER_WITHIN_MS = 120_000;
 
-/** Errors of hosts that are down: no other run changes those either. */
+/** Errors of hosts that are down. No other run can change those hosts either. */
 const DOWN: ReadonlySet<ErrorCode> = new Set(['host-unreachable', 'timeout', 'connection-lost']);
 
 export interface RestoreOptions {
@@ -96,7 +96,7 @@ export async function planRestore(
 }
 
 /**
- * Refuses to send the archive, which has all keys and tokens, to a host that only the document names.
+ * Refuses to send the archive, which contains all keys and tokens, to a host that is trusted only by the document.
  * @throws RaftyardError blocked, host-key-changed
  */
 async function refuseStranger(
@@ -118,7 +118,7 @@ async function refuseStranger(
     });
 }
 
-/** What the cluster has before a restore, and needs again afterwards. */
+/** Cluster state that must be preserved across a restore. */
 interface Present {
   /** null without ACLs. */
   readonly carried: Carried | null;
@@ -128,7 +128,7 @@ interface Present {
   readonly autopilot: AutopilotValues | undefined;
 }
 
-/** Reads what a restore must not lose. @throws RaftyardError secrets-needed if the store is outdated */
+/** Reads the state to preserve across a restore. @throws RaftyardError secrets-needed if the store is outdated */
 async function readPresent(
   topology: Topology,
   datacenter: string,
@@ -149,7 +149,7 @@ async function readPresent(
   });
 }
 
-/** Waits for a leader, puts the tokens back, lets the agents register again, and returns what Consul has. */
+/** Waits for a leader, restores the tokens, re-registers the agents, and returns Consul's data. */
 async function settle(
   topology: Topology,
   { datacenter, record }: PlannedRestore,
@@ -245,7 +245,7 @@ export async function restoreSnapshot(
       whole,
       secrets,
       async ({ api, place, asked }) => {
-        // Without ACLs, too, the archive is only for Consul: it has all keys.
+        // Verify the recipient even without ACLs: the archive contains all keys.
         const { connection, container } = asked;
         await refuseStranger(connection, to, secrets);
         stopIfAborted(context);
@@ -253,7 +253,7 @@ export async function restoreSnapshot(
         const proven = topology.secure.acl
           ? api
           : consulApi(connection, { container, listener: { container } });
-        // As a value: a failed restore must not be repeated at another server.
+        // Return the error instead of throwing it: a failed restore must not be retried on another server.
         return await proven.restoreSnapshot(createReadStream(archive), place).then(
           () => null,
           (error: unknown) => ({ error }),

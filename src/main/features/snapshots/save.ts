@@ -17,9 +17,9 @@ import { keepSnapshot, newSnapshotPath, type SnapshotKeys } from './store/index.
 export interface SnapshotWish {
   /** Default: the document's first. */
   readonly datacenter?: string | undefined;
-  /** From the state of the server that is furthest, without a leader. */
+  /** Read from the most up-to-date server, without a leader. */
   readonly stale?: boolean | undefined;
-  /** Document kept beside the archive; default: the one whose servers are asked. */
+  /** Document stored next to the archive; default: the one whose servers are queried. */
   readonly document?: Topology | undefined;
   /** File to write; absent: a new one in the store. */
   readonly out?: string | undefined;
@@ -29,7 +29,7 @@ export interface SnapshotWish {
   readonly keys?: SnapshotKeys | undefined;
 }
 
-/** Returns what encrypts for the cluster's recovery kit. @throws RaftyardError secrets-needed if there is none */
+/** Returns the keys that encrypt for the cluster's recovery kit. @throws RaftyardError secrets-needed if there are none */
 export function needKit({ name }: Topology, keys: SnapshotKeys | undefined): SnapshotKeys {
   if (keys?.seal !== undefined) return keys;
   throw new RaftyardError('secrets-needed', msg`this computer has no recovery kit for ${name}`, {
@@ -58,7 +58,7 @@ async function furthestServer(
 }
 
 /**
- * Saves a consistent snapshot of a datacenter, with what a restore needs beside it.
+ * Saves a consistent snapshot of a datacenter, with its restore metadata.
  * @throws RaftyardError usage, secrets-needed, conflict, consul-api, io, cancelled, and connection errors
  */
 export async function saveSnapshot(
@@ -70,7 +70,7 @@ export async function saveSnapshot(
   const datacenter = datacenterOf(topology, wanted);
   const seal = encrypt ? needKit(topology, keys).seal : undefined;
   if (topology.secure.acl) needManagement(topology, secrets);
-  // First, because with an outdated store every other request fails without saying why. Without a leader, Consul cannot tell.
+  // Check the token first: with an outdated store, other requests fail with unclear errors. Without a leader, it cannot be checked.
   const management = topology.secure.acl
     ? await askManager(topology, { datacenter }, context, secrets, async ({ api }) =>
         (await api.leader()) === '' ? null : await acceptedManagement(api),

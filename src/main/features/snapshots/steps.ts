@@ -12,7 +12,7 @@ import { inWords } from '../../cluster/sessions/servers.js';
 import { saveSnapshot } from './save.js';
 import { newSnapshotPath } from './store/index.js';
 
-/** Returns a document in which the servers of a source are the only nodes, so that no other agent is asked. */
+/** Returns a document in which the source's servers are the only nodes, so that no other agent is queried. */
 function onlySource(topology: Topology, { server, through }: SnapshotSource): Topology {
   const datacenters = [...(through === undefined ? [] : [through]), server].map(
     ({ datacenter, node, host, container }) => ({
@@ -69,12 +69,12 @@ export async function saveRunSnapshot(
   }
 }
 
-/** Removes what the timer's script has saved, and what Raftyard put beside it; the folder stays if it has other files. */
+/** Removes the timer's snapshots and their companion files; the directory stays if it has other files. */
 const REMOVE_ARCHIVES = `cd -- "$1" 2>/dev/null || exit 0
 rm -f -- ${DAILY_SNAPSHOTS} .new .*.new ${Object.values(BESIDE_SNAPSHOTS).join(' ')}
 cd / && rmdir -- "$1" 2>/dev/null || true`;
 
-/** Starts the timer for daily snapshots as its unit file says, or stops it for good. */
+/** Starts the daily snapshot timer from its unit file, or stops and disables it. */
 export async function setSnapshotTimer(
   { unit, on, folder, revoke }: Action<'snapshot-timer'>,
   context: StepContext,
@@ -84,7 +84,7 @@ export async function setSnapshotTimer(
   if (on) {
     await must(connection, ['systemctl', 'daemon-reload']);
     await must(connection, ['systemctl', 'enable', timer]);
-    // A timer that runs already keeps its former time otherwise.
+    // Restart it, or a running timer would keep its old schedule.
     await must(connection, ['systemctl', 'restart', timer]);
     return 'done';
   }
@@ -93,7 +93,7 @@ export async function setSnapshotTimer(
   if (code === 0) await must(connection, ['systemctl', 'disable', '--now', timer]);
   if (folder !== undefined) await must(connection, ['sh', '-c', REMOVE_ARCHIVES, 'sh', folder]);
   if (revoke === undefined) return 'done';
-  // A token that is revoked already is refused, which must not keep a cluster from being destroyed.
+  // An already revoked token is rejected, which must not block destroying the cluster.
   const revoked = await connection.exec(['sh', '-c', revoke], { root: true });
   context.output(revoked.stderr);
   return revoked.code === 0 ? 'done' : 'skipped';

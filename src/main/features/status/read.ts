@@ -1,4 +1,4 @@
-/** Queries every agent once and builds the same snapshot as the live view. */
+/** Queries every agent once and builds the same live state as the live view. */
 
 import type { LogCause } from '../../../shared/consul/index.js';
 import { toEnvelope } from '../../../shared/errors.js';
@@ -43,8 +43,9 @@ export async function status(topology: Topology, context: HostContext & WithSecr
 }
 
 /**
- * Asks every agent once, as {@link status} does.
- * @returns `savedAt`: of the latest snapshot on a host that answers, or on this computer; `unchecked`: datacenters whose checks were not read
+ * Queries every agent once, as {@link status} does.
+ * @returns `savedAt`: time of the latest snapshot on a reachable host or on this computer; `unchecked`: datacenters whose checks were not
+ * read
  */
 export async function lookOnce(
   topology: Topology,
@@ -62,7 +63,7 @@ export async function lookOnce(
       connect(name)
         .then((connection) => signsOf(name, connection, topology))
         .then((one) => [one])
-        // A host that cannot be asked has no warnings; its servers are reported as silent.
+        // An unreachable host has no warnings; its servers are reported as not responding.
         .catch(() => []),
     );
     const saved = listSnapshots(topology.id).catch(() => []);
@@ -125,13 +126,13 @@ async function first<T>(
   return null;
 }
 
-/** What the agents of a datacenter say. */
+/** Responses of a datacenter's agents. */
 interface Look {
   readonly seen: DatacenterSeen;
   readonly hasChecks: boolean;
   readonly wan: readonly WanView[];
   readonly health: AutopilotHealth | null;
-  /** Why servers do not answer or know no leader, by node, if their logs say so. */
+  /** Why servers do not respond or have no leader, by node, as diagnosed from their logs. */
   readonly causes: readonly (readonly [string, LogCause | undefined])[];
   /** Answers that could not be parsed. */
   readonly unreadable: readonly LiveProblem[];
@@ -153,7 +154,7 @@ async function lookAt(
     places.filter(({ role }) => role === 'server').map((place) => viewOf(place, connect)),
   );
   const lost = asked.filter(({ leader }) => leader === '');
-  // Servers that know a leader come first, because they know more.
+  // Servers with a leader come first, because they can answer more queries.
   const tellers = asked
     .flatMap(({ api, node, leader }) => (api === undefined ? [] : [{ api, node, leader }]))
     .sort((a, b) => Number(b.leader !== '') - Number(a.leader !== ''));
@@ -216,7 +217,7 @@ async function lookAt(
   };
 }
 
-/** Returns the cause for a silent agent whose container does not exist; nothing if it does, or if Docker cannot be asked. */
+/** Returns the cause for an unresponsive agent whose container does not exist; nothing if it exists, or if Docker cannot be queried. */
 async function missingContainer(
   { id }: Topology,
   node: NodePlace,
@@ -254,7 +255,7 @@ async function membersAndRaft({ node, api }: Teller, tell: Tell): Promise<Knowin
   return { node: node.name, members, raft };
 }
 
-/** Returns what a server says of itself. */
+/** Returns a server's self-reported state. */
 async function selfOf(
   { node, api }: Teller,
   connect: ConnectionOf,

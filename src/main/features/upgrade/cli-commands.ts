@@ -13,9 +13,9 @@ import { findUpgradePath, listUpgradeTasks, verifyUpgrade } from './operations.j
 
 export interface UpgradeOptions extends ExecuteOptions, VaultOptions {
   readonly to: string;
-  /** Only show the way. */
+  /** Only show the upgrade path. */
   readonly plan?: boolean;
-  /** false: save no snapshot before each stop. */
+  /** false: save no snapshot before each version. */
   readonly snapshot: boolean;
 }
 

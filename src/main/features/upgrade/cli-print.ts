@@ -1,4 +1,4 @@
-/** Formats the way of an upgrade as text. */
+/** Formats an upgrade path as text. */
 import {
   type ClusterWay,
   lastUpgradeText,
@@ -9,7 +9,7 @@ import {
 import { msg } from '../../../shared/text/index.js';
 import type { Style } from '../../cli/print/style.js';
 
-/** Returns the stops, with what changes at each, who is left out, and that there is no way back. */
+/** Returns the versions with their changes, the skipped hosts, and a warning that the upgrade cannot be undone. */
 export function wayLines(way: ClusterWay, cluster: string, style: Style): string[] {
   const { from, to, stops, last } = way;
   const { say } = style;

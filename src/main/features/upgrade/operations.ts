@@ -1,4 +1,4 @@
-/** Operations before and after an upgrade; each of its stops is an ordinary change. */
+/** Operations before and after an upgrade. Each version on the path is applied as an ordinary change. */
 
 import {
   behind,
@@ -26,7 +26,7 @@ export async function findUpgradePath(
   signal: AbortSignal,
   onFound?: (path: ClusterWay) => void,
 ): Promise<ClusterWay> {
-  // Without their token, agents do not say what they run: they would pass for agents that do not answer.
+  // Without a token, agents do not report their version and would appear unreachable.
   const secrets = await cluster.secrets.forAsking(topology);
   const { facts } = await cluster.look(topology, signal);
   const legacy = await cluster.connections.use(topology, signal, (context) =>
@@ -44,7 +44,7 @@ export async function findUpgradePath(
   return path;
 }
 
-/** Returns what an upgrade does, in order. Changes nothing. @throws RaftyardError usage, image-unavailable, cancelled … */
+/** Returns the tasks of an upgrade, in order. Changes nothing. @throws RaftyardError usage, image-unavailable, cancelled … */
 export const listUpgradeTasks = (
   cluster: ClusterOperations,
   topology: Topology,
@@ -58,7 +58,7 @@ export const listUpgradeTasks = (
     async (unpinned) => (await pinConsul(cluster, unpinned, signal)).image,
   );
 
-/** Asks every agent for its version. @throws RaftyardError conflict if one runs another, or does not answer; cancelled */
+/** Verifies every agent's version. @throws RaftyardError conflict if one runs another version or does not respond; cancelled */
 export async function verifyUpgrade(
   cluster: ClusterOperations,
   topology: Topology,

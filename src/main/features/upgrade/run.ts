@@ -1,4 +1,4 @@
-/** Decides what an upgrade does and in which order; its callers ask, display and keep the document. */
+/** Decides the tasks of an upgrade and their order. Callers handle prompts, output and the document. */
 import { primaryDatacenter } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Facts, HostFacts } from '../../../shared/plan/facts.js';
@@ -32,7 +32,7 @@ export async function legacyTokens(
 }
 
 /**
- * Returns the ACL tokens that another Consul would not know, or why they are unknown; undefined if that cannot happen.
+ * Returns the legacy ACL tokens that the target version would not support, or why they are unknown; undefined if there can be none.
  * @param to version; absent: that of the document's image
  */
 export async function tokensEnding(
@@ -60,7 +60,7 @@ function runs({ node, version, away }: Behind): Message {
 }
 
 /**
- * Refuses an upgrade that would leave out agents, because their containers are not re-created.
+ * Refuses an upgrade that would leave out agents, because their containers are not recreated.
  * @throws RaftyardError blocked
  */
 export function refuseKept({ behind }: ClusterWay): void {
@@ -75,7 +75,7 @@ export function refuseKept({ behind }: ClusterWay): void {
   );
 }
 
-/** Requires that every agent says that it runs the version. @throws RaftyardError conflict */
+/** Verifies that every agent reports the version. @throws RaftyardError conflict */
 export function proveUpgraded(to: string, behind: readonly Behind[]): void {
   if (behind.length === 0) return;
   throw new RaftyardError('conflict', msg`not all agents run Consul ${to}: ${behind.map(runs)}`, {
@@ -84,8 +84,8 @@ export function proveUpgraded(to: string, behind: readonly Behind[]): void {
 }
 
 /**
- * Returns the tasks of an upgrade. All hosts have the images of all stops before the first agent is changed: a registry that fails later
- * cannot end the upgrade between two versions.
+ * Returns the tasks of an upgrade. All hosts get the images of all versions before the first agent is changed, so that a later registry
+ * failure cannot strand the upgrade between versions.
  * @param imageArchive `docker save` archive on this computer, from which hosts get the image
  * @param pin returns the image of a topology with its current digest
  * @throws RaftyardError usage if the archive is not enough; errors of `pin`
@@ -102,7 +102,7 @@ export async function upgradeTasks(
       msg`--image-archive has one image, and this upgrade needs ${way.stops.length}`,
       { hint: msg`Upgrade one version at a time, or load the images on the hosts first.` },
     );
-  // A pinned document stays pinned: to what the registry has for this version now.
+  // Keep a pinned document pinned, to the registry's current digest for this version.
   const pinned = parseImage(topology.image).digest !== undefined;
   const stops: { readonly version: string; readonly image: string }[] = [];
   for (const { version, image } of way.stops)

@@ -1,4 +1,4 @@
-/** Watches a cluster that nobody looks at: one connection for each datacenter, and a look at all hosts only when there is cause. */
+/** Watches a cluster in the background: polls one server per datacenter, and checks all hosts only when needed. */
 import { toEnvelope } from '../../../shared/errors.js';
 import { type Alert, Alerts, type Glance, glanceOf, hasError } from '../../../shared/live/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
@@ -12,19 +12,19 @@ import { HostLink, REFUSALS } from './link.js';
 
 const PULSE_MS = 5000;
 const REFUSED_MS = 60 * 60_000;
-/** Between two looks while the pulse stays the same: disks, clocks and certificates change slowly. */
+/** Interval between full checks while the polled state is unchanged: disks, clocks and certificates change slowly. */
 const LOOK_MS = { healthy: 10 * 60_000, unhealthy: 60_000 };
-/** A look logs in to every host: a check that flaps in a large cluster must not cause one after the other. */
+/** A full check logs in to every host, so a flapping health check in a large cluster must not trigger them back to back. */
 const REST_PER_HOST_MS = 500;
 
 export interface QuietOptions {
-  /** What was told before this watch; default: nothing. */
+  /** Alerts reported before this watch; default: none. */
   readonly alerts?: Alerts;
-  /** Called after each look at all hosts. */
+  /** Called after each full check of the hosts. */
   readonly onGlance?: (glance: Glance) => void;
 }
 
-/** Leaves a host alone for an hour that has refused the login: it would ban this computer. */
+/** Does not retry a host for an hour after it refused the login, to avoid getting this computer banned. */
 function withoutRetries(connector: HostConnector): HostConnector {
   const refused = new Map<string, { readonly error: unknown; readonly at: number }>();
   return {
@@ -42,7 +42,7 @@ function withoutRetries(connector: HostConnector): HostConnector {
   };
 }
 
-/** Asks one server of a datacenter for what changes first; after a failure, the next one. */
+/** Polls one server of a datacenter for early signs of change, failing over to the next one. */
 class Pulse {
   #link: HostLink | undefined;
   #turn = 0;
@@ -53,7 +53,7 @@ class Pulse {
     readonly federated: boolean,
   ) {}
 
-  /** Returns a text that changes with the leader, the members and the critical checks; empty without an answer. */
+  /** Returns a fingerprint of the leader, the members and the critical checks; empty if there is no response. */
   async take(signal: AbortSignal): Promise<string> {
     const server = this.servers[this.#turn % this.servers.length];
     if (server === undefined) return '';
@@ -91,7 +91,10 @@ class Pulse {
   }
 }
 
-/** Watches a cluster until the signal aborts, and reports problems that begin and end. @throws RaftyardError cancelled, its only end */
+/**
+ * Watches a cluster until the signal aborts, and reports problems as they occur and resolve. @throws RaftyardError cancelled; it never
+ * returns otherwise
+ */
 export async function watchAlerts(
   topology: Topology,
   context: HostContext & WithSecrets,

@@ -14,7 +14,7 @@ const LONGEST_BACKOFF_MS = 5000;
 const TOO_LARGE_MS = 60_000;
 
 export interface FollowOptions<T> {
-  /** Called when reading fails twice in a row, or for a reason that will last. One failure is normal when a server restarts. */
+  /** Called when reading fails twice in a row, or with a permanent error. One failure is normal when a server restarts. */
   readonly onFailure?: (error: unknown) => void;
   /** Returns the pause after a response, in milliseconds, so that large ones are not downloaded back to back. */
   readonly pauseMs?: (value: T) => number;

@@ -39,7 +39,7 @@ const linesOf = ({ cluster, healthy, began, ended }: Change, style: Style): stri
   ...ended.map(({ message }) => `  ${style('green', msg`resolved:`)} ${style.say(message)}`),
 ];
 
-/** Runs the user's command. What changed comes from hosts and documents, so it never becomes part of the command's text. */
+/** Runs the user's command. The change description comes from hosts and documents, so it is never interpolated into the command. */
 async function runCommand(app: App, command: string, change: Change): Promise<void> {
   try {
     const child = spawn(command, {
@@ -66,7 +66,7 @@ async function runCommand(app: App, command: string, change: Change): Promise<vo
   }
 }
 
-/** Tells each problem of the clusters when it begins and when it ends, until Ctrl-C; with `untilProblem`, exit code 1 at the first error. */
+/** Reports the clusters' problems as they occur and resolve, until Ctrl-C; with `untilProblem`, exits with code 1 at the first error. */
 export async function watch(
   app: App,
   files: readonly string[],

@@ -34,7 +34,7 @@ export function containerOf(
 }
 
 export interface ContainerHooks {
-  /** @param causes why agents exited, if their logs say so */
+  /** @param causes why agents exited, as diagnosed from their logs */
   states(
     host: string,
     states: Readonly<Record<string, ContainerState | null>>,
@@ -91,7 +91,7 @@ export function containerPoller(
       onFailure: (error) => {
         hooks.problem(host, toEnvelope(error).message);
         const unknown = <T>(value: T) => Object.fromEntries(nodes.map((node) => [node.name, value]));
-        // A container may run again meanwhile: why it had exited is no longer said.
+        // Drop the exit causes: the container may have restarted meanwhile.
         hooks.states(host, unknown(null), unknown(undefined));
       },
     },

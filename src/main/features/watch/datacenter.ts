@@ -12,9 +12,12 @@ import { ServerWatch, type WatchedServer } from './server.js';
 const QUICK_SERVERS = 5;
 const QUICK_MS = 150;
 const SLOW_MS = 1000;
-/** For a server that is about to notice that its leader is gone. */
+/** Poll interval for a server that is about to notice that its leader is gone. */
 const HURRIED_MS = 10;
-/** Longer than that takes with Consul's default timing. A leader that is silent and still named is cut off from this computer only. */
+/**
+ * Longer than leader failure detection with Consul's default timing. An unresponsive leader that is still reported after this time is cut
+ * off only from this computer.
+ */
 const HURRY_FOR_MS = 15_000;
 const DETAILED_SERVERS = 2;
 
@@ -29,8 +32,8 @@ export interface DatacenterHooks {
 const ELECTION_MS = 3000;
 
 /**
- * Returns the server to read from: the current one while it answers (and has a leader, if others have had one for long); else preferably a
- * follower, because the leader is the most likely to fail. null if none answers.
+ * Returns the server to read from: the current one while it responds (and has a leader, if others have had one for a while); else
+ * preferably a follower, because the leader is the most likely to fail. null if none responds.
  * @param now milliseconds since the epoch
  */
 export function chooseReader(
@@ -50,8 +53,8 @@ export function chooseReader(
 }
 
 /**
- * Returns the pause before a server is asked for its leader again. A leader that dies falls silent before the others notice: only then are
- * they asked in a hurry.
+ * Returns the pause before a server is polled for its leader again. A failed leader stops responding before the others notice; only then
+ * are they polled rapidly.
  * @param addresses of the servers, by node
  * @param now milliseconds since the epoch
  */

@@ -1,4 +1,4 @@
-/** Reads what hosts and autopilot say before a fault. */
+/** Polls hosts and autopilot for early warnings. */
 import { RaftyardError } from '../../../shared/errors.js';
 import { keyOf } from '../../../shared/live/alerts.js';
 import type { ClusterSeen, LiveProblem } from '../../../shared/live/index.js';
@@ -12,7 +12,7 @@ import type { HostLink } from './link.js';
 import { Poller } from './poller.js';
 import type { WatchedServer } from './server.js';
 
-/** The first seconds belong to the view itself. */
+/** Delay the first poll, so that the view loads first. */
 const FIRST_MS = 5_000;
 const POLL_MS = 60_000;
 /** While there is an error: to confirm it, and to notice its repair soon. */
@@ -27,7 +27,7 @@ export interface SignsHooks extends WithSecrets {
   update(found: readonly LiveProblem[]): void;
 }
 
-/** Asks every host once a minute, by one script, and one server of each datacenter. */
+/** Polls every host once a minute with one script, and one server of each datacenter. */
 export function signsPoller(topology: Topology, hooks: SignsHooks): Poller {
   const { links, seen, readers, update } = hooks;
   let begun = false;
@@ -64,7 +64,7 @@ export function signsPoller(topology: Topology, hooks: SignsHooks): Poller {
         },
       });
       if (signal.aborted) return POLL_MS;
-      // An apply passes through such states, as when an agent starts before its token is created: an error counts when it is seen twice.
+      // Report an error only when it is seen twice: an apply causes transient ones, as when an agent starts before its token is created.
       const confirmed = unusable.filter((one) => one.severity !== 'error' || suspected.has(keyOf(one)));
       suspected = new Set(unusable.filter(({ severity }) => severity === 'error').map(keyOf));
       const datacenters = seen().datacenters.map((datacenter) => ({

@@ -1,4 +1,4 @@
-/** Live view: snapshots and events of the cluster as reported by any healthy server. */
+/** Live view: the cluster's live state and events, as reported by any healthy server. */
 
 import { setMaxListeners } from 'node:events';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -42,11 +42,11 @@ export interface WatchOptions {
 export interface ClusterWatch {
   /** Stops all requests until `resume`; the SSH connections stay open. */
   pause(): void;
-  /** Reads everything again immediately; a snapshot follows even if nothing changed. */
+  /** Reads everything again immediately; a live state is emitted even if nothing changed. */
   resume(): void;
   /** Stops all requests and releases the connections. */
   close(): Promise<void>;
-  /** Returns the latest snapshot; null before the first. */
+  /** Returns the latest live state; null before the first. */
   current(): LiveSnapshot | null;
 }
 
@@ -226,8 +226,8 @@ class Watch implements ClusterWatch {
  * Watches a cluster until it is closed. Catalog, checks and coordinates are read by blocking queries with `stale`, which work without a
  * leader; leader, members and Raft configuration cannot block and are polled on several servers
  * (https://developer.hashicorp.com/consul/api-docs/features/blocking). All requests use the pooled SSH connections. If a server fails,
- * another one is used; if no server of a datacenter answers, its `staleSince` is set and the search continues. Never throws: unreachable
- * hosts are reported in the snapshot.
+ * another one is used; if no server of a datacenter responds, its `staleSince` is set and the search continues. Never throws: unreachable
+ * hosts are reported in the live state.
  */
 export function watchCluster(
   topology: Topology,

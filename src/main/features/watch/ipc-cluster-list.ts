@@ -1,4 +1,4 @@
-/** All clusters that this computer knows; watches in the background those that the user has chosen. */
+/** The cluster list: all clusters known on this computer. Watches the selected ones in the background. */
 
 import { setMaxListeners } from 'node:events';
 import { basename } from 'node:path';
@@ -22,7 +22,7 @@ import { messageSchema } from '../../store/message-schema.js';
 import { readTopologyFile } from '../../store/topology-file.js';
 import type { QuietOptions } from './background.js';
 
-/** Problems that were told, by the path of each watched document. One that cannot be read is told again. */
+/** Reported problems, by the path of each watched document. An unreadable entry is reported again. */
 const keptSchema = z.record(
   z.string(),
   z
@@ -31,7 +31,7 @@ const keptSchema = z.record(
 );
 
 export interface YardDeps {
-  /** Where the choice of watched clusters is kept. */
+  /** File that stores the selection of watched clusters. */
   readonly file: string;
   /** Watches one cluster until the signal aborts. */
   readonly watch: (
@@ -40,7 +40,7 @@ export interface YardDeps {
     onAlert: (alert: Alert) => void,
     options: QuietOptions & { readonly signal: AbortSignal },
   ) => Promise<never>;
-  /** Returns the prompts for one watch. @param onAsked called with each of its questions */
+  /** Returns the prompts for one watch. @param onAsked called whenever the watch needs a prompt */
   readonly prompts: (onAsked: () => void) => ConnectorPrompts;
   /** Returns the paths of the documents opened last. */
   readonly recent: () => readonly string[];
@@ -54,7 +54,7 @@ interface Entry {
   topology?: Topology | undefined;
   error: Text | null;
   errorTold?: boolean;
-  /** Whether its watch has had a question. */
+  /** Whether its watch has needed a prompt. */
   asked?: boolean;
   glance: Glance | null;
   running: AbortController | null;
@@ -75,7 +75,7 @@ export class Yard {
     );
   }
 
-  /** Whether the user has any cluster watched. */
+  /** Whether any cluster is being watched. */
   get watches(): boolean {
     return this.#watched.size > 0;
   }
@@ -97,14 +97,14 @@ export class Yard {
     });
   }
 
-  /** Closes all connections, and connects anew unless there is a reason to pause. */
+  /** Closes all connections, and reconnects unless paused. */
   restart(paused = this.#paused): void {
     this.#paused = paused;
     for (const entry of this.#entries) this.#stop(entry);
     if (this.watches) void this.refresh();
   }
 
-  /** Starts those watches anew that have had a question: the user has answered one, which may be the same. */
+  /** Restarts the watches that needed a prompt, since the user has just answered one that may be the same. */
   askAgain(): void {
     for (const entry of this.#entries) if (entry.asked === true) this.#stop(entry);
     if (this.watches) void this.refresh();
@@ -150,7 +150,7 @@ export class Yard {
     setMaxListeners(0, signal);
     const tell = (alert: Alert): void => {
       onAlert(this.#view(entry), alert);
-      // At worst, it is told again after the next start.
+      // At worst, the problem is reported again after the next start.
       this.#keep().catch(() => undefined);
     };
     const onGlance = (glance: Glance): void => {

@@ -5,7 +5,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { type Caller, type ClusterOperations, reading } from '../../cluster/index.js';
 import { type QuietOptions, watchAlerts } from './background.js';
 
-/** Reports problems that begin and end, until the signal aborts. @throws RaftyardError cancelled, secrets-needed */
+/** Reports problems as they occur and resolve, until the signal aborts. @throws RaftyardError cancelled, secrets-needed */
 export const watchProblems = (
   cluster: ClusterOperations,
   topology: Topology,

@@ -1,4 +1,4 @@
-/** Turns observations into snapshots and events, at a limited rate. */
+/** Turns observations into live states and events, at a limited rate. */
 import {
   buildSnapshot,
   type ClusterSeen,
@@ -10,16 +10,16 @@ import {
   type PlannedCluster,
 } from '../../../shared/live/index.js';
 
-/** At most twenty snapshots per second. */
+/** At most twenty live states per second. */
 const LEAST_GAP_MS = 50;
-/** The first snapshot waits for every datacenter, but at most this long. */
+/** The first live state waits for every datacenter, but at most this long. */
 const FIRST_MS = 2000;
-/** Raft statistics change constantly; on their own they cause a snapshot only this often. */
+/** Raft statistics change constantly; on their own they trigger an update only this often. */
 const FIGURES_MS = 5000;
 
 export interface WatchHandlers {
   onSnapshot(snapshot: LiveSnapshot): void;
-  /** Called before the snapshot that shows the events; never empty. */
+  /** Called before the live state that reflects the events; never empty. */
   onEvents(events: readonly LiveEvent[]): void;
   /** Called every ten seconds, with the servers that have a sample; absent: no metrics are read. */
   onFigures?(figures: readonly (readonly [node: string, NodeFigures])[]): void;
@@ -33,13 +33,13 @@ const isComplete = ({ datacenters }: ClusterSeen): boolean =>
       servers.some((view) => view.answering === true && view.members !== null && view.raft !== undefined),
   );
 
-/** Reports snapshots of the observations while it runs. */
+/** Emits live states from the observations while it runs. */
 export class Snapshots {
   #latest: LiveSnapshot | null = null;
   #running = false;
   #timer: NodeJS.Timeout | undefined;
   #emittedAt = Number.NEGATIVE_INFINITY;
-  /** When to stop waiting for every datacenter; null once a snapshot was sent. */
+  /** When to stop waiting for every datacenter; null once a live state was sent. */
   #waitUntil: number | null = null;
 
   /** @param seen returns the current observations */
@@ -54,7 +54,7 @@ export class Snapshots {
     return this.#latest;
   }
 
-  /** A snapshot follows even if nothing changed. */
+  /** A live state is emitted even if nothing changed. */
   start(): void {
     this.#running = true;
     this.#waitUntil = performance.now() + FIRST_MS;

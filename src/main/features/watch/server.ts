@@ -32,7 +32,7 @@ export interface WatchedServer {
 
 export interface ServerHooks {
   view(): ServerView;
-  /** @param material whether it can change the snapshot */
+  /** @param material whether it can change the live state */
   update(change: (view: ServerView) => ServerView, material: boolean): void;
   /** Called after each leader poll. @param news it started or stopped answering, or reports another leader */
   asked(news: boolean): void;

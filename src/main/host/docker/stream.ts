@@ -199,7 +199,7 @@ export async function* progressOf(
     for (const line of found) {
       if (line.trim() === '') continue;
       const progress = parseProgress(line, bounds.host);
-      // API 1.48 deprecates `error` in favour of `errorDetail`.
+      // API 1.48 deprecates `error` in favor of `errorDetail`.
       const { error, errorDetail } = progress;
       if (error !== undefined || errorDetail !== undefined)
         throw new Error(error ?? errorDetail?.message ?? line);

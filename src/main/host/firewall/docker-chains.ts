@@ -17,7 +17,7 @@ import { type DockerMarks, hasDockerChains, missingDockerRules } from './chains-
 /** On a tmpfs: deleted by a reboot, after which Docker recreates its rules. */
 const SNAPSHOT = '/run/raftyard-docker-chains.json';
 const MAX_AGE_MS = 15 * 60_000;
-/** How long rules stay unchanged before dockerd counts as done with them. */
+/** How long the rules must stay unchanged before dockerd counts as finished. */
 const QUIET_MS = { whole: 3_000, broken: 6_000 };
 
 type Options = { readonly signal?: AbortSignal };
@@ -111,7 +111,7 @@ async function usableSnapshot(connection: HostConnection): Promise<Snapshot | nu
   return signature === parsed.data.signature ? parsed.data : null;
 }
 
-/** Returns the rules to restore, by IP version; null without a usable snapshot. */
+/** Returns the rules to restore, by IP version; null without usable saved rules. */
 async function missing(connection: HostConnection, v4: string, options: Options) {
   const snapshot = await usableSnapshot(connection);
   if (snapshot === null) return null;
@@ -138,9 +138,9 @@ export async function dockerChainsBroken(
 }
 
 /**
- * Waits after a start of firewalld until Docker's rules no longer change: at most half a minute. dockerd learns of the start over D-Bus,
- * then removes its rules and adds them again one by one. It signals neither the beginning nor the end, and on a busy host it begins more
- * than a second later: rules that are whole may be rules that it has not removed yet.
+ * After firewalld starts, waits up to 30 seconds until Docker's rules stop changing. dockerd is notified over D-Bus, then removes its rules
+ * and adds them again one by one. It signals neither start nor end, and on a busy host it starts more than a second later, so intact rules
+ * may just not have been removed yet.
  */
 export async function awaitDockerChains(connection: HostConnection, options: Options = {}): Promise<void> {
   let last = { rules: '', since: Date.now() };

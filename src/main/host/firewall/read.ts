@@ -8,7 +8,7 @@ import { sections } from './sections.js';
 
 /**
  * POSIX sh function. `unit_enabled NAME`: prints whether a service starts at boot, as `systemctl is-enabled` does; nothing without systemd.
- * Most of the services that are asked for do not exist, and each start of systemctl costs milliseconds.
+ * Most of the queried services do not exist, and each systemctl call costs milliseconds.
  */
 export const UNIT_FUNCTIONS = `unit_enabled() {
   for folder in /etc/systemd/system /run/systemd/system /run/systemd/generator.late /usr/local/lib/systemd/system \\

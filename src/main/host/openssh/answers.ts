@@ -1,4 +1,4 @@
-/** Answers what `ssh` asks during a login, from the same sources and dialogs as the built-in client. */
+/** Answers the prompts of `ssh` during a login, from the same sources and dialogs as the built-in client. */
 
 import { oneLine } from '../../../shared/clean.js';
 import type { RaftyardError } from '../../../shared/errors.js';
@@ -8,7 +8,7 @@ import type { KeyFiles, PresentedKey } from '../ssh/host-keys.js';
 import { verifyHostKey } from '../ssh/host-keys.js';
 import type { Secrets } from '../ssh/secrets.js';
 
-/** What ssh's log tells of the login so far. */
+/** Login progress, parsed from ssh's log. */
 export interface Progress {
   /** undefined before the host has shown a key, and with a key exchange that uses none (GSSAPI). */
   readonly key?: PresentedKey | undefined;
@@ -32,12 +32,12 @@ export class Answers {
     readonly secrets: Secrets,
   ) {}
 
-  /** @param own the ssh that logs in to the host asks, not one for a jump host of its configuration */
+  /** @param own the prompt comes from the ssh that logs in to the host, not from one for a configured jump host */
   async to(question: string, own: boolean, { key, method }: Progress): Promise<string> {
     if (!own) return await this.#forJumpHost(question);
     if (method === undefined && NEW_KEY.test(question) && key !== undefined)
       return await this.#acceptKey(key);
-    // In older versions the host words its own questions freely: only the method tells what is asked for.
+    // In older versions the host controls the text of its prompts, so only the method identifies the requested secret.
     const path = method === 'publickey' ? PASSPHRASE.exec(question)?.[1] : undefined;
     if (path !== undefined) return await this.#passphrase(path);
     const byPassword =

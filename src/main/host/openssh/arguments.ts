@@ -3,8 +3,8 @@ import type { Host } from '../../../shared/topology/types.js';
 import { expandHome } from '../ssh/references.js';
 
 /**
- * A configuration may hand address and user to a shell (`ProxyCommand … %h`, `Match exec`), and a document may come from anybody: only
- * characters that no shell interprets. A leading `-` would be an option, a leading `~` or `#` something else than a word.
+ * Allow only characters that no shell interprets: a configuration may pass address and user to a shell (`ProxyCommand … %h`, `Match exec`),
+ * and documents are untrusted. A leading `-` would be an option, and a leading `~` or `#` is special too.
  */
 const ADDRESS = /^[\p{L}\p{N}_[:][\p{L}\p{N}._:%\]-]*$/u;
 const USER = /^[\p{L}\p{N}_][\p{L}\p{N}._@+,:/=#%-]*$/u;
@@ -19,7 +19,7 @@ export function unsafeName({ address, ssh }: Host): 'address' | 'user' | null {
 const configuration = (files: readonly string[] | undefined): string[] =>
   files === undefined ? [] : ['-F', files[0] ?? 'none'];
 
-/** Returns the arguments that print ssh's settings for a host. What the document says takes precedence. */
+/** Returns the arguments that print ssh's settings for a host. The document's values take precedence. */
 export function settingsArguments({ address, ssh }: Host, files: readonly string[] | undefined): string[] {
   const given = (field: 'user' | 'port'): boolean => ssh.open?.includes(field) !== true;
   return [
@@ -32,7 +32,7 @@ export function settingsArguments({ address, ssh }: Host, files: readonly string
   ];
 }
 
-/** Where a login leaves its traces, and what it goes through. */
+/** Paths that a login writes to, and its proxy command. */
 export interface LoginPaths {
   readonly control: string;
   readonly log: string;
@@ -40,7 +40,7 @@ export interface LoginPaths {
   readonly through?: string;
 }
 
-/** Seconds that the master outlives this process, should that end without a word. */
+/** Seconds that the master outlives this process if the process exits without closing it. */
 const PERSIST = 5;
 
 /** Options that come before those of the configuration: ssh takes the first value. */
@@ -50,18 +50,18 @@ const OPTIONS = [
   // As the built-in client: 10 s, three times.
   'ServerAliveInterval=10',
   'ServerAliveCountMax=3',
-  // A wrong answer is asked for again with the next login.
+  // After a wrong answer, the next login prompts again.
   'NumberOfPasswordPrompts=1',
-  // What a configuration adds for a person's own shells.
+  // Disable settings meant for interactive sessions.
   'ClearAllForwardings=yes',
   'PermitLocalCommand=no',
-  // The log says which host key was accepted.
+  // The log shows which host key was accepted.
   'LogLevel=DEBUG1',
   'FingerprintHash=sha256',
 ];
 
 /**
- * Returns the arguments that log in and leave a master behind.
+ * Returns the arguments that log in and leave a master process running.
  * @param host with the effective user and port
  * @param address as in the document: ssh looks it up in its configuration
  */

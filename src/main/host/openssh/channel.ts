@@ -22,11 +22,11 @@ export class MuxChannel extends Duplex implements SshChannel {
   readonly stderr = new Readable({ read: () => this.#resume('stderr') });
   /** The host's number of this channel. */
   #peer = 0;
-  /** Bytes that the host takes at present. */
+  /** Remaining send window, in bytes. */
   #room = 0;
   #most = PACKET;
   #waiting: (() => void) | undefined;
-  /** Bytes taken from the host's allowance and not given back. */
+  /** Bytes consumed from the receive window and not yet returned to the host. */
   #taken = 0;
   readonly #full = new Set<'stdout' | 'stderr'>();
   #sentClose = false;
@@ -37,7 +37,7 @@ export class MuxChannel extends Duplex implements SshChannel {
     readonly line: Line,
     readonly session: boolean,
   ) {
-    // Reading and writing end apart from each other: a command may go on after its input has ended.
+    // Reading and writing end independently: a command may continue after its input has ended.
     super({ autoDestroy: false });
     // An error without a listener would end the process.
     this.on('error', () => undefined);
@@ -50,7 +50,7 @@ export class MuxChannel extends Duplex implements SshChannel {
     this.#most = Math.min(fields.number(), PACKET);
   }
 
-  /** Asks to run a command in the channel. */
+  /** Requests to run a command in the channel. */
   run(command: string): void {
     this.#send(MESSAGE.request, Buffer.concat([encoded('exec'), Buffer.from([1]), encoded(command)]));
   }

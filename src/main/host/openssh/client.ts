@@ -16,7 +16,9 @@ const ALIVE = 0x80000005;
 const PROXY = 0x1000000f;
 const PROXY_READY = 0x8000000f;
 
-/** Bytes that may wait for the master: less would stop after each packet, and an image would take minutes on a busy computer. */
+/**
+ * Write buffer size for the master. A smaller one would stall after each packet, and an image upload would take minutes on a busy computer.
+ */
 const MOST_WAITING = 1024 * 1024;
 
 type Done = (error: Error | undefined, channel: never) => void;
@@ -28,7 +30,7 @@ interface Pending {
   readonly command?: string;
 }
 
-/** Returns the error of a refused channel, as ssh2 has it. */
+/** Returns the error for a refused channel, in ssh2's format. */
 const refused = (message: string, reason: number): Error => Object.assign(new Error(message), { reason });
 
 /** A connection that an OpenSSH master holds. */
@@ -82,7 +84,7 @@ export class MuxClient extends EventEmitter implements SshClient {
   end(): void {
     if (this.#closed) return;
     try {
-      // While its socket is open, the process is alive, and the id is its own.
+      // While its socket is open, the process is alive, so its ID has not been reused.
       process.kill(this.#master, 'SIGTERM');
     } catch {
       // It has just ended.
@@ -160,7 +162,7 @@ export class MuxClient extends EventEmitter implements SshClient {
   }
 }
 
-/** Connects to a master that has logged in. @throws Error if it does not take proxies, as before OpenSSH 7.4 */
+/** Connects to a master that has logged in. @throws Error if it does not support proxy mode, as before OpenSSH 7.4 */
 export async function openMux(path: string): Promise<MuxClient> {
   const socket = connect(path);
   const reader = new PacketReader();

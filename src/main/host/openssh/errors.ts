@@ -1,4 +1,4 @@
-/** Errors of a failed login, from what `ssh` said: its exit code is 255 for all of them. */
+/** Derives login errors from the output of `ssh`, whose exit code is 255 for all of them. */
 import { type ErrorCode, RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
@@ -9,7 +9,7 @@ interface Row {
   /** OpenSSH is not translated. */
   readonly said: RegExp;
   readonly code: ErrorCode;
-  /** Meaning in terms of sockets, which has a sentence already. */
+  /** Equivalent socket error code, which already has a message. */
   readonly socket?: string;
   readonly hint?: Message;
 }
@@ -44,14 +44,14 @@ export const SAID: readonly Row[] = [
 
 const KEY_HINT = msg`Compare it with \`ssh-keygen -lf\` on the host. With this client, OpenSSH verifies host keys against its own known_hosts.`;
 
-/** A jump host or ProxyCommand ended: what it said itself is on standard error. */
+/** A jump host or ProxyCommand exited; its own output is on standard error. */
 const THROUGH = /UNKNOWN port 65535/;
 
 /**
- * Returns the error of a login that failed.
- * @param log what ssh said, without its debug messages
- * @param stderr what the programs said that it runs, and the host's greeting
- * @param hello what the server said instead of the first line of SSH
+ * Returns the error for a failed login.
+ * @param log ssh's log, without debug messages
+ * @param stderr output of the programs that ssh runs, and the host's banner
+ * @param hello text that the server sent instead of the SSH identification line
  */
 export function loginError(
   host: Host,

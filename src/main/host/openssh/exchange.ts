@@ -1,4 +1,7 @@
-/** The folder through which a starting `ssh` talks with this process: its log, its questions, and the way through a jump host. */
+/**
+ * The directory through which a starting `ssh` communicates with this process: its log, its prompts, and the connection through a jump
+ * host.
+ */
 import { execFile } from 'node:child_process';
 import { constants, openSync } from 'node:fs';
 import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
@@ -18,8 +21,8 @@ const run = promisify(execFile);
 const LONGEST_FOLDER = 60;
 
 /**
- * `ssh` runs it with a question and reads the answer from its output. Question and answer go through the folder, not through standard
- * input, which in a ProxyJump carries the connection. The answer goes through a pipe: it is in no file.
+ * Askpass program: `ssh` runs it with a prompt and reads the answer from its output. Both go through the directory, not standard input,
+ * which carries the connection in a ProxyJump. The answer goes through a pipe and is never written to a file.
  */
 const ASK = `#!/bin/sh
 own=$RAFTYARD_FOLDER/ask-$$
@@ -37,10 +40,10 @@ exec cat "\${0%/*}/down"
 
 /** A question of `ssh`, or of an `ssh` that it runs for a jump host. */
 export interface Asked {
-  /** Process that asks. */
+  /** Process that issued the prompt. */
   readonly pid: number;
   readonly text: string;
-  /** A notice, such as to touch a security key: ssh ends it itself. */
+  /** A notice, such as to touch a security key, which ssh dismisses itself. */
   readonly notice: boolean;
   answer(text: string): Promise<void>;
 }
@@ -54,7 +57,7 @@ function openPipe(path: string, readable: boolean): Socket {
 }
 
 async function answerTo(path: string, text: string): Promise<void> {
-  // The program opens its end just after it has told of the question; it may have been stopped since.
+  // The program opens its end just after announcing the prompt; it may have been stopped since.
   for (let attempt = 0; attempt < 100; attempt += 1) {
     try {
       const pipe = await open(path, constants.O_WRONLY | constants.O_NONBLOCK);
@@ -84,8 +87,8 @@ export class Exchange {
   ) {}
 
   /**
-   * Creates the folder, which only this user can open.
-   * @param home where the program is kept that asks: temporary folders are often mounted without the right to run programs
+   * Creates the directory, accessible only to this user.
+   * @param home where the askpass program is stored, since temporary directories are often mounted noexec
    */
   static async open(home: string, events: ExchangeEvents): Promise<Exchange> {
     const base = tmpdir().length > LONGEST_FOLDER ? '/tmp' : tmpdir();
@@ -111,7 +114,7 @@ export class Exchange {
     return join(this.folder, 'log');
   }
 
-  /** Variables that make ssh ask through this folder, also where it has a terminal, or no display. */
+  /** Variables that make ssh prompt through this directory, even if it has a terminal or no display. */
   get environment(): NodeJS.ProcessEnv {
     return {
       DISPLAY: ':0',
@@ -146,7 +149,7 @@ export class Exchange {
     });
   }
 
-  /** Removes the folder. What is open stays open: the control socket, and the way through a jump host. */
+  /** Removes the directory. The control socket and the connection through a jump host stay open. */
   async close(): Promise<void> {
     this.#pipes[0]?.destroy();
     await rm(this.folder, { recursive: true, force: true });

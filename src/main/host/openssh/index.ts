@@ -1,4 +1,4 @@
-/** The second way in: this computer's own `ssh`, for what the built-in client cannot do. */
+/** The alternative SSH client: this computer's own `ssh`, for features that the built-in client lacks. */
 import { execFile } from 'node:child_process';
 import { userInfo } from 'node:os';
 import { promisify } from 'node:util';
@@ -26,7 +26,7 @@ export class OpenSsh {
 
   constructor(readonly options: OpenSshOptions) {}
 
-  /** Throws what keeps a host from this way in, before anything is run. @throws RaftyardError host-unreachable, invalid-topology */
+  /** Checks that `ssh` can be used for a host, before anything is run. @throws RaftyardError host-unreachable, invalid-topology */
   check(host: Host): void {
     const refuse = (message: Message): RaftyardError =>
       new RaftyardError('invalid-topology', message, { host: host.name, hint: BUILT_IN });
@@ -73,7 +73,7 @@ export class OpenSsh {
       });
       const value = (key: string): string | undefined =>
         new RegExp(`^${key} (.*)$`, 'm').exec(stdout)?.[1]?.trim();
-      // ssh names the user of this computer where nothing names one.
+      // ssh defaults to the local user name if none is configured.
       const user = value('user');
       return {
         ...host,

@@ -1,4 +1,4 @@
-/** Logs in with this computer's `ssh`, which leaves a master behind, and connects to that master. */
+/** Logs in with this computer's `ssh`, which leaves a master process running, and connects to that master. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
@@ -104,7 +104,7 @@ class Login {
     return await new Promise((resolve, reject) => {
       // Cancelled while the folder was made.
       if (this.#failure !== null) return resolve(null);
-      // A process group of its own: it ends with everything that ssh has started.
+      // Use a separate process group, so that ssh can be killed with all its children.
       const child = spawn('ssh', argv, {
         detached: true,
         env: exchange.environment,
@@ -140,7 +140,7 @@ class Login {
     if (!DEBUG.test(line) && this.#words.length < MOST_LINES) this.#words.push(line);
   }
 
-  /** OpenSSH decides about the key; a different one in the document, or a revoked one, is refused all the same. */
+  /** OpenSSH verifies the key, but a revoked key, or one that differs from the document's, is still rejected. */
   #shown(certified: string, fingerprint: string): void {
     const type = certified.replace(/-cert-v\d+@openssh\.com$/, '');
     this.#key = { type, fingerprint };
@@ -151,7 +151,7 @@ class Login {
   }
 
   async #answer(asked: Asked): Promise<void> {
-    // The person takes as long as it takes; a notice ends by itself, and the next line of the log starts the clock again.
+    // Pause the timeout while the user responds. A notice ends by itself, and the next log line restarts the timeout.
     clearTimeout(this.#clock);
     this.#noticed = asked.notice;
     if (asked.notice) return;

@@ -1,4 +1,4 @@
-/** Offers this computer's `ssh` where the built-in client fails because of something that only `ssh` can do. */
+/** Suggests this computer's `ssh` when the built-in client fails for lack of a feature that `ssh` has. */
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';

@@ -39,11 +39,11 @@ export function encoded(...values: readonly (number | string | Buffer)[]): Buffe
 export const framed = (type: number, payload: Buffer): Buffer =>
   Buffer.concat([number(payload.length + 2), Buffer.from([0, type]), payload]);
 
-/** Splits what arrives into packets: a length, and as many bytes. */
+/** Splits incoming data into length-prefixed packets. */
 export class PacketReader {
   #rest: Buffer = Buffer.alloc(0);
 
-  /** @throws Error if a packet cannot be one */
+  /** @throws Error for an invalid packet length */
   *take(chunk: Buffer): Generator<Buffer> {
     this.#rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
     while (this.#rest.length >= 4) {

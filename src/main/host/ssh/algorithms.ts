@@ -1,4 +1,4 @@
-/** The algorithms offered to SSH servers, and what stands in the way if a server supports none of them. */
+/** The algorithms offered to SSH servers, and the error if a server supports none of them. */
 /// <reference path="./ssh2-constants.d.ts" />
 import type { Algorithms } from 'ssh2';
 import constants from 'ssh2/lib/protocol/constants.js';
@@ -14,7 +14,7 @@ export interface Offer {
 
 const { DEFAULT_KEX, DEFAULT_SERVER_HOST_KEY, DEFAULT_CIPHER, DEFAULT_MAC } = constants;
 
-/** Returns what Raftyard offers: nothing that signs or authenticates with SHA-1. @param hostKeys offered first */
+/** Returns the algorithms that Raftyard offers, excluding those that sign or authenticate with SHA-1. @param hostKeys offered first */
 export const offerTo = (hostKeys: readonly string[]): Offer => ({
   kex: DEFAULT_KEX,
   serverHostKey: [...new Set([...hostKeys, ...DEFAULT_SERVER_HOST_KEY])].filter((name) => name !== 'ssh-rsa'),
@@ -33,7 +33,7 @@ const PURPOSES: Readonly<Record<keyof Offer, Message>> = {
   hmac: msg`message authentication code`,
 };
 
-/** Returns what both sides have no common algorithm for, with both lists; null if there is one for each purpose. */
+/** Describes the purpose for which both sides share no algorithm, with both lists; null if there is a match for every purpose. */
 export function disagreement(ours: Offer, theirs: Offer): Message | null {
   for (const purpose of ['kex', 'serverHostKey', 'cipher', 'hmac'] as const) {
     const [own, other] = [ours[purpose], theirs[purpose]];

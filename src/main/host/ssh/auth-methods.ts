@@ -54,7 +54,7 @@ async function keyMethod(host: Host, path: string, secrets: Secrets): Promise<An
     if ('why' in opened) secrets.forgetPassphrase(path);
   }
   if ('why' in opened) throw fail(msg`cannot use the private key ${path}: ${opened.why}`);
-  // A public key only selects one of the agent.
+  // A public key only selects a key in the agent.
   if (!opened.isPrivateKey()) return null;
   secrets.keepOpened(key, opened);
   return { type: 'publickey', username: host.ssh.user, key: opened };

@@ -1,4 +1,4 @@
-/** What a host connection needs of an SSH client. Both ways in have it: the library ssh2, and OpenSSH through its control socket. */
+/** The SSH client interface of a host connection, implemented by the ssh2 library and by OpenSSH through its control socket. */
 import type { Duplex, Readable } from 'node:stream';
 
 type Opened<T> = (error: Error | undefined, channel: T) => void;

@@ -318,7 +318,7 @@ export class SshConnection implements HostConnection {
         reject(
           new RaftyardError(
             refused ? 'forwarding-refused' : 'connection-lost',
-            // SSH itself works then: this is how an agent that does not run looks.
+            // SSH itself works: this is the error for an agent that is not running.
             place !== undefined && message.endsWith('Connection refused')
               ? msg`${place} refused the connection`
               : msg`cannot open an SSH channel: ${message}`,

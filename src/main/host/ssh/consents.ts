@@ -1,4 +1,4 @@
-/** What a document may use of this computer, and for which hosts: asked once for all of its hosts, and stored. */
+/** Consent for a document to use this computer's secrets and `ssh`, by host. Requested once for all of its hosts, and stored. */
 import { createHash } from 'node:crypto';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { ConsentHost } from '../../../shared/ipc/types.js';
@@ -15,7 +15,7 @@ export interface Release {
   readonly reference: string;
   /** Set for the password of a registry user: the host's engine logs in with it. */
   readonly registry?: Pick<RegistryAccount, 'registry' | 'user'>;
-  /** Set for an ACL token: where the host sends it, if the document says where the agent's HTTP API answers. */
+  /** Set for an ACL token: the address that the host sends it to, if the document sets `httpApi`. */
   readonly httpApi?: string;
 }
 
@@ -31,7 +31,7 @@ export interface ConsentOptions {
   readonly client: SshClientName;
 }
 
-/** Returns whether only the document, not the user, has `ssh` connect to a host. */
+/** Returns whether only the document, not the user, selects `ssh` for a host. */
 export const asksForOpenSsh = ({ ssh }: Host, own: SshClientName): boolean =>
   ssh.client === 'openssh' && own !== 'openssh';
 
@@ -41,17 +41,17 @@ interface Wanted extends ConsentHost {
   readonly trust: () => Promise<void>;
 }
 
-/** Returns what a consent is bound to: login user, address, port and host key. */
+/** Returns the target that a consent is bound to: login user, address, port and host key. */
 export const targetOf = ({ address, ssh }: Host, fingerprint: string): string =>
   `${ssh.user}@${hostPattern(address, ssh.port)} ${fingerprint}`;
 
-/** Returns what a consent to an ACL token covers: the document's author also decides where the host sends it. */
+/** Returns the scope of a consent to an ACL token. It includes the API address, which the document's author controls. */
 export const tokenRelease = (reference: string, { httpApi }: Pick<Host, 'httpApi'>): Release => ({
   reference,
   ...(httpApi === undefined ? {} : { httpApi }),
 });
 
-/** Appends the place of a host's HTTP API, if the document names one, to what a consent is bound to. */
+/** Appends the host's HTTP API address, if the document sets one, to a consent's target. */
 const withApi = (target: string, { httpApi }: Pick<Host, 'httpApi'>): string =>
   httpApi === undefined ? target : `${target} api ${httpApi}`;
 
@@ -69,7 +69,7 @@ const accountOf = ({ registry }: Release): string =>
 const same = (one: Release, other: Release): boolean =>
   one.reference === other.reference && accountOf(one) === accountOf(other) && one.httpApi === other.httpApi;
 
-/** What a consent to use this computer's `ssh` is stored as, in the place of a secret reference. */
+/** Stored in place of a secret reference for consent to use this computer's `ssh`. */
 const OPENSSH = 'client:openssh';
 
 /** Consents of one document: stores those given, and asks for missing ones. */
@@ -134,8 +134,8 @@ export class Consents implements KeyConsents {
   }
 
   /**
-   * Waits for consent to have this computer's `ssh` connect to a host, because the document says so: its configuration may run programs with
-   * the host's address and user.
+   * Waits for consent to use this computer's `ssh` for a host, as the document requests. Its configuration may run programs with the host's
+   * address and user.
    * @throws RaftyardError auth-failed if it is not given
    */
   async toOpenSsh(host: Host): Promise<void> {
@@ -167,8 +167,8 @@ export class Consents implements KeyConsents {
   }
 
   /**
-   * Returns a hash of all hosts of the document with their keys and the places of their HTTP APIs: what is stored for it is not reused for
-   * others.
+   * Returns a hash of all hosts of the document with their keys and HTTP API addresses, so that stored consent is not reused for other
+   * hosts.
    */
   get everyHost(): string {
     const targets = this.#options.hosts().map((host) => {
@@ -260,7 +260,7 @@ export class Consents implements KeyConsents {
     return (await prompts.consent?.({ ...named, hosts })) ?? 'nobody';
   }
 
-  /** Returns what needs consent for a host: nothing while its key is unknown. */
+  /** Returns the items that need consent for a host; none while its key is unknown. */
   #wanted(host: Host, own: Release | undefined): Wanted {
     const { files } = this.#options;
     const { stored, pinned } = knownKeys(host, files);

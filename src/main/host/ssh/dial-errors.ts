@@ -1,4 +1,4 @@
-/** Explains why a login to a host failed: what happened, where, and what to do next. */
+/** Explains a failed login: the error, its location, and the next step. */
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
@@ -7,7 +7,7 @@ import { disagreement, type Offer } from './algorithms.js';
 import type { Route } from './route.js';
 import type { ServerHello } from './server-hello.js';
 
-/** A login as far as it came. */
+/** State of a login attempt. */
 export interface Attempt {
   readonly route: Route;
   /** Name of the jump host. */
@@ -46,7 +46,7 @@ function loginFailed(error: SshError, { route, tried }: Attempt, tooMany: boolea
 
 /** A server that hung up before the login; the cause of an error, for {@link hungUpEarly}. */
 class HungUp extends Error {
-  /** @param words what it said first */
+  /** @param words text that the server sent before closing */
   constructor(
     readonly words: string,
     cause: Error,
@@ -55,7 +55,7 @@ class HungUp extends Error {
   }
 }
 
-/** Returns the error for a server that says something else than SSH, and hangs up. */
+/** Returns the error for a server that sends non-SSH text and closes the connection. */
 export function closedWithWords(host: Host, place: Message, words: string, cause: Error): RaftyardError {
   return new RaftyardError(
     'host-unreachable',
@@ -127,10 +127,10 @@ export function hungUpEarly(error: unknown): boolean {
     : (cause as { code?: unknown } | undefined)?.code === 'ECONNRESET';
 }
 
-/** Returns whether the server refuses this computer in words, as sshd does after failed logins: more attempts would make it worse. */
+/** Returns whether the server explicitly refuses this computer, as sshd does after failed logins. More attempts would make it worse. */
 export const refused = (error: unknown): boolean =>
   error instanceof RaftyardError &&
   error.cause instanceof HungUp &&
   error.cause.words !== '' &&
-  // `Exceeded MaxStartups` is about the moment, not about this computer.
+  // `Exceeded MaxStartups` is a temporary limit, not a refusal of this computer.
   !error.cause.words.includes('MaxStartups');

@@ -63,11 +63,11 @@ export const wantsTerminal = (stderr: string): boolean =>
 const WITH_TERMINAL =
   'exec 3<&0 4>&1 5>&2; SHELL=/bin/sh; export SHELL; exec script -qec "$1 <&3 >&4 2>&5 3<&- 4>&- 5>&-" /dev/null </dev/null >/dev/null 2>&1';
 
-/** What sudo and its prompt are told apart by. */
+/** Markers that separate sudo's output and prompt from the command's output. */
 export interface SudoMarks {
   /** sudo's password prompt, on standard error; the answer is the first line of the input. */
   readonly prompt: string;
-  /** Written to both outputs by the program that sudo starts: what comes before is sudo's own, and the input must wait for it. */
+  /** Written to both outputs by the program that sudo starts. Earlier output is sudo's own, and the input must wait for this marker. */
   readonly started: string;
 }
 

@@ -158,7 +158,7 @@ function feed(channel: SshChannel, { stdin, stdinRest }: ExecOptions): void {
 
 const NOTHING = Buffer.alloc(0);
 
-/** Returns the error for a host that does something else than the command: it is the wrong user, whom cloud images tell the right one. */
+/** Returns the error for a host that did not run the command. Cloud images print the expected username instead of running the command. */
 function notRun(host: string, output: Buffer, code: number | null): RaftyardError {
   const words = oneLine(output.toString('utf8')) || msg`exit code ${code ?? -1}`;
   return new RaftyardError(

@@ -31,7 +31,7 @@ export interface HostKeys {
   readonly stored: readonly KnownKey[];
   /** Only the document. */
   readonly pinned: readonly KnownKey[];
-  /** Never accepted, whatever the other sources say. */
+  /** Never accepted, even if another source lists them. */
   readonly revoked: readonly KnownKey[];
 }
 

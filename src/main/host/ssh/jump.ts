@@ -1,4 +1,4 @@
-/** Opens the way to a host that only a jump host reaches. */
+/** Opens a channel to a host through a jump host. */
 import type { Duplex } from 'node:stream';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg } from '../../../shared/text/index.js';
@@ -12,7 +12,7 @@ interface Limits {
   readonly signal?: AbortSignal;
 }
 
-/** Returns the error of the host behind, where the jump host says why it cannot connect to it. */
+/** Returns the error for the target host if the jump host reports why it cannot connect. */
 function explain(error: unknown, via: string, target: Host): unknown {
   if (!(error instanceof RaftyardError) || !(error.cause instanceof Error) || !('reason' in error.cause))
     return error;
@@ -38,7 +38,7 @@ function explain(error: unknown, via: string, target: Host): unknown {
 }
 
 /**
- * Opens a channel from a jump host to the address of a host. The jump host itself would wait for some minutes.
+ * Opens a channel from a jump host to a host's address, with a timeout: the jump host itself would wait for minutes.
  * @throws RaftyardError host-unreachable, timeout, forwarding-refused, cancelled; connection-lost if it concerns the jump host
  */
 export async function openThrough(
@@ -59,7 +59,7 @@ export async function openThrough(
   try {
     return await Promise.race([opening, late]);
   } catch (error) {
-    // It may still open: nobody uses it then.
+    // Destroy the channel if it opens after the timeout.
     opening.then((channel) => channel.destroy()).catch(() => undefined);
     throw explain(error, via, target);
   } finally {

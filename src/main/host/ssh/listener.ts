@@ -135,7 +135,7 @@ export class ProvenListeners {
         if (error instanceof RaftyardError && error.code === 'connection-lost') return null;
         throw error;
       });
-      // An expired certificate proves nothing: that connection is dropped, and the listener is proven by its socket instead.
+      // An expired certificate cannot verify the server: drop that connection and verify the listener by its socket instead.
       const socket =
         channel === null ? null : await secured(channel, tls, connection.host.name).catch(nullIfExpired);
       if (socket !== null) return socket;

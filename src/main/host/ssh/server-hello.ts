@@ -1,4 +1,7 @@
-/** What an SSH server sends before anything is encrypted: text of its own, its version, its algorithms (RFC 4253, sections 4.2 and 7.1). */
+/**
+ * Parses the unencrypted start of an SSH server's output: any preceding text, its version, and its algorithms (RFC 4253, sections 4.2 and
+ * 7.1).
+ */
 import type { Duplex } from 'node:stream';
 import { oneLine } from '../../../shared/clean.js';
 import type { Offer } from './algorithms.js';
@@ -8,13 +11,13 @@ const MOST_BYTES = 64 * 1024;
 const VERSION = /^SSH-[^\n]*\n/m;
 const KEXINIT = 20;
 
-/** Reads along until the server has sent its algorithms. */
+/** Observes the stream until the server has sent its algorithms. */
 export class ServerHello {
   #data = Buffer.alloc(0);
   /** null until the server has sent its list. */
   offer: Offer | null = null;
 
-  /** @param stream must be paused: data that came before is not heard */
+  /** @param stream must be paused, or earlier data is missed */
   attend(stream: Duplex): void {
     const listen = (chunk: Buffer): void => {
       this.#data = Buffer.concat([this.#data, chunk]);
@@ -29,7 +32,7 @@ export class ServerHello {
     return VERSION.test(this.#data.toString('latin1'));
   }
 
-  /** What a server says that hangs up instead of identifying itself: `Exceeded MaxStartups`. */
+  /** Text from a server that closes the connection instead of identifying itself: `Exceeded MaxStartups`. */
   get words(): string {
     return this.identified ? '' : oneLine(this.#data.toString('utf8'));
   }

@@ -1,7 +1,10 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Text } from '../../../shared/text/index.js';
 
-/** A vault or kit stays locked because no passphrase was given and nobody can be asked; unlike a wrong one, callers may go on without it. */
+/**
+ * A vault or kit stays locked because no passphrase was given and the session is not interactive. Unlike with a wrong passphrase, callers
+ * may continue without it.
+ */
 export class NoPassphrase extends RaftyardError {
   constructor(text: Text, options: { readonly hint: Text }) {
     super('secrets-needed', text, options);

@@ -44,7 +44,7 @@ const vaultFile = z.strictObject({
 type VaultFile = z.infer<typeof vaultFile>;
 type Kdf = VaultFile['kdf'];
 
-/** A passphrase's key, with the parameters that derive it again: encrypts without the passphrase. As secret as the passphrase. */
+/** A seal: the key derived from a passphrase, with its derivation parameters. It encrypts without the passphrase, and is just as secret. */
 const sealSchema = z.strictObject({ kdf: kdfSchema, key: base64 });
 
 const secrets = z.record(z.string(), z.string());
@@ -52,7 +52,7 @@ type Secrets = Readonly<Record<string, string>>;
 
 function derive(passphrase: string, { N, r, p, salt }: Kdf): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    // Different systems may encode the same typed characters differently: normalise them.
+    // Different systems may encode the same typed characters differently: normalize them.
     scrypt(
       passphrase.normalize('NFKC'),
       Buffer.from(salt, 'base64'),
@@ -115,13 +115,13 @@ function readVault(path: string): VaultFile {
   }
 }
 
-/** Returns the key of a seal, and the salt that tells which passphrase it belongs to. */
+/** Returns the key of a seal, and the salt that identifies its passphrase. */
 export function sealParts(of: string): { readonly key: Buffer; readonly salt: string } {
   const { key, kdf } = sealSchema.parse(JSON.parse(of));
   return { key: Buffer.from(key, 'base64'), salt: kdf.salt };
 }
 
-/** Returns the content of a vault file that the passphrase behind a seal opens. @param of from {@link Vault.seal} */
+/** Returns the content of a vault file that can be opened with a seal's passphrase. @param of from {@link Vault.seal} */
 export function sealedVault(of: string, content: Secrets): string {
   const { key, kdf } = sealSchema.parse(JSON.parse(of));
   return seal(Buffer.from(key, 'base64'), kdf, content);

@@ -47,7 +47,7 @@ class Evaluation {
 
   /** @param host name for the patterns of Host lines */
   run(blocks: readonly Block[], host: string, final: boolean): void {
-    // ssh decides once, where the section begins: what its own lines set does not end it.
+    // ssh evaluates the condition once, at the start of the section; the section's own lines do not change the result.
     const decided = new Map<Section, boolean | Message>();
     for (const block of blocks) {
       const asked = {

@@ -21,7 +21,7 @@ export interface Section {
   problem?: Message;
 }
 
-/** What conditions are evaluated against. */
+/** Values that conditions are evaluated against. */
 export interface Asked {
   /** The name given to ssh; in ssh's second pass the resolved one. */
   readonly host: string;
@@ -67,7 +67,7 @@ export function criteriaOf(words: readonly string[]): readonly Criterion[] | Mes
   return criteria.length === 0 ? msg`no value` : criteria;
 }
 
-/** Returns whether a criterion holds, before negation; undefined if Raftyard cannot tell. */
+/** Returns whether a criterion holds, before negation; undefined if Raftyard cannot evaluate it. */
 function test({ name, value }: Criterion, asked: Asked): boolean | undefined {
   const list = value.split(',');
   const lower = (texts: readonly string[]): string[] => texts.map((text) => text.toLowerCase());
@@ -93,8 +93,8 @@ function test({ name, value }: Criterion, asked: Asked): boolean | undefined {
 }
 
 /**
- * Returns whether a section applies to a host; if Raftyard cannot tell, the reason: its condition runs a command, for example, or one of
- * its lines cannot be read.
+ * Returns whether a section applies to a host, or the reason that Raftyard cannot evaluate it: for example, its condition runs a command,
+ * or one of its lines cannot be parsed.
  */
 export function applies({ condition, place, problem }: Section, asked: Asked): boolean | Message {
   let undecided: Message | undefined;

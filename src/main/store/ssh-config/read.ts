@@ -61,7 +61,7 @@ function optionValue({ keyword, words, rest }: Line): string | Message {
   if (!SINGLE.has(keyword)) return words.join(' ');
   if (first === '') return msg`no value`;
   if (more.length > 0) return msg`more than one value`;
-  // ssh also takes names of services; this is the one that people write.
+  // ssh also accepts service names; this is the only common one.
   if (keyword === 'port' && first === 'ssh') return '22';
   if (keyword === 'port' && !isPort(first)) return msg`${first} is not a port`;
   if (keyword === 'identitiesonly' && !/^(yes|true|no|false)$/i.test(first))

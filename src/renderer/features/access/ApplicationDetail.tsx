@@ -58,7 +58,7 @@ export function ApplicationDetail({
           {say(msg`Remove…`)}
         </Button>
       </header>
-      {/* What was read or checked describes the application before an edit. */}
+      {/* Earlier results describe the application before the edit. */}
       <div key={JSON.stringify(application)} className={styles.parts}>
         <Grants application={application} acl={topology.secure.acl} />
         <Environment topology={topology} application={application} />

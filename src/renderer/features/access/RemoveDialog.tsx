@@ -14,7 +14,7 @@ interface RemoveDialogProps {
   onClose(): void;
 }
 
-/** Removes an application from the document, after saying what the next apply does about it. */
+/** Removes an application from the document, after explaining the effect on the next apply. */
 export function RemoveDialog({ name, index, onClose }: RemoveDialogProps) {
   useFocusBack();
   const say = useSay();

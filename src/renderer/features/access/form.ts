@@ -1,4 +1,4 @@
-/** The form of an application: its values, and what the document says about them. Pure. */
+/** Form values of an application, and their validation against the document. Pure. */
 import { grantsOf } from '../../../shared/features/applications/acl.js';
 import type { Application } from '../../../shared/features/applications/document.js';
 import { addApplication, updateApplication } from '../../../shared/features/applications/document-edits.js';

@@ -18,7 +18,7 @@ import styles from './access.module.css';
 import { RemoveDialog } from './RemoveDialog.js';
 import { TokenDialog } from './TokenDialog.js';
 
-/** The selected application. It outlasts the visit to the plan that most actions here lead to. */
+/** The selected application. Kept across visits to the plan page, which most actions here open. */
 const useSelected = create<{ readonly name: string | null }>(() => ({ name: null }));
 
 /** Shows who can use the cluster: the document's applications, and temporary tokens for operators. */

@@ -70,7 +70,7 @@ interface ProductionDialogProps {
   onAnswer(accept: boolean): void;
 }
 
-/** Says what is about to happen to a production cluster, and has its name typed. */
+/** Describes a change to a production cluster and requires its name as confirmation. */
 function ProductionDialog({ question: { cluster: name, effects }, onAnswer }: ProductionDialogProps) {
   const say = useSay();
   const [typed, setTyped] = useState('');

@@ -1,4 +1,4 @@
-/** The text of an experiment: what it is about, a guess, its steps with what the hosts answered, and why. */
+/** The lesson of an experiment: introduction, quiz question, steps with their output, and explanation. */
 import { ActionIcon, Button, Loader, Radio } from '@mantine/core';
 import { ArrowRight, Check, Play, SquareTerminal, Wrench, X } from 'lucide-react';
 import { useEffect, useRef } from 'react';

@@ -1,4 +1,4 @@
-/** The cluster of an experiment as it is now: its picture, its timeline beside its logs, and terminals on its hosts. */
+/** The live cluster of an experiment: diagram, timeline, logs and host terminals. */
 import { Loader, Tabs, useComputedColorScheme } from '@mantine/core';
 import { SquareTerminal } from 'lucide-react';
 import { memo, type ReactNode, useEffect, useMemo, useRef, useState } from 'react';
@@ -18,7 +18,7 @@ export function Stage() {
   const setup = useLab((state) => state.setup);
   const error = useLab((state) => state.error);
   const tab = useLab((state) => state.tab);
-  // Terminals outlast the set-up of the next experiment.
+  // Terminals stay open while the next experiment is set up.
   const [hosts, setHosts] = useState<readonly string[]>([]);
   if (setup !== null && hosts.length === 0) setHosts(setup.agents.map(({ host }) => host).sort());
   return (
@@ -77,7 +77,7 @@ function Picture({ text }: { readonly text: string }) {
   return <figure ref={frame} aria-label={say(msg`Cluster status`)} data-testid="lab-picture" />;
 }
 
-/** A list that grows at its end, and stays there unless the person scrolls up. */
+/** An append-only list that scrolls to its end unless the user has scrolled up. */
 function Feed({
   title,
   empty,
@@ -117,7 +117,7 @@ function Timeline() {
 
 const Line = memo(function Line({ at, node, text }: Readonly<Record<'at' | 'node' | 'text', string>>) {
   const time = useTime();
-  // Consul's own time is UTC; the timeline beside it has this computer's.
+  // Consul logs in UTC; convert to local time to match the timeline.
   return (
     <li className={styles.line} data-level={levelOf(text)}>
       <time dateTime={at}>{at && time(at)}</time> <b>{node}</b> {text.replace(/^\s*\d{4}-\S+ /, '')}

@@ -21,7 +21,7 @@ function attach(host: string, element: HTMLElement): () => void {
   const fit = new FitAddon();
   screen.loadAddon(fit);
   screen.open(element);
-  // xterm.js has no option for a nonce, so the page has refused its styles. They are checked again when they are inserted.
+  // xterm.js has no nonce option, so the CSP has blocked its styles. Reinserting them triggers a new check.
   for (const style of element.querySelectorAll('style'))
     style.parentNode?.append(Object.assign(style, { nonce: cssNonce }));
   let terminal: string | null = null;
@@ -44,18 +44,18 @@ function attach(host: string, element: HTMLElement): () => void {
     });
     resize();
   };
-  // Only at a prompt does a paste wait for Enter.
+  // Pasted text waits for Enter only at a shell prompt.
   const type = (): void => {
     const { tab, typing } = useLab.getState();
     if (tab !== host || typing === null || !screen.modes.bracketedPasteMode) return;
     useLab.setState({ typing: null });
-    // Ctrl+E and Ctrl+U: it replaces what was typed and not entered.
+    // Ctrl+E and Ctrl+U clear any pending input.
     screen.input('\x05\x15');
     screen.paste(typing);
     requestAnimationFrame(() => screen.focus());
   };
   screen.onData((keys) => (terminal === null ? connect() : send({ keys })));
-  // Left to the window: leaving by keyboard, pasting, and copying a selection.
+  // The window handles keyboard navigation out of the terminal, paste, and copying a selection.
   screen.attachCustomKeyEventHandler(
     ({ key, shiftKey, ctrlKey }) =>
       !((key === 'Tab' && shiftKey) || (ctrlKey && (key === 'v' || (key === 'c' && screen.hasSelection())))),

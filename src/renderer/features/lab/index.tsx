@@ -1,4 +1,4 @@
-/** The lab: experiments, the lesson of one, and the cluster that it breaks. */
+/** The lab: list of experiments, the current lesson, and its cluster. */
 import { Button, Select } from '@mantine/core';
 import { ArrowLeft, Check, FlaskConical, RotateCcw } from 'lucide-react';
 import { useEffect, useState } from 'react';
@@ -110,7 +110,7 @@ function Contents() {
   );
 }
 
-/** Says what the hosts of the lab are before it starts them. */
+/** Explains the lab hosts before starting them. */
 function Entrance({ visit, leaving }: { readonly visit: Task; readonly leaving: boolean }) {
   const say = useSay();
   const [consul, setConsul] = useState<readonly string[]>();

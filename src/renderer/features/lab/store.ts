@@ -6,10 +6,10 @@ import type { LiveEvent, LiveSnapshot } from '../../../shared/live/index.js';
 import { call, listen, newTask } from '../../lib/ipc.js';
 import { appendLines, type NumberedLine } from '../../lib/log-lines.js';
 
-/** `by-hand`: the person has asked for the answer without the button; nothing was checked. */
+/** `by-hand`: the user revealed the answer without running the steps; nothing was verified. */
 export type Outcome = 'running' | 'seen' | 'differs' | 'by-hand';
 
-/** One go at an experiment. */
+/** One attempt at an experiment. */
 interface Round {
   readonly round: string;
   readonly setup: LabSetup | null;
@@ -20,16 +20,16 @@ interface Round {
   readonly events: readonly LiveEvent[];
   readonly lines: readonly (NumberedLine & { readonly node: string })[];
   readonly error: ErrorEnvelope | null;
-  /** A command for the terminal of `tab`, until that has taken it. */
+  /** A command queued for the terminal of `tab`; cleared once the terminal has received it. */
   readonly typing: string | null;
 }
 
 interface LabState extends Round {
   readonly name: string;
-  /** The hosts run. */
+  /** Whether the hosts are running. */
   readonly open: boolean;
   readonly guess: number | null;
-  /** Experiments whose steps were all seen. */
+  /** Experiments whose steps all produced the expected result. */
   readonly done: readonly string[];
   /** A host's name for its terminal, or {@link TIMELINE}. */
   readonly tab: string;
@@ -98,7 +98,7 @@ export async function run(part: LabPart): Promise<void> {
 /** Forgets the hosts, which are being removed. */
 export const closeLab = (): void => useLab.setState({ ...NO_ROUND, open: false, guess: null });
 
-/** Follows the news of experiments until the returned function is called. */
+/** Subscribes to experiment events until the returned function is called. */
 export const followLab = (): (() => void) =>
   listen('lab:news', ({ round, snapshot, events, line, step }) =>
     during(round, (state) => ({

@@ -53,7 +53,7 @@ export function Issues({ issues }: { readonly issues: readonly PlanIssue[] }) {
 
 interface IssueProps {
   readonly issue: PlanIssue;
-  /** The same on other hosts; a choice is for all of them. */
+  /** The same issue on other hosts; a choice applies to all of them. */
   readonly others: readonly PlanIssue[];
 }
 
@@ -209,7 +209,7 @@ interface TypedNameProps {
   go(typed: string): Promise<void>;
 }
 
-/** Requires a name as confirmation before something is planned that a checkbox is not enough for. */
+/** Requires a typed name before planning a change that is too risky for a checkbox. */
 function TypedName({ name, label, id, disabled, go }: TypedNameProps) {
   const say = useSay();
   const [typed, setTyped] = useState('');

@@ -13,7 +13,7 @@ import { Dot, ErrorNote, type Tone } from '../../ui/parts.js';
 import styles from './plan.module.css';
 import { type Lane, type LaneState, laneState, lanesOf, progressOf, runsOf, STEP_STATES } from './steps.js';
 
-/** Shows the plan's steps: those that hosts have in common once, and on demand those of one host. */
+/** Shows the plan's steps. Steps common to several hosts appear once; selecting a host shows only its steps. */
 export function StepList({ plan }: { readonly plan: Plan }) {
   const say = useSay();
   const lanes = useMemo(() => lanesOf(plan), [plan]);
@@ -61,7 +61,7 @@ interface HostButtonProps {
   choose(host: string | null): void;
 }
 
-/** Shows how a host is doing; chooses its steps. */
+/** Shows the status of a host; clicking it filters the steps. */
 function HostButton({ lane, chosen, choose }: HostButtonProps) {
   const say = useSay();
   const state = useRun((run) => laneState(lane.steps, run.steps));

@@ -8,7 +8,7 @@ import styles from './plan.module.css';
 import { StateIcon } from './StepList.js';
 import { STEP_STATES, upgradeParts } from './steps.js';
 
-/** Shows the whole way of an upgrade before it begins, and how far it is. */
+/** Shows the upgrade path and its progress. */
 export function UpgradeSection({ upgrade }: { readonly upgrade: Upgrade }) {
   const say = useSay();
   const busy = useRun((run) => run.phase !== 'idle');

@@ -33,7 +33,7 @@ export function PlanPage() {
   const text = useDocument((state) => state.text);
   const document = useDocument((state) => state.key);
   const { view, checks, summary, error, phase } = run;
-  // A way that was only looked at gives way to the next plan.
+  // An upgrade that has not started is replaced by the next plan.
   const upgrade = useUpgrade((state) =>
     state.upgrade?.document === document && (state.upgrade.done !== null || view === null)
       ? state.upgrade
@@ -132,7 +132,7 @@ function WithoutChanges({ plan }: { readonly plan: Plan }) {
   );
 }
 
-/** Says first what a plan interrupts, and what cannot be undone. */
+/** Summarises what a plan interrupts and what cannot be undone. */
 function Outline({ view }: { readonly view: PlanView }) {
   const say = useSay();
   const lines = outlineOf(view.plan, view.lastMs);

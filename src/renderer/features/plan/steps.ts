@@ -72,12 +72,12 @@ export function resultKey(
 }
 
 export interface UpgradePart {
-  /** null: all hosts get the images of all stops. */
+  /** null for the task that pulls the images of all versions on all hosts. */
   readonly stop: UpgradeWay['stops'][number] | null;
   readonly state: 'planned' | 'waiting' | 'running' | 'done';
 }
 
-/** Returns the parts of an upgrade with their state; one that has ended early waits. */
+/** Returns the parts of an upgrade with their state; an interrupted part is shown as waiting. */
 export function upgradeParts({ way, tasks, done, running }: Upgrade): readonly UpgradePart[] {
   let begin = 0;
   const part = (stop: UpgradePart['stop'], end: number): UpgradePart => {

@@ -25,7 +25,7 @@ import { useUi } from '../../stores/ui.js';
 import { Dot, ErrorNote, TaskProgress, type Tone } from '../../ui/parts.js';
 import styles from './containers.module.css';
 
-/** Each reading inspects every container of every host. */
+/** Each refresh inspects every container on every host. */
 const AGAIN_MS = 10_000;
 const SETTLE_MS = 1000;
 
@@ -60,7 +60,7 @@ export function Containers({ snapshot }: { readonly snapshot: LiveSnapshot }) {
   const text = useDocument((state) => state.text);
   const registers = useDocument((state) => state.model.topology?.registerContainers !== undefined);
   const instances = snapshot.services.reduce((sum, service) => sum + service.instances.length, 0);
-  // A change in the catalog or among the problems is worth an earlier reading, once a burst of them has ended.
+  // Changes to the catalog or the problems trigger an early, debounced refresh.
   const [changes] = useDebouncedValue(`${instances}/${snapshot.problems.length}`, SETTLE_MS);
   const visible = useDocumentVisibility() === 'visible';
   const {

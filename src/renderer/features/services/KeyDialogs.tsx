@@ -1,4 +1,4 @@
-/** The dialog of the key browser: an editor, earlier edits, sessions; and the difference that every change passes. */
+/** Dialogs of the key browser: editor, edit history and sessions. Every change is reviewed as a diff first. */
 import { Button, Loader, Modal, Table, Textarea, TextInput } from '@mantine/core';
 import { type ReactNode, useState } from 'react';
 import { cleaned } from '../../../shared/clean.js';
@@ -47,7 +47,7 @@ export function KeyDialogs({ dialog, lock, onClose, ...place }: KeyDialogsProps)
       : dialog.kind === 'edits' || dialog.kind === 'sessions'
         ? dialog.kind
         : 'key';
-  // Escape must not cost what was typed, nor end this dialog with a question that lies above it.
+  // Escape must not discard typed text, or close this dialog together with a prompt above it.
   const light = title === 'edits' || title === 'sessions';
   return (
     <Modal
@@ -97,7 +97,7 @@ function Editor({
     <form
       onSubmit={(event) => {
         event.preventDefault();
-        // A text area knows one kind of line end.
+        // A text area normalises line endings.
         onWish({
           kind: 'set',
           key,

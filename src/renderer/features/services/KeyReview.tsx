@@ -1,4 +1,4 @@
-/** Shows what a wish changes, line by line, and writes it. */
+/** Shows a line-by-line diff of the requested key changes, and writes them. */
 import { Button, Loader, Pagination } from '@mantine/core';
 import { structuredPatch } from 'diff';
 import { type ReactNode, useEffect, useMemo, useState } from 'react';
@@ -127,7 +127,7 @@ function Planned({
   );
 }
 
-/** Returns the lines of a unified difference; null for values that are not text, or differ too much. */
+/** Returns the lines of a unified diff; null for values that are not text, or differ too much. */
 function linesOf({ before, after }: KeyChange): readonly string[] | null {
   const textOf = (content: KeyContent | null): string | null =>
     content === null ? '' : (textOfValue(content.base64)?.concat('\n') ?? null);

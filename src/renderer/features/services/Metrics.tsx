@@ -1,4 +1,4 @@
-/** Charts of the last hour, each with what it means and when to worry. */
+/** Charts of the last hour, each with an explanation and its warning signs. */
 
 import { Button, Select, useComputedColorScheme } from '@mantine/core';
 import { useElementSize } from '@mantine/hooks';
@@ -26,7 +26,7 @@ import styles from './services.module.css';
 
 const HEIGHT = 150;
 const LEAST_S = 120;
-/** Choices beside the nodes, whose names contain no spaces. */
+/** Options in addition to the nodes; node names contain no spaces, so these cannot collide. */
 const [SERVERS, CLIENTS] = [' servers', ' clients'];
 const NODE_COLOURS = ['accent', 'development', 'flag', 'own', 'link', 'text', 'bad'];
 const STATES = {
@@ -45,7 +45,7 @@ const STATES = {
 interface Line {
   readonly name: string;
   readonly label: string;
-  /** A token of the palette. */
+  /** Name of a colour token. */
   readonly colour: string;
 }
 
@@ -99,7 +99,7 @@ function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: Live
   );
   const together = clients.filter((client) => sampled.has(client));
   const ofClients = choice === CLIENTS || clients.includes(choice);
-  // As one text: snapshots come often, and the charts are drawn anew only for other nodes.
+  // Joined into one string: the live state changes often, and the charts are rebuilt only when the set of nodes changes.
   const shown = choice === SERVERS ? servers.join() : choice === CLIENTS ? together.join() : choice;
   const choose = (value: string | null): void => {
     setChoice(value ?? SERVERS);
@@ -208,7 +208,7 @@ function Figure({
   const [place, setPlace] = useState<HTMLElement | null>(null);
   useEffect(() => {
     if (place === null || width === 0) return;
-    // A canvas knows no variables of CSS.
+    // A canvas cannot resolve CSS variables.
     place.dataset['mantineColorScheme'] = scheme;
     const token = (name: string): string => getComputedStyle(place).getPropertyValue(`--ry-${name}`);
     const number = (value: number | null | undefined): string => numberText(value, language);

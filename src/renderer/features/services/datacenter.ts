@@ -51,7 +51,7 @@ export function agentOf(snapshot: LiveSnapshot, chosen: string): Agent | null {
 }
 
 /**
- * Returns the snapshot limited to the selected datacenter, with the data of a forwarded reading in place of the watched data. Pure.
+ * Returns the live state limited to the selected datacenter, with forwarded data in place of the watched data. Pure.
  * @param reading null if nothing was, or could be, read through another datacenter
  */
 export function withReading(

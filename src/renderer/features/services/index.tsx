@@ -18,7 +18,7 @@ import { LookupPanel } from './Lookup.js';
 import { HealthTable, ServiceBrowser } from './ServiceBrowser.js';
 import styles from './services.module.css';
 
-/** With its library, which the first screen does not need. */
+/** Loaded on demand: the first screen does not need the chart library. */
 const Metrics = lazy(async () => {
   const { Metrics: component } = await import('./Metrics.js');
   return { default: component };

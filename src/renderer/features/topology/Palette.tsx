@@ -154,7 +154,7 @@ const REACH_LABELS = {
   unknownHost: msg`not checked yet`,
 };
 
-/** Renders a host of the inventory; its dot shows how it answers the live view, or else the last check, plan or connection test. */
+/** Renders a host of the inventory. Its dot shows reachability from the live view, or else from the last check, plan or connection test. */
 const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: HostItemProps) {
   const say = useSay();
   const name = host.name ?? '';

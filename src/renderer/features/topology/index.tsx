@@ -22,7 +22,7 @@ export function TopologyView() {
   const empty = useDocument((state) => state.shown.draft.datacenters.length === 0 && !state.model.readable);
   const [height, setHeight] = useDrawerHeight();
   useNarrow();
-  // A large document has taken long enough to read: its cards come first, the lists and forms beside them next.
+  // For a large document, render the cards first and defer the lists and forms.
   const small = useDocument((state) => state.shown.draft.hosts.length <= CROWD);
   const complete = useDeferredValue(true, small);
   return (

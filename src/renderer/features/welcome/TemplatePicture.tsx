@@ -108,7 +108,7 @@ export function TemplatePicture({ template }: { readonly template: TemplateName 
   );
 }
 
-/** Of datacenters, and of clients. */
+/** Maximum number of datacenters, and of clients, that are drawn. */
 const MOST_DRAWN = 3;
 
 /** Draws a cluster in the same way, with the state of each server if it is watched. */

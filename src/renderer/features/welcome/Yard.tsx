@@ -1,4 +1,4 @@
-/** Every cluster that this computer knows, each with its state if it is watched. */
+/** Lists the clusters known on this computer, with the state of those that are watched. */
 import { Button, CloseButton, Switch } from '@mantine/core';
 import { Fragment, useEffect, useState } from 'react';
 import { type KnownCluster, stateOf } from '../../../shared/live/index.js';
@@ -12,7 +12,7 @@ import { Dot, Label } from '../../ui/parts.js';
 import { ClusterPicture } from './TemplatePicture.js';
 import styles from './welcome.module.css';
 
-/** Older ones that are not watched would push the templates out of sight. */
+/** Limits the unwatched clusters, which would otherwise push the templates out of view. */
 const LATEST = 4;
 
 export function Yard() {
@@ -110,7 +110,7 @@ function Card({ cluster }: { readonly cluster: KnownCluster }) {
   );
 }
 
-/** Shows what the agents say; without them, what the document does. */
+/** Shows data from the agents if available, otherwise from the document. */
 function Facts({ cluster: { glance, datacenters } }: { readonly cluster: KnownCluster }) {
   const say = useSay();
   const language = useLanguage();

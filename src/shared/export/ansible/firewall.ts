@@ -1,4 +1,4 @@
-/** Tasks for a host's firewall: open its ports, disable it, or leave it alone, as the topology says. */
+/** Tasks that open ports in a host's firewall, disable it, or leave it unchanged, according to the topology. */
 import { probe, type Task } from './tasks.js';
 
 const UFW_STATUS = probe('Whether ufw is active', ['ufw', 'status'], 'raftyard_ufw_state', {

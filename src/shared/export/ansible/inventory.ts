@@ -26,7 +26,7 @@ export const KNOWN_HOSTS = 'known_hosts';
 
 type Variables = Record<string, unknown>;
 
-/** Returns the variables that say where a secret comes from, never the secret itself. */
+/** Returns the variables that reference a secret's source, never the secret itself. */
 function secret(variable: string, reference: string | undefined): Variables {
   const { kind, target } = parseSecretReference(reference ?? 'prompt') ?? { kind: 'prompt', target: '' };
   if (kind === 'prompt') return {};

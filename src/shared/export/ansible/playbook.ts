@@ -45,7 +45,7 @@ const waiting = (until: string, seconds: number): Task => ({
 
 const LEADER = '/v1/status/leader';
 
-/** Reduces what is on the host to one word of ours; text from the host is never stored. */
+/** Reduces the host's state to a fixed keyword, so that text from the host is never stored. */
 const STATE = [
   '{%- set found = (raftyard_found.stdout | from_json | first) if raftyard_found.rc == 0 else {} -%}',
   '{%- set labels = (found.Config.Labels or {}) if found else {} -%}',
@@ -85,7 +85,7 @@ const FILES: readonly Task[] = [
     'ansible.builtin.copy': { src: '{{ item.src }}', dest: '{{ item.dest }}', mode: '{{ item.mode }}' },
     loop: '{{ raftyard_files }}',
     loop_control: { label: '{{ item.dest }}' },
-    // An outdated agent could restart with what only its successor reads: the script writes that when it replaces it.
+    // An outdated agent could restart with files that only the new version can read. The script writes them when it replaces the agent.
     when: "raftyard_state != 'outdated' or item.dest == raftyard_script",
     register: 'raftyard_copied',
   },
@@ -185,7 +185,7 @@ const SECRETS: readonly Task[] = [
           mode: '{{ raftyard_secret_mode }}',
         },
         no_log: true,
-        // A file with tokens contains more than is known here.
+        // Keep an existing file: it may contain tokens that the playbook cannot restore.
         when: [
           `not raftyard_secret_keyed or ${KEY} | length > 0`,
           'not (raftyard_secret_tokens and raftyard_secret_found.rc == 0)',
@@ -200,7 +200,7 @@ const PASSWORD = `lookup('ansible.builtin.env', '${REGISTRY_PASSWORD}')`;
 /** Passes the password over stdin: `environment` of a task becomes part of a command line, which every user of the host can read. */
 const PULL = `IFS= read -r ${REGISTRY_PASSWORD}; export ${REGISTRY_PASSWORD}; exec /bin/sh "$1" --pull`;
 
-/** Uses the script, which knows where the image comes from, and whether the existing one is the pinned one. */
+/** Delegates to the script, which has the image's source and verifies the pinned digest. */
 const IMAGE: readonly Task[] = [
   {
     name: 'Pull the image where it is missing',
@@ -215,7 +215,7 @@ const IMAGE: readonly Task[] = [
   },
 ];
 
-/** Whether the user has said so, with `-e raftyard_replace=true`. */
+/** Whether the user passed `-e raftyard_replace=true`. */
 const ANYWAY = 'raftyard_replace | default(false) | bool';
 
 const START = {
@@ -250,13 +250,13 @@ const RUN: readonly Task[] = [
 ];
 
 /**
- * Without a token for a cluster with ACLs (403), before Consul 0.8 (404), and with Raft protocol 2 (500, as many other errors), nobody says
- * more than that there is a leader.
+ * Only the presence of a leader can be checked without a token on a cluster with ACLs (403), before Consul 0.8 (404), and with Raft
+ * protocol 2 (500, like many other errors).
  */
 const UNTOLD = [403, 404];
 const FAILED = 500;
 
-/** Waits until autopilot calls all servers healthy: before the next one is stopped. */
+/** Waits until autopilot reports all servers healthy, before the next one is stopped. */
 const untilHealthy = (when: readonly string[] = []): Task =>
   ask(
     'Wait until all servers are healthy',
@@ -286,7 +286,7 @@ const REPLACE: readonly Task[] = [
       }),
       {
         ...untilHealthy(["raftyard_before.json | default('') | length > 0"]),
-        // Where servers are replaced although another one is down, that one does not become healthy.
+        // If replacement is forced while another server is down, the cluster cannot become healthy.
         ignore_errors: `{{ ${ANYWAY} }}`,
       },
     ],

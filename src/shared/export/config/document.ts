@@ -8,7 +8,7 @@ import { filesOf } from '../nodes.js';
 
 export interface ConsulDocument {
   readonly value: { readonly [key: string]: Json };
-  /** Options that this version has no key for, or does not know, as on the command line. */
+  /** Command-line options that this version does not support or has no configuration key for. */
   readonly rest: readonly string[];
 }
 
@@ -63,8 +63,8 @@ function place(settings: readonly Setting[]): { [key: string]: Json } {
 }
 
 /**
- * Returns the container's agent as a configuration file, with the keys that its version knows. Equivalent to the container's command, its
- * configuration directory, and what the entrypoint of its image adds.
+ * Returns the container's agent as a configuration file, with the keys that its version supports. Equivalent to the container's command,
+ * its configuration directory, and the arguments that the image's entrypoint adds.
  *
  * Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file
  */

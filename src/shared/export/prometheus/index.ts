@@ -1,4 +1,4 @@
-/** The format `prometheus`: scrape configuration, rules and a Grafana dashboard. It names the file of a token, and contains none. */
+/** The `prometheus` format: scrape configuration, rules and a Grafana dashboard. It references a token file but contains no token. */
 import { hasPrometheus } from '../../desired/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { ExportInput } from '../nodes.js';

@@ -1,6 +1,6 @@
 /**
- * Queries, recording rules and alerts. They use only series that Consul 1.8 and 1.21 both have, so that an export outlasts an upgrade.
- * Source: https://developer.hashicorp.com/consul/docs/reference/agent/telemetry
+ * Queries, recording rules and alerts. They use only series present in both Consul 1.8 and 1.21, so that an export keeps working after an
+ * upgrade. Source: https://developer.hashicorp.com/consul/docs/reference/agent/telemetry
  */
 import type { ExportInput } from '../nodes.js';
 import { INTERVAL, jobOf, labelsOf } from './scrape.js';
@@ -13,7 +13,7 @@ const selectors = (job: string) => ({
 /** Returns the queries that alerts and dashboard share. */
 export function queriesOf(job: string) {
   const { all, servers } = selectors(job);
-  // Depending on the version, followers report nothing, NaN, or what they knew when they led.
+  // Depending on the version, followers report nothing, NaN, or stale values from their time as leader.
   const ofLeader = (query: string): string => `(${query} and consul:leader${all} == 1)`;
   // Consul's own quantiles cover ten seconds, and are NaN when nothing happened in them.
   const mean = (timer: string, range: string): string =>
@@ -40,14 +40,14 @@ function recordingRules({ topology, nodes }: ExportInput): object[] {
   const { all, servers } = selectors(job);
   const up = `consul:up${servers}`;
   return [
-    // A host that is down forwards nothing, not even that it is down: only the document knows that it is missing.
+    // A host that is down forwards no samples, so the expected agents are listed from the document.
     ...nodes.map((node) => ({
       record: 'consul:expected',
       expr: 'vector(1)',
       labels: { job, ...labelsOf(node) },
     })),
     { record: 'consul:up', expr: `last_over_time(up${all}[1m]) or 0 * consul:expected${all}` },
-    // Only a leader measures its contact with followers. A server without any leads while it runs.
+    // Only a leader measures its contact with followers. A single server has no followers and counts as leader while it runs.
     {
       record: 'consul:leader',
       expr: `${up} * ((count by (dc) (${up}) == 1) * on (dc) group_right () ${up} or irate(consul_raft_leader_lastContact_count${servers}[1m]) > bool 0 or 0 * ${up})`,

@@ -1,4 +1,4 @@
-/** Who scrapes which agent, and how. Source: https://prometheus.io/docs/prometheus/latest/configuration/configuration/ */
+/** Scrape configuration for the agents. Source: https://prometheus.io/docs/prometheus/latest/configuration/configuration/ */
 import { API_PORT } from '../../consul/index.js';
 import { type DesiredNode, HTTPS_PORT } from '../../desired/index.js';
 import type { Topology } from '../../topology/types.js';
@@ -7,19 +7,19 @@ import type { ExportInput } from '../nodes.js';
 
 /** The queries look back one minute, and need several samples in it. */
 export const INTERVAL = '15s';
-/** Stands for the user's Prometheus. Names below .invalid never resolve (RFC 6761), so nothing is sent until it is replaced. */
+/** Placeholder for the user's Prometheus. Names below .invalid never resolve (RFC 6761), so nothing is sent until it is replaced. */
 export const RECEIVER = 'prometheus.invalid:9090';
 
 /** Returns the job of a cluster: by its ID, so that clusters can share a Prometheus, and keep their series when they are renamed. */
 export const jobOf = ({ id }: Topology): string => `consul-${id.slice(0, 8)}`;
 
-/** Returns the names of the files beside prometheus.yml: by the job, or one cluster would be sent the token of another. */
+/** Returns the names of the files next to prometheus.yml. They include the job name, so that one cluster is never sent another's token. */
 export function scrapeFiles(topology: Topology) {
   const job = jobOf(topology);
   return { rules: `${job}-rules.yml`, token: `${job}-token`, ca: `${job}-ca.pem` };
 }
 
-/** Returns the labels of an agent's series. Consul uses `node` and `datacenter` for what a series is about. */
+/** Returns the labels of an agent's series. `node` and `datacenter` are avoided: Consul uses them for the subject of a series. */
 export const labelsOf = ({ node, datacenter, role }: DesiredNode) => ({
   instance: `${node}.${datacenter}`,
   dc: datacenter,

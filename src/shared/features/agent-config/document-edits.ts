@@ -1,4 +1,4 @@
-/** Edits of a `config` as text, for the inspector. */
+/** Text edits of a `config`, for the inspector. */
 import { stringify } from 'yaml';
 import { type Message, msg } from '../../text/message.js';
 import type { DocumentPath } from '../../topology/document.js';

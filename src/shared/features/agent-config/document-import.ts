@@ -1,11 +1,11 @@
-/** Turns the configuration files of agents that someone else started into a document's `config` keys. */
+/** Converts the configuration files of imported agents into a document's `config` keys. */
 import type { Path } from '../../topology/report.js';
 import { show } from '../../topology/text.js';
 import { type AgentSettings, isFilled } from './document.js';
 import { configProblems, consentEntries } from './document-rules.js';
 import { type ConfigValue, type ConsulConfig, isMapping } from './document-values.js';
 
-/** Keys whose values the imported document has in keys of its own, or that have no effect on a running cluster. */
+/** Keys that have a dedicated document key, or that have no effect on a running cluster. */
 const EXPRESSED =
   /^(datacenter|node_name|server|bootstrap|bootstrap_expect|(retry|start)_join(_wan)?|retry_(interval|max)(_wan)?|advertise_addr(_wan)?|data_dir|client_addr|telemetry\.prometheus_retention_time)$/;
 
@@ -38,7 +38,7 @@ const spelled = (file: ConsulConfig): ConsulConfig[] =>
     [/^check$/i.test(key) ? 'checks' : key.toLowerCase()]: value,
   }));
 
-/** Returns a value without what lies at these paths; a list entry goes as a whole, and so does a mapping that is left empty. */
+/** Returns a value without the entries at these paths. List entries are removed whole, as are mappings that become empty. */
 function without(value: ConfigValue, paths: readonly Path[]): ConfigValue | undefined {
   if (paths.length === 0) return value;
   if (typeof value !== 'object' || paths.some((path) => path.length === 0)) return undefined;
@@ -58,11 +58,11 @@ function without(value: ConfigValue, paths: readonly Path[]): ConfigValue | unde
 
 export interface CarriedConfig {
   readonly config: ConsulConfig;
-  /** Keys, never values, that `config` does not take: secrets, commands, and what Raftyard sets itself. */
+  /** Keys (never values) that `config` rejects: secrets, commands, and settings that Raftyard manages. */
   readonly leftOut: readonly string[];
 }
 
-/** Returns what a document carries of an agent's files. @param files in the order in which the agent reads them */
+/** Returns the part of an agent's files that a document can represent. @param files in the order in which the agent reads them */
 export function carriedConfig(files: readonly ConsulConfig[]): CarriedConfig {
   const parts = files.flatMap(spelled);
   const all = parts
@@ -93,7 +93,7 @@ const beyond = (config: ConsulConfig, shared: ConsulConfig): ConsulConfig =>
 
 type Agent = { readonly server: boolean; readonly config: ConsulConfig };
 
-/** Returns what all agents, or all of a role, have in common, and a function for what is left to one agent. */
+/** Returns the settings shared by all agents or by a role, and a function that returns one agent's remaining settings. */
 export function sharedConfigs(agents: readonly Agent[]): {
   readonly settings: AgentSettings;
   readonly ownOf: (agent: Agent) => ConsulConfig;

@@ -8,9 +8,9 @@ import { isSecret } from './document-secrets.js';
 import { type ConfigValue, type ConsulConfig, folded, isMapping } from './document-values.js';
 
 export interface ServiceFile {
-  /** For `addServices`; the document's validation reports what is wrong with them. Empty if there is an error. */
+  /** Input for `addServices`; document validation reports any problems. Empty if there is an error. */
   readonly services: readonly ConsulConfig[];
-  /** What was left out. */
+  /** Explains the omitted entries. */
   readonly notes: readonly Message[];
   readonly error?: Message;
 }
@@ -33,7 +33,7 @@ const SPELLING: ReadonlyMap<string, string> = new Map([
   ['scriptargs', 'args'],
 ]);
 
-/** Mappings whose keys are the user's own. */
+/** Mappings with user-defined keys. */
 const FREE: ReadonlySet<string> = new Set(['meta', 'header', 'tagged_addresses', 'config']);
 /** Mappings that HCL converters wrap in a list. */
 const BLOCKS: ReadonlySet<string> = new Set([
@@ -55,7 +55,7 @@ const isUnset = (key: string, value: ConfigValue): boolean =>
   (key === 'port' && value === 0) ||
   (typeof value === 'object' && Object.keys(value).length === 0 && key !== 'sidecar_service');
 
-/** Returns a value in Consul's spelling, without what is unset or secret. @param keys that lead to it */
+/** Returns a value in Consul's spelling, without unset or secret entries. @param keys path to the value */
 function respelled(
   value: unknown,
   keys: readonly string[],
@@ -79,7 +79,7 @@ function respelled(
   return Object.fromEntries(
     Object.entries(value).flatMap(([written, item]) => {
       const name = free ? written : (SPELLING.get(folded(written)) ?? written);
-      // HCL repeats `check` for several, and writes a list of one as a block.
+      // HCL repeats `check` for several checks, and writes a one-element list as a block.
       const key =
         !free && name === 'check' && Array.isArray(item) && item.length > 1 && !('checks' in value)
           ? 'checks'

@@ -1,6 +1,6 @@
 /**
- * Keys that `config` does not take: those that Raftyard sets itself, and those that weaken the cluster. Each is listed with its deprecated
- * spellings. Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file
+ * Keys that `config` rejects: those that Raftyard manages, and those that weaken the cluster. Each is listed with its deprecated spellings.
+ * Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file
  */
 import { type Message, msg } from '../../text/message.js';
 import { type Problem, SECRET_VALUE } from '../../topology/fields.js';
@@ -23,7 +23,7 @@ const weakens =
 const ofNode = (key: string): Refusal => owned(msg`the node’s ${key}`);
 const ofHost = (key: string): Refusal => owned(msg`the host’s ${key}`);
 
-/** Keys, separated by spaces; `*` at the end stands for any ending. A key covers everything below it. */
+/** Space-separated keys; a trailing `*` matches any suffix. A key covers everything below it. */
 const REFUSED: readonly (readonly [keys: string, Refusal])[] = [
   ['datacenter dc', owned(msg`the datacenter’s name`)],
   ['primary_datacenter acl_datacenter', owned(msg`the order of datacenters (the first is the primary)`)],
@@ -106,7 +106,7 @@ const isBlock = (name: string): boolean => [...allowed.keys()].some((key) => key
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'err', 'error'];
 
 /**
- * Returns why `config` does not take an entry; undefined if it does, or if that depends on the entries below it.
+ * Returns why `config` rejects an entry; undefined if it is accepted, or if that depends on its children.
  * @param entry with its path and keys from the top of the configuration
  */
 export function refusalOf(entry: Entry): Problem | undefined {
@@ -114,7 +114,7 @@ export function refusalOf(entry: Entry): Problem | undefined {
   const name = keys.join('.');
   if (allowed.get(name)?.(value) === true) return undefined;
   if (isBlock(name) && (isMapping(value) || Array.isArray(value))) return undefined;
-  // A reload ignores another level, and the agent would not start with it afterwards.
+  // A reload ignores an invalid level, but the agent would fail at its next start.
   if (name === 'loglevel' && !LOG_LEVELS.includes(String(value).toLowerCase()))
     return { code: 'bad-choice', message: msg`must be one of: ${LOG_LEVELS}` };
   const problem = refused

@@ -1,4 +1,4 @@
-/** Finds what must not be in the free-form parts of a document: secrets, and values that have no safe JSON form. */
+/** Finds values that are not allowed in the free-form parts of a document: secrets, and values without a safe JSON form. */
 import { msg } from '../../text/message.js';
 import { type Problem, SECRET_VALUE } from '../../topology/fields.js';
 import { hasControlCharacters } from '../../topology/text.js';
@@ -39,7 +39,7 @@ export const RESERVED_TEXT: Problem = {
   message: msg`must not contain ${PLACEHOLDER}, which Raftyard uses for its own placeholders`,
 };
 
-/** Returns what is wrong with an entry, whatever its key means to Consul. */
+/** Returns the problem with an entry's value, regardless of what its key means to Consul. */
 export function valueProblem(entry: Entry): Problem | undefined {
   const { path, value } = entry;
   const texts = [path.at(-1), value].filter((part) => typeof part === 'string');

@@ -1,6 +1,6 @@
 /**
- * Keys of service definitions that are passed on to Consul as they are written, in Consul's spelling.
- * Sources: https://developer.hashicorp.com/consul/docs/reference/service and its page on health checks.
+ * Service definition keys that are passed to Consul unchanged, in Consul's spelling. Sources:
+ * https://developer.hashicorp.com/consul/docs/reference/service and its page on health checks.
  */
 import { z } from 'zod';
 import * as rule from '../../topology/service-fields.js';
@@ -97,7 +97,9 @@ const SINCE: Readonly<Partial<Record<keyof CheckOptions | keyof ServiceOptions, 
   ports: '1.22.0',
 };
 
-/** Returns the first version with a key if the image's name says that it is older. Later versions without the backport fail `consul validate`. */
+/**
+ * Returns the first version that supports a key, if the image's tag is older. Later versions without the backport fail `consul validate`.
+ */
 export function versionNeeded(image: string | undefined, key: string): string | undefined {
   const since = Object.entries(SINCE).find(([name]) => name === key)?.[1];
   if (since === undefined || image === undefined || familyOf(image) === 'plain') return undefined;

@@ -1,4 +1,4 @@
-/** What of `config` an export cannot carry. */
+/** Handles `config` settings that an export cannot represent. */
 import { allNodes } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import { effectiveConfig } from './document.js';

@@ -4,7 +4,7 @@ import { megabytesOf } from './document.js';
 /** The `logLimit` that a container was created with. */
 export const LOG_LABEL = 'raftyard.log';
 
-/** Log drivers that write to the host's disk and take a limit. Docker refuses a container that gives these options to another driver. */
+/** Log drivers that write to the host's disk and support a limit. Docker rejects these options for other drivers. */
 export const FILE_LOG_DRIVERS: readonly string[] = ['json-file', 'local'];
 
 /** Rotation drops the oldest file: with five, most of the log is kept. */

@@ -7,14 +7,14 @@ import type { ConsulConfig } from './document-values.js';
 import { LOG_LABEL } from './log.js';
 import { mapConfigs, SETTINGS_LABEL, settingsFiles, settingsLabels } from './settings.js';
 
-/** Keys that name addresses or files of the real hosts, or run commands. */
+/** Keys that refer to addresses or files of the real hosts, or run commands. */
 const BOUND = /^(checks?|watches|telemetry|tagged_addresses|primary_gateways|license_path|serf_\w+_cidrs)$/;
 
-/** Returns the settings that mean the same on other hosts. */
+/** Returns the settings that are portable to other hosts. */
 export const portableConfig = (config: ConsulConfig): ConsulConfig =>
   Object.fromEntries(Object.entries(config).filter(([key]) => !BOUND.test(key)));
 
-/** Returns the keys of a document's configurations that a twin does not get. */
+/** Returns the configuration keys that are omitted from the twin cluster. */
 export const boundKeys = (topology: Topology): string[] => [
   ...new Set(
     topology.datacenters
@@ -26,8 +26,8 @@ export const boundKeys = (topology: Topology): string[] => [
 type Running = { readonly container: ContainerFacts; readonly host: ReachableFacts };
 
 /**
- * Returns a twin with the settings that the real agents run with. Hosts tell only digests, so each agent gets those of the document's
- * settings that it has already.
+ * Returns the twin cluster with the settings that the real agents currently use. Hosts report only digests, so each agent gets those
+ * document settings whose digests match.
  */
 export function withPresentSettings(
   twin: Topology,

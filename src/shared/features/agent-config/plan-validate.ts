@@ -1,4 +1,4 @@
-/** Puts `consul validate` before all other steps of a plan that changes the configuration of an agent with settings of the user's own. */
+/** Runs `consul validate` before all other steps of a plan that changes the configuration of an agent with user-defined settings. */
 import { imageFamily } from '../../consul/index.js';
 import { type DesiredNode, templateOf } from '../../desired/index.js';
 import { PlanBuilder } from '../../plan/builder.js';
@@ -34,7 +34,7 @@ function actionOf({ container, files, secret, services, version, workdir }: Desi
   };
 }
 
-/** Returns whether a step gives an agent other files, options or another image. */
+/** Returns whether a step changes an agent's files, options or image. */
 const changesConfiguration = (step: Step, { files }: ValidateAction): boolean =>
   traitsOf(step).createsAgent || files.some(({ path }) => 'path' in step.action && step.action.path === path);
 

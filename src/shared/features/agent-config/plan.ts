@@ -1,4 +1,4 @@
-/** `config` and `logLimit` in a plan: whether a change needs a reload or a new container, and what a user should know. */
+/** Plans `config` and `logLimit`: whether a change needs a reload or a new container, and the related issues. */
 import { parseAgentCommand } from '../../consul/index.js';
 import { settingsOf } from '../../consul/option-keys.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
@@ -26,7 +26,7 @@ function digestsOf({ workdir, files }: DesiredNode, facts: ReachableFacts) {
   };
 }
 
-/** Returns why a container has to be re-created for `config` or `logLimit`; empty if a reload is enough. */
+/** Returns why a container has to be recreated for `config` or `logLimit`; empty if a reload is enough. */
 export function restartReasons(
   node: DesiredNode,
   facts: ReachableFacts,

@@ -1,4 +1,4 @@
-/** What follows from the keys of a service that are passed on to Consul. */
+/** Values derived from the service keys that are passed to Consul. */
 import type { Service } from '../../topology/types.js';
 import { isMapping } from './document-values.js';
 

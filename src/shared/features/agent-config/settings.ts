@@ -14,7 +14,7 @@ export const reloadDuePath = (workdir: string): string => `${workdir}/.raftyard/
 /** `key=digest,…` for each setting that a container was created with. */
 export const SETTINGS_LABEL = 'raftyard.settings';
 
-/** Returns what goes into the file. Checks are in the services file instead, where they get a token. */
+/** Returns the settings for the file. Checks go into the services file instead, where they get a token. */
 const withoutChecks = ({ check: _check, checks: _checks, ...settings }: ConsulConfig): ConsulConfig =>
   settings;
 
@@ -80,7 +80,7 @@ export function restartKeys(existing: Labelled, desired: Labelled, version: stri
 
 /**
  * Returns the topology with one `config` on each node, and none above it.
- * @param change gets all that the document says for a node: the cluster's, its role's and its own
+ * @param change receives a node's merged cluster, role and node settings
  */
 export function mapConfigs(
   topology: Topology,

@@ -1,4 +1,4 @@
-/** How an image's own Consul checks a configuration. Source: https://developer.hashicorp.com/consul/commands/validate */
+/** Validates a configuration with the image's Consul binary. Source: https://developer.hashicorp.com/consul/commands/validate */
 import type { ImageFamily } from '../../consul/index.js';
 import { has } from '../../versions/index.js';
 
@@ -8,7 +8,7 @@ export interface ValidateAction {
   readonly image: string;
   /** Consul version of the image; absent if unknown. */
   readonly version?: string;
-  /** Of the agent's container. */
+  /** Hostname of the agent's container. */
   readonly hostname: string;
   readonly command: readonly string[];
   /** Folder on the host whose other files the agent reads too. */

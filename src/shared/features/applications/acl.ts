@@ -33,17 +33,17 @@ export function applicationNamed({ applications = [] }: Topology, wanted: string
   });
 }
 
-/** One thing that an application may do. `name` is a service's name, or a prefix of keys as the document has it. */
+/** One permission of an application. `name` is a service name, or a key prefix as written in the document. */
 export type Grant =
   | { readonly kind: 'catalog' | 'locks' | 'agent' }
   | { readonly kind: 'service' | 'read' | 'write'; readonly name: string };
 
-/** Returns a prefix of the document as Consul takes it. */
+/** Converts a key prefix from the document's format to Consul's. */
 export const consulPrefix = (prefix: string): string => (prefix === ALL_KEYS ? '' : prefix);
 
 /**
- * Returns what an application may do, in a fixed order. Every application reads the catalog, as requests without a token do. Consul applies
- * the longest matching prefix, so a read prefix below a write prefix is left out: it would take the right to write away.
+ * Returns an application's permissions in a fixed order. Every application can read the catalog, as anonymous requests can. Consul applies
+ * the longest matching prefix, so a read prefix below a write prefix is omitted: it would revoke write access.
  */
 export function grantsOf({ services, keys, locks, readAgent }: Application): readonly Grant[] {
   const named = (kind: 'service' | 'read' | 'write', names: readonly string[]): readonly Grant[] =>
@@ -63,7 +63,7 @@ export function grantsOf({ services, keys, locks, readAgent }: Application): rea
   ];
 }
 
-/** Returns a grant in words. */
+/** Returns a description of a grant. */
 export function describeGrant(grant: Grant): Message {
   switch (grant.kind) {
     case 'catalog':

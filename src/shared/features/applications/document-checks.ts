@@ -11,7 +11,7 @@ interface Hosts {
   readonly withNode: ReadonlySet<string | undefined>;
 }
 
-/** A suggestion compares a name with every host. */
+/** Limits the cost of suggestions, which compare a name with every host. */
 const MOST_COMPARED = 500;
 
 function checkHosts(written: Fields, at: Path, { listed, withNode }: Hosts, report: Report): void {

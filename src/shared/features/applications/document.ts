@@ -1,4 +1,4 @@
-/** The document's `applications`: who gets access to the cluster, and to what. */
+/** The document's `applications` key: the applications that can access the cluster, and their permissions. */
 import { z } from 'zod';
 import { msg } from '../../text/message.js';
 import * as rule from '../../topology/fields.js';
@@ -34,7 +34,7 @@ const applicationName: rule.Rule = (value) =>
         message: msg`"${show(value)}" is not a valid application name: use lowercase letters, digits and inner - and _, at most 63 characters`,
       };
 
-/** Refuses what could end a string in Consul's rule language, and the wildcard that the language does not have. */
+/** Rejects characters that could end a string in Consul's rule language, and wildcards, which it does not support. */
 const ruleText: rule.Rule = (value) => {
   if (/["\\]|\$\{/.test(value))
     return {

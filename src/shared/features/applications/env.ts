@@ -13,7 +13,7 @@ export const envDirectory = (workdir: string): string => `${workdir}/application
 export const envPath = (workdir: string, application: string): string =>
   `${envDirectory(workdir)}/${application}.env`;
 
-/** Returns the first line of a cluster's env files, by which they are recognized. */
+/** Returns the first line of a cluster's env files, which identifies them. */
 export const envMarker = (clusterId: string): string => `# Written by Raftyard for the cluster ${clusterId}`;
 
 /** Returns the `host:port` of a host's agent for applications: the one for containers if there is one, else the host's own. */

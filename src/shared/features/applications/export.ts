@@ -1,4 +1,4 @@
-/** What exports say about applications: their tokens and env files are in no exported file. */
+/** Export notes on applications. No exported file contains their tokens or env files. */
 import { code } from '../../export/text.js';
 import type { Topology } from '../../topology/types.js';
 import { applicationPolicy, applicationRules } from './acl.js';

@@ -21,7 +21,7 @@ const asPrevious = (token: AclToken): AclToken => ({
   description: `${token.description}${REPLACED}`,
 });
 
-/** A store that has a previous token which Consul lacks is older than the end of that overlap, and must not bring the token back. */
+/** If the store has a previous token that Consul lacks, the store predates the end of that overlap. Do not recreate the token. */
 const isOpen = (name: string, secrets: PlanSecrets | undefined, found: TokenFacts | undefined): boolean =>
   isStored(secrets, name) && (found === undefined || found.storeAhead || found.tokens[name] !== undefined);
 

@@ -1,4 +1,4 @@
-/** What a plan does when applications lose rights: their services are deregistered first, because an agent needs the token for that. */
+/** Plans the revocation of application permissions. Services are deregistered first, because the agent needs the token to do so. */
 
 import { groupBy } from '../../group-by.js';
 import type { TokenFacts } from '../../plan/acl-facts.js';
@@ -24,7 +24,7 @@ import {
 } from './plan-rotation.js';
 import type { Registration, Registrations } from './plan-types.js';
 
-/** The server that was asked, with what it said. */
+/** The queried server and its response. */
 export interface Asked extends AclServer {
   readonly found: TokenFacts;
   readonly registrations?: Registrations | undefined;
@@ -45,7 +45,7 @@ export function withdrawnServices(
   );
 }
 
-/** Returns instances as a list for messages. */
+/** Formats instances as a list for messages. */
 const instancesInWords = (instances: readonly Registration[]): readonly Message[] =>
   instances.map(({ id, node }) => msg`${id} on ${node}`);
 
@@ -83,7 +83,7 @@ function sayOverlap(
     });
 }
 
-/** Adds a step for each application whose services must go. Their hosts wait for it, so that no agent is stopped meanwhile. */
+/** Adds a step for each application whose services must be deregistered. Their hosts wait for it, so that no agent is stopped meanwhile. */
 export function addDeregistrations(builder: PlanBuilder, { topology, nodes }: Draft, asked: Asked): void {
   const { host, node, container, found, registrations } = asked;
   const withdrawn = withdrawnServices(topology, found.rules);
@@ -164,7 +164,7 @@ export function addRevocations(builder: PlanBuilder, draft: Draft, asked: Asked)
     .sort()
     .flatMap((name) => [applicationToken(name), previousToken(name)])
     .filter((name) => !kept.has(name) && (found.tokens[name] !== undefined || isStored(secrets, name)));
-  // A policy is the only record of the services: it stays until every agent was asked for them.
+  // A policy is the only record of the services, so keep it until every agent has been queried for them.
   const waiting =
     (registrations?.unread.length ?? 0) > 0 ? withdrawnServices(topology, found.rules) : new Map();
   const policies = [...new Set(known)]

@@ -33,7 +33,7 @@ export interface Registration {
 
 export interface Registrations {
   readonly instances: readonly Registration[];
-  /** Nodes whose agents could not be asked. */
+  /** Nodes whose agents could not be queried. */
   readonly unread: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** The env files of applications in a plan, and what a plan says about their access. */
+/** Plans the env files of applications, and reports their access. */
 import { sha256Hex } from '../../digest.js';
 import type { Lane, PlanBuilder } from '../../plan/builder.js';
 import { type Draft, worksOf } from '../../plan/draft.js';
@@ -27,7 +27,7 @@ function differenceOf(
   return isProtected ? null : msg`different owner, group or mode`;
 }
 
-/** Reports what keeps an env file from being written. Returns whether there is something. */
+/** Reports blockers for writing an env file. Returns whether there are any. */
 function isRefused(
   { builder, node: { host, workdir } }: Lane,
   { applications: found }: ReachableFacts,
@@ -61,7 +61,7 @@ function addEnvFile(lane: Lane, draft: Draft, facts: ReachableFacts, application
   const writes = tokenSteps(lane.builder).filter(({ tokens }) =>
     tokens.some(({ secret }) => secret === token),
   );
-  // Without a leader, nobody can tell whether Consul accepts the stored token.
+  // Without a leader, the stored token cannot be verified.
   if (topology.secure.acl && writes.length === 0 && tokensSeen(draft.facts)?.tokens[token]?.stored !== true)
     return;
   const template = envTemplate(topology, name, agentAddress(topology, facts));
@@ -118,7 +118,7 @@ function addEnvFiles(lane: Lane, draft: Draft, facts: ReachableFacts): void {
   );
 }
 
-/** Says what each application may do if this plan sets that, since the step names only its policy. */
+/** Reports each application's permissions if this plan sets them, since the step names only the policy. */
 function sayAccess(builder: PlanBuilder, { topology, facts }: Draft): void {
   const written = new Set(tokenSteps(builder).flatMap(({ policies }) => policies.map(({ name }) => name)));
   for (const application of topology.applications ?? []) {
@@ -132,7 +132,7 @@ function sayAccess(builder: PlanBuilder, { topology, facts }: Draft): void {
   }
 }
 
-/** Says who has to act on new tokens: those who run the applications, and those who keep a recovery kit. */
+/** Reports the follow-up that new tokens require for applications and recovery kits. */
 function sayNewTokens(builder: PlanBuilder, { topology, facts, options, rollOut }: Draft): void {
   const written = new Set(tokenSteps(builder).flatMap(({ tokens }) => tokens.map(({ secret }) => secret)));
   const affected = (topology.applications ?? []).filter(({ name }) => written.has(applicationToken(name)));
@@ -155,7 +155,7 @@ function sayNewTokens(builder: PlanBuilder, { topology, facts, options, rollOut 
     });
 }
 
-/** Writes and removes env files once their tokens exist, and reports what the plan means for applications. */
+/** Writes and removes env files once their tokens exist, and reports the plan's effects on applications. */
 export function addApplications(builder: PlanBuilder, draft: Draft): void {
   for (const { node, facts } of worksOf(draft)) addEnvFiles(builder.lane(node), draft, facts);
   sayAccess(builder, draft);

@@ -19,7 +19,7 @@ const GRANTS: Readonly<Record<Preset, (name: string) => Partial<Application>>> =
     },
   }),
   traefik: () => ({}),
-  // Prometheus asks the agent for its datacenter.
+  // Prometheus queries the agent for its datacenter.
   prometheus: () => ({ readAgent: true }),
   // The name is Patroni's scope, in its default namespace.
   patroni: (name) => ({ services: [name], keys: { read: [], write: [`service/${name}/`] }, locks: true }),
@@ -141,6 +141,6 @@ const SNIPPETS: Readonly<Record<Preset, (setting: Setting) => readonly Snippet[]
   ],
 };
 
-/** Returns what starts an application of a preset with its env file. Words in capitals are for the user to replace. */
+/** Returns snippets that start a preset's application with its env file. Upper-case words are placeholders. */
 export const snippetsOf = (preset: Preset, cluster: Cluster, name: string): readonly Snippet[] =>
   SNIPPETS[preset]({ name, file: envPath(cluster.workdir, name), bridged: servesContainers(cluster) });

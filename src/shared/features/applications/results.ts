@@ -1,4 +1,4 @@
-/** What the application workflows return, for the command line and the window. */
+/** Results of the application workflows, for the command line and the window. */
 import type { Text } from '../../text/index.js';
 
 /** An application's environment on one host. Contains its token. */
@@ -13,7 +13,7 @@ export interface ApplicationEnv {
   readonly bridged: boolean;
 }
 
-/** One thing that was tried. */
+/** Result of one access test. */
 export interface AccessResult {
   readonly kind:
     | 'file'
@@ -30,17 +30,17 @@ export interface AccessResult {
   readonly name?: string;
   readonly what: Text;
   readonly ok: boolean;
-  /** Why it failed, and what to do. */
+  /** Why it failed, and how to fix it. */
   readonly problem?: Text;
 }
 
-/** An application's access as containers experience it. Contains no token. */
+/** An application's access, as tested from a container. Contains no token. */
 export interface AccessCheck {
   readonly application: string;
   readonly ok: boolean;
   readonly hosts: readonly {
     readonly host: string;
-    /** Ends at the first result without which the others cannot be tried. */
+    /** Ends at the first failure that prevents the remaining tests. */
     readonly results: readonly AccessResult[];
   }[];
 }

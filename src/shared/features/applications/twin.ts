@@ -1,7 +1,7 @@
-/** Applications in the twin of a cluster. */
+/** Applications in a twin cluster. */
 import type { Topology } from '../../topology/types.js';
 
-/** Returns the applications for practice hosts, which have none of the groups, and may stand for only some of the hosts. */
+/** Returns the applications for practice hosts, which lack the groups and may represent only some of the real hosts. */
 export function onPracticeHosts({ applications, datacenters }: Topology): Pick<Topology, 'applications'> {
   if (applications === undefined) return {};
   const placed = new Set(datacenters.flatMap(({ nodes }) => nodes.map(({ host }) => host)));

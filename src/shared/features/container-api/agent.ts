@@ -22,7 +22,7 @@ export const desiredContainerApi = (
 ): Pick<DesiredNode, 'containerApi'> =>
   api === 'containers' ? { containerApi: { bridge: bridgeOn(host, found) } } : {};
 
-/** Returns the settings that say where an agent serves DNS and its HTTP API, for a file or as options. */
+/** Returns the settings for an agent's DNS and HTTP API addresses, for a file or as options. */
 export function agentListeners(
   topology: Topology,
   family: ImageFamily,

@@ -12,7 +12,7 @@ export const CONTAINER_API = 'api: containers';
 export const defaultApi = ({ acl }: Pick<Secure, 'acl'>, bootstrap: BootstrapStyle): ApiExposure =>
   acl && bootstrap === 'robust' ? 'containers' : 'loopback';
 
-/** Returns whether others than the host's own programs can use the API without a token, which a user has to confirm. */
+/** Returns whether clients other than the host's own programs can use the API without a token, which requires confirmation. */
 export const needsApiConfirmation = ({ api, secure }: Pick<Topology, 'api' | 'secure'>): boolean =>
   api !== 'loopback' && !secure.acl;
 

@@ -1,4 +1,4 @@
-/** Issues of `api: containers`: what prevents it on a host, and where other machines cannot be kept out. Pure. */
+/** Issues of `api: containers`: blockers on a host, and cases where access from other machines cannot be blocked. Pure. */
 import { API_PORT } from '../../consul/index.js';
 import type { PlanIssue } from '../../plan/types.js';
 import { msg } from '../../text/index.js';
@@ -114,7 +114,7 @@ function findings(input: OnHost, adopted: boolean, stays: boolean): readonly (Fi
 
 /**
  * Returns the issues of `api: containers` on a host; none without it, or if Docker cannot be used there.
- * @param stays its agent is running, and is not re-created
+ * @param stays the agent is running and is not recreated
  */
 export function containerApiIssues(
   input: OnHost & { readonly adopted: boolean },

@@ -1,4 +1,4 @@
-/** What a host needs for `api: containers`, and what has to be undone without it. Pure. */
+/** Computes the changes that enable or disable `api: containers` on a host. Pure. */
 
 import type { DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
@@ -20,7 +20,8 @@ export const hasGuard = ({ node, facts }: OnHost): boolean =>
   guardPaths(node.clusterId, node.workdir).some((path) => digestAt(facts, path) !== undefined);
 
 /**
- * Returns what the guard of a host needs. An adopted container gets none: Raftyard does not decide where it listens.
+ * Returns the changes that a host's guard needs. An adopted container gets no guard, because Raftyard does not control its listen
+ * addresses.
  * @param flushed the plan starts or stops a firewall there, which may flush the rules
  */
 export function guardNeed(input: OnHost & { readonly adopted: boolean }, flushed: boolean): GuardNeed {

@@ -47,7 +47,10 @@ export function addGuard(lane: Lane, facts: OnHost['facts'], need: GuardNeed): v
   );
 }
 
-/** Adds the steps that remove the guard, if the host has one. The files go last: by them, the next plan finds an interrupted removal. */
+/**
+ * Adds the steps that remove the guard, if the host has one. The files are removed last, so that the next plan can detect an interrupted
+ * removal.
+ */
 export function addGuardRemoval(lane: Lane, facts: OnHost['facts'], needs: readonly string[] = []): void {
   const { node } = lane;
   if (!hasGuard({ node, facts })) return;

@@ -14,7 +14,7 @@ export interface ContainerApiFacts {
   readonly watched: boolean;
 }
 
-/** What the guard of a host needs; `files` are those to write. */
+/** Changes that a host's guard needs; `files` are those to write. */
 export type GuardNeed =
   | { readonly kind: 'none' }
   | { readonly kind: 'on'; readonly files: readonly DesiredFile[] }

@@ -43,7 +43,7 @@ export function checkProblem(settings: PortSettings): Reason | undefined {
   return undefined;
 }
 
-/** Returns the fields of the first kind of check that the settings ask for, in registrator's order. */
+/** Returns the fields of the first check type that the settings specify, in registrator's order. */
 function probe(
   settings: PortSettings,
   { address, port }: Reached,

@@ -1,4 +1,4 @@
-/** Recognises credentials in labels. Anyone can read the catalog, so a false alarm costs less than a leak. */
+/** Detects credentials in labels. Anyone can read the catalog, so false positives are preferred to leaks. */
 
 /** Matched against the end of a key without its separators, so that `client-secret` matches and `token-url` does not. */
 const SECRET_KEY =

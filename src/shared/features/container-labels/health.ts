@@ -1,4 +1,4 @@
-/** Reads a registrar's status file and judges its health. */
+/** Parses a registrar's status file and evaluates its health. */
 import { FAILURE_CODES, PASS_INTERVAL_MS, type RegistrarFailure, type RegistrarStatus } from './status.js';
 import type { RuntimeReason } from './types.js';
 
@@ -52,7 +52,7 @@ export function parseRegistrarStatus(text: string): RegistrarStatus | undefined 
 }
 
 /**
- * Returns what is wrong with a registrar; undefined if it works.
+ * Returns a registrar's problem; undefined if it is healthy.
  * @param hostTime the current time by the host's clock, in milliseconds since 1970
  */
 export function registrarProblem(

@@ -17,12 +17,12 @@ import type {
 /** A Raft entry should stay under 512 KiB, and each of a service's two checks repeats its tags. */
 export const MAX_SERVICE_BYTES = 128 * 1024;
 
-/** A general name with a published range such as 10000-20000 would keep the registrar from all other containers for minutes. */
+/** Without a limit, a general name with a published range such as 10000-20000 would block the registrar for minutes. */
 export const MAX_SERVICES = 100;
 
 const VALID_NAME = /^[A-Za-z0-9][\w.-]{0,254}$/;
 const DNS_NAME = /^[\w-]{1,63}$/;
-/** An ID is part of the path of a URL, which the agent normalises: one with slashes might never be deregistered. */
+/** An ID is part of the path of a URL, which the agent normalizes: one with slashes might never be deregistered. */
 const VALID_ID = /^\w[\w.:@+=-]{0,254}$/;
 
 const HEALTH: readonly DockerHealth[] = ['starting', 'healthy', 'unhealthy'];
@@ -30,7 +30,7 @@ const HEALTH: readonly DockerHealth[] = ['starting', 'healthy', 'unhealthy'];
 /** The catalog ignores case in names and IDs. */
 const isReserved = (text: string): boolean => text.toLowerCase() === 'consul';
 
-/** A container, as far as all of its ports share it. */
+/** Container properties that all of its ports share. */
 interface Subject {
   readonly id: string;
   readonly name: string;

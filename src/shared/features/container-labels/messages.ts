@@ -1,4 +1,4 @@
-/** The reasons and problems in words. The registrar does not import this file: its bundle has only the codes. */
+/** Messages for reasons and problems. The registrar does not import this file: its bundle has only the codes. */
 import { type Message, msg } from '../../text/index.js';
 import type { RegistrarProblem } from './health.js';
 import { MAX_SERVICE_BYTES, MAX_SERVICES } from './mapping.js';
@@ -14,7 +14,7 @@ const EXPECTED: Readonly<Record<ValueKind, Message>> = {
   status: msg`passing, warning or critical`,
 };
 
-/** `info`: intended. `warning`: the service is registered, but not quite as labelled. `error`: a service that was asked for is missing or stale. */
+/** `info`: intended. `warning`: the service is registered but differs from its labels. `error`: a requested service is missing or stale. */
 export type ReasonSeverity = 'info' | 'warning' | 'error';
 
 const SEVERITY: Readonly<Record<Reason['code'], ReasonSeverity>> = {

@@ -13,7 +13,7 @@ const NOT_META = ['id', 'name', 'tags'];
 /** Returns the length of a text in UTF-8. */
 export const byteLength = (text: string): number => new TextEncoder().encode(text).length;
 
-/** Returns the metadata from a port's settings, and what was left out. */
+/** Returns the metadata from a port's settings, and the omitted entries. */
 export function serviceMeta(settings: PortSettings): {
   readonly meta: Readonly<Record<string, string>>;
   readonly reasons: readonly Reason[];

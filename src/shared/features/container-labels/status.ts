@@ -1,10 +1,10 @@
-/** The registrar's status file: how its health and its errors are visible without a listening port or a write to Consul. */
+/** The registrar's status file, which exposes its health and errors without a listening port or a write to Consul. */
 import type { RuntimeReason } from './types.js';
 
 /** The registrar compares everything and rewrites its status file at least this often. */
 export const PASS_INTERVAL_MS = 15_000;
 
-/** What keeps a registrar from working at all. */
+/** Failures that stop a registrar from working at all. */
 export const FAILURE_CODES = [
   'settings-invalid',
   'engine-unreachable',
@@ -28,6 +28,6 @@ export interface RegistrarStatus {
   readonly failure?: RegistrarFailure;
   /** Number of services that it keeps registered. */
   readonly services: number;
-  /** By full container ID: what the mapping alone cannot tell. A container that is gone appears if its service could not be removed. */
+  /** By full container ID: reasons known only at run time. A removed container appears if its service could not be deregistered. */
   readonly containers: Readonly<Record<string, readonly RuntimeReason[]>>;
 }

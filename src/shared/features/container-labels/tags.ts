@@ -6,7 +6,7 @@ import type { InspectedContainer, Reason } from './types.js';
 
 export interface Tags {
   readonly tags: readonly string[];
-  /** What was left out. */
+  /** Explains the omitted entries. */
   readonly reasons: readonly Reason[];
 }
 

@@ -75,7 +75,7 @@ export interface ServiceDefinition {
   readonly Checks: readonly CheckDefinition[];
 }
 
-/** What a setting's value must be. */
+/** Expected format of a setting's value. */
 export type ValueKind = 'name' | 'id' | 'path' | 'method' | 'duration' | 'status';
 
 /**

@@ -21,6 +21,6 @@ export const temporaryDescription = (holder: string): string => `${DESCRIPTION}$
 export const isTemporary = ({ description }: { readonly description: string }): boolean =>
   description.startsWith(DESCRIPTION);
 
-/** Returns what the user confirms before a management token is shown. */
+/** Returns the warning that the user confirms before a management token is shown. */
 export const tokenWarning = (cluster: string): Message =>
   msg`Until it expires, this token can read, change and delete everything in ${cluster}, including other tokens.`;

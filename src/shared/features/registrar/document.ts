@@ -1,4 +1,4 @@
-/** The document's `registerContainers`: a registrar on every host registers labelled containers as services. */
+/** The document's `registerContainers`: a registrar on every host registers labeled containers as services. */
 import { z } from 'zod';
 import { msg } from '../../text/message.js';
 import * as rule from '../../topology/fields.js';
@@ -38,7 +38,7 @@ export const registrarOptions = z.strictObject({
   image: text(rule.imageReference).optional().describe('Node.js image that runs the registrar.'),
 });
 
-/** Not a union, which would hide what is wrong inside the mapping. */
+/** Not a union, which would hide validation errors inside the mapping. */
 const registerContainers = z.preprocess((written, context) => {
   if (typeof written === 'boolean') return written ? {} : undefined;
   if (written === undefined || (typeof written === 'object' && !Array.isArray(written))) return written;

@@ -1,4 +1,4 @@
-/** What exports say about the registrar. */
+/** Export notes on the registrar. */
 import type { Topology } from '../../topology/types.js';
 
 /** Returns the README's note that the registrar is left out; none if the document has none. */

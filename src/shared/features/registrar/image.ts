@@ -2,7 +2,7 @@
 import type { Topology } from '../../topology/types.js';
 import { pullReference, registryOf } from '../../values/index.js';
 
-/** The official image, at a fixed version. Changing it re-creates the registrars of existing clusters. */
+/** The official image, at a fixed version. Changing it recreates the registrars of existing clusters. */
 export const REGISTRAR_IMAGE = 'node:22.22.2-alpine3.23';
 
 /**

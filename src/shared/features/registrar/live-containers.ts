@@ -1,7 +1,7 @@
 /** The containers of a cluster's hosts with their services, as `raftyard containers` and the window show them. */
 import type { Message, Text } from '../../text/index.js';
 
-/** A service instance that a container's labels ask for. */
+/** A service instance defined by a container's labels. */
 export interface ContainerService {
   readonly id: string;
   readonly name: string;
@@ -21,7 +21,7 @@ export interface ListedContainer {
   readonly services: readonly ContainerService[];
   /** Why it has no service, or why one of its ports has none; absent if there is nothing to explain. */
   readonly reason?: Message;
-  /** Its labels ask for a service and are invalid or not allowed. */
+  /** Its labels define a service but are invalid or not allowed. */
   readonly refused: boolean;
 }
 
@@ -42,7 +42,7 @@ export interface HostContainers {
   readonly node: string;
   readonly datacenter: string;
   readonly registrar: RegistrarState;
-  /** What is wrong with the registrar, or why the host, its Docker or its agent could not be read. */
+  /** The registrar's problem, or why the host, its Docker Engine or its agent could not be queried. */
   readonly problem?: Text;
   /** Sorted by name. */
   readonly containers: readonly ListedContainer[];

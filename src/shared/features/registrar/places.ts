@@ -1,8 +1,8 @@
 /** Names and paths of a registrar on its host. */
 
 /**
- * Label whose value is the cluster's ID. A registrar does not have the agents' `raftyard.cluster`: this and earlier releases take every
- * container with that label for an agent.
+ * Label whose value is the cluster's ID. A registrar must not have the `raftyard.cluster` label: this and earlier releases treat every
+ * container with that label as an agent.
  */
 export const REGISTRAR_LABEL = 'raftyard.registrar';
 
@@ -13,7 +13,7 @@ export const registrarName = (clusterId: string): string => `raftyard-registrar-
 export function registrarPaths(workdir: string) {
   const root = `${workdir}/.raftyard/registrar`;
   return {
-    /** Only root may enter it. */
+    /** Accessible only to root. */
     root,
     /** Mounted read-only. */
     config: `${root}/config`,

@@ -1,4 +1,4 @@
-/** What a plan asks and says before it starts registrars. */
+/** Confirmations and warnings that a plan shows before it starts registrars. */
 import { desiredImage } from '../../desired/image.js';
 import type { DesiredNode } from '../../desired/types.js';
 import type { ReachableFacts } from '../../plan/facts.js';

@@ -1,7 +1,7 @@
 /** Facts, steps and issue codes of the registrar. */
 import type { RegistrarContainer } from './desired.js';
 
-/** What preflight finds of a host's registrar. */
+/** Preflight facts about a host's registrar. */
 export interface RegistrarFacts {
   /** The container with the registrar's name; absent if there is none. */
   readonly container?: {
@@ -21,7 +21,7 @@ export interface RegistrarFacts {
 }
 
 export type RegistrarAction =
-  /** Writes the program, creates the container or replaces it, and waits until it has synchronised. */
+  /** Writes the program, creates the container or replaces it, and waits until it has synchronized. */
   | {
       readonly kind: 'registrar-run';
       readonly container: RegistrarContainer;
@@ -29,7 +29,7 @@ export type RegistrarAction =
       readonly program: string;
       /** `settings`: only the settings file changes, which has a step of its own. */
       readonly cause: 'missing' | 'stopped' | 'differs' | 'settings';
-      /** Its instances with other names are deregistered first: its own token no longer can. */
+      /** Allowed service names. Other instances are deregistered first, because the registrar's token loses access to them. */
       readonly allowed?: readonly string[];
     }
   /** Stops the registrar, deregisters its services, and removes its files and its container. */

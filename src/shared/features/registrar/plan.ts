@@ -39,7 +39,7 @@ interface Need extends Pick<NodeWork, 'node' | 'facts'> {
   /** The settings file to write; absent if it is as it should be. */
   readonly template?: string;
   readonly lacksImage: boolean;
-  /** No registrar has had the Docker socket, or none in this image. */
+  /** Set if this is the first time that a registrar, or this image, is given the Docker socket. */
   readonly first: 'registrar' | 'image' | undefined;
 }
 
@@ -54,7 +54,7 @@ function hasImage(wanted: Wanted, facts: ReachableFacts, proven: string): boolea
   );
 }
 
-/** Returns what a host's registrar needs; undefined if it is as the document says. */
+/** Returns the changes that a host's registrar needs; undefined if it matches the document. */
 function needOf({ topology, options }: Draft, wanted: Wanted, { node, facts }: NodeWork): Need | undefined {
   const paths = registrarPaths(node.workdir);
   const { program = '', image } = facts.registrar ?? {};
@@ -142,7 +142,7 @@ function addRun(lane: Lane, topology: Topology, need: Need, needs: readonly stri
 }
 
 /**
- * Adds the steps that start, re-create or remove registrars, with their issues.
+ * Adds the steps that start, recreate or remove registrars, with their issues.
  * @param makeTokens returns the steps after which the tokens exist
  */
 export function addRegistrars(

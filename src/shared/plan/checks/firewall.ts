@@ -40,7 +40,7 @@ export function firewall({ facts, topology, add }: Subject): void {
   }
 }
 
-/** Returns what happens to firewalld or ufw. */
+/** Describes the planned change to firewalld or ufw. */
 function managed(kind: string, zone: string | undefined, mode: Topology['firewall']): Message {
   if (mode === 'open')
     return zone === undefined

@@ -30,7 +30,7 @@ export interface HostCheck {
   readonly check: CheckName;
   readonly severity: CheckSeverity;
   readonly message: Message;
-  /** What to do, in one sentence. */
+  /** Suggested action, in one sentence. */
   readonly hint?: Message;
 }
 

@@ -1,4 +1,4 @@
-/** Clock and disk of a host: what preflight and status say about them. Pure. */
+/** Clock and disk checks of a host, for preflight and status. Pure. */
 import { type Message, msg } from '../../text/index.js';
 import type { ReachableFacts } from '../facts.js';
 
@@ -9,7 +9,7 @@ const DISK_LIMIT = 1024 ** 3;
 export type Vitals = Pick<ReachableFacts, 'clockOffsetMs' | 'latencyMs' | 'diskFreeBytes'>;
 
 interface Finding {
-  /** Absent if all is well. */
+  /** Absent if there is no problem. */
   readonly problem?: Message;
   readonly hint: Message;
 }

@@ -1,7 +1,7 @@
 /**
- * Autopilot in a plan. While its MinQuorum is 0, autopilot removes a server that stays dead from the Raft configuration, as long as the
- * others hold quorum: of three servers two are left, and neither can be spared.
- * Source: https://developer.hashicorp.com/consul/docs/manage/scale/autopilot; https://github.com/hashicorp/consul/issues/8118
+ * Plans autopilot settings. With MinQuorum 0, autopilot removes a dead server from the Raft configuration as long as the others have
+ * quorum, which leaves a three-server cluster with two servers and no failure tolerance. Source:
+ * https://developer.hashicorp.com/consul/docs/manage/scale/autopilot; https://github.com/hashicorp/consul/issues/8118
  */
 
 import { type AutopilotValues, autopilotChanges } from '../../consul/index.js';
@@ -35,11 +35,11 @@ const isBare = (node: DesiredNode, facts: ReachableFacts): boolean =>
   facts.workdir.state?.clusterId !== node.clusterId && existingContainer(node, facts) === undefined;
 
 /**
- * Returns whether MinQuorum follows the number of a datacenter's servers: if this Raftyard creates or created the datacenter, which the
- * servers' hosts record, or if a user requested it. A cluster that was adopted, or created by an earlier Raftyard, keeps its value.
+ * Returns whether MinQuorum tracks the number of a datacenter's servers: if this Raftyard creates or created the datacenter, which the
+ * servers' hosts record, or if the user requested it. A cluster that was adopted, or created by an earlier Raftyard, keeps its value.
  *
  * @param nodes of one datacenter
- * @param asked a user requests it now
+ * @param asked the user requests it now
  */
 export function followsServers(nodes: readonly DesiredNode[], facts: Facts, asked = false): boolean {
   const reached = seen(nodes, facts);
@@ -53,11 +53,11 @@ export function followsServers(nodes: readonly DesiredNode[], facts: Facts, aske
   );
 }
 
-/** Returns whether a server's host has not recorded yet that MinQuorum follows. */
+/** Returns whether a server's host has yet to record that MinQuorum tracks the server count. */
 export const newlyFollows = ({ node, facts }: HostInput): boolean =>
   node.role === 'server' && !follows(node, facts);
 
-/** Returns the steps that give the servers their leader and the autopilot step its token, and those after which fewer servers are left. */
+/** Returns the steps that the autopilot step depends on: leader election, token creation and server removals. */
 const ready = ({ steps }: PlanBuilder, datacenter: string): readonly string[] =>
   steps
     .filter(
@@ -81,7 +81,7 @@ const setConfig = (container: string, values: AutopilotValues): string =>
   ]);
 
 /**
- * Adds the step that sets those of the document's settings that are not in force.
+ * Adds the step that applies the document's autopilot settings that differ from the current ones.
  * @param works of one datacenter
  */
 export function addSettings(
@@ -124,8 +124,8 @@ export function addSettings(
 }
 
 /**
- * Adds the step that sets MinQuorum to the number of the datacenter's servers, once they hold quorum: an added server is a voter by
- * then, and a removed one has left. If MinQuorum does not follow, a note offers it.
+ * Adds the step that sets MinQuorum to the number of the datacenter's servers, once they have quorum: by then an added server is a voter
+ * and a removed one has left. If MinQuorum does not track the server count, a note suggests it.
  *
  * @param nodes of one datacenter
  */
@@ -138,7 +138,7 @@ export function addMinQuorum(
 ): void {
   const servers = serversOf(nodes);
   const work = works.find(({ node }) => servers.includes(node));
-  /** A command that was asked for this setting must not report success without it. */
+  /** If this setting was requested explicitly, the command must not succeed without applying it. */
   const cannot = (message: Message, hint: Message): void => {
     if (asked) builder.issue({ severity: 'blocker', code: 'min-quorum-unknown', message, hint });
   };
@@ -155,7 +155,7 @@ export function addMinQuorum(
   const now = inForce(nodes, facts)?.minQuorum;
   if (now === minQuorum) return;
   if (!followsServers(nodes, facts, asked)) {
-    // Autopilot never removes one of only one or two servers.
+    // Autopilot never removes a server from a cluster of one or two.
     if (now !== undefined && (minQuorum > 2 || now > minQuorum))
       builder.issue({
         severity: 'note',

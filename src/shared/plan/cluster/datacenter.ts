@@ -17,7 +17,10 @@ export interface Datacenter {
   readonly life: Life;
   /** Nodes that can be worked on. */
   readonly works: readonly NodeWork[];
-  /** Servers on unreachable hosts: quorum counts the servers in the document, not the reachable ones. */
+  /**
+   * Adds the steps that each host of a datacenter can run before its agent is stopped or started.
+   * @param rejoinAge the document's serverRejoinAgeMax
+   */
   readonly away: readonly Pick<NodeWork, 'node'>[];
 }
 
@@ -76,14 +79,14 @@ const isClient = (work: NodeWork): boolean => !isServer(work);
 export interface PlannedServers {
   /** The step that verifies their quorum; empty if nothing can be done in the datacenter. */
   readonly proven: readonly string[];
-  /** Whether any agent is started or re-created. */
+  /** Whether any agent is started or recreated. */
   readonly begins: boolean;
-  /** Whether servers are re-created. */
+  /** Whether servers are recreated. */
   readonly changed: boolean;
 }
 
 /**
- * Adds the starts and re-creations of a datacenter's servers, and the check of their quorum.
+ * Adds the starts and recreations of a datacenter's servers, and the check of their quorum.
  * @param together its clients start with them, as in a new datacenter
  * @param turn steps of the previous datacenters: running agents are stopped only after them
  */
@@ -115,10 +118,10 @@ export function addServers(
 }
 
 /**
- * Adds the starts and re-creations of a datacenter's clients, after its servers.
+ * Adds the starts and recreations of a datacenter's clients, after its servers.
  * @param needs steps that must succeed before any of them starts, such as those that create tokens
  * @param turn steps that must succeed before a running client is stopped
- * @returns IDs of the re-creations: later steps wait for these, but not for a client that does not start
+ * @returns IDs of the recreations: later steps wait for these, but not for a client that does not start
  */
 export function addClients(
   builder: PlanBuilder,

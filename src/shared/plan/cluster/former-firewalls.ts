@@ -1,4 +1,4 @@
-/** Opens the firewalls of agents that are about to leave to the nodes that join: until they have left, both belong to one cluster. */
+/** Opens the firewalls of leaving agents to joining nodes, since both belong to the cluster until the former have left. */
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
 import type { ReachableFacts } from '../facts.js';

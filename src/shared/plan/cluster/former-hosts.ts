@@ -1,4 +1,4 @@
-/** Hosts of the document that have no node any more, and still have something of the cluster. */
+/** Hosts in the document that no longer have a node but still have cluster resources. */
 import { desiredNodes } from '../../desired/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';

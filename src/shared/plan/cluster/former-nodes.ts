@@ -1,6 +1,6 @@
 /**
- * Nodes that the document no longer has, or has on another host. Nothing is taken from a node that is still a member: a server that is cut
- * off while Raft lists it as a peer counts against the quorum.
+ * Nodes that were removed from the document or moved to another host. Nothing is removed from a node that is still a member: a server that
+ * is cut off while it is still a Raft peer counts against the quorum.
  */
 
 import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
@@ -37,13 +37,13 @@ export interface Membership {
   readonly placed: ReadonlySet<string>;
   /** Whether the leader of every datacenter reported its members; otherwise it is unknown which nodes are gone. */
   readonly known: boolean;
-  /** Members that a plan can make leave: on their host, or through the servers if they are dead. */
+  /** Members that the plan can remove: on their host, or through the servers if they are dead. */
   readonly leaving: readonly FormerMember[];
-  /** Members that run where the plan cannot reach them. */
+  /** Running members that the plan cannot reach. */
   readonly stuck: readonly FormerMember[];
-  /** Former nodes that are no members, with tokens and rules still to be removed. */
+  /** Former nodes that are no longer members, but whose tokens and rules remain. */
   readonly gone: readonly RecordedNode[];
-  /** Reachable hosts without a node that still have something of the cluster. */
+  /** Reachable hosts without a node that still have cluster resources. */
   readonly hosts: readonly FormerHost[];
   /** Steps that open the firewalls of those hosts to new nodes. */
   readonly opened?: readonly string[];
@@ -58,7 +58,7 @@ export const temporaryName = (name: string): string => `${name.slice(0, 56)}-mov
 
 const usable = ({ facts }: FormerHost): boolean => facts.docker !== undefined && facts.root !== 'none';
 
-/** Returns what the agents of all datacenters say of a former node; undefined if it is no member. */
+/** Returns a former node's membership as reported by the agents of all datacenters; undefined if it is not a member. */
 function memberOf(
   { name, address, container }: RecordedNode,
   agents: readonly AgentFacts[],
@@ -156,7 +156,7 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
       ...(container === undefined ? {} : { container: container.name }),
     }),
   );
-  // Gossip takes a name only once: any other member that has it is in the way.
+  // Node names are unique in the gossip pool, so any other member with this name conflicts.
   const byNames = agents.flatMap(({ members = [] }) =>
     members.flatMap(({ name, address }): readonly RecordedNode[] =>
       toCome.has(name) ? [{ name, address }] : [],

@@ -1,7 +1,7 @@
-/** Servers that a recovery gave up. */
+/** Servers that were declared lost in a quorum recovery. */
 import type { ContainerFacts, Facts, GoneServer, ReachableFacts } from '../facts.js';
 
-/** Returns the servers that recoveries of this cluster gave up, as its hosts have recorded them. */
+/** Returns the servers declared lost in this cluster's recoveries, as recorded on its hosts. */
 export function recordedGone(clusterId: string, facts: Facts): readonly GoneServer[] {
   const all = Object.values(facts).flatMap((found) => {
     const state = found.reachable ? found.workdir.state : undefined;
@@ -16,7 +16,7 @@ export interface Returned {
   readonly container: ContainerFacts;
 }
 
-/** Returns the servers that were given up, and whose old data is on a host again. */
+/** Returns the servers that were declared lost but have reappeared with their old data. */
 export function returnedServers(clusterId: string, facts: Facts): readonly Returned[] {
   const recorded = recordedGone(clusterId, facts);
   return Object.values(facts).flatMap((found) => {

@@ -17,9 +17,9 @@ import { runLine } from './steps.js';
 import { addTurn } from './turn.js';
 
 /**
- * Sorts agents by stop order. Unhealthy servers come first, since no other can be spared until they are back; then followers, the leader,
- * and the clients: a client that is newer than its servers gets wrong answers from them.
- * Source: https://developer.hashicorp.com/consul/docs/upgrade/instructions/general
+ * Sorts agents by stop order. Unhealthy servers come first, since no other server is safe to stop until they recover; then followers, the
+ * leader, and the clients, because a client that is newer than its servers gets wrong responses. Source:
+ * https://developer.hashicorp.com/consul/docs/upgrade/instructions/general
  */
 export function inTurn(works: readonly NodeWork[]): NodeWork[] {
   const leaders = new Set(works.map(({ facts }) => addressOf(facts.agent?.leader ?? '')));
@@ -73,7 +73,7 @@ export const turnNote = (group: readonly NodeWork[]): Message =>
 const WITHOUT_LEADER = msg`One server at a time, with no leader to confirm that stopping it is safe. You requested this by entering the cluster name.`;
 
 /**
- * Adds the re-creations of agents.
+ * Adds the recreations of agents.
  * @param life in a new datacenter all at once; otherwise in order, each group after the previous one
  * @param after steps that must succeed before the first agent is stopped
  * @returns their IDs

@@ -1,4 +1,4 @@
-/** What a plan says before nodes leave: what is removed, what the cluster can still lose, and what stays out of reach. */
+/** Issues shown before nodes leave: the resources removed, the remaining failure tolerance, and unreachable hosts. */
 import type { DesiredNode } from '../../desired/types.js';
 import { failuresIn, type Message, msg, serversIn, suggest } from '../../text/index.js';
 import { addressOf, quorumOf, sameAddress } from '../../values/index.js';
@@ -15,7 +15,7 @@ type Given = Pick<Draft, 'topology' | 'nodes' | 'facts' | 'membership' | 'option
 const namesOf = (nodes: readonly { readonly name: string }[]): readonly string[] =>
   nodes.map(({ name }) => name);
 
-/** Reports a member that runs where the plan cannot reach it: its name and its vote cannot be taken from it. */
+/** Reports a running member that the plan cannot reach, so its name and vote cannot be released. */
 function stuckIssue(
   builder: PlanBuilder,
   { name, address, moved, container = 'CONTAINER' }: FormerMember,
@@ -43,7 +43,7 @@ function removalMessage(places: readonly string[], former: readonly string[], ke
     : msg`The document no longer has a node on ${places}: ${former} will leave the cluster, and the containers, files and data there are removed`;
 }
 
-/** Asks before anything is removed from hosts, and names what stays on hosts that cannot be reached. */
+/** Requests confirmation before removing anything from hosts, and lists what remains on unreachable hosts. */
 function removalIssues(builder: PlanBuilder, { topology, membership, options }: Given): void {
   const { leaving, hosts, gone } = membership;
   if (hosts.length > 0) {
@@ -79,7 +79,7 @@ function removalIssues(builder: PlanBuilder, { topology, membership, options }: 
     });
 }
 
-/** Asks before a datacenter ends, and refuses to end the one that manages the ACLs of all. */
+/** Requests confirmation before removing a datacenter, and blocks removal of the primary ACL datacenter. */
 function datacenterIssues(builder: PlanBuilder, { topology, facts, membership }: Given): void {
   const names = new Set(topology.datacenters.map(({ name }) => name));
   const primaries = new Set(
@@ -106,7 +106,7 @@ function datacenterIssues(builder: PlanBuilder, { topology, facts, membership }:
   }
 }
 
-/** Asks before a datacenter can lose fewer servers than until now, and refuses what would end its quorum. */
+/** Requests confirmation before reducing a datacenter's failure tolerance, and blocks changes that would break quorum. */
 function quorumIssues(
   builder: PlanBuilder,
   datacenter: string,
@@ -149,7 +149,7 @@ function quorumIssues(
     });
 }
 
-/** Reports what becomes of nodes that the document no longer has, or has on another host. */
+/** Reports the effects on nodes that were removed from the document or moved to another host. */
 export function leavingIssues(builder: PlanBuilder, given: Given): void {
   const { topology, nodes, facts, membership } = given;
   const { leaving, stuck, hosts } = membership;

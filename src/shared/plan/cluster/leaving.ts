@@ -1,4 +1,4 @@
-/** Makes nodes leave the cluster that the document no longer has, or has on another host. */
+/** Plans the graceful leave of nodes that were removed from the document or moved to another host. */
 import { addRegistrarRemoval } from '../../features/registrar/plan-removal.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
@@ -21,7 +21,7 @@ const removePeer = (address: string): string =>
     `-address=${endpoint(canonicalAddress(address), 8300)}`,
   ]);
 
-/** @param host where its agent runs; undefined if it is dead and out of reach */
+/** @param host where its agent runs; undefined if it is dead and unreachable */
 function titleOf(member: string, host: string | undefined, address: string, moved: boolean): Message {
   if (host === undefined)
     return moved
@@ -108,8 +108,8 @@ function addPreviousRemoval(lane: Lane, { at, server }: FormerMember, keepData: 
 }
 
 /**
- * Adds the steps for members whose name or host a new agent takes: it cannot join before they have left. Servers take turns: the next one
- * leaves when the successor of the previous one is a voter.
+ * Adds the leave steps for members whose name or host a new agent takes over, since it cannot join before they have left. Servers leave one
+ * at a time, each after the previous one's successor has become a voter.
  * @param needs steps that must succeed before any of them leaves
  */
 export function addMoves(
@@ -132,7 +132,7 @@ export function addMoves(
     const lane = builder.lane(work.node);
     voters = voters.filter((one) => one !== member);
     const others = voters.filter(({ datacenter }) => datacenter === member.datacenter);
-    // Everything is ready on the new host by then: the cluster has one server less for as short as possible.
+    // Prepare the new host first, to minimize the time that the cluster is one server short.
     const ready = [...needs, ...opened, ...turn, ...(lane.last === undefined ? [] : [lane.last])];
     const next = { ...work, after: addLeave(builder, member, works, ready, others) };
     if (!member.moved) addPreviousRemoval(lane, member, keepData);
@@ -145,8 +145,7 @@ export function addMoves(
 }
 
 /**
- * Adds the steps that make all other former members leave, one server after the other, and that remove what hosts without a node still
- * have.
+ * Adds the steps that make all other former members leave, one server at a time, and that clean up hosts without a node.
  * @returns IDs of the steps that make agents leave
  */
 export function addLeaving(

@@ -45,7 +45,7 @@ export function lifeOf(nodes: readonly DesiredNode[], facts: Facts): Life {
   const bootstrapped = seen.some(({ node, found }) => {
     if (found.agent !== undefined) return found.agent.peers.length > 0;
     const existing = existingContainer(node, found);
-    // Unreadable data of a server that does not answer counts as worth keeping.
+    // Assume that an unresponsive server with unreadable data has data to preserve.
     return (
       node.role === 'server' &&
       existing !== undefined &&
@@ -64,12 +64,12 @@ export function lifeOf(nodes: readonly DesiredNode[], facts: Facts): Life {
 /** Returns whether a datacenter has lost its leader, so that no agent may be stopped. */
 export const isLeaderless = ({ life }: { readonly life: Life }): boolean => life === 'leaderless';
 
-/** Issue code for agents that a plan does not re-create because their datacenter has no leader. */
+/** Issue code for agents that a plan does not recreate because their datacenter has no leader. */
 export const NO_LEADER = 'no-leader';
 
 /**
- * Reports what remains to be done in a datacenter without a leader.
- * @param restarts restarts of all agents are left out, too
+ * Reports the changes that are deferred in a datacenter without a leader.
+ * @param restarts restarts of all agents are deferred too
  * @param alone nothing else is planned, so there is nothing to apply
  */
 export function sayLeaderless(

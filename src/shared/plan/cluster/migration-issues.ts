@@ -37,7 +37,7 @@ function unseenServers(builder: PlanBuilder, draft: Draft, own: readonly Desired
   });
 }
 
-/** Returns what the document changes besides the servers; old and new ones could not, or not safely, form one cluster. */
+/** Returns any other change in the document that would prevent old and new servers from safely forming one cluster. */
 function otherChange({ topology, facts }: Draft, own: readonly DesiredNode[]): Message | undefined {
   for (const { facts: found, container } of formerServers(own, facts)) {
     if (!container.running) continue;
@@ -54,7 +54,7 @@ function migrationIssues(builder: PlanBuilder, draft: Draft, name: string): void
   const { nodes, facts, membership } = draft;
   const own = nodes.filter(({ datacenter }) => datacenter === name);
   const voters = votersOf(name, facts);
-  // These leave before their successors start; a successor that is a client never makes up for the vote.
+  // These leave before their successors start; a successor that is a client does not replace the vote.
   const first = membership.leaving.filter(
     ({ datacenter, server, successor }) => datacenter === name && server && successor !== undefined,
   );
@@ -101,7 +101,7 @@ function migrationIssues(builder: PlanBuilder, draft: Draft, name: string): void
     });
 }
 
-/** Blocks servers whose data belongs to another datacenter than the document says: Consul cannot rename a datacenter. */
+/** Blocks servers whose data belongs to a different datacenter than the document specifies: Consul cannot rename a datacenter. */
 function renamedDatacenter(builder: PlanBuilder, { nodes, facts, topology }: Draft, name: string): void {
   const running = nodes.flatMap((node) => {
     const found = node.role === 'server' && node.datacenter === name ? facts[node.host] : undefined;
@@ -110,7 +110,7 @@ function renamedDatacenter(builder: PlanBuilder, { nodes, facts, topology }: Dra
     if (own === undefined || !runsServer(own) || own.voted === false) return [];
     return [{ node: node.node, datacenter: datacenterOfContainer(own) }];
   });
-  // A server that was started under a mistyped name may return to the others.
+  // A server started with a mistyped datacenter name may be moved back to its original datacenter.
   const strayed = (datacenter: string): boolean =>
     running.some((one) => one.datacenter === name) &&
     !topology.datacenters.some((one) => one.name === datacenter);

@@ -1,4 +1,4 @@
-/** Old containers that an interrupted re-creation left beside their replacements. */
+/** Old containers that an interrupted recreation left beside their replacements. */
 import { msg } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { NodeWork } from '../host/work.js';

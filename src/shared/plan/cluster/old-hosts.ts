@@ -1,4 +1,4 @@
-/** Hosts that a plan clears of an earlier agent of a node that the document has on another host. */
+/** Hosts from which a plan removes the old agent of a node that has moved to another host. */
 import { msg } from '../../text/index.js';
 import { allNodes } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';

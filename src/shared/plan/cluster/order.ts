@@ -31,7 +31,7 @@ export interface Order {
 export interface Ordered {
   /** Steps that verify the quorum of every datacenter. */
   readonly proven: readonly string[];
-  /** The same, and the re-creations of clients: later steps that stop agents wait for these. */
+  /** The same, and the recreations of clients: later steps that stop agents wait for these. */
   readonly ended: readonly string[];
   /** Steps after which every agent has its token; undefined if no tokens are created. */
   readonly given: readonly string[] | undefined;
@@ -41,7 +41,7 @@ export interface Ordered {
 const hasAgent = ({ node, need }: NodeWork): boolean =>
   node.role === 'server' || need === 'none' || need === 'later';
 
-/** Adds the starts and re-creations of all agents, with the tokens that they need. */
+/** Adds the starts and recreations of all agents, with the tokens that they need. */
 export function addInOrder(builder: PlanBuilder, order: Order): Ordered {
   const { topology, datacenters, rollOut, secrets } = order;
   const works = datacenters.flatMap((datacenter) => datacenter.works);

@@ -1,4 +1,4 @@
-/** What is left of a datacenter that has lost its quorum: servers with their data, and servers that cannot be asked. */
+/** State of a datacenter that has lost quorum: surviving servers with data, and unreachable servers. */
 import { imageFamily } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { addressOf, canonicalAddress, endpoint, quorumOf } from '../../values/index.js';
@@ -9,7 +9,7 @@ import { recordedGone } from './gone.js';
 /** Consul's port for Raft and other RPC between servers. */
 const SERVER_PORT = 8300;
 
-/** A server whose data is there. */
+/** A server that still has its data. */
 export interface Survivor {
   readonly node: DesiredNode;
   readonly found: ReachableFacts;
@@ -21,14 +21,14 @@ export interface Survivor {
   readonly lastIndex?: number;
 }
 
-/** A server that may come back with its data: only a person knows whether it is gone for good. */
+/** A server that may return with its data. Only the user can declare it permanently lost. */
 export interface MissingServer {
   /** Node name; its address if the document does not have it. */
   readonly name: string;
   readonly datacenter: string;
   /** Absent if no remaining server knows it. */
   readonly id?: string;
-  /** Seen to be off: Docker does not start its container again, or its data is gone. */
+  /** Known to be down: Docker will not restart its container, or its data is gone. */
   readonly off?: true;
 }
 
@@ -36,9 +36,9 @@ export interface Outage {
   readonly datacenter: string;
   readonly survivors: readonly Survivor[];
   readonly missing: readonly MissingServer[];
-  /** Servers named as gone whose container could still start by itself. */
+  /** Servers declared lost whose container could still restart automatically. */
   readonly notOff: readonly Survivor[];
-  /** Servers whose data is there without a container: `apply` re-creates them. */
+  /** Servers whose data is there without a container: `apply` recreates them. */
   readonly restartable: readonly DesiredNode[];
   /** Voters before the loss, and how many of them a leader needs. */
   readonly voters: number;
@@ -66,7 +66,7 @@ function survivorOf(node: DesiredNode, found: ReachableFacts): Survivor | undefi
   };
 }
 
-/** A voter as an agent tells it: older ones tell only the address. */
+/** A voter as reported by an agent. Older agents report only the address. */
 interface Voter {
   readonly id?: string;
   /** `10.0.0.1:8300` */
@@ -89,9 +89,9 @@ const isOff = ({ container }: Survivor): boolean =>
   !container.running && !container.restarting && ['', 'no'].includes(container.restart);
 
 /**
- * Returns what is left of a datacenter without a leader.
+ * Returns the surviving and missing servers of a datacenter without a leader.
  * @param nodes servers of the datacenter in the document
- * @param gone names of servers that a person has declared gone for good
+ * @param gone names of servers that the user declared permanently lost
  */
 export function outageOf(
   datacenter: string,
@@ -105,7 +105,7 @@ export function outageOf(
   });
   const withData = reachable.flatMap(({ node, found }) => survivorOf(node, found) ?? []);
   const recorded = recordedGone(nodes[0]?.clusterId ?? '', facts);
-  // One that an earlier recovery gave up does not count, even if the others have let it vote again.
+  // Exclude a server declared lost in an earlier recovery, even if it has become a voter again.
   const named = withData.filter(
     ({ node, id }) => gone.includes(node.node) || recorded.some((one) => one.id === id),
   );

@@ -1,8 +1,8 @@
 /**
- * Servers that were off for so long that Consul refuses to start them (from 1.15.3 on): an old one could bring back what the others have
- * removed. If all were off together, none has newer data, and the file from which Consul computes the time may be deleted, as its
- * documentation says; if others are running, the old one rejoins with fresh data.
- * Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#server_rejoin_age_max
+ * Servers that were down for so long that Consul (1.15.3 and later) refuses to start them, because they could restore data that the others
+ * have deleted. If all were down together, none has newer data, and Consul's documentation allows deleting the file with the last-seen
+ * time. If others are running, the old server rejoins with fresh data. Source:
+ * https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#server_rejoin_age_max
  */
 import { imageFamily } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';

@@ -1,4 +1,4 @@
-/** Servers that a recovery gave up, and that are back with their old data. */
+/** Servers that were declared lost in a recovery and have returned with their old data. */
 import { desiredNodes } from '../../desired/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
@@ -15,16 +15,16 @@ import { type Returned, returnedServers } from './gone.js';
 import { addLeave } from './leaving.js';
 import { addRemoval } from './steps.js';
 
-/** Says that a server must not go on with its old data. */
+/** Returns the message that a server must not continue with its old data. */
 export const hasReturned = ({ node, since }: Pick<GoneServer, 'node' | 'since'>): Message =>
   msg`${node} was declared permanently lost in the recovery of ${since}, but is back with its old data: with other such servers, it can elect a second leader`;
 
-/** What to do about it. */
+/** Hint for a returned server. */
 export const WIPE_HINT = msg`Run a recovery to delete its old data${suggest('recover')}. Then apply again.`;
 
 /**
- * Reports the returned servers in an apply. One on a host without a node is removed like any former node; one on the host of a node blocks
- * the plan, which would take it for that node.
+ * Reports the returned servers in an apply. One on a host without a node is removed like any former node; one on a node's host blocks the
+ * plan, which would mistake it for that node.
  */
 export function reportReturned(builder: PlanBuilder, topology: Topology, facts: Facts): void {
   const placed = new Set(desiredNodes(topology).map(({ host }) => host));
@@ -66,7 +66,7 @@ function volumeOf({ facts: { volume }, container }: Returned, clusterId: string)
 /**
  * Adds the steps that delete the container and the data of a returned server.
  * @param node the server, on the host where it has returned
- * @param leavesFrom datacenter that may count on it again; undefined: it is only stopped, because its name may belong to another agent now
+ * @param leavesFrom datacenter that may have re-added it; undefined: it is only stopped, because its name may belong to another agent now
  * @returns the last step's ID
  */
 function addWipe(
@@ -95,8 +95,7 @@ const counts = ({ peers, members = [] }: AgentFacts, address: string): boolean =
   members.some((member) => member.alive && sameAddress(member.address, address));
 
 /**
- * Adds the steps that wipe all returned servers, on any host of the document. They leave one after the other where the cluster may count on
- * them again.
+ * Adds the steps that wipe all returned servers, on any host of the document. Those that the cluster may have re-added leave one at a time.
  * @returns whether there are any
  */
 export function addWipes(builder: PlanBuilder, topology: Topology, facts: Facts): boolean {

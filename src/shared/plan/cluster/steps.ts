@@ -1,4 +1,4 @@
-/** Steps for containers and for the cluster as a whole: start, re-create, join, quorum, network. */
+/** Steps for containers and for the cluster as a whole: start, recreate, join, quorum, network. */
 import { joinAddress } from '../../consul/index.js';
 import { DOCKER_SOCKET, mountText } from '../../desired/index.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
@@ -43,7 +43,7 @@ export function runLine(container: DesiredContainer): string {
   return `${commandLine(dockerRun(container))}${group}`;
 }
 
-/** Returns what has to happen with a node's container. A bootstrapped cluster is not changed for bootstrap flags alone. */
+/** Returns the change that a node's container needs. A bootstrapped cluster is not changed for bootstrap flags alone. */
 export function containerNeed(
   node: DesiredNode,
   facts: ReachableFacts,

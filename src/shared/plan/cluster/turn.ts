@@ -1,7 +1,7 @@
 /**
- * The turn of an agent that is stopped and started again: files that its container reads at start are written then, and not before. A host
- * that reboots earlier starts the old container with the old files; an agent of 1.11 would not start with a `tls` block.
- * Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/tls
+ * An agent's turn in a rolling restart. Files that its container reads at start are written only then, so that a host that reboots earlier
+ * starts the old container with the old files; a 1.11 agent would not start with a `tls` block. Source:
+ * https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/tls
  */
 import type { Lane } from '../builder.js';
 import { addServiceFiles } from '../host/services.js';
@@ -21,6 +21,6 @@ export function addTurnFiles(lane: Lane, { input, firewall, secrets, services }:
   addSecretFiles(lane, secrets);
 }
 
-/** Adds the same steps within the agent's turn: after `needs`, and once the cluster can spare the agent. */
+/** Adds the same steps within the agent's turn: after `needs`, and once the agent is safe to stop. */
 export const addTurn = (lane: Lane, files: TurnFiles, needs: readonly string[]): void =>
   lane.turn(needs, () => addTurnFiles(lane, files));

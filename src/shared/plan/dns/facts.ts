@@ -20,7 +20,7 @@ export interface ResolvedFacts {
   readonly version: number;
   /** Programs on the host use it: through its stub in resolv.conf, or through nsswitch.conf. */
   readonly asked: boolean;
-  /** DNS servers that it asks for every name, without those of links and without ours. */
+  /** Its global DNS servers, excluding per-link servers and ours. */
   readonly global: readonly string[];
   /** Digest of our file, if it exists. */
   readonly sha256?: string;
@@ -33,7 +33,7 @@ export interface DnsFacts {
   readonly subnets: readonly string[];
   /** firewalld accepts all traffic from the bridge. */
   readonly bridgeTrusted: boolean;
-  /** Current resolvers of the host; stubs on loopback are replaced by the servers that they ask. */
+  /** Current resolvers of the host; loopback stubs are replaced by their upstream servers. */
   readonly resolvers: readonly string[];
   readonly search: readonly string[];
   readonly daemonJson: EngineFileFacts;
@@ -48,7 +48,7 @@ export interface DnsFacts {
   readonly resolved?: ResolvedFacts;
 }
 
-/** DNS settings that Raftyard changed on a host, and those that it took over from it. */
+/** DNS settings that Raftyard changed on a host, and those that it inherited from the host. */
 export interface DnsRecord {
   /** The host's resolvers, if the document names none: recorded so that a later apply uses the same ones. */
   readonly upstream: readonly string[];

@@ -13,7 +13,7 @@ type Block = (code: IssueCode, message: Message, hint: Message) => void;
 /** First systemd version whose resolved.conf accepts ports. https://www.freedesktop.org/software/systemd/man/latest/resolved.conf.html */
 const RESOLVED_PORTS = 246;
 
-/** Hints that make the usual programs on port 53 release one address. */
+/** Hints on how to make common programs on port 53 release an address. */
 const ROOM: Readonly<Record<string, (address: string) => Message>> = {
   dnsmasq: (address) =>
     msg`Set \`bind-interfaces\` and \`except-interface=${address}\` in dnsmasq and restart it, or stop it.`,
@@ -180,7 +180,7 @@ export function restartIssue(
   ];
 }
 
-/** Returns one sentence on what a restart of the engine does to the containers of its host. */
+/** Describes in one sentence how an engine restart affects the host's containers. */
 export function restartWords(node: DesiredNode, facts: ReachableFacts): Message {
   if (facts.docker?.liveRestore === true)
     return msg`Docker Engine is restarted; live-restore keeps all containers running.`;

@@ -121,7 +121,7 @@ interface EngineWish {
   readonly search: readonly string[];
 }
 
-/** Returns the lists that the engine needs: Consul first, then the entries of others, then the rest. */
+/** Returns the engine's desired DNS lists: Consul first, then entries that Raftyard did not add, then the rest. */
 function engineWish(wanted: DesiredDns, facts: ReachableFacts, dns: DnsFacts): EngineWish {
   const recorded = facts.workdir.state?.dns;
   const { bridge } = dns;

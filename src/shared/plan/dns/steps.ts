@@ -236,7 +236,7 @@ export function addNames(builder: PlanBuilder, works: readonly NodeWork[]): void
       action.kind === 'quorum' && action.datacenter === datacenter ? [id] : [],
     );
     const names = new Set(same.map(({ node }) => node.node));
-    // Clients are re-created after the quorum check: no engine restarts meanwhile, and a client that fails blocks none.
+    // Clients are recreated after the quorum check: no engine restarts meanwhile, and a client that fails blocks none.
     const startAfter = builder.steps.flatMap(({ id, node = '', action }) =>
       action.kind === 'container-replace' && names.has(node) ? [id] : [],
     );

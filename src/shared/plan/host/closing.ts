@@ -40,7 +40,7 @@ export function addClosing(
 
 /**
  * Adds the steps that close obsolete rules, after everything else: an agent whose address changes uses its former one until it is
- * re-created.
+ * recreated.
  * @param taken steps after which former nodes may be removed from the record
  */
 export function addStaleClosing(

@@ -54,7 +54,7 @@ function mountsDiffer(existing: ContainerFacts, desired: DesiredContainer): bool
 }
 
 export interface Difference {
-  /** Differences that require re-creation now, as text. */
+  /** Differences that require recreation now, as text. */
   readonly now: readonly Message[];
   /** Whether the agent options differ in bootstrap flags only. */
   readonly bootstrapOnly: boolean;
@@ -86,7 +86,7 @@ export function containerDifference(
 
 /**
  * Returns whether the agent runs with other configuration files (not the start script) than desired: the files on the host differ, or an
- * interrupted run updated them and did not re-create the container.
+ * interrupted run updated them and did not recreate the container.
  */
 export function staleConfiguration(
   node: DesiredNode,

@@ -1,4 +1,4 @@
-/** Whether a host has the image that the document names, and how it gets there. */
+/** Checks whether a host has the document's image, and plans its pull or upload. */
 import { imageFamily } from '../../consul/index.js';
 import { provenPath } from '../../desired/index.js';
 import type { DesiredImage, DesiredNode } from '../../desired/types.js';
@@ -11,7 +11,7 @@ import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
 import { type HostInput, uploadPath } from './steps.js';
 
-/** What a plan may know of the archive from which images are loaded. */
+/** Information about the image archive that is available to a plan. */
 export interface ArchiveKnown {
   /** Why it cannot be verified to contain the pinned image; absent if it can, or if nothing is pinned. */
   readonly unproven?: Text;
@@ -49,8 +49,8 @@ export function hasImage(node: Pick<DesiredNode, 'image'>, facts: ReachableFacts
 }
 
 /**
- * Returns the Consul version that a newly created container will run: from the image on the host, else from the tag, in repositories where
- * that is Consul's version. Undefined if unknown: the tags of other repositories may number anything.
+ * Returns the Consul version that a new container will run: from the image on the host, or else from the tag in repositories whose tags are
+ * Consul versions. Undefined if unknown.
  */
 export function versionToCome({ image, container }: DesiredNode, facts: ReachableFacts): string | undefined {
   const { family, version } = imageFamily(container.image);
@@ -122,8 +122,8 @@ export function archiveBlocker(
 }
 
 /**
- * Returns a warning for hosts that have to pull, and whose engine did not find the image at the registry; otherwise null. It is no blocker:
- * the check bypasses mirrors, and a mirror of the engine may have the image.
+ * Returns a warning for hosts that have to pull and whose engine did not find the image in the registry; otherwise null. It is not a
+ * blocker: the check bypasses mirrors, and the engine's mirror may have the image.
  */
 export function pullWarning(nodes: readonly DesiredNode[], facts: Facts, archive: boolean): PlanIssue | null {
   if (archive) return null;

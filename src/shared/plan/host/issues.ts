@@ -71,7 +71,7 @@ export function changeableBlockers(
 
 /**
  * Returns the problems that prevent Raftyard from working on the host at all.
- * @param own the node's container, unless it belongs to someone else
+ * @param own the node's container, unless it is unmanaged
  */
 export function hostBlockers(
   node: DesiredNode,
@@ -158,7 +158,7 @@ export function adoptedStays(node: DesiredNode, existing: ContainerFacts | undef
   };
 }
 
-/** Returns the old container that an interrupted re-creation left; undefined if there is none. */
+/** Returns the old container that an interrupted recreation left; undefined if there is none. */
 export function leftAside(
   node: DesiredNode,
   facts: ReachableFacts,
@@ -190,7 +190,7 @@ export function grpcBlocker(node: DesiredNode): PlanIssue | null {
   };
 }
 
-/** Returns the conflicts with what is on the host and is not ours. */
+/** Returns the conflicts with unmanaged resources on the host. */
 export function conflicts(input: HostInput, existing: ContainerFacts | undefined): PlanIssue[] {
   const { node, facts, adopted } = input;
   const issues: PlanIssue[] = [];
@@ -268,10 +268,10 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
 }
 
 /**
- * Returns an issue for a change of image that the data would not survive, or might not if a version is unknown; otherwise null. The image
- * family determines where the data is: another path (a mirror, a private registry) does not matter. The same name can also stand for
- * another image: by another digest, or since it was pulled again.
- * @param replaces its container is re-created
+ * Returns an issue for an image change that would lose the data, or might if a version is unknown; otherwise null. The image family
+ * determines where the data is, so a different path (a mirror, a private registry) does not matter. The same name can also refer to a
+ * different image: by digest, or after another pull.
+ * @param replaces its container is recreated
  */
 export function upgradeBlocker(
   node: DesiredNode,
@@ -299,7 +299,7 @@ export function upgradeBlocker(
       message: msg`${change}: the version of ${version === undefined ? existing.image : name} is unknown, so the new Consul may not be able to read the data`,
     };
   const enterprise = isEnterprise(existing.image, version) && isEnterprise(node.container.image, next);
-  // A client keeps no Raft data: one that an upgrade left out follows its servers at once.
+  // A client has no Raft data, so one that an upgrade skipped can move directly to its servers' version.
   if (node.role === 'client' && from.dataDir === to.dataDir && reaches(next, version ?? '') === true)
     return null;
   const reason =

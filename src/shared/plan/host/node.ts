@@ -1,4 +1,4 @@
-/** Plans one host: its steps that depend on no other host, and what is left for its agent's turn. */
+/** Plans one host: the steps that depend on no other host, and the work deferred to its agent's turn. */
 import { LAST_STAGE } from '../../desired/index.js';
 import { asideName, CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
@@ -59,21 +59,21 @@ export interface PlanOptions {
   readonly adopt?: boolean | undefined;
   /** Images are loaded from an archive on this computer instead of pulled. */
   readonly archive?: boolean;
-  /** What is known of that archive; needed if the image is pinned. */
+  /** Information about that archive; required if the image is pinned. */
   readonly archiveKnown?: ArchiveKnown;
-  /** What a plan may know of the cluster's secrets; needed if the document requires some. */
+  /** Non-secret information about the cluster's secrets; required if the document uses any. */
   readonly secrets?: PlanSecrets;
-  /** From now on autopilot's MinQuorum follows the number of servers. */
+  /** From now on, autopilot's MinQuorum tracks the number of servers. */
   readonly minQuorum?: boolean | undefined;
   /** false: save no snapshot before servers are upgraded or their data is deleted. */
   readonly snapshot?: boolean | undefined;
-  /** Absent: every server that answers can give a snapshot. */
+  /** Absent: every responding server can provide a snapshot. */
   readonly snapshotAccess?: SnapshotAccess | undefined;
   /** This computer has deployed the cluster, and has not destroyed it since. */
   readonly deployed?: boolean | undefined;
   /** Keep the data volumes of nodes that leave. */
   readonly keepData?: boolean | undefined;
-  /** The cluster's name, typed by a user: agents are re-created without a leader that could confirm that they can be spared. */
+  /** The cluster's name, typed by the user to allow recreating agents without a leader to confirm that they are safe to stop. */
   readonly withoutLeader?: string | undefined;
 }
 
@@ -141,7 +141,7 @@ const orphans = (
       message: msg`${name} belongs to this cluster, but not to any node in the document; destroy removes it`,
     }));
 
-/** Returns the issues of a container that is re-created now, or only later. */
+/** Returns the issues of a container that is recreated now, or only later. */
 function containerIssues(node: DesiredNode, need: Need): readonly PlanIssue[] {
   if (need === 'later')
     return [
@@ -170,7 +170,7 @@ interface Wanted {
   readonly held?: readonly Message[];
 }
 
-/** Returns whether a client would find no server after its next start, because all that it joins are leaving. */
+/** Returns whether a client would find no server after its next start, because all of its join addresses are leaving. */
 function losesServers({ node, membership }: HostInput, existing: ContainerFacts | undefined): boolean {
   if (node.role !== 'client' || existing === undefined) return false;
   if (membership.leaving.length + membership.hosts.length === 0) return false;
@@ -187,7 +187,7 @@ function allowed(
 ): Wanted {
   if (wanted.need !== 'replace' || existing === undefined) return wanted;
   if (options.life !== 'leaderless' || options.withoutLeader === node.clusterName) return wanted;
-  // An interrupted re-creation continues: its agent is already stopped, and its container renamed.
+  // An interrupted recreation continues: its agent is already stopped, and its container renamed.
   if (!existing.running && existing.name === asideName(node.container.name)) return wanted;
   return { need: existing.running ? 'none' : 'start', why: [], held: wanted.why };
 }
@@ -232,7 +232,7 @@ function endingOf(input: HostInput, firewall: FirewallNeed): Pick<NodeWork, 'end
 
 /**
  * Adds the steps that a host can run before its agent's turn, and all of its issues.
- * @returns what is known of the node; null if an issue prevents any work there
+ * @returns the node's planning state; null if an issue prevents any work there
  */
 export function planNode(
   node: DesiredNode,

@@ -1,4 +1,4 @@
-/** The ports that a node's agent opens, and what already listens there. Preflight and plan use the same answer. Pure. */
+/** The ports that a node's agent opens, and conflicting listeners. Shared by preflight and planning. Pure. */
 import {
   type AgentOption,
   imageFamily,
@@ -40,7 +40,7 @@ function addressIn(options: readonly AgentOption[], name: string, fallback?: str
   return value !== undefined && isIpAddress(value) && !isUnspecified(value) ? value : undefined;
 }
 
-/** An agent whose ports are asked for: the desired one, or the one that runs. */
+/** The desired or the running agent. */
 type Agent = Pick<DesiredNode, 'role' | 'secret' | 'dns' | 'version'> & {
   readonly container: { readonly image: string; readonly command: readonly string[] };
 };

@@ -1,4 +1,4 @@
-/** Removes from a host what Raftyard created there for a cluster, and restores what was there before. */
+/** Removes a cluster's resources from a host and restores the host's previous state. */
 
 import { provenPath } from '../../desired/index.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
@@ -30,7 +30,7 @@ export interface DestroyOptions {
   readonly keepData?: boolean;
 }
 
-/** How the remains of one node are removed. */
+/** Options for removing one node's resources. */
 interface Removal extends DestroyOptions {
   /** Steps that must succeed before its container is removed. */
   readonly needs?: readonly string[];
@@ -59,7 +59,7 @@ export function addVolumeRemoval(lane: Lane, name: string, role: Role | undefine
 
 const roleOf = (container: ContainerFacts): Role => (runsServer(container) ? 'server' : 'client');
 
-/** Adds the steps that remove from a host what Raftyard created there for a cluster. */
+/** Adds the steps that remove a cluster's resources from a host. */
 export function removeNode(
   node: DesiredNode,
   facts: ReachableFacts,
@@ -104,7 +104,7 @@ export function removeNode(
     removeFiles(node, facts, lane);
     return;
   }
-  // The record may be that user's as well, and it says what root restores and removes.
+  // That user could also have altered the host state, which determines what root restores and removes.
   builder.issue({
     severity: 'warning',
     code: 'workdir-changeable',

@@ -163,7 +163,7 @@ export function addServices(
   }
 }
 
-/** Reports what a user should know before services are registered on a host. */
+/** Reports the issues of registering services on a host. */
 export function serviceIssues(
   node: DesiredNode,
   facts: ReachableFacts,

@@ -46,13 +46,16 @@ function isAsReleased({ node, facts }: OnHost, path: string): boolean {
   return content !== undefined && digestAt(facts, path) === sha256Hex(content);
 }
 
-/** What a host's timer needs. */
+/** Changes that a host's timer needs. */
 export type TimerNeed =
   | { readonly kind: 'none' }
   | { readonly kind: 'on'; readonly files: readonly DesiredFile[]; readonly token?: string }
   | { readonly kind: 'off' };
 
-/** Returns what the timer of a host needs. It is on if systemd's link leads to the unit as it should be. @param digest of a template with its secrets */
+/**
+ * Returns the changes that a host's timer needs. The timer counts as enabled if systemd's link points to the correct unit. @param digest of
+ * a template with its secrets
+ */
 export function timerNeed(
   { node, facts }: OnHost,
   digest?: (template: string) => string | undefined,
@@ -71,11 +74,13 @@ export function timerNeed(
   return differs || digestAt(facts, link) === undefined ? { kind: 'on', files } : { kind: 'none' };
 }
 
-/** Returns whether the host's record says that there are snapshots of Raftyard's. It stays there until destroy: a removed timer leaves them. */
+/**
+ * Returns whether the host state records scheduled snapshots. The flag stays until destroy, because removing the timer keeps the snapshots.
+ */
 export const recordsTimer = ({ node, facts }: OnHost): boolean =>
   (node.snapshots !== undefined && facts.systemd) || isRecorded(node, facts);
 
-/** Returns the paths of the timer's files where others have files of their own. */
+/** Returns the timer's paths that are occupied by unmanaged files. */
 export const foreignTimerFiles = (input: OnHost): readonly string[] => {
   const need = timerNeed(input);
   if (need.kind !== 'on' || isRecorded(input.node, input.facts)) return [];
@@ -102,7 +107,7 @@ export function timerIssue({ host, snapshots }: DesiredNode, facts: ReachableFac
 
 const hasToken = ({ node, facts }: OnHost): boolean => digestAt(facts, placesOf(node).token) !== undefined;
 
-/** How the timers of a cluster with ACLs get and lose their tokens; each returns the steps to wait for. */
+/** Creates and revokes the timers' tokens in a cluster with ACLs; each function returns the steps to wait for. */
 interface TimerTokens {
   make(): readonly string[];
   remove(node: string): readonly string[];
@@ -144,8 +149,8 @@ export function addTimers(
 }
 
 /**
- * Adds the step that takes all rights from the timers' tokens before a cluster is destroyed, since its data may be kept. Destroying needs no
- * store of secrets, and Consul lets no token delete itself: one of them deletes the policy of all.
+ * Adds the step that revokes the permissions of the timers' tokens before a cluster is destroyed, since its data may be kept. Destroy does
+ * not require the secret store, and a token cannot delete itself, so one of the tokens deletes their shared policy.
  * @returns the steps to wait for before agents are removed
  */
 export function addRevocation(builder: PlanBuilder, hosts: readonly OnHost[]): readonly string[] {

@@ -32,7 +32,7 @@ export interface HostInput {
   readonly keepsScript?: boolean;
 }
 
-/** Returns the path of a host's record: its state before Raftyard, and what is Raftyard’s. */
+/** Returns the path of the host state file, which records the host's state before Raftyard and the resources that Raftyard manages. */
 export function statePath(workdir: string): string {
   return `${workdir}/.raftyard/state.json`;
 }
@@ -165,7 +165,7 @@ export function firewallNeed({ node, facts, all, adopted, membership }: HostInpu
   };
 }
 
-/** A file that has to be written, and whether someone else created or edited the existing one. */
+/** A file that has to be written, and whether the existing one was created or edited outside Raftyard. */
 export interface FileNeed {
   readonly file: DesiredFile;
   readonly state: 'new' | 'ours' | 'edited' | 'foreign';
@@ -212,19 +212,19 @@ function recordedServices({ node, facts, adopted }: HostInput): Pick<HostState, 
   return services.length === 0 ? {} : { services };
 }
 
-/** Returns what the adopted container has that no document carries. */
+/** Returns the adopted container's settings that a document cannot represent. */
 function beyondOf({ node, facts }: HostInput): Pick<HostState, 'beyond' | 'dataIn'> {
   const { beyond = [], dataIn } = facts.containers.find(({ name }) => name === node.container.name) ?? {};
   return { ...(beyond.length === 0 ? {} : { beyond }), ...(dataIn === undefined ? {} : { dataIn }) };
 }
 
-/** Returns the servers that were given up: every server's host keeps the list, since those that wrote it may leave. */
+/** Returns the servers declared lost. Every server's host keeps the list, since the hosts that first recorded it may leave. */
 function recordedGoneOn({ node, facts, all }: HostInput): Pick<HostState, 'gone'> {
   const gone = node.role === 'server' ? recordedGone(node.clusterId, all) : facts.workdir.state?.gone;
   return gone === undefined || gone.length === 0 ? {} : { gone };
 }
 
-/** Returns the state that the record step writes: the state before the first step, and what is ours from now on. */
+/** Returns the state that the record step writes: the state before the first step, and the resources that Raftyard manages from now on. */
 export function recordedState(input: HostInput, need: FirewallNeed): RecordedState {
   const { node, facts, adopted, membership } = input;
   const previous = facts.workdir.state;

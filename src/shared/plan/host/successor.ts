@@ -1,4 +1,4 @@
-/** What a container would lack that Raftyard is to create for an adopted cluster: in place of an adopted one, or beside others. Pure. */
+/** Issues of a new container in an adopted cluster, whether it replaces an adopted container or runs alongside them. Pure. */
 import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg } from '../../text/index.js';
 import type { SecurePart } from '../../topology/index.js';
@@ -7,14 +7,14 @@ import type { AgentFacts, Facts, ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
 import { securedParts, statePath } from './steps.js';
 
-/** What agents were given that a new one needs as well, by part. */
+/** Security settings of the existing agents that a new agent also needs, by part. */
 const IN_FORCE: readonly (readonly [SecurePart, (agent: AgentFacts) => boolean, Message])[] = [
   ['gossip', ({ gossip }) => gossip?.encrypted === true, msg`a gossip key`],
   ['tls', ({ tls }) => tls?.verifyIncoming === true, msg`a certificate`],
   ['acl', ({ acl }) => acl?.deny === true, msg`an ACL token`],
 ];
 
-/** Blocks a new agent in a cluster whose agents someone else gave keys: it could not join. */
+/** Blocks a new agent in a cluster whose keys Raftyard does not manage, because it could not join. */
 function keyless(node: DesiredNode, all: Facts): PlanIssue[] {
   const own = node.secret?.parts.map(({ part }) => part) ?? [];
   const lacking = IN_FORCE.filter(
@@ -40,7 +40,7 @@ function keyless(node: DesiredNode, all: Facts): PlanIssue[] {
   ];
 }
 
-/** Reports data that the adopted container kept outside of itself, and that a new one does not use. */
+/** Reports data in the adopted container's mounts that a new container would not use. */
 function formerData(node: DesiredNode, workdir: ReachableFacts['workdir'], life: Life): PlanIssue[] {
   const dataIn = workdir.state?.dataIn;
   if (dataIn === undefined) return [];
@@ -66,7 +66,7 @@ function formerData(node: DesiredNode, workdir: ReachableFacts['workdir'], life:
       ];
 }
 
-/** Returns the issues of a container that Raftyard is to create where none is. */
+/** Returns the issues of creating a container on a host that has none. */
 export function newcomerIssues(
   node: DesiredNode,
   { workdir }: ReachableFacts,
@@ -91,7 +91,7 @@ export function newcomerIssues(
   ];
 }
 
-/** Returns the blocker for a document that says of a new container where an adopted agent's HTTP API answers. */
+/** Returns the blocker for `httpApi` on a new container; the key applies only to adopted agents. */
 export const apiElsewhere = (node: DesiredNode): PlanIssue[] =>
   node.httpApi === undefined
     ? []

@@ -40,10 +40,13 @@ export function versionBlocker(node: DesiredNode): PlanIssue | null {
   };
 }
 
-/** Hint for a version that may come from a tag of someone's own numbering. */
+/** Hint for a version that may come from a custom tag. */
 export const TAG_MAY_MISLEAD = msg`If the image tag is not the Consul version, load the image on the hosts first so that Raftyard can read the version from it.`;
 
-/** Returns the blocker for a Consul that cannot be secured, otherwise null. Documents are checked only where the image's name tells. */
+/**
+ * Returns the blocker for a Consul version that cannot be secured, otherwise null. Document validation detects this only if the image name
+ * has a version.
+ */
 export function securedBlocker({ host, secret, version }: DesiredNode): PlanIssue | null {
   const late = secret?.parts.find(({ part }) => !has(version, 'feature', `secure.${part}`));
   if (late === undefined) return null;
@@ -137,7 +140,7 @@ export function versionIssues(
 const upgradesIn = (works: readonly NodeWork[]) =>
   works.flatMap(({ node, facts, existing, need }) => {
     if (node.role !== 'server' || need !== 'replace' || existing === undefined) return [];
-    // Not the agent's word: it may answer one preflight and not the next, and the plan would be another one.
+    // Do not use the version that the agent reports: it may respond to one preflight and not the next, which would change the plan.
     const from = imageFamily(existing.image, versionOfImage(existing)).version;
     const to = versionToCome(node, facts);
     const unknown = from === undefined || to === undefined;

@@ -1,4 +1,4 @@
-/** What is known of a node during planning: what its container needs, and what is left for its turn. */
+/** Planning state of a node: the change that its container needs, and the work deferred to its turn. */
 import type { DesiredNode } from '../../desired/types.js';
 import type { GuardNeed } from '../../features/container-api/plan-types.js';
 import type { Message } from '../../text/index.js';
@@ -23,7 +23,7 @@ export interface ServicesNeed {
   readonly reload: boolean;
 }
 
-/** Files to write, and record, before a container is re-created or restarted. */
+/** Files to write, and record, before a container is recreated or restarted. */
 export interface TurnFiles {
   readonly input: HostInput;
   readonly firewall: FirewallNeed;
@@ -35,11 +35,11 @@ export interface NodeWork {
   readonly node: DesiredNode;
   readonly facts: ReachableFacts;
   readonly existing: ContainerFacts | undefined;
-  /** Old container that an interrupted re-creation left. */
+  /** Old container that an interrupted recreation left. */
   readonly aside: ContainerFacts | undefined;
   readonly need: Need;
   readonly why: readonly Message[];
-  /** Why it would be re-created if there were a leader; absent if nothing is left out. */
+  /** Why it would be recreated if there were a leader; absent if nothing is left out. */
   readonly held?: readonly Message[];
   /** Steps that must succeed before its new container starts. */
   readonly after?: readonly string[];
@@ -53,7 +53,7 @@ export interface NodeWork {
     /** Whether a client is restarted once the servers have a leader. */
     readonly restart?: 'always' | 'unless-back';
   };
-  /** Files to write when its container is re-created, or restarted for the first time; absent if none wait for that. */
+  /** Files to write when its container is recreated, or restarted for the first time; absent if none wait for that. */
   readonly turn?: TurnFiles;
   /** Firewall rules of ours to close at the end, and the state recorded then; absent if nothing is removed. */
   readonly ending?: { readonly rules: readonly string[]; readonly state: RecordedState };

@@ -62,7 +62,7 @@ function addBootstrap(
   );
 }
 
-/** Returns how Consul differs from what a step writes. */
+/** Returns the differences between Consul's ACLs and those that a step writes. */
 function differences({ policies, tokens, renew = [] }: Writes, found: TokenFacts): readonly Message[] {
   const kept = tokens.map(({ secret }) => secret).filter((name) => !renew.includes(name));
   const rejected = kept.filter((name) => found.tokens[name]?.stored !== true);
@@ -134,14 +134,14 @@ export function addAllTokens(
 ): string {
   const wanted = wantedAcls(inputs);
   const renew = wanted.tokens.map(({ secret }) => secret);
-  // Other datacenters learn the new tokens by replication, which must go on until their servers have the new replication token.
+  // Other datacenters receive the new tokens by replication, which must keep working until their servers have the new replication token.
   const keepFormer = renew.filter((name) => name === REPLICATION_TOKEN);
   const writes = reset ? { ...wanted, renew, keepFormer, reset } : wanted;
   return addTokenWrites(builder, server, writes, undefined, [addBootstrap(builder, server, reset, needs)]);
 }
 
 /**
- * Returns the IDs of the steps that any use of a token must wait for. If Consul could not be asked for its tokens, as in a new cluster, adds
+ * Returns the IDs of the steps that any use of a token must wait for. If Consul's tokens could not be queried, as in a new cluster, adds
  * the steps that create them on a server of the primary datacenter.
  */
 export function addTokens(
@@ -174,7 +174,7 @@ export function withoutToken(
 }
 
 /**
- * Returns whether a client is re-created with a version that needs more rights than its policy grants: policies are written before it
+ * Returns whether a client is recreated with a version that needs more permissions than its policy grants: policies are written before it
  * starts.
  */
 export const needsMoreRights = (works: readonly NodeWork[]): boolean =>

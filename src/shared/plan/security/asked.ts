@@ -21,7 +21,7 @@ const ROLLING: Readonly<Record<Asked, { readonly message: Message; readonly hint
   },
 };
 
-/** Blocks a plan that lacks the requested step: a roll-out comes first, and without a reachable leader nothing can be done. */
+/** Blocks a plan that lacks the requested step: a rollout comes first, and without a reachable leader nothing can be done. */
 export function askedIssue(builder: PlanBuilder, { change }: RollOut, asked: PlanSecrets['asked']): void {
   if (asked === undefined || builder.steps.some(({ action }) => action.kind === DOES[asked])) return;
   if (change === 'roll-out')

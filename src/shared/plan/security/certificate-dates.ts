@@ -1,4 +1,4 @@
-/** What a plan says about the expiry of the CA, and of certificates that stay on hosts. */
+/** Plan issues about the expiry of the CA and of certificates that remain on hosts. */
 import { type Message, msg, suggest } from '../../text/index.js';
 import { DEFAULT_CERTIFICATE_LIFETIME } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';

@@ -7,7 +7,7 @@ import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import type { NodeWork } from '../host/work.js';
 import type { PlanSecrets, SecretNeed } from './secrets.js';
 
-/** What an agent's certificates need. */
+/** Changes that an agent's certificates need. */
 export interface CertificateNeed {
   /** Certificate files to write. */
   readonly files: readonly SecretNeed[];
@@ -59,8 +59,8 @@ export function addReload(lane: Lane, { certificate: presented }: ReachableFacts
 }
 
 /**
- * Adds restarts of the clients that lost their servers. A client without a valid certificate asks for one at intervals of up to ten
- * minutes, and at once when it starts. Source: agent/auto-config/auto_config.go of Consul 1.16.
+ * Adds restarts of the clients that lost their servers. A client without a valid certificate requests one at intervals of up to ten
+ * minutes, but immediately when it starts. Source: agent/auto-config/auto_config.go of Consul 1.16.
  * @param needs steps after which the servers have a leader
  */
 export function addClientRestarts(

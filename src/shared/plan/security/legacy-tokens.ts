@@ -1,4 +1,4 @@
-/** ACL tokens from before Consul 1.4, which Consul 1.11 and later do not know. */
+/** Legacy ACL tokens from before Consul 1.4, which Consul 1.11 and later do not support. */
 import { type Message, msg, type Text } from '../../text/index.js';
 import { firstWithoutLegacyAcl } from '../../versions/index.js';
 import type { PlanIssue } from '../types.js';
@@ -6,7 +6,7 @@ import type { PlanIssue } from '../types.js';
 /** Legacy tokens of a running cluster by description or ID, or why they are unknown. */
 export type LegacyTokens = { readonly tokens: readonly string[] } | { readonly problem: Text };
 
-/** Returns what has to be done before a Consul runs that does not know these tokens; null if there are none. */
+/** Returns the action required before upgrading to a version without legacy tokens; null if there are no such tokens. */
 export function legacyWords(legacy: LegacyTokens): Message | null {
   const version = firstWithoutLegacyAcl.replace(/\.0$/, '');
   if ('problem' in legacy)

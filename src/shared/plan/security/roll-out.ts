@@ -37,7 +37,7 @@ function wordsOf({ active }: RollOut): Readonly<Record<0 | Stage, Message>> {
   return active.size === 1 ? ACL_WORDS : BOTH_WORDS;
 }
 
-/** Adds the remaining rounds of a roll-out: in each, every agent gets its files and is restarted in its turn. */
+/** Adds the remaining rounds of a rollout: in each, every agent gets its files and is restarted in its turn. */
 export function addRounds(
   builder: PlanBuilder,
   works: readonly NodeWork[],
@@ -62,7 +62,7 @@ export function addRounds(
     const late = works.filter(
       ({ node, need }) =>
         reachedOf(rollOut, node.node) < stage &&
-        // Re-created anyway, with the file of the first stage.
+        // Recreated anyway, with the file of the first stage.
         !(stage === 1 && need === 'replace'),
     );
     const ended: string[] = [];

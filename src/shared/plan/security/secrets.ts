@@ -1,4 +1,4 @@
-/** Secrets in a plan: what a plan may know of them, what blocks it, and the files that contain them. */
+/** Plans secrets: the non-secret information that a plan uses, its blockers, and the files that contain secrets. */
 
 import {
   CA_CERTIFICATE,
@@ -28,7 +28,7 @@ import type { LegacyTokens } from './legacy-tokens.js';
 import { restartDueOf, restartDuePath } from './restart-due.js';
 import { type RollOut, stagesAt } from './stages.js';
 
-/** All that a plan needs to know, and may know, of the cluster's secrets. */
+/** Information about the cluster's secrets for a plan. Contains no secret values. */
 export interface PlanSecrets {
   /**
    * Returns the SHA-256 of a template with its secrets filled in, in hexadecimal; undefined if one of them does not exist yet, or will be
@@ -38,20 +38,19 @@ export interface PlanSecrets {
   /** Rotate the gossip key; also set if an earlier rotation was interrupted. */
   readonly rotate: boolean;
   /**
-   * What a user requests of this plan: a new gossip key, or a new management token to replace a lost one. A plan that cannot do it reports
-   * that.
+   * The requested change: a new gossip key, or a new management token to replace a lost one. A plan that cannot make it reports an issue.
    */
   readonly asked?: 'rotate' | 'reset-acl';
-  /** What a user requests for the token of an application. */
+  /** The requested rotation of an application's token. */
   readonly rotation?: Rotation;
-  /** Undefined if the cluster cannot have such tokens, or its Consul is not to change to one without them. */
+  /** Undefined if the cluster cannot have legacy tokens, or is not being upgraded to a version without them. */
   readonly legacy?: LegacyTokens;
-  /** Hosts that would receive secrets for the first time, of a cluster whose secrets other hosts have. */
+  /** Hosts that would receive the secrets of an existing cluster for the first time. */
   readonly newcomers?: readonly NewHolder[];
   readonly certificates?: CertificateDates;
 }
 
-/** A host with what distinguishes it from another one of the same name. */
+/** A host, with the details that distinguish it from another host of the same name. */
 export interface NewHolder {
   readonly host: string;
   readonly address: string;
@@ -226,7 +225,7 @@ export interface SecretNeed {
 
 /**
  * Returns the secret files that a node lacks, or has with other content; those that the configuration names come first.
- * @param agent whether its agent keeps running, is re-created while it runs, or does not run
+ * @param agent whether its agent keeps running, is recreated while it runs, or does not run
  */
 export function secretNeeds(
   { node, facts, adopted }: HostInput,

@@ -1,6 +1,6 @@
 /**
- * Computes each agent's stage of the TLS, gossip and ACL roll-out: as the agents report it, but until they restart never beyond what was in
- * force when a round wrote their file.
+ * Computes each agent's stage in the TLS, gossip and ACL rollout. Uses the stage that an agent reports, capped until its restart at the
+ * stage in effect when its file was written.
  */
 import { type DesiredNode, LAST_STAGE, type Stage, type Stages } from '../../desired/index.js';
 import type { SecurePart } from '../../topology/index.js';
@@ -31,7 +31,7 @@ const STAGE_OF: Readonly<Record<SecurePart, (agent: AgentFacts) => Reached>> = {
 type Reaches = ReadonlyMap<SecurePart, Reached>;
 
 export interface RollOut {
-  /** What a plan does: enable parts, rotate the gossip key, or neither. Parts are enabled first. */
+  /** The plan's change: enable parts, rotate the gossip key, or neither. Parts are enabled first. */
   readonly change: 'roll-out' | 'rotation' | 'none';
   /** Parts that have not reached their last stage on every agent. */
   readonly active: ReadonlySet<SecurePart>;
@@ -52,7 +52,7 @@ export function stagesAt({ active, now }: RollOut, node: string, stage: Stage): 
   );
 }
 
-/** Returns what is in force, of the parts being rolled out, in a node that has completed all rounds before `round`. */
+/** Returns the effective stages, for the parts being rolled out, of a node that has completed all rounds before `round`. */
 export function inForceBefore({ active, now }: RollOut, node: string, round: Stage): InForce {
   return Object.fromEntries(
     [...active].map((part) => [part, Math.max(round - 1, now.get(node)?.get(part) ?? 0) as Reached]),
@@ -60,7 +60,7 @@ export function inForceBefore({ active, now }: RollOut, node: string, round: Sta
 }
 
 /**
- * Computes the roll-out: parts below their last stage on any agent are active. All agents must then take part: one that misses a round is
+ * Computes the rollout: parts below their last stage on any agent are active. All agents must then take part: one that misses a round is
  * cut off by the next.
  * @param rotate a new gossip key is to replace the current one
  */

@@ -9,7 +9,7 @@ import type { Topology } from '../../topology/types.js';
 import type { AclFacts, Facts, TokenFacts } from '../facts.js';
 import type { PlanSecrets } from './secrets.js';
 
-/** What is said wherever the secret store turns out to be older than the cluster's tokens. */
+/** Message and hint for a secret store that is older than the cluster's tokens. */
 export const OUTDATED_STORE = {
   management: msg`Consul rejects this computer’s management token: the vault, or the recovery kit it was restored from, is outdated`,
   tokens: (names: readonly string[]): Message =>
@@ -19,7 +19,7 @@ export const OUTDATED_STORE = {
 
 export type Seen = AclFacts & { readonly host: string };
 
-/** Returns what preflight has found of the ACLs; undefined if no server with a leader could be asked. */
+/** Returns the ACL facts from preflight; undefined if no server with a leader could be queried. */
 export function aclSeen(facts: Facts): Seen | undefined {
   for (const found of Object.values(facts))
     if (found.reachable && found.acl !== undefined) return { ...found.acl, host: found.host };
@@ -75,7 +75,7 @@ export interface TokenNeeds {
   readonly unknown: readonly string[];
 }
 
-/** Returns what has to be written to Consul. Policies that a user added to a token are no difference. */
+/** Returns the policies and tokens to write to Consul. Policies that a user added to a token are ignored. */
 export function tokenNeeds(inputs: Wanted, found: TokenFacts): TokenNeeds {
   const wanted = wantedAcls(inputs);
   const onNewHosts = new Set(

@@ -57,7 +57,7 @@ function refuseOutdated(builder: PlanBuilder, message: Message): void {
   builder.issue({ severity: 'blocker', code: 'other-tokens', message, hint: OUTDATED_STORE.hint });
 }
 
-/** Says whose tokens stop working at a reset. */
+/** Reports which tokens stop working after a reset. */
 function sayAffected(builder: PlanBuilder, { topology, nodes, facts }: Draft): void {
   const found = tokensSeen(facts);
   const warn = (code: IssueCode, message: Message, hint: Message): void =>
@@ -84,7 +84,7 @@ function sayAffected(builder: PlanBuilder, { topology, nodes, facts }: Draft): v
     );
 }
 
-/** Adds the step that writes what differs. @returns the tokens that get a new secret */
+/** Adds the step that writes the changed policies and tokens. @returns the tokens that get a new secret */
 function addDifferences(
   builder: PlanBuilder,
   draft: Draft,
@@ -176,7 +176,7 @@ function stillUsed(draft: Draft): readonly string[] {
   const replicating = away.some(
     ({ role, datacenter }) => role === 'server' && datacenter !== primaryDatacenter(topology),
   );
-  // The plan removes the registrars on these hosts unless the document wants them.
+  // The plan removes the registrars on these hosts unless the document enables them.
   const reached = new Set(worksOf(draft).map(({ node }) => registrarToken(node.node)));
   return [
     ...[...staying, ...membership.stuck]
@@ -193,7 +193,7 @@ function stillUsed(draft: Draft): readonly string[] {
  */
 export function addLeftoverRemoval(builder: PlanBuilder, draft: Draft): readonly string[] {
   const { topology, facts, membership, options } = draft;
-  // A reset revokes what it finds by itself.
+  // A reset revokes leftover tokens itself.
   const found = options.secrets?.asked === 'reset-acl' ? undefined : tokensSeen(facts);
   const actions = builder.steps.map(({ action }) => action);
   const kept = new Set([

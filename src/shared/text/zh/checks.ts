@@ -1,4 +1,4 @@
-/** What preflight says of a host. */
+/** Preflight findings. */
 import type { Sentences } from './types.js';
 
 export const checks: Sentences = [

@@ -2,7 +2,7 @@
 import type { Sentences } from './types.js';
 
 export const commandHelp: Sentences = [
-  // Titles, and what every command has
+  // Headings and common options
   ['Usage:', '用法:'],
   ['Arguments:', '参数:'],
   ['Options:', '选项:'],

@@ -1,4 +1,4 @@
-/** What commands print, ask and refuse. */
+/** Command output, prompts and errors. */
 import type { Sentences } from './types.js';
 
 export const commandLine: Sentences = [
@@ -110,7 +110,7 @@ export const commandLine: Sentences = [
     'Turn on secure.acl, or keep api: loopback, which Raftyard reaches over SSH. To expose the API anyway, apply with --expose-api.',
     '请启用 secure.acl，或保持 api: loopback（Raftyard 通过 SSH 访问 API）。如仍要开放，请在执行时加上 --expose-api。',
   ],
-  // Apply and what is like it
+  // Apply and related commands
   ['Apply this plan?', '执行此计划？'],
   ['Remove all of this from the hosts?', '从主机上删除以上所有内容？'],
   ['The hosts have nothing that belongs to this cluster.', '主机上没有此集群的任何内容。'],

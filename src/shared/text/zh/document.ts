@@ -1,4 +1,4 @@
-/** The topology document: what is wrong or risky in it, and why it cannot be edited. */
+/** The topology document: validation errors, warnings and edit errors. */
 import type { Sentences } from './types.js';
 
 export const document: Sentences = [

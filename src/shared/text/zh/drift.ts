@@ -1,4 +1,4 @@
-/** What is not as the document says, and who can take it over; who changed a cluster. */
+/** Configuration drift, its remedies, and run history. */
 import type { Sentences } from './types.js';
 
 export const drift: Sentences = [

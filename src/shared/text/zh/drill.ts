@@ -1,4 +1,4 @@
-/** The twin of a cluster on practice hosts, and the restore drill. */
+/** Twin clusters on practice hosts, and the restore drill. */
 import type { Sentences } from './types.js';
 
 export const drill: Sentences = [

@@ -72,7 +72,7 @@ export const hosts: Sentences = [
     'Compare it with `ssh-keygen -lf` on the host, then accept it, or all new keys at once{0}.',
     '请与主机上 `ssh-keygen -lf` 的输出核对后再接受，也可以一次接受所有新密钥{0}。',
   ],
-  // What a document may have
+  // Permissions that a document requests
   ['Allow sending them, now and in the future?', '允许发送，且以后不再询问？'],
   ['Trust and save these keys?', '信任并保存这些密钥？'],
   ['Secrets from this computer will be sent to these hosts:', '本机的机密将发送到以下主机：'],
@@ -447,7 +447,7 @@ export const hosts: Sentences = [
     'Confirm once, in a terminal or in the app, or select OpenSSH yourself{0}.',
     '请在终端或桌面应用中确认一次，或自行选择 OpenSSH{0}。',
   ],
-  // What the window asks for
+  // Requests from the app
   ['the document is invalid', '文档无效'],
   ['See the problems panel.', '请查看问题面板。'],
   ['no host was specified', '未指定主机'],

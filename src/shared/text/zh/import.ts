@@ -1,4 +1,4 @@
-/** What import finds on hosts, and what its document does not carry. */
+/** Import findings, and settings that the imported document cannot represent. */
 import type { Sentences } from './types.js';
 
 export const importing: Sentences = [

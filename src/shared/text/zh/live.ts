@@ -1,4 +1,4 @@
-/** Look-ups: what DNS and the HTTP API answer, and why. */
+/** Lookups: DNS and HTTP API results, with explanations. */
 import type { Sentences } from './types.js';
 
 export const live: Sentences = [
@@ -70,7 +70,7 @@ export const live: Sentences = [
     '此名称未指明是服务、节点还是预定义查询',
   ],
   ['only services, nodes and prepared queries can be looked up', '只能查询服务、节点和预定义查询'],
-  // Which way a request went
+  // Request path
   ['{0} in {1}', '{1} 中的 {0}'],
   ['a server of {0}', '{0} 的某个 server'],
   ['the leader of {0}', '{0} 的 leader'],

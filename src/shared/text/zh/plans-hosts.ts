@@ -1,4 +1,4 @@
-/** Plans: what is done on one host, and what stops it. */
+/** Plans: steps and blockers of a single host. */
 import type { Sentences } from './types.js';
 
 export const planHosts: Sentences = [

@@ -33,7 +33,7 @@ export const range: Sentences = [
   ['copying the C library failed: {0}', '复制 C 库失败：{0}'],
   ['{0} failed ({1}, exit code {2}):\n{3}', '{0}失败（{1}，退出码 {2}）：\n{3}'],
   ['cannot run {0}: {1}', '无法运行 {0}：{1}'],
-  // What it needs
+  // Prerequisites
   ['{0} needs Docker Engine, and none is running', '{0}需要 Docker Engine，而它没有运行'],
   ['Install and start Docker Desktop, then run this again.', '请安装并启动 Docker Desktop，然后重试。'],
   ['{0} needs packages that are not installed: {1}', '{0}需要尚未安装的软件包：{1}'],
@@ -128,7 +128,7 @@ export const range: Sentences = [
   ['Run: raftyard range up --hosts {0}', '请执行：raftyard range up --hosts {0}'],
   ['the practice host {0} has never been started', '练习环境中的 {0} 从未启动过'],
   ['the hosts of the range {0} have no Consul yet', '练习环境 {0} 的主机上还没有 Consul'],
-  // Consul that practice hosts are given
+  // Consul images for practice hosts
   ['it is not a file', '不是文件'],
   ['{0} is truncated', '{0} 不完整'],
   [

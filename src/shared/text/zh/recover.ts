@@ -22,7 +22,7 @@ export const recover: Sentences = [
     '数据副本（确认一切正常后请自行删除）：{0}',
   ],
   ['Nothing was deleted. Data copies made so far: {0}', '没有删除任何数据。已创建的数据副本：{0}'],
-  // What prevents it
+  // Blockers
   [
     'every datacenter has a leader, or never had one: there is nothing to recover',
     '每个数据中心都有 leader，或从未有过：没有需要恢复的',

@@ -18,7 +18,7 @@ async function startWith(event: string, payload: object) {
     'app:info': { settings: { language: 'en' }, locale: 'en' },
     'app:ready': { open: opened('first.raftyard'), applyAtOnce: false },
   };
-  // The start subscribes to the stores for good, so it gets its own.
+  // Start-up subscribes to the stores permanently, so it needs fresh modules.
   vi.resetModules();
   const { startApp } = await import('../../../../src/renderer/app/start.js');
   const { onLanguageChange } = await import('../../../../src/renderer/i18n/index.js');

@@ -1,4 +1,4 @@
-/** What is applied: only what was planned from this document, and agreed to. */
+/** Only a confirmed plan of the current document is applied. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { runDisplayedPlan } from '../../../../src/renderer/commands/plan-action.js';
 import { useDocument } from '../../../../src/renderer/stores/document.js';

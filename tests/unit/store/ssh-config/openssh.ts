@@ -1,4 +1,4 @@
-/** What OpenSSH itself makes of a client configuration: the authority on its own format. */
+/** Parses a client configuration with OpenSSH itself, as the reference implementation. */
 import { spawnSync } from 'node:child_process';
 import { homedir, userInfo } from 'node:os';
 import { evaluate, readBlocks } from '../../../../src/main/store/ssh-config/index.js';

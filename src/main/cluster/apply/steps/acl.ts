@@ -30,7 +30,7 @@ import { secretsOf } from './secrets.js';
 const DEADLINE_MS = 60_000;
 const PAUSE_MS = 250;
 
-/** What is needed to reach the agents of a cluster. */
+/** Context needed to reach the agents of a cluster. */
 export type Reach = Pick<StepContext, 'connection' | 'connectionOf' | 'nodes' | 'signal'>;
 
 /** Returns the API of the step's server, which may be one that the document no longer has. */
@@ -119,9 +119,9 @@ async function claim(api: ConsulApi, context: StepContext, reset: boolean, forme
 }
 
 /**
- * Bootstraps ACLs with a proposed management token, which is stored first in case the answer is lost: Consul 1.15 and later has then
- * created that very token; earlier versions are reset to create another one, since the first is lost.
- * Source: https://developer.hashicorp.com/consul/api-docs/acl#bootstrap-acls
+ * Bootstraps ACLs with a proposed management token, which is stored first in case the response is lost. Consul 1.15 and later will then
+ * have created the proposed token; earlier versions generate their own, which is lost, so they need an ACL reset. Source:
+ * https://developer.hashicorp.com/consul/api-docs/acl#bootstrap-acls
  * @throws RaftyardError usage if the token was created elsewhere before
  */
 async function obtain(
@@ -238,7 +238,7 @@ export async function removeTokens(
   return removed ? 'done' : 'skipped';
 }
 
-/** A secondary datacenter can accept an agent's token before the one that reads the status. @throws RaftyardError consul-api until it does */
+/** A secondary datacenter can accept an agent's token before it accepts the read token. @throws RaftyardError consul-api until it does */
 async function needReadable(context: StepContext): Promise<void> {
   if ((await agentWith(context, READ_TOKEN).members()).length > 0) return;
   throw new RaftyardError('consul-api', msg`ACLs have not been replicated from the primary datacenter yet`, {

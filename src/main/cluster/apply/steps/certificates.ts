@@ -8,7 +8,7 @@ import { inWords } from '../../sessions/servers.js';
 import { pollInStep, type StepContext } from '../context.js';
 import { must } from './files.js';
 
-/** Docker waits up to a minute before it restarts an agent that exited over damaged files. */
+/** Docker waits up to a minute before it restarts an agent that exited because of damaged files. */
 const RELOAD = { everyMs: 1000, withinMs: 120_000 };
 
 /**
@@ -40,7 +40,7 @@ export async function reloadCertificate(
   const wanted = new X509Certificate((await connection.readFile(path)) ?? '').fingerprint256;
   const failure = await pollInStep(context, RELOAD, async () => {
     const refusal = await reload().then(() => null, inWords);
-    // Null: it does not listen yet, or sshd forwards no TCP, so that only its answer to the reload counts.
+    // Null: it is not listening yet, or sshd refuses TCP forwarding, so rely on the response to the reload.
     if ((await presentedCertificate(connection)) === null) return refusal;
     if (refusal !== null) await hangUp(context);
     const presents = await pollInStep(

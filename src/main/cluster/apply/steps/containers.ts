@@ -200,7 +200,7 @@ export async function restartContainer(
   }
 }
 
-/** Waits until the agent in the replacement container has recovered. @throws RaftyardError, saying that the old container is kept */
+/** Waits until the agent in the replacement container has recovered. @throws RaftyardError, stating that the old container is kept */
 async function succeeded(
   context: StepContext,
   name: string,

@@ -20,7 +20,7 @@ function pathOf(action: StepAction): string | undefined {
 /** Returns the key of the services files that a node's agent has not reloaded yet. */
 export const servicesKey = ({ step }: StepContext): string => `services of ${step.node ?? ''}`;
 
-/** Records that the running agent has a file to read, so that the next plan reloads it if this run ends before. */
+/** Records that the running agent needs a reload, so that the next plan reloads it if this run is interrupted. */
 async function noteReloadDue({ connection, nodes, step, topology, cutOff, run }: StepContext): Promise<void> {
   const name = nodes.get(step.node ?? '')?.container;
   if (name === undefined || run.kind === 'destroy') return;

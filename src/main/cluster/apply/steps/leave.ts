@@ -1,4 +1,4 @@
-/** Makes an agent leave its cluster for good. */
+/** Makes an agent leave its cluster permanently. */
 
 import { imageFamily } from '../../../../shared/consul/index.js';
 import { WRITE_TOKEN } from '../../../../shared/desired/index.js';
@@ -26,13 +26,13 @@ const PAUSE_MS = 250;
 /** Interval between two requests to the servers to remove the member. */
 const AGAIN_MS = 3_000;
 
-/** Docker would start an agent that has left, and `retry_join` would bring it back. */
+/** Otherwise Docker would restart an agent that has left, and `retry_join` would rejoin it. */
 const NEVER = { RestartPolicy: { Name: 'no' } };
 
 /**
- * Asks the agent to leave; Consul before 0.7 has only the command for it. The connection often ends with the agent, so whether it has left
- * is asked of the others.
- * @returns false if it does not answer at all
+ * Requests a graceful leave; before Consul 0.7 only the CLI supports this. The connection often closes when the agent exits, so the other
+ * servers are queried for the result.
+ * @returns false if it does not respond at all
  */
 async function askToLeave(
   { member, server }: Leave,
@@ -80,10 +80,10 @@ async function leaveAndStop(
     await forgetLastSeen(context, name, { container: id, mountedAt });
 }
 
-/** What a server says of a member. */
+/** A member's status as reported by a server. */
 interface Standing {
   readonly place: NodePlace;
-  /** Its name in the pool that was asked. */
+  /** Its name in the queried pool. */
   readonly name: string;
   /** Undefined if the pool does not list it. */
   readonly status: string | undefined;
@@ -96,7 +96,7 @@ async function peersOf(api: ConsulApi): Promise<readonly string[]> {
   return configuration === null ? await api.peers() : configuration.servers.map(({ address }) => address);
 }
 
-/** Asks the first server that answers; those of other datacenters know a server from the WAN pool. */
+/** Queries the first server that responds; servers of other datacenters see a server through the WAN pool. */
 async function standingOf(
   { member, address, datacenter }: Leave,
   places: readonly NodePlace[],
@@ -121,13 +121,13 @@ async function standingOf(
   throw new RaftyardError('consul-api', together(problems));
 }
 
-/** Returns why the agent is still a member; null if it is none. */
+/** Returns why the agent is still a member; null if it is not. */
 function lacking({ status, peer }: Standing, member: string): Text | null {
   if (status !== undefined && status !== 'left') return msg`${member} is ${status} in the gossip pool`;
   return peer === undefined ? null : msg`Raft still lists ${member}`;
 }
 
-/** Has a server remove a member that did not leave by itself. */
+/** Force-leaves a member that did not leave by itself. */
 async function force({ place, name, status, peer }: Standing, context: StepContext): Promise<void> {
   const api = provenAgent(await context.connectionOf(place.host), place, context.secrets, WRITE_TOKEN);
   if (status !== undefined && status !== 'left') await api.forceLeave(name);
@@ -136,7 +136,7 @@ async function force({ place, name, status, peer }: Standing, context: StepConte
 
 async function untilOut(action: Leave, places: readonly NodePlace[], context: StepContext): Promise<void> {
   const { member, container } = action;
-  // An agent that was stopped may still be known as alive for some seconds.
+  // A stopped agent may still be listed as alive for a few seconds.
   let next = container === undefined ? 0 : performance.now() + AGAIN_MS;
   const look = async (): Promise<Text | null> => {
     const standing = await standingOf(action, places, context);
@@ -179,7 +179,7 @@ export async function makeLeave(action: Leave, context: StepContext): Promise<St
   );
   const { datacenter } = action;
   const former = (action.peers ?? []).map((peer): NodePlace => ({ ...peer, datacenter, role: 'server' }));
-  // Former servers first: a new one that has not joined yet knows nothing about the cluster.
+  // Query former servers first: a new server that has not joined yet has no cluster state.
   const remaining = [...former, ...servers.filter((place) => place.datacenter === datacenter)];
   const work = async (): Promise<StepResult> => {
     // A datacenter that the document no longer has needs no quorum.

@@ -19,8 +19,8 @@ const PROBE_MS = 60_000;
 const START_MS = 60_000;
 
 /**
- * A gossip `ping` (message type 0, MessagePack {SeqNo: 1, Node: ""}) that every agent answers with an `ack` (type 2), so that an
- * answer proves both directions. Source: hashicorp/memberlist's message types, as documented in its `net.go`.
+ * A gossip `ping` (message type 0, MessagePack {SeqNo: 1, Node: ""}) that every agent answers with an `ack` (type 2), so a response
+ * verifies both directions. Source: hashicorp/memberlist's message types, as documented in its `net.go`.
  */
 const PING = Buffer.from('\0\x82\xa5SeqNo\x01\xa4Node\xa0', 'latin1');
 
@@ -73,7 +73,7 @@ async function tcpOpen(connection: HostConnection, address: string, port: number
   return (await inTime(CONNECT_MS, dialled)) === true;
 }
 
-/** Returns whether a ping was certainly not answered; a probe that fails or says anything else proves nothing. */
+/** Returns whether a ping definitely got no response; a failed probe or any other output is inconclusive. */
 async function udpSilent(connection: HostConnection, address: string, packet: Buffer): Promise<boolean> {
   const { stdout } = await connection.script(UDP_PING, [address, octal(packet), '8301'], {
     timeoutMs: PROBE_MS,
@@ -81,7 +81,10 @@ async function udpSilent(connection: HostConnection, address: string, packet: Bu
   return stdout.trimEnd().endsWith('udp=silent');
 }
 
-/** Repeats an attempt until it succeeds, or has failed both for {@link DEADLINE_MS} and {@link ATTEMPTS} times: a busy host makes few. */
+/**
+ * Repeats an attempt until it succeeds, or has failed both for {@link DEADLINE_MS} and {@link ATTEMPTS} times, since attempts are slow on a
+ * busy host.
+ */
 async function repeat(context: StepContext, attempt: () => Promise<boolean>): Promise<boolean> {
   const deadline = performance.now() + DEADLINE_MS;
   let made = 0;
@@ -107,8 +110,8 @@ async function untilStarted(context: StepContext, host: string, address: string)
 }
 
 /**
- * Returns a function that creates the ping this cluster's agents answer; null if their gossip key is unknown. UDP is not tested then, since
- * silence would prove nothing.
+ * Returns a function that creates a ping for this cluster's agents; null if their gossip key is unknown. UDP is not tested then, since
+ * silence would be inconclusive.
  */
 async function pingOf(context: StepContext): Promise<(() => Buffer) | null> {
   const { secrets } = context;

@@ -18,13 +18,13 @@ const DEADLINE_MS = 90_000;
 const DEADLINE_UNREACHABLE_MS = 25_000;
 /** If preflight found a server's host unreachable, the step fails in any case; this gives the other servers time to elect a leader. */
 const DEADLINE_AWAY_MS = 5_000;
-/** Servers that all answer but know only themselves this long after a retry-join cannot reach each other. */
+/** If all servers respond but still list only themselves this long after a retry-join, they cannot reach each other. */
 const ALONE_AFTER_RETRY_MS = 5_000;
 /** Interval between requests for the member lists. */
 const ASK_MEMBERS_MS = 1_000;
 const PAUSE_MS = 40;
 
-/** Returns whether every server answers and sees only itself as a member. Without a token it sees none, which proves nothing. */
+/** Returns whether every server responds and lists only itself as a member. Without a token it lists none, which is inconclusive. */
 async function allAlone(views: readonly ServerView[]): Promise<boolean> {
   if (views.length < 2) return false;
   const alone = await Promise.all(
@@ -47,7 +47,7 @@ async function lacking(
   leader: string,
   action: Action<'quorum'>,
 ): Promise<Text[]> {
-  // Ask the leader: during the ACL roll-out, a follower with ACLs enabled refuses every request, because even the anonymous token exists
+  // Query the leader: during the ACL rollout, a follower with ACLs enabled refuses every request, because even the anonymous token exists
   // only after a leader with ACLs enabled has created it.
   const { api } = views.find(({ node }) => node.address === addressOf(leader)) ?? views[0] ?? {};
   if (api === undefined) return [msg`no server responds`];

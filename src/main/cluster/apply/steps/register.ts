@@ -1,4 +1,4 @@
-/** Lets agents register again whose names the catalog reserves for other node IDs. */
+/** Re-registers agents whose names the catalog reserves for other node IDs. */
 import { agentToken, WRITE_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
@@ -61,7 +61,7 @@ export async function registerNodes(
   const api = agentWith(context, WRITE_TOKEN);
   const ids = new Map(action.nodes.map(({ name, id }) => [name, id]));
   await persistently(context, () => freeNames(api, ids));
-  // An agent that cannot be asked syncs by itself, only later.
+  // An unreachable agent syncs by itself later.
   await Promise.allSettled(
     [...context.nodes.values()]
       .filter(({ name }) => ids.has(name))

@@ -27,8 +27,8 @@ const nameOf = (container: Docker.ContainerInspectInfo): string => container.Nam
 const NEVER = { RestartPolicy: { Name: 'no' } };
 
 /**
- * Returns the container that an earlier re-creation renamed, if its successor never recovered: it has the last healthy data. Returns null
- * if there is none; removes it if its successor has recovered.
+ * Returns the container that an earlier recreation renamed, if its successor never recovered: it has the last healthy data. Returns null if
+ * there is none; removes it if its successor has recovered.
  */
 async function keptAside(
   context: StepContext,
@@ -97,12 +97,12 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
       const kind = { ...last, tried: kept === null ? [] : [was], desired };
       throw failed(context, desired.name, error, await undo(() => keepOrTakeBack(context, kind)));
     }
-    // A container left by an earlier re-creation, with an unverified successor, is removed by a separate step at the end.
+    // A container left by an earlier recreation, with an unverified successor, is removed by a separate step at the end.
     if (kept === null || live) await last.old.remove({ v: false });
     forget(context);
     context.apply.clients?.delete(node);
     if (live) await proveWhole(context, node);
-    // A check with a long interval, or one that this very change makes fail, must not end the run.
+    // Do not fail the run because of a check with a long interval, or one that this change makes fail.
     const late = await servicesBack?.();
     if (late != null) context.output(`${english(late)}\n`);
     return 'done';
@@ -123,7 +123,7 @@ interface Outcome {
 const BACK = { everyMs: 500, withinMs: 60_000 };
 
 /**
- * Undoes a failed re-creation. Retries while Docker does not answer, since that may have caused the failure.
+ * Undoes a failed recreation. Retries while Docker does not answer, since that may have caused the failure.
  * @param work must be idempotent
  * @returns the final state, also if the old container could not be restored
  */
@@ -143,7 +143,7 @@ async function undo(work: () => Promise<Outcome | null>): Promise<Outcome | null
   return (await pollUntil(BACK, attempt, ({ answered }) => answered)).end;
 }
 
-/** Returns the error of a re-creation with the final state of the old container; `end` is null if the successor runs but is late. */
+/** Returns the error of a recreation with the final state of the old container; `end` is null if the successor runs but is late. */
 function failed(context: StepContext, name: string, error: unknown, end: Outcome | null): RaftyardError {
   const host = context.connection.host.name;
   const failure = dockerError(host, msg`cannot recreate ${name}`, error);
@@ -244,7 +244,7 @@ async function runAsBefore(
 /** Upper bound of `StartedAt` for a container that was created but never started. */
 const NEVER_STARTED = '0001-01-02';
 
-/** Returns the container's previous restart policy; the document's if an earlier re-creation has already disabled it. */
+/** Returns the container's previous restart policy; the document's if an earlier recreation has already disabled it. */
 function policyOf(
   { HostConfig: { RestartPolicy: had } }: Docker.ContainerInspectInfo,
   desired: DesiredContainer,

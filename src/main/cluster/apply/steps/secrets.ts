@@ -185,8 +185,8 @@ export async function reloadAgent(
 }
 
 /**
- * Replaces the stored gossip key with the new one, once every server reports that all agents use the new key and none has the old one. Asks
- * every server, because each one may see a different WAN pool.
+ * Replaces the stored gossip key with the new one, once every server reports that all agents use the new key and none has the old one.
+ * Queries every server, because each one may see a different WAN pool.
  */
 export async function promoteSecret(
   action: Action<'secret-promote'>,

@@ -20,7 +20,7 @@ const wasClosed = (error: unknown): boolean =>
   'code' in error.cause &&
   error.cause.code === 'ECONNRESET';
 
-/** Asks over HTTP: over HTTPS, such an agent closes the connection without a reason. */
+/** Uses HTTP: over HTTPS, an agent at its connection limit closes the connection without a reason. */
 const isAtLimit = (context: StepContext): Promise<boolean> =>
   agentOf(context)
     .leader()
@@ -54,7 +54,7 @@ export async function reloadOrRestore(context: StepContext, reload: () => Promis
     apply.former.delete(key);
   } catch (error) {
     const files = apply.former.get(key);
-    // A refused token or a lost connection says nothing about the file.
+    // A rejected token or a lost connection does not mean that the file is invalid.
     const rejected =
       error instanceof RaftyardError &&
       error.code === 'consul-api' &&

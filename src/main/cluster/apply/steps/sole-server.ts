@@ -19,7 +19,7 @@ const RENAMED = { everyMs: 250, withinMs: 90_000 };
 /** A large Raft log takes a while to copy. */
 const COPY_MS = 30 * 60_000;
 
-/** Returns what shows that the server does not yet lead under its new name; null if it does. */
+/** Returns why the server is not yet the leader under its new name; null if it is. */
 async function notRenamed(
   { container, from, to }: Action<'server-rename'>,
   { connection }: StepContext,
@@ -32,7 +32,7 @@ async function notRenamed(
 
 /**
  * Restarts a server under another name. It keeps its node ID, which gossip accepts only if the previous name has left; the only server of a
- * datacenter stays in Raft when it leaves. The name is in a file of the container itself, and ends with it.
+ * datacenter stays in Raft when it leaves. The name is stored in a file inside the container, and is removed with it.
  * @throws RaftyardError quorum-not-reached, docker-failed
  */
 export async function renameServer(
@@ -83,7 +83,7 @@ export async function renameServer(
   });
 }
 
-/** Arguments: source and destination. What an interrupted copy left is replaced; links are copied as links. */
+/** Arguments: source and destination. Replaces the remains of an interrupted copy; links are copied as links. */
 const COPY = `set -eu
 find "$2" -mindepth 1 -delete
 cp -a -- "$1/." "$2/"

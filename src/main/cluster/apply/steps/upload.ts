@@ -95,8 +95,8 @@ const isLoss = (error: unknown): boolean =>
   error instanceof RaftyardError && (error.code === 'connection-lost' || error.code === 'host-unreachable');
 
 /**
- * Uploads a file to a host. After a lost connection, reconnects and resumes behind the bytes on the host, once their digest matches this
- * file; a later run resumes the same way.
+ * Uploads a file to a host. After a lost connection, reconnects and resumes after the bytes already on the host, if their digest matches
+ * this file; a later run resumes the same way.
  *
  * @throws RaftyardError connection-lost after repeated losses without progress; io, cancelled
  */

@@ -21,7 +21,7 @@ const STATE = 'state.bin';
 const SUMS = 'SHA256SUMS';
 /** Everything but the state is kilobytes. */
 const MOST_SMALL = 1 << 20;
-/** Real states are packed to a tenth or so; only a gzip bomb is larger than both bounds. */
+/** Real state compresses about 10:1; only a gzip bomb exceeds both limits. */
 const MOST_UNPACKED = { times: 200, bytes: 64 << 20 };
 
 const metaSchema = z.object({
@@ -106,7 +106,7 @@ function verified(entries: ReadonlyMap<string, Entry>): Readonly<Record<'meta' |
 }
 
 interface ReadOptions {
-  /** How errors call the file. */
+  /** File name to use in errors. */
   readonly name?: string;
   /** Opens an encrypted archive. */
   readonly seal?: string | undefined;

@@ -19,7 +19,7 @@ import { kitPath, PRIVATE, recordPath } from './index.js';
 
 /** Of a record, a recovery kit, or a page of a list. */
 const MOST_TEXT_BYTES = 8 * 1024 ** 2;
-/** The most that S3 takes in one request. */
+/** S3's size limit for one request. */
 const MOST_ARCHIVE_BYTES = 5 * 1024 ** 3;
 const MOST_PAGES = 100;
 const NAME = /^[\w-]+\.snap\.enc$/;
@@ -58,7 +58,7 @@ async function digestOf(content: AsyncIterable<Uint8Array>): Promise<string> {
 const textsOf = (xml: string, element: string): string[] =>
   [...xml.matchAll(new RegExp(`<${element}>([^<]{0,1024})</`, 'g'))].map(([, inner = '']) => inner);
 
-/** The snapshots of one cluster in a bucket. What the storage answers is not trusted. */
+/** The snapshots of one cluster in a bucket. Responses from the storage are untrusted. */
 export class Bucket {
   readonly #access: BucketAccess;
   readonly #signal: AbortSignal;
@@ -67,7 +67,7 @@ export class Bucket {
   readonly #root: string;
   /** The cluster's folder below the root. */
   readonly #prefix: string;
-  /** The region that the storage asked for. */
+  /** The region that the storage requires, from its error response. */
   #region: string | undefined;
 
   /** @param cluster its id @throws RaftyardError usage for an address that names no bucket */
@@ -122,7 +122,10 @@ export class Bucket {
     throw this.#error(msg`the response is not a complete bucket listing`);
   }
 
-  /** Sends an encrypted archive with what is beside it, reads all back, and finds it in the list. @returns its address @throws RaftyardError io, cancelled */
+  /**
+   * Uploads an encrypted archive with its companion files, reads them all back, and checks that the archive is listed. @returns its address
+   * @throws RaftyardError io, cancelled
+   */
   async put(archive: string): Promise<string> {
     // The archive comes last: none is ever listed without its recovery kit.
     for (const path of [kitPath(archive), recordPath(archive), archive]) {
@@ -134,7 +137,7 @@ export class Bucket {
       );
       if (stored !== digest) throw this.#error(msg`${basename(path)} differs from what was written`);
     }
-    // Otherwise a list that does not work is first noticed when a snapshot is needed.
+    // Check the listing now, or a broken one would be noticed only when a snapshot is needed.
     const name = basename(archive);
     const names = await this.list().catch((error: unknown) => {
       if (!(error instanceof RaftyardError) || error.code === 'cancelled') throw error;
@@ -151,7 +154,7 @@ export class Bucket {
     return this.#url(archive);
   }
 
-  /** Writes an archive and what is beside it into a folder, unverified. @returns its path @throws RaftyardError io, cancelled */
+  /** Downloads an archive and its companion files into a directory, unverified. @returns its path @throws RaftyardError io, cancelled */
   async get(name: string, folder: string): Promise<string> {
     if (!NAME.test(name)) throw new RaftyardError('io', msg`there is no snapshot ${name}`);
     const archive = join(folder, name);
@@ -255,7 +258,7 @@ export class Bucket {
 
   #lost(error: unknown): RaftyardError {
     if (this.#signal.aborted) return new RaftyardError('cancelled', msg`cancelled`);
-    // fetch itself says only that it failed.
+    // fetch's own error is generic; the reason is in its cause.
     const { cause = error } = error as Error;
     return new RequestError(
       msg`${this.#root}: ${(cause as Error).message || String(error)}`,

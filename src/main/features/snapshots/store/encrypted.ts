@@ -1,6 +1,6 @@
 /**
- * Archives encrypted for a cluster's recovery kit: a line of JSON, the AES-256-GCM ciphertext, and its tag. Each file has a key of its own,
- * derived (HKDF, RFC 5869) from that of the kit's passphrase: whoever has the kit and its passphrase can open it.
+ * Archives encrypted for a cluster's recovery kit: a line of JSON, the AES-256-GCM ciphertext, and its tag. Each file has its own key,
+ * derived (HKDF, RFC 5869) from the key of the kit's passphrase, so the kit and its passphrase are enough to decrypt it.
  */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -19,7 +19,7 @@ const NONCE = Buffer.alloc(12);
 
 const headerSchema = z.strictObject({
   raftyardSnapshot: z.literal(1),
-  /** Salt of the kit's passphrase: tells which kit opens the file. */
+  /** Salt of the kit's passphrase; identifies the kit that decrypts the file. */
   kit: z.string(),
   salt: z.string(),
 });
@@ -70,8 +70,8 @@ export async function* encrypted(
 }
 
 /**
- * Returns the content of an encrypted archive. What it yields is proven only when it ends without an error.
- * @throws RaftyardError io if it was changed, cut short, or encrypted for another kit
+ * Returns the content of an encrypted archive. The output is authenticated only once it ends without an error.
+ * @throws RaftyardError io if it was changed, truncated, or encrypted for another kit
  */
 export async function* decrypted(path: string, seal: string): AsyncGenerator<Buffer> {
   const header = await encryptionOf(path);

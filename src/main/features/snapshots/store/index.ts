@@ -1,4 +1,4 @@
-/** The snapshots on this computer: each archive with a file that says what a restore needs. */
+/** The snapshots on this computer: each archive with a file of restore metadata. */
 import { existsSync } from 'node:fs';
 import { copyFile, readdir, rm, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
@@ -17,12 +17,12 @@ export { readSnapshot } from './archive.js';
 export { encryptionOf } from './encrypted.js';
 
 const EXTENSION = '.snap';
-/** Of archives that are encrypted for the cluster's recovery kit. */
+/** Suffix of archives that are encrypted for the cluster's recovery kit. */
 const ENCRYPTED = '.snap.enc';
 /** An archive has all tokens and keys of the cluster. */
 export const PRIVATE = 0o600;
 
-/** What is recorded of a cluster, whenever its snapshots were taken. */
+/** Cluster metadata that does not depend on an individual snapshot. */
 const clusterSchema = z.object({
   cluster: z.object({ id: z.string(), name: z.string() }),
   datacenter: z.string(),
@@ -41,7 +41,7 @@ const recordSchema: z.ZodType<SnapshotRecord> = clusterSchema.extend({
   drill: z.object({ at: z.string(), consul: z.string(), good: z.boolean() }).exactOptional(),
 });
 
-/** Returns what a host has recorded of its cluster; null if that is nothing, or cannot be read. */
+/** Parses a host's cluster record; null if it is absent or invalid. */
 export function parseClusterRecord(text: string | null): ClusterRecord | null {
   try {
     return clusterSchema.safeParse(JSON.parse(text ?? '')).data ?? null;
@@ -59,7 +59,7 @@ const storeFolder = (): string => join(raftyardHome(), 'snapshots');
 /** Returns where this computer keeps the snapshots of a cluster. @param cluster its ID */
 export const snapshotFolder = (cluster: string): string => join(storeFolder(), cluster);
 
-/** Returns what was recorded with an archive; null for one that Raftyard did not save. @throws RaftyardError io if it is damaged */
+/** Returns an archive's record; null for an archive that Raftyard did not save. @throws RaftyardError io if it is damaged */
 export const recordOf = (archive: string): SnapshotRecord | null =>
   readKept(recordPath(archive), recordSchema);
 
@@ -68,7 +68,7 @@ export const kitOf = (archive: string): string | null =>
   existsSync(kitPath(archive)) ? kitPath(archive) : null;
 
 /**
- * Writes the content of an encrypted archive to a file, with what is beside it.
+ * Decrypts an archive to a file, with its companion files.
  * @throws RaftyardError io if it was changed, the seal is of another kit, or the disk is full
  */
 export async function decryptSnapshot(path: string, seal: string, to: string): Promise<void> {
@@ -81,7 +81,7 @@ export async function decryptSnapshot(path: string, seal: string, to: string): P
   }
 }
 
-/** What a restore on other machines needs of a cluster's secrets. */
+/** Secret data that a restore on other machines needs. */
 export interface SnapshotKeys {
   /** Names of the secrets. */
   readonly names: readonly string[];
@@ -119,7 +119,7 @@ interface KeepOptions {
 }
 
 /**
- * Writes and verifies a new archive, readable for this user only, with its record and recovery kit. An archive that is not good is not kept.
+ * Writes and verifies a new archive, readable only by this user, with its record and recovery kit. An invalid archive is discarded.
  * @param content bytes from Consul, whose stream can end too early without an error
  * @throws RaftyardError conflict if the file exists, io, cancelled
  */
@@ -135,7 +135,7 @@ export async function keepSnapshot(
     const written = seal === undefined ? content : encrypted(content, seal);
     const found = await writeStreamAtomic(path, written, PRIVATE, async (temporary) => {
       const read = await readSnapshot(temporary, signal, { name: path, seal });
-      // Before the archive has its name: none is ever without its record.
+      // Write the record before the archive gets its final name, so that no archive is ever without one.
       const whole: SnapshotRecord = { ...record, index: read.index };
       if (kit !== undefined) await writeFileAtomic(kitPath(path), kit, PRIVATE);
       await writeFileAtomic(recordPath(path), `${JSON.stringify(whole, null, 2)}\n`, PRIVATE);
@@ -165,8 +165,8 @@ export async function listSnapshots(cluster: string): Promise<readonly StoredSna
 }
 
 /**
- * Deletes all but the latest snapshots of a datacenter from the store. Those of the future, from a host with a wrong clock, neither count nor
- * go: they would take the place of every new one.
+ * Deletes all but the latest snapshots of a datacenter from the store. Future-dated ones, from a host with a wrong clock, are neither
+ * counted nor deleted: they would displace every new one.
  * @returns the paths of the deleted ones
  */
 export async function pruneSnapshots(

@@ -1,4 +1,4 @@
-/** Folders for downloaded and decrypted snapshots, which must not outlast their use. */
+/** Temporary directories for downloaded and decrypted snapshots, deleted after use. */
 import { rmSync } from 'node:fs';
 import { lstat, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -53,7 +53,7 @@ const EDGE_TYPES = { link: memo(LinkEdge) };
 const SNAP: [number, number] = [GRID, GRID];
 const MULTI = ['Shift', 'Meta', 'Control'];
 const FIT = { padding: 0.1, maxZoom: 1 };
-/** A crowded canvas opens at this zoom: its first tiles are painted once. */
+/** A large topology opens at this zoom, so that its first tiles are painted only once. */
 const FIRST = { x: 0, y: 0, zoom: READABLE };
 const OVERVIEW = { width: MINIMAP.width, height: MINIMAP.height };
 const colourOf = (node: FlowNode): string => (node.type === 'area' ? 'var(--ry-area)' : 'var(--ry-raised)');
@@ -154,7 +154,7 @@ export function Canvas() {
           elevateNodesOnSelect={false}
           ariaLabelConfig={spoken}
         >
-          {/* The dots are drawn anew in each frame, and areas cover most of them. */}
+          {/* The background dots are redrawn every frame, and areas cover most of them. */}
           {!crowded && (
             <Background variant={BackgroundVariant.Dots} gap={24} size={1.4} color="var(--ry-dots)" />
           )}

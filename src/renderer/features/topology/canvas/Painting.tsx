@@ -39,7 +39,7 @@ export function Painting({ area, ...at }: { readonly area: string } & Point) {
   );
 }
 
-/** Rings of tiles around the view that are painted while it rests, so that the next pan finds them ready. */
+/** Rings of tiles around the viewport that are painted while idle, ready for the next pan. */
 const AHEAD = 2;
 
 const isIn = (
@@ -119,7 +119,7 @@ const TileCanvas = memo(
 const REST_MS = 120;
 const MOST_STRETCH = 1.5;
 
-/** Returns the zoom to paint for, and whether it is that of the view: while that changes, tiles are stretched. */
+/** Returns the zoom to paint at, and whether it matches the viewport. Tiles are stretched while zooming. */
 function usePaintedZoom(): { readonly zoom: number; readonly exact: boolean } {
   const now = useStore((state) => state.transform[2]);
   const [zoom, setZoom] = useState(now);
@@ -133,7 +133,7 @@ function usePaintedZoom(): { readonly zoom: number; readonly exact: boolean } {
 
 const currentScreen = () => ({ paints: currentPaints(), density: window.devicePixelRatio });
 
-/** Follows what elements follow by themselves: the theme, fonts that arrive, and the pixel density. */
+/** Tracks what DOM elements adapt to automatically: the theme, loaded fonts and the pixel density. */
 function useScreen(): ReturnType<typeof currentScreen> {
   const [screen, setScreen] = useState(currentScreen);
   useLayoutEffect(() => {

@@ -82,7 +82,7 @@ const NO_STATUS = {
   stopped: msg`container stopped`,
 };
 
-/** Returns the status of a node of which Consul has said nothing; `unseen` only if nobody has asked. */
+/** Returns the status of a node that Consul has not reported on; `unseen` only if it was never queried. */
 export function untoldLine(
   presence: Presence,
   live: Pick<LiveNode, 'container'> | null,

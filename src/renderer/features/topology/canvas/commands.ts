@@ -54,7 +54,7 @@ export function useCanvasCommands(): void {
 const ui = () => useUi.getState();
 /** Offset of a copy from its original. */
 const ASIDE = 24;
-/** More copies than this find no room next to their originals. */
+/** Maximum number of copies that fit next to their originals. */
 const MOST_ASIDE = 24;
 
 export const nodeRefs = (selection: readonly Selected[]): NodeRef[] =>

@@ -8,12 +8,12 @@ import { type Box, overlaps, type Point } from './geometry.js';
 
 /** Up to this number of nodes, nothing is painted. */
 export const CROWD = 150;
-/** Maximum number of cards that are elements for one reason: being large, or being selected. */
+/** Maximum number of cards rendered as DOM elements because they are large; the same limit applies to selected cards. */
 const FEW = 80;
 /** Below this zoom, names are too small to read. */
 export const FAR = 0.4;
 
-/** Where the user is on the canvas. */
+/** Pointer, focus and drop target on the canvas. */
 export interface Attention {
   /** Id of the card under the pointer. */
   readonly pointed: string | null;
@@ -48,9 +48,9 @@ const contains = (a: Box, b: Box): boolean =>
   a.x <= b.x && a.y <= b.y && b.x + b.width <= a.x + a.width && b.y + b.height <= a.y + a.height;
 
 /**
- * Returns the ids of the cards to paint: all compact ones, and large ones if they are many, not near, and not the end of a link.
+ * Returns the ids of the cards to paint: all compact ones, and large ones if they are many, out of view, and not the end of a link.
  *
- * @param near the part of the canvas that is in view; null from afar
+ * @param near the visible part of the canvas; null when zoomed far out
  */
 export function paintedIds(
   nodes: readonly FlowNode[],
@@ -89,7 +89,7 @@ export function elementsOf(
     if (!painted.has(node.id)) return { ...node, ariaLabel: names.card(node.data) };
     const selected = node.selected === true;
     if (node.id === pointed || node.id === target || isNext(index) || (selected && few)) {
-      // From afar there is no gap between cards to hold: a drag pans, unless the card is selected.
+      // When zoomed far out, the gaps between cards are too small to grab, so dragging pans unless the card is selected.
       const held = far && !selected ? { draggable: false } : {};
       return { ...node, ...held, className: 'painted', ariaLabel: names.card(node.data) };
     }
@@ -102,12 +102,12 @@ export function elementsOf(
   }));
 }
 
-/** Such an area fills the view: a drag in it pans, and its heading moves it. */
+/** A crowded area fills the viewport: dragging inside it pans, and dragging its heading moves it. */
 const CROWDED_AREA = { className: 'crowded', style: { pointerEvents: 'none' } } as const;
 
 /** Side of a tile, in pixels of the screen. */
 export const TILE = 256;
-/** What outline and shadow add to each side of a card. */
+/** Space that the outline and shadow add to each side of a card. */
 const BLEED = 4;
 
 /** A square of an area's painting; `x` and `y` count tiles. */

@@ -77,7 +77,7 @@ export function withSelection(nodes: readonly FlowNode[], selection: readonly Se
   return nodes.map((node) => (selected.has(keyOf(itemOf(node))) ? { ...node, selected: true } : node));
 }
 
-/** Returns what a node stands for in the document. */
+/** Returns the document item that a node represents. */
 export const itemOf = ({ data }: FlowNode): Selected =>
   data.kind === 'area' ? { kind: 'datacenter', datacenter: data.index } : { kind: 'node', ...data.ref };
 

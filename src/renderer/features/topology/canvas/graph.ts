@@ -106,7 +106,7 @@ const staleIn = (view: View, area: PlacedArea): boolean =>
 const HEALTH = ['none', 'passing', 'warning', 'critical'] as const;
 type ServicesHealth = (typeof HEALTH)[number];
 
-/** Returns a function that finds items by a key in what is indexed once: each card looks for its own among thousands. */
+/** Returns a lookup function backed by a cached index: each card searches among thousands of items. */
 function indexed<S extends object, T>(index: (source: S) => ReadonlyMap<string, readonly T[]>) {
   const known = new WeakMap<S, ReadonlyMap<string, readonly T[]>>();
   return (source: S | undefined, key: string | undefined): readonly T[] => {

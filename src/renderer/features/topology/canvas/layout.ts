@@ -16,7 +16,7 @@ export const MOST_LINKED = 7;
 /** Card size plus gap is a multiple of the grid, so that snapped columns stay even. */
 const GAP = { x: 68, y: 76 };
 const CLOSE = { x: 28, y: 28 };
-/** A wide area opens at its left edge, and its servers have to be in that view. */
+/** A wide area opens at its left edge, so its servers must be visible from there. */
 const MOST_INDENT = 400;
 
 /**

@@ -1,4 +1,4 @@
-/** Paints cards on a 2D canvas, with the measures of card.module.css. */
+/** Paints cards on a 2D canvas, with the dimensions of card.module.css. */
 import type { Tone } from '../../../ui/parts.js';
 import { splitName, statusLine } from './card-text.js';
 import { boxOf } from './detail.js';
@@ -7,7 +7,7 @@ import type { CardData } from './graph.js';
 
 type Pen = CanvasRenderingContext2D;
 
-/** The theme as a 2D canvas takes it: without variables. */
+/** Theme values with CSS variables resolved, for a 2D canvas. */
 export type Paints = Readonly<Record<Tone | 'card' | 'line' | 'text' | 'quiet' | 'leader' | 'font', string>>;
 
 /** Returns the colours and the font that apply now. */
@@ -72,7 +72,7 @@ function fitted(pen: Pen, name: string, room: number): string {
 const isGone = ({ data }: CardNode): boolean =>
   !data.stale && (data.live?.status === 'failed' || data.live?.status === 'left');
 
-/** From afar a card is its status: pale while all is well, solid if it needs a look. */
+/** When zoomed far out, a card shows only its status: pale if healthy, solid if it needs attention. */
 function paintFar(pen: Pen, card: CardNode, paints: Paints): void {
   const { data } = card;
   const tone = data.errors > 0 || isGone(card) ? 'bad' : toneOf(data);

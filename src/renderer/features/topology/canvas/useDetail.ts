@@ -1,4 +1,4 @@
-/** Follows pointer, focus and view, so that a painted card has an element by the time someone acts on it. */
+/** Tracks pointer, focus and viewport, so that a painted card has a DOM element before the user interacts with it. */
 import { useReactFlow, useStore, useStoreApi } from '@xyflow/react';
 import { type FocusEvent, type MouseEvent, useEffect, useMemo, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
@@ -22,7 +22,7 @@ const onCanvas = (box: Box, [x, y, zoom]: readonly [number, number, number]): Bo
   height: box.height / zoom,
 });
 
-/** Returns the part of the canvas at which the view came to rest; null from afar, and unless `wanted`. */
+/** Returns the visible part of the canvas once the viewport is idle; null when zoomed far out or not `wanted`. */
 function useNear(wanted: boolean): Box | null {
   const store = useStoreApi();
   const [near, setNear] = useState<Box | null>(null);
@@ -47,7 +47,7 @@ function useNear(wanted: boolean): Box | null {
   return near;
 }
 
-/** Adds the painted cards to what a dragged frame selects: React Flow knows only the elements. */
+/** Adds painted cards to a marquee selection, because React Flow knows only DOM elements. */
 function useFrameSelection(nodes: readonly FlowNode[]): void {
   const store = useStoreApi();
   const latest = useRef(nodes);
@@ -98,7 +98,7 @@ export function useDetail(nodes: readonly FlowNode[], edges: readonly LinkEdge[]
     return groupBy(cards, (card) => card.parentId ?? '');
   }, [nodes, ids]);
   const point = (event: MouseEvent): void => {
-    // A finger does not hover: it points when it touches.
+    // Touch input has no hover, so a touch counts as pointing.
     if (!crowded || (event.buttons !== 0 && event.type !== 'pointerdown')) return;
     const at = flow.screenToFlowPosition({ x: event.clientX, y: event.clientY }, { snapToGrid: false });
     const id = cardsIn(nodes, { ...at, width: 0, height: 0 }).at(-1)?.id ?? null;

@@ -101,14 +101,14 @@ export function useFlowNodes(derived: readonly FlowNode[]): FlowNodes {
     latest.current = next;
     setNodes(next);
   }, []);
-  // Before the next frame, in which Find and others look for the element of a card that they have selected.
+  // Runs before the next frame, in which Find and other commands look up the element of the card they selected.
   useLayoutEffect(() => {
     source.current = derived;
     show(follow(latest.current, derived));
   }, [derived, show]);
   const onNodesChange = useCallback(
     (changes: NodeChange<FlowNode>[]) => {
-      // Nodes have their size from the layout: an element that appears is no reason to go through thousands of them.
+      // Node sizes come from the layout, so measuring a new element must not trigger a pass over thousands of nodes.
       if (changes.every((change) => change.type === 'dimensions')) return;
       const held = new Set(latest.current.filter((node) => node.dragging === true).map((node) => node.id));
       const next = applyNodeChanges(changes, latest.current).map(lifted);

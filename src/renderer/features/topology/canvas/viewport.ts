@@ -27,7 +27,7 @@ export function useCanvasView(): void {
     if (!ready || key === shown.current) return;
     shown.current = key;
     forgetCrowns();
-    // Another empty set would lay out everything again.
+    // A new empty set would trigger a full layout.
     useCanvas.setState({ collapsed: useCanvas.getInitialState().collapsed, target: null });
     // React Flow has the nodes of the new document one frame later.
     const frame = requestAnimationFrame(() => fit({ readable: true }));

@@ -11,7 +11,7 @@ import { Connect, Dot, EmptyState, ErrorNote } from '../../../ui/parts.js';
 import { RehearsalReport } from '../../../ui/Twin.js';
 import styles from './drawer.module.css';
 
-/** Lists who changed the cluster, latest first. Asks hosts only while the user has the cluster watched. */
+/** Lists who changed the cluster, newest first. Queries the hosts only while the cluster is watched. */
 export function History() {
   const say = useSay();
   const watching = useLive((state) => state.watching);

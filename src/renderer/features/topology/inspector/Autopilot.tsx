@@ -11,7 +11,7 @@ import styles from './inspector.module.css';
 import { useSearching, useSetting } from './Section.js';
 import { SettingField, yesOrNo } from './SettingField.js';
 
-/** Returns the settings that are in force, by datacenter, while they can be seen; without those that have no leader. */
+/** Returns the effective settings by datacenter, while they are readable. Omits datacenters without a leader. */
 function useInForce(): readonly (readonly [string, AutopilotValues])[] {
   const open = useUi(({ sections }) => sections.includes('autopilot'));
   const shown = useSearching() || open;

@@ -93,7 +93,7 @@ export function ClusterPanel() {
   const say = useSay();
   const name = useDocument(documentName);
   const sections = sectionsOf(useDocument((state) => state.shown.value));
-  // A search ends when another part of the window asks for a field, which it may hide.
+  // Clear the search when another part of the window focuses a field, which the search might hide.
   const focused = useUi((state) => state.focusField);
   const [search, setSearch] = useState({ words: '', focused });
   const words = search.focused === focused ? search.words : '';

@@ -10,7 +10,7 @@ const KEY = 'registerContainers';
 
 const isOn = (written: unknown): boolean => written !== undefined && written !== null && written !== false;
 
-/** Returns what the closed section says about registering containers. */
+/** Returns the container registration summary for the collapsed section. */
 export function registrationSummary(written: unknown): Message {
   if (!isOn(written)) return msg`Not registered`;
   return writtenAt(written, ['services']) === undefined ? msg`Registered by labels` : msg`Listed names only`;

@@ -102,7 +102,7 @@ export function LiveFacts({ datacenter, node }: { readonly datacenter: string; r
   );
 }
 
-/** Says of a node that is not known to run what its card says. */
+/** Shows the card's status for a node that is not known to be running. */
 function NotThere({ node }: { readonly node: LiveNode | undefined }) {
   const say = useSay();
   const live = useLive();

@@ -152,7 +152,7 @@ interface HostOfNodeProps {
   readonly path: DocumentPath;
 }
 
-/** Among more hosts than this, those that cannot be chosen are not listed. */
+/** With more hosts than this, unavailable ones are not listed. */
 const MOST_LISTED = 100;
 
 /** Edits where a node runs: the host, its SSH address, and the address that Consul advertises. */

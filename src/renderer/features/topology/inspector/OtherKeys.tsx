@@ -20,7 +20,7 @@ interface OtherKeysProps {
   readonly shown: readonly string[];
 }
 
-/** Names the keys that the form keeps without showing them, with their findings. */
+/** Lists the keys that the form preserves but has no field for, with their findings. */
 export function OtherKeys({ of: { path, written }, shown }: OtherKeysProps) {
   const say = useSay();
   const findings = useDocument((state) => state.shown.findings);

@@ -18,7 +18,7 @@ interface PasteServicesProps {
 
 const EXAMPLE = '{\n  "service": {\n    "name": "web",\n    "port": 80\n  }\n}';
 
-/** Adds the services of a pasted service file to a node, and says first which ones it replaces and what it leaves out. */
+/** Adds the services of a pasted service file to a node, after showing which ones it replaces and what it skips. */
 export function PasteServices({ at, services, onClose }: PasteServicesProps) {
   useFocusBack();
   const say = useSay();

@@ -12,13 +12,13 @@ import { findingsFor } from './fields.js';
 import styles from './inspector.module.css';
 import { isChanged, SECTIONS, type SectionName } from './settings.js';
 
-/** What the user looks for among the settings; empty: nothing. */
+/** The search query for settings; empty if there is none. */
 const Sought = createContext('');
 
-/** Returns whether the user looks for a setting. */
+/** Returns whether a settings search is active. */
 export const useSearching = (): boolean => useContext(Sought).trim() !== '';
 
-/** Returns the attributes of a setting's element: it is hidden while the user looks for something else. */
+/** Returns the attributes of a setting's element, which is hidden if it does not match the search. */
 export function useSetting(...texts: readonly (string | undefined)[]) {
   const words = useContext(Sought);
   return { 'data-setting': true, hidden: matching([texts.join(' ')], words, (text) => text).length === 0 };
@@ -66,12 +66,12 @@ const TITLES: Record<SectionName, Message> = {
 
 interface SectionProps {
   readonly name: SectionName;
-  /** What is set, shown while the section is closed. */
+  /** Summary of the values, shown while the section is collapsed. */
   readonly summary: string;
   readonly children: ReactNode;
 }
 
-/** Renders settings that belong together; closed, they are one line. A search opens every section that has what is sought. */
+/** Renders a collapsible group of settings. A search expands every section with a match. */
 export function Section({ name, summary, children }: SectionProps) {
   const say = useSay();
   const searching = useSearching();
@@ -88,7 +88,7 @@ export function Section({ name, summary, children }: SectionProps) {
     <details
       className={styles.group}
       open={open}
-      // A search does not change which sections are open after it.
+      // Sections expanded by a search do not stay expanded afterwards.
       onToggle={(event) => !searching && openSection(name, event.currentTarget.open)}
       data-testid={`section-${name}`}
     >
@@ -109,7 +109,7 @@ export function Section({ name, summary, children }: SectionProps) {
   );
 }
 
-/** Marks a setting that differs from its default, and takes it back. */
+/** Marks a setting that differs from its default, and offers to reset it. */
 export function BackToDefault({
   path,
   onDefault = () => write(path, undefined),

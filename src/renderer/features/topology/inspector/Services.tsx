@@ -219,7 +219,7 @@ function CheckFields({ check, service, index }: CheckFieldsProps) {
   const say = useSay();
   const { path, keys } = check;
   const kind = kindOf(check);
-  // Consul's spelling is edited where it is written.
+  // If the document uses Consul's spelling of a key, edit that key.
   const spelled = (own: string, consul: string): string =>
     keys.includes(consul) && !keys.includes(own) ? consul : own;
   const target =

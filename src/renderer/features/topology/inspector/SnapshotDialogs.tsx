@@ -1,4 +1,4 @@
-/** Dialogs beside the list of snapshots: one snapshot with what it contains, and copies in a bucket. */
+/** Snapshot dialogs: the contents of one snapshot, and the copies in a bucket. */
 
 import { Button, Modal, PasswordInput, SimpleGrid, Table, TextInput } from '@mantine/core';
 import { type ChangeEvent, useEffect, useState } from 'react';
@@ -80,7 +80,7 @@ const BUCKET_LABELS = {
   secretAccessKey: msg`Secret access key`,
 };
 
-/** Lists the copies in a bucket, downloads them, and uploads the latest snapshot. The access key is forgotten with the dialog. */
+/** Lists the copies in a bucket, downloads them, and uploads the latest snapshot. The access key is discarded when the dialog closes. */
 export function BucketDialog({ latest, onClose }: { readonly latest: string | undefined; onClose(): void }) {
   const say = useSay();
   const [{ text }] = useState(useDocument.getState);
@@ -176,7 +176,7 @@ export function BucketDialog({ latest, onClose }: { readonly latest: string | un
   );
 }
 
-/** Restores a snapshot on practice hosts, and shows what came back. */
+/** Restores a snapshot on practice hosts, and shows what was restored. */
 export const DrillDialog = ({ name, onClose }: { readonly name: string; onClose(): void }) => (
   <TwinDialog
     kind="drill"

@@ -11,7 +11,7 @@ import { Connect } from '../../../ui/parts.js';
 import styles from './inspector.module.css';
 import { useSetting } from './Section.js';
 
-/** Offers a running cluster another Consul; the plan page shows the way there. */
+/** Offers to upgrade a running cluster; the plan page shows the upgrade path. */
 export function Upgrade() {
   const say = useSay();
   const valid = useDocument((state) => state.model.topology !== undefined);

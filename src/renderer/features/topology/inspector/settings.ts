@@ -23,7 +23,7 @@ export const SECTIONS = Object.fromEntries(
   Object.values(ALL).flatMap(({ section }) => (section === undefined ? [] : [[section, keysOf(section)]])),
 ) as Readonly<Record<SectionName, readonly string[]>>;
 
-/** Returns whether a setting of the cluster has a default, and the document says something else. */
+/** Returns whether the document overrides the default of a cluster setting. */
 export function isChanged(document: unknown, path: DocumentPath): boolean {
   const top = settingAt(path.slice(0, 1));
   // A registry's password belongs to its user.

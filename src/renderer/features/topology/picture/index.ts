@@ -107,7 +107,7 @@ function boxesOf(areas: readonly PlacedArea[]): Map<string, Box> {
   );
 }
 
-/** Returns the SVG of a document, with live data if there is a snapshot. It is well-formed XML for any names in the document. */
+/** Returns the SVG of a document, with live data if available. It is well-formed XML for any names in the document. */
 function topologySvg(
   model: DocumentModel,
   layout: Layout,
@@ -153,7 +153,7 @@ ${lines.map(({ label }) => label).join('\n')}
 `;
 }
 
-/** Returns the picture of a document, with live data if there is a snapshot. */
+/** Returns the picture of a document, with live data if available. */
 export function pictureOf(
   model: DocumentModel,
   layout: Layout,
