@@ -68,7 +68,7 @@ async function versionOf(image) {
 }
 
 /** Runs one story. @returns whether it passed, and the reason if not */
-async function told(story, env) {
+async function runStory(story, env) {
   const folder = mkdtempSync(join(tmpdir(), 'raftyard-compatibility-'));
   const output = join(folder, 'report.json');
   const file = `tests/compatibility/${story.name}.test.ts`;
@@ -160,7 +160,7 @@ await main(async () => {
       const key = keyOf(story, to);
       heading(`Consul ${column}: ${key}`);
       const started = Date.now();
-      const result = await told(story, env);
+      const result = await runStory(story, env);
       const took = Math.round((Date.now() - started) / 1000);
       // Read again: a run on another version may have written meanwhile.
       const all = read();

@@ -8,7 +8,7 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { rangeConsul } from './lib/consul-files.mjs';
-import { DOCUMENT_LINES, showContainers, untilApplied } from './lib/demo-containers.mjs';
+import { DOCUMENT_LINES, showContainers, waitUntilApplied } from './lib/demo-containers.mjs';
 import { display, hasDisplay } from './lib/display.mjs';
 import { electronRuntime } from './lib/electron.mjs';
 import { installElectronPackages } from './lib/electron-packages.mjs';
@@ -56,7 +56,7 @@ async function inTheApp(executable) {
   const closed = new AbortController();
   const containers = asked.has('--apply')
     ? undefined
-    : untilApplied(range, closed.signal)
+    : waitUntilApplied(range, closed.signal)
         .then((applied) => (applied ? startContainers() : undefined))
         .catch((error) => console.error(error.message));
   try {

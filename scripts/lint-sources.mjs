@@ -23,7 +23,7 @@ const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8'
   }));
 
 const problems = [];
-const tell = (source, node, words) => {
+const report = (source, node, words) => {
   const { line, character } = source.getLineAndCharacterOfPosition(node.getStart());
   problems.push(`${source.fileName}:${line + 1}:${character + 1} ${words}`);
 };
@@ -47,7 +47,7 @@ function undocumented(source) {
     for (const { name } of declarations) {
       const text = name?.getText() ?? 'default';
       if (ts.getJSDocCommentsAndTags(statement).length > 0) described.add(text);
-      if (!described.has(text)) tell(source, statement, `${text} has no comment that says what it does`);
+      if (!described.has(text)) report(source, statement, `${text} has no comment that says what it does`);
     }
   }
 }
@@ -62,7 +62,7 @@ function collect(source) {
     if (ts.isArrayLiteralExpression(node) && node.elements.length === 2) {
       const [english, words] = node.elements;
       if (ts.isStringLiteralLike(english) && ts.isStringLiteralLike(words)) {
-        if (chinese.has(english.text)) tell(source, node, 'is in the catalogue twice');
+        if (chinese.has(english.text)) report(source, node, 'is in the catalogue twice');
         chinese.set(english.text, { source, node, words: words.text });
       }
     }
@@ -91,7 +91,7 @@ function deadChannels(source) {
   const check = (node, ...ends) => {
     for (const end of ends)
       if (!called.has(`${end} ${node.name.text}`))
-        tell(source, node, `${node.name.text}: no ${end}() names it`);
+        report(source, node, `${node.name.text}: no ${end}() names it`);
   };
   const visit = (node) => {
     if (ts.isVariableDeclaration(node) && /^channels$|Channels$/.test(node.name.getText()))
@@ -112,11 +112,11 @@ for (const { name, source } of files) {
 for (const { name, source } of files) if (name.startsWith(CONTRACT)) deadChannels(source);
 for (const [template, { source, node }] of messages)
   if (hasWords(template) && !chinese.has(template))
-    tell(source, node, `has no Chinese in ${CATALOGUE}: ${template}`);
+    report(source, node, `has no Chinese in ${CATALOGUE}: ${template}`);
 for (const [template, { source, node, words }] of chinese) {
-  if (!messages.has(template)) tell(source, node, `is said by nobody: ${template}`);
+  if (!messages.has(template)) report(source, node, `is said by nobody: ${template}`);
   if (valuesOf(template).join() !== valuesOf(words).join())
-    tell(source, node, `has other values than its English: ${template}`);
+    report(source, node, `has other values than its English: ${template}`);
 }
 
 for (const problem of problems) console.error(problem);

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { ClusterSecrets, preflight, reading } from '../dist/main/cluster/index.js';
+import { ClusterSecrets, preflight, withReadToken } from '../dist/main/cluster/index.js';
 import { createConnector } from '../dist/main/host/index.js';
 import { Vault } from '../dist/main/store/secrets/vault.js';
 import { changeCount, planApply } from '../dist/shared/plan/index.js';
@@ -21,7 +21,7 @@ const nobody = { hostKey: async () => false, secret: async () => null };
 const connector = createConnector({ prompts: nobody, hosts: topology.hosts });
 try {
   const context = { connector, journalDir: tmpdir(), holder: 'record' };
-  const facts = await preflight(topology, reading(context, secrets));
+  const facts = await preflight(topology, withReadToken(context, secrets));
   const digests = {};
   const known = secrets?.forPlan();
   const digest = (template) => {

@@ -9,7 +9,7 @@ import { main, must, root, Stop } from './lib/run.mjs';
 import { setUp, systemPackages } from './lib/setup.mjs';
 
 const folder = join(root, 'docs', 'images');
-const LOOKS = ['en', 'zh'].map((language) => ({ theme: 'light', language, width: 1280, height: 800 }));
+const APPEARANCES = ['en', 'zh'].map((language) => ({ theme: 'light', language, width: 1280, height: 800 }));
 
 function picturesOfGuide() {
   const guide = join(root, 'docs', 'guide');
@@ -29,7 +29,7 @@ await main(async () => {
   if (stories.length === 0) throw new Stop(`The guide has no picture of ${asked.join(', ')}.`);
   const taken = [];
   mkdirSync(folder, { recursive: true });
-  const code = await photograph(stories, LOOKS, (scene, { language }) => {
+  const code = await photograph(stories, APPEARANCES, (scene, { language }) => {
     const file = `${scene}.${language}.png`;
     if (!files.includes(file)) return undefined;
     taken.push(file);

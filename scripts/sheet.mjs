@@ -15,7 +15,7 @@ const SIZES = [
   { width: 1024, height: 700 },
   { width: 2560, height: 1440 },
 ];
-const LOOKS = SIZES.flatMap((size) =>
+const APPEARANCES = SIZES.flatMap((size) =>
   ['light', 'dark'].flatMap((theme) =>
     ['en', 'zh'].map((language) => ({
       name: `${theme}-${language}-${size.width}`,
@@ -33,7 +33,7 @@ function page() {
     .filter((file) => file.endsWith('.png'))
     .sort((a, b) => taken(a) - taken(b));
   const rows = [...new Set(files.map((file) => file.split('.')[0]))].map((scene) => {
-    const cells = LOOKS.map(({ name }) => {
+    const cells = APPEARANCES.map(({ name }) => {
       const file = `${scene}.${name}.png`;
       return files.includes(file)
         ? `<a href="${file}"><img loading="lazy" src="${file}" alt="">${name}</a>`
@@ -58,9 +58,9 @@ await main(async () => {
   await setUp();
   const { photograph, STORIES } = await import('./lib/screens/index.mjs');
   const stories = Object.keys(STORIES).filter((name) => wanted('story', name));
-  const looks = LOOKS.filter(({ name }) => wanted('look', name));
+  const looks = APPEARANCES.filter(({ name }) => wanted('look', name));
   if (stories.length === 0) throw new Stop(`The stories are ${Object.keys(STORIES).join(', ')}.`);
-  if (looks.length === 0) throw new Stop(`The looks are ${LOOKS.map(({ name }) => name).join(', ')}.`);
+  if (looks.length === 0) throw new Stop(`The looks are ${APPEARANCES.map(({ name }) => name).join(', ')}.`);
   if (Object.keys(values).length === 0) rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   const code = await photograph(stories, looks, (scene, { name }) =>

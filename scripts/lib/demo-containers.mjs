@@ -34,7 +34,7 @@ async function practiceHosts(name) {
  * @param {AbortSignal} signal
  * @returns {Promise<boolean>} false if the signal aborted first
  */
-export async function untilApplied(range, signal) {
+export async function waitUntilApplied(range, signal) {
   const { run, hosts } = await practiceHosts(range);
   const ready = '[ -n "$(docker ps -q -f label=raftyard.registrar)" ]; ! ls /run/raftyard-*.lock';
   while (!signal.aborted) {

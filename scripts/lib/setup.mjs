@@ -19,7 +19,7 @@ export function checkNode(version = process.versions.node) {
 export async function alone(work) {
   const id = createHash('sha256').update(root).digest('hex').slice(0, 12);
   const lock = join(tmpdir(), `raftyard-setup-${id}`);
-  for (let told = false; ; told = true) {
+  for (let announced = false; ; announced = true) {
     try {
       mkdirSync(lock);
       break;
@@ -30,7 +30,7 @@ export async function alone(work) {
       rmSync(lock, { recursive: true, force: true });
       continue;
     }
-    if (!told) console.log('Another set-up of this folder is at work; waiting for it.');
+    if (!announced) console.log('Another set-up of this folder is at work; waiting for it.');
     await sleep(300);
   }
   try {

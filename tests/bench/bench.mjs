@@ -14,10 +14,10 @@ import { setUp, systemPackages } from '../../scripts/lib/setup.mjs';
 import { backgroundPart } from './lib/background.mjs';
 import { Hosts, output } from './lib/hosts.mjs';
 import { leaderPart } from './lib/live.mjs';
+import { ansible, apply, floor, scripts, seedScript } from './lib/methods.mjs';
 import { registrarPart } from './lib/registrar.mjs';
 import { judge, median, page, spread, withSections } from './lib/report.mjs';
 import { startPart } from './lib/starts.mjs';
-import { ansible, apply, floor, scripts, seedScript } from './lib/ways.mjs';
 
 /** Can be overridden so that two runs share a computer. */
 const RANGE = process.env.RAFTYARD_BENCH_RANGE ?? 'bench';

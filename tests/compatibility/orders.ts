@@ -5,7 +5,7 @@ import { cluster, NOT_SECURED } from './support.js';
 export type Part = 'gossip' | 'tls' | 'acl';
 
 /** Tests of one order: after each part the cluster is healthy, has its data, and a new plan has nothing to do. */
-export function securedInTurn(parts: readonly Part[]): void {
+export function securedInOrder(parts: readonly Part[]): void {
   const on = cluster();
   it(`gets ${parts.join(', then ')}`, async () => {
     await on.life.putValue();

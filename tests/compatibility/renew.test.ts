@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { presentedCertificate } from '../../src/main/consul/security.js';
-import { WHOLLY_SECURED } from '../../src/shared/topology/index.js';
+import { FULLY_SECURED } from '../../src/shared/topology/index.js';
 import { onHost } from '../integration/support.js';
 import { cluster } from './support.js';
 
-const on = cluster({ secure: WHOLLY_SECURED });
+const on = cluster({ secure: FULLY_SECURED });
 
 it('presents new certificates without a restart', async () => {
   const { plain } = on.life;

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { WHOLLY_SECURED } from '../../src/shared/topology/index.js';
+import { FULLY_SECURED } from '../../src/shared/topology/index.js';
 import { RESTART_DOCKER, raftyard, reboot, rootScript, until } from '../integration/support.js';
 import { cluster } from './support.js';
 
-const on = cluster({ secure: WHOLLY_SECURED });
+const on = cluster({ secure: FULLY_SECURED });
 
 async function whole(): Promise<void> {
   await until(
@@ -28,7 +28,7 @@ it('comes back from restarts of its engines and of all its hosts, with its data'
 }, 600_000);
 
 it('is made anew one after the other where an option asks for it, with its data', async () => {
-  on.life.write({ secure: WHOLLY_SECURED, raftMultiplier: 2 });
+  on.life.write({ secure: FULLY_SECURED, raftMultiplier: 2 });
   await on.life.apply();
   await whole();
 }, 600_000);

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { GOSSIP_KEY, MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
-import { WHOLLY_SECURED } from '../../src/shared/topology/index.js';
+import { FULLY_SECURED } from '../../src/shared/topology/index.js';
 import { asking } from '../integration/secured.js';
 import { run } from '../story/cluster-life.js';
 import { cluster } from './support.js';
 
-const on = cluster({ secure: WHOLLY_SECURED });
+const on = cluster({ secure: FULLY_SECURED });
 
 it('gets another gossip key everywhere, without a restart', async () => {
   const before = await on.life.kept();

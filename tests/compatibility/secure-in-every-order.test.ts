@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { type Part, securedInTurn } from './orders.js';
+import { type Part, securedInOrder } from './orders.js';
 
 /** The orders that secure-in-turn.test.ts does not cover. */
 const ORDERS: readonly (readonly Part[])[] = [
@@ -11,5 +11,5 @@ const ORDERS: readonly (readonly Part[])[] = [
 ];
 
 describe.each(ORDERS.map((order) => [order.join(', '), order] as const))('in the order %s', (_, order) => {
-  securedInTurn(order);
+  securedInOrder(order);
 });

@@ -1,3 +1,3 @@
-import { securedInTurn } from './orders.js';
+import { securedInOrder } from './orders.js';
 
-securedInTurn(['gossip', 'tls', 'acl']);
+securedInOrder(['gossip', 'tls', 'acl']);

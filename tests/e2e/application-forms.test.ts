@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { setField, WHOLLY_SECURED } from '../../src/shared/topology/index.js';
+import { FULLY_SECURED, setField } from '../../src/shared/topology/index.js';
 import type { RunningApp } from './app.js';
 import { findings } from './axe.js';
 import { appOn, type DocumentFile } from './fixture.js';
@@ -12,7 +12,7 @@ const example = readFileSync(
   'utf8',
 );
 const it = appOn(() => ({
-  text: setField(setField(example, ['secure'], { ...WHOLLY_SECURED }), ['api'], 'loopback'),
+  text: setField(setField(example, ['secure'], { ...FULLY_SECURED }), ['api'], 'loopback'),
 }));
 
 const written = async (app: RunningApp, file: DocumentFile) => parse(await app.saved(file.path));

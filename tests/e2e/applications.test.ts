@@ -1,7 +1,7 @@
 /** From a secured document to an application with a token, and a container that registers itself. */
 import { beforeEach, expect } from 'vitest';
 import { preparePracticeHosts, rangeTopology } from '../../src/main/range/index.js';
-import { readTopology, removeHost, setField, WHOLLY_SECURED } from '../../src/shared/topology/index.js';
+import { FULLY_SECURED, readTopology, removeHost, setField } from '../../src/shared/topology/index.js';
 import { afterEarlierTests, more } from '../integration/steps.js';
 import { CONSUL, range, rangeDocument, rootScript } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
@@ -9,7 +9,7 @@ import { appOnRange } from './fixture.js';
 /** Returns the range's document with one secured server and a registrar. */
 function change(text: string): string {
   const oneServer = removeHost(removeHost(text, 2), 1);
-  return setField(setField(oneServer, ['secure'], { ...WHOLLY_SECURED }), ['registerContainers'], true);
+  return setField(setField(oneServer, ['secure'], { ...FULLY_SECURED }), ['registerContainers'], true);
 }
 
 const it = appOnRange(async () => {

@@ -18,7 +18,7 @@ import { QuestionDialogs } from './pages/questions.js';
 import { ServicesPage } from './pages/services.js';
 import { SettingsDialog } from './pages/settings.js';
 
-export interface Beginning extends LaunchOptions {
+export interface AppSetup extends LaunchOptions {
   /** The document. */
   readonly text: string;
   /** Cleans up after the app has exited. */
@@ -54,7 +54,7 @@ interface Screens {
  *
  * @param scope `file`: all tests share one window and its state; `test`: each has its own
  */
-export function appOn(begin: () => Beginning | Promise<Beginning>, scope: 'file' | 'test' = 'file') {
+export function appOn(begin: () => AppSetup | Promise<AppSetup>, scope: 'file' | 'test' = 'file') {
   return it.extend<{ $file: { opened: Opened } & Opened; $test: Screens }>({
     opened: [
       // biome-ignore lint/correctness/noEmptyPattern: Vitest reads the names of other fixtures there
@@ -94,7 +94,7 @@ export function appOn(begin: () => Beginning | Promise<Beginning>, scope: 'file'
 }
 
 /** Overrides the initial state, which defaults to the document of the range's hosts. */
-export type Preparation = Partial<Omit<Beginning, 'text'>> & {
+export type Preparation = Partial<Omit<AppSetup, 'text'>> & {
   readonly change?: (text: string) => string;
   readonly user?: 'root' | 'op' | 'nodocker' | 'pw';
 };

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect } from 'vitest';
 import { imageFamily } from '../../src/shared/consul/index.js';
-import { offeredImages, stopsBetween } from '../../src/shared/versions/index.js';
+import { intermediateVersions, offeredImages } from '../../src/shared/versions/index.js';
 import { outer, range, rangeDocument, rootScript } from '../integration/support.js';
 import { temporaryFolder } from '../temporary.js';
 import { visit } from '../visit.js';
@@ -113,9 +113,9 @@ describe('an upgrade', () => {
     const { image } = await rangeDocument();
     const from = imageFamily(image).version ?? '';
     // Selects the oldest offered version that needs an intermediate version, for any Consul of the range.
-    const wayTo = (version: string): number => stopsBetween(from, version)?.length ?? 0;
+    const wayTo = (version: string): number => intermediateVersions(from, version)?.length ?? 0;
     const to = offeredImages().findLast(({ version }) => wayTo(version) > 0)?.version ?? '';
-    const stops = [...(stopsBetween(from, to) ?? []), to];
+    const stops = [...(intermediateVersions(from, to) ?? []), to];
     await plan.showUpgrade(to);
     // The images come first.
     expect(await plan.upgrade.getByRole('listitem').count()).toBe(stops.length + 1);
@@ -267,8 +267,8 @@ describe('Consul’s own UI', () => {
     // Chromium as an external browser: a separate session without the app's restrictions.
     const shown = await app.electron.evaluate(async ({ BrowserWindow }, url) => {
       const browser = new BrowserWindow({ show: false, webPreferences: { partition: 'a-browser' } });
-      const said: string[] = [];
-      browser.webContents.on('console-message', ({ message }) => said.push(message));
+      const output: string[] = [];
+      browser.webContents.on('console-message', ({ message }) => output.push(message));
       await browser.loadURL(url);
       const run = (code: string): Promise<unknown> => browser.webContents.executeJavaScript(code);
       const deadline = Date.now() + 30_000;
@@ -282,7 +282,7 @@ describe('Consul’s own UI', () => {
         worker: await run(
           "navigator.serviceWorker.register('/ui/x.js').then(() => 'there', () => 'refused')",
         ),
-        refused: said.filter((line) => /Content Security Policy/.test(line) && !/worker/i.test(line)),
+        refused: output.filter((line) => /Content Security Policy/.test(line) && !/worker/i.test(line)),
       };
       browser.destroy();
       return result;

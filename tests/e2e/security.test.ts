@@ -164,7 +164,7 @@ describe('messages to the main process', () => {
       try {
         await other.loadURL('data:text/html,<title>other</title>');
         return (await other.webContents.executeJavaScript(`(async () => {
-          const asked = ['app:info', 'yard:list', 'hosts:ssh-config', 'range:status'];
+          const asked = ['app:info', 'cluster-list:list', 'hosts:ssh-config', 'range:status'];
           const answers = await Promise.all(asked.map((channel) => raftyard.invoke(channel)));
           return answers.map((answer) => (answer.ok ? 'accepted' : answer.error.message.template));
         })()`)) as string[];

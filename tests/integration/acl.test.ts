@@ -2,14 +2,14 @@
 
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { ClusterSecrets, reading } from '../../src/main/cluster/index.js';
-import { provenAgent } from '../../src/main/cluster/sessions/proven-agent.js';
-import { placesOf } from '../../src/main/cluster/sessions/servers.js';
+import { ClusterSecrets, withReadToken } from '../../src/main/cluster/index.js';
+import { nodeLocations } from '../../src/main/cluster/sessions/servers.js';
+import { verifiedAgent } from '../../src/main/cluster/sessions/verified-agent.js';
 import { watchCluster } from '../../src/main/features/watch/index.js';
 import type { HostConnection } from '../../src/main/host/types.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { agentToken, MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../src/shared/desired/index.js';
-import type { LiveSnapshot } from '../../src/shared/live/index.js';
+import type { LiveState } from '../../src/shared/live/index.js';
 import { english } from '../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
@@ -166,11 +166,11 @@ describe('a cluster that allows everything', () => {
   }, 400_000);
 
   it('gives its tokens to no other program that listens in the place of its agent', async () => {
-    const [node] = placesOf(topology);
+    const [node] = nodeLocations(topology);
     if (node === undefined) throw new Error('no node');
     const ask = (): Promise<unknown> =>
       onHost(topology, node.host, (connection) =>
-        provenAgent(connection, node, secrets, MANAGEMENT_TOKEN).aclPolicies(),
+        verifiedAgent(connection, node, secrets, MANAGEMENT_TOKEN).aclPolicies(),
       );
     expect(await ask()).toHaveProperty('raftyard-read');
     // Any user of the host can do this while the agent is down.
@@ -199,12 +199,12 @@ describe('a cluster that allows everything', () => {
   }, 120_000);
 
   it('is watched with the token, and says what is missing without', async () => {
-    const watched = async (known: ClusterSecrets | null): Promise<LiveSnapshot> => {
+    const watched = async (known: ClusterSecrets | null): Promise<LiveState> => {
       const context = newContext(topology);
-      let latest: LiveSnapshot | null = null;
-      const watch = watchCluster(topology, reading(context, known), {
-        onSnapshot: (snapshot) => {
-          latest = snapshot;
+      let latest: LiveState | null = null;
+      const watch = watchCluster(topology, withReadToken(context, known), {
+        onState: (liveState) => {
+          latest = liveState;
         },
         onEvents: () => undefined,
       });

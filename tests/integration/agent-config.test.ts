@@ -6,7 +6,7 @@ import { importCluster } from '../../src/main/features/import/index.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { readServiceFile } from '../../src/shared/features/agent-config/document-paste.js';
 import type { ConsulConfig } from '../../src/shared/features/agent-config/document-values.js';
-import { said } from '../../src/shared/text/index.js';
+import { renderMessages } from '../../src/shared/text/index.js';
 import { addServices, readTopology, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { ALL, asking, changesLeft, kinds, secretsFor } from './secured.js';
@@ -84,7 +84,7 @@ beforeAll(async () => {
   ];
   const text = serialiseTopology({ ...bare, ...ALL, config: CONFIG, logLimit: '50MB' });
   const { topology, findings } = readTopology(addServices(text, { datacenter: 0, node: 0 }, services));
-  if (topology === undefined) throw new Error(JSON.stringify(said(findings)));
+  if (topology === undefined) throw new Error(JSON.stringify(renderMessages(findings)));
   cluster = topology;
   secrets = await secretsFor(cluster);
   await bareHosts(bare);
@@ -239,7 +239,7 @@ more.describe('on a host', () => {
       await until('it answers', 60_000, async () =>
         (await sh('curl -s http://127.0.0.1:8500/v1/status/leader || true')).includes('8300'),
       );
-      const { text, notes, errors } = said(await importCluster(bare.hosts, sharedContext(bare)));
+      const { text, notes, errors } = renderMessages(await importCluster(bare.hosts, sharedContext(bare)));
       expect(errors).toEqual([]);
       expect(readTopology(text).topology?.config).toEqual({
         log_level: 'warn',

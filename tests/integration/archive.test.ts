@@ -7,7 +7,7 @@ import { applyPlan, preflight } from '../../src/main/cluster/index.js';
 import type { ApplySummary, ProgressEvent } from '../../src/main/cluster/types.js';
 import { changeCount, planApply } from '../../src/shared/plan/index.js';
 import type { Plan } from '../../src/shared/plan/types.js';
-import { english, type Said } from '../../src/shared/text/index.js';
+import { english, type Rendered } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
 import { loadInto, saveImage } from './own-engine.js';
@@ -69,9 +69,9 @@ const containers = (name: string): Promise<string> =>
 const kindsOn = (plan: Plan, host: string): string[] =>
   plan.steps.filter((step) => step.host === host).map((step) => step.action.kind);
 
-type StepEvent = Said<ProgressEvent> & { type: 'step' };
+type StepEvent = Rendered<ProgressEvent> & { type: 'step' };
 
-const loadEvents = (events: readonly Said<ProgressEvent>[]): StepEvent[] =>
+const loadEvents = (events: readonly Rendered<ProgressEvent>[]): StepEvent[] =>
   events.filter((event): event is StepEvent => event.type === 'step' && event.step.includes('/image-load/'));
 
 const withArchive = (document: Topology, imageArchive: string): Promise<Applied> =>
@@ -236,10 +236,10 @@ describe('an image archive', () => {
     const { summary, events } = await withArchive(topology, archiveOf(topology.image));
     expect(summary.failed).toEqual([]);
     expect(summary.result).toBe('done');
-    const told = loadEvents(events);
-    expect(told[0]).toMatchObject({ host: HOST, state: 'running' });
-    expect(told.at(-1)).toMatchObject({ host: HOST, state: 'done' });
-    const moving = told.filter((event) => event.progress !== undefined);
+    const reported = loadEvents(events);
+    expect(reported[0]).toMatchObject({ host: HOST, state: 'running' });
+    expect(reported.at(-1)).toMatchObject({ host: HOST, state: 'done' });
+    const moving = reported.filter((event) => event.progress !== undefined);
     const fractions = moving.map((event) => event.progress ?? Number.NaN);
     expect(fractions.length).toBeGreaterThan(10);
     expect(fractions).toEqual([...fractions].sort((a, b) => a - b));

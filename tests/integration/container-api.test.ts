@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../src/main/cluster/secrets/index.js';
 import { importCluster } from '../../src/main/features/import/index.js';
-import { guardPlaces } from '../../src/shared/features/container-api/guard.js';
+import { guardLayout } from '../../src/shared/features/container-api/guard.js';
 import { changeCount } from '../../src/shared/plan/index.js';
 import { readTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
@@ -30,7 +30,7 @@ const [HOST, OTHER] = ['docker01', 'docker02'];
 /** The range's hosts, and a cluster of one server on the first. */
 let hosts: Topology;
 let plain: Topology;
-let guard: ReturnType<typeof guardPlaces>;
+let guard: ReturnType<typeof guardLayout>;
 
 const at = (text: string): Promise<string> => rootScript(hosts, HOST, text);
 const fromOutside = (): Promise<string> => routed(hosts, OTHER, HOST);
@@ -54,7 +54,7 @@ beforeAll(async () => {
       nodes: datacenter.nodes.slice(0, 1),
     })),
   };
-  guard = guardPlaces(plain.id, plain.workdir);
+  guard = guardLayout(plain.id, plain.workdir);
 });
 afterAll(() => bareHosts(hosts));
 

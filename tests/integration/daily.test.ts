@@ -39,7 +39,7 @@ const api = (token: string, path: string): Promise<string> =>
   onFirst(`curl -s -H 'X-Consul-Token: ${token}' 127.0.0.1:8500/v1/${path}`);
 
 /** Deploys a cluster for the tests of a `describe`. */
-function raised(document: () => Promise<Topology>): void {
+function deployCluster(document: () => Promise<Topology>): void {
   beforeAll(async () => {
     life = new ClusterLife(await document());
     await bareHosts(life.plain);
@@ -57,7 +57,7 @@ async function single(change: Partial<Topology>): Promise<Topology> {
 }
 
 describe('one secured server', { timeout: 300_000 }, () => {
-  raised(() => single(ALL));
+  deployCluster(() => single(ALL));
 
   it('passes bytes and exit codes through, and leaves no token and no argument behind', async () => {
     const value = randomBytes(300_000);
@@ -117,7 +117,7 @@ done`);
 });
 
 more.describe('one server without ACLs', { timeout: 300_000 }, () => {
-  raised(() => single({ secure: NOT_SECURED }));
+  deployCluster(() => single({ secure: NOT_SECURED }));
 
   it('writes only with --write', async () => {
     expect((await read('kv', 'put', 'a', 'b')).code).toBe(64);
@@ -128,7 +128,7 @@ more.describe('one server without ACLs', { timeout: 300_000 }, () => {
 });
 
 more.describe('two secured datacenters', { timeout: 300_000 }, () => {
-  raised(async () => withEast(await rangeDocument(ALL)));
+  deployCluster(async () => withEast(await rangeDocument(ALL)));
 
   it('writes in the second one, without management rights', async () => {
     const east = ['--write', '--datacenter', 'east'];
@@ -139,7 +139,7 @@ more.describe('two secured datacenters', { timeout: 300_000 }, () => {
 });
 
 more.describe('three secured servers', { timeout: 600_000 }, () => {
-  raised(() => rangeDocument(ALL));
+  deployCluster(() => rangeDocument(ALL));
   const startedAt = (): Promise<string> => onFirst('docker inspect -f {{.State.StartedAt}} $(docker ps -q)');
   const stop = (host: string): Promise<string> => rootScript(life.plain, host, 'docker kill $(docker ps -q)');
 

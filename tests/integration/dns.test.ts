@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { exportTopology } from '../../src/shared/export/index.js';
-import { english, said } from '../../src/shared/text/index.js';
+import { english, renderMessages } from '../../src/shared/text/index.js';
 import type { DnsOptions, Topology } from '../../src/shared/topology/types.js';
 import { heredoc, namesFound, STOP_OUTSIDE, startOutside } from './names.js';
 import { install } from './packages.js';
@@ -107,7 +107,7 @@ describe('what stands in the way of names', () => {
     });
     expect(codes(plan.issues, 0)).toEqual(expect.arrayContaining(['dns-engine-file', 'dns-no-resolved']));
     expect(codes(plan.issues, 1)).toContain('dns-port-taken');
-    expect(said(plan.issues.find(({ code }) => code === 'dns-engine-file'))?.message).toContain(
+    expect(renderMessages(plan.issues.find(({ code }) => code === 'dns-engine-file'))?.message).toContain(
       `cannot change ${DAEMON}: it is not valid JSON`,
     );
     await at(1, 'systemctl stop squatter');
@@ -247,9 +247,9 @@ describe('the exported script for hosts', () => {
   };
 
   it('tells systemd-resolved, leaves an engine alone that is told already, and takes it back', async () => {
-    const said = await script(0);
-    expect(said).toContain(`${DAEMON} is as it should be`);
-    expect(said).toMatch(/changed: \/etc\/systemd\/resolved\.conf\.d\//);
+    const output = await script(0);
+    expect(output).toContain(`${DAEMON} is as it should be`);
+    expect(output).toMatch(/changed: \/etc\/systemd\/resolved\.conf\.d\//);
     expect(await at(0, 'getent ahostsv4 consul.service.consul | cut -d" " -f1 | sort -u | wc -l')).toBe('3');
     expect(await script(0)).not.toContain('changed: ');
     expect(await script(0, '--undo')).toMatch(/^changed: .* is gone$/);

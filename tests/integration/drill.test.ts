@@ -43,7 +43,7 @@ more.describe('a twin', () => {
   it('has no way out, and nobody else has a way in; nothing of it is left', async () => {
     const cluster = await rangeDocument();
     const [outside = ''] = range.hosts.map(({ address }) => address);
-    const wish = {
+    const request = {
       ...quiet,
       ...given,
       name: NAME,
@@ -51,7 +51,7 @@ more.describe('a twin', () => {
       cluster,
       datacenter: 'dc1',
     };
-    const failing = withTwin(wish, services, async ({ topology }) => {
+    const failing = withTwin(request, services, async ({ topology }) => {
       const [first, second] = topology.hosts;
       expect(inTwin('docker01', 'bash', '-c', REACHES, second?.advertise ?? '')).toBe('yes');
       expect(inTwin('docker01', 'bash', '-c', REACHES, outside)).toBe('no');

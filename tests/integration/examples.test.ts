@@ -66,7 +66,7 @@ const webHosts = (topology: Topology): string[] =>
   );
 
 /** Asserts that the document deploys healthy, plans no changes afterwards, and can be destroyed. */
-async function raised(text: string): Promise<void> {
+async function deployCluster(text: string): Promise<void> {
   const topology = onRange(text);
   const web = webHosts(topology);
   await Promise.all(web.map((host) => rootScript(topology, host, startWeb(80))));
@@ -104,7 +104,7 @@ more.describe('the example', () => {
 
   it.each(examples)(
     '%s is raised as it is, and needs nothing a second time',
-    (name) => raised(readFileSync(join(FOLDER, `${name}.raftyard`), 'utf8')),
+    (name) => deployCluster(readFileSync(join(FOLDER, `${name}.raftyard`), 'utf8')),
     300_000,
   );
 });
@@ -112,6 +112,6 @@ more.describe('the example', () => {
 more.describe('the template of services and names', () => {
   it('is raised as it is: secured, its services well and found by name', () => {
     const addresses = Array.from({ length: hostsOf('services') }, (_, index) => `192.0.2.${index + 1}`);
-    return raised(fromTemplate('services', { name: 'services', addresses }));
+    return deployCluster(fromTemplate('services', { name: 'services', addresses }));
   }, 300_000);
 });

@@ -25,7 +25,7 @@ export const HOSTILE = `-pid-file=/tmp/{{ 7 * 7 }} $HOME $$ it's.pid`;
 export const folder = temporaryFolder('raftyard-exports-');
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-export interface Ran {
+export interface CommandResult {
   readonly code: number;
   readonly output: string;
 }
@@ -35,7 +35,7 @@ export async function run(
   program: string,
   argv: readonly string[],
   options: { cwd?: string; env?: NodeJS.ProcessEnv } = {},
-): Promise<Ran> {
+): Promise<CommandResult> {
   return await new Promise((resolve, reject) => {
     execFile(
       program,

@@ -165,10 +165,10 @@ async function resolved(topology: Topology): Promise<void> {
 
 /** Every host's engine has the file that it had, and its containers no longer ask Consul. */
 async function undone(topology: Topology, undo: (host: string) => string): Promise<void> {
-  const said = await Promise.all(
+  const output = await Promise.all(
     topology.hosts.map(({ name }) => rootScript(topology, name, `set -e\n${undo(name)}`)),
   );
-  for (const text of said) expect(text).toContain('as it was');
+  for (const text of output) expect(text).toContain('as it was');
   expect(`${await rootScript(topology, 'docker01', `cat ${DAEMON}`)}\n`).toBe(OWNERS);
   expect(
     await rootScript(topology, 'docker03', `ls ${DAEMON} /opt/consul/dns-before 2>/dev/null || true`),

@@ -98,7 +98,7 @@ describe('an apply that nobody reads', () => {
     file: string,
     env: Readonly<Record<string, string>>,
     then: (child: ChildProcessByStdio<null, Readable, Readable>) => void,
-  ): Promise<{ readonly code: number | null; readonly said: string }> {
+  ): Promise<{ readonly code: number | null; readonly output: string }> {
     const child = spawn(
       process.execPath,
       ['bin/raftyard.js', '--lang', 'en', 'apply', file, '--yes', '--json'],
@@ -107,9 +107,9 @@ describe('an apply that nobody reads', () => {
         env: { ...process.env, ...env },
       },
     );
-    let said = '';
+    let output = '';
     child.stderr.on('data', (chunk: Buffer) => {
-      said += chunk.toString();
+      output += chunk.toString();
     });
     child.stdout.on('data', function first(chunk: Buffer) {
       if (!chunk.toString().includes('"type":"step"')) return;
@@ -117,7 +117,7 @@ describe('an apply that nobody reads', () => {
       then(child);
     });
     const [code] = (await once(child, 'exit')) as [number | null];
-    return { code, said };
+    return { code, output };
   }
 
   it('is cancelled by the end of its terminal, and goes on without a reader and with a full disk', async () => {
@@ -128,14 +128,14 @@ describe('an apply that nobody reads', () => {
       child.kill('SIGHUP');
       child.kill('SIGHUP');
     });
-    expect([hung.code, await locks()], hung.said).toEqual([130, '']);
+    expect([hung.code, await locks()], hung.output).toEqual([130, '']);
     // A separate file system, so that this computer's disk is never filled.
     const full = temporaryFolder('raftyard-full-');
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'none', full]);
     try {
       expect(() => writeFileSync(join(full, 'filler'), Buffer.alloc(1 << 20))).toThrow('ENOSPC');
       const unread = await apply(file, { RAFTYARD_HOME: full }, (child) => child.stdout.destroy());
-      expect([unread.code, await locks()], unread.said).toEqual([0, '']);
+      expect([unread.code, await locks()], unread.output).toEqual([0, '']);
     } finally {
       execFileSync('umount', [full]);
     }

@@ -69,8 +69,8 @@ describe('an image', () => {
     );
     expect(refused.code).toBe(1);
     expect((await stat(out)).size).toBe(size);
-    const told = await raftyard('fetch-image', document, '--out', out, '--force', '--json');
-    expect(JSON.parse(told.stdout.trim().split('\n').at(-1) ?? '')).toMatchObject({
+    const reported = await raftyard('fetch-image', document, '--out', out, '--force', '--json');
+    expect(JSON.parse(reported.stdout.trim().split('\n').at(-1) ?? '')).toMatchObject({
       type: 'archive',
       path: out,
     });
@@ -95,9 +95,9 @@ describe('an image', () => {
     const own = { ...options, architecture: info.Architecture };
     const path = await fetchImage(own);
     expect(existsSync(path)).toBe(true);
-    const told = notes.length;
+    const reported = notes.length;
     expect(await fetchImage(own)).toBe(path);
-    expect(notes.length).toBe(told);
+    expect(notes.length).toBe(reported);
     await expect(fetchImage({ ...options, architecture: 'riscv64' })).rejects.toMatchObject({
       code: 'image-unavailable',
     });

@@ -6,7 +6,7 @@ import type { HostConnection } from '../../src/main/host/types.js';
 import type { FirewallFacts } from '../../src/shared/plan/facts.js';
 import { firewallRules, openCommands } from '../../src/shared/shell/firewall.js';
 import { commandLine } from '../../src/shared/shell/quote.js';
-import { said } from '../../src/shared/text/index.js';
+import { renderMessages } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import {
   applyTo,
@@ -146,7 +146,7 @@ describe('rules that are no longer needed', () => {
     const refused = (await planFor(one)).issues.filter(({ severity }) => severity === 'blocker');
     expect(refused.map(({ code }) => code)).toEqual(['node-still-member']);
     const leave = `docker update --restart=no ${client.container} && docker exec ${client.container} consul leave`;
-    expect(said(refused)[0]?.hint).toContain(leave);
+    expect(renderMessages(refused)[0]?.hint).toContain(leave);
     await rootScript(topology, 'docker02', leave);
 
     const { plan, summary } = await applyTo(one);

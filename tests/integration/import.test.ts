@@ -27,13 +27,13 @@ afterAll(async () => {
 });
 
 /** The document that the command line imports from the running containers. */
-async function imported(): Promise<{ readonly file: string; readonly said: string }> {
+async function imported(): Promise<{ readonly file: string; readonly output: string }> {
   const file = join(temporaryFolder('raftyard-import-'), 'imported.raftyard');
   const hosts = range.hosts.flatMap((host) => ['--host', `root@127.0.0.1:${host.sshPort}`]);
   const options = ['--identity', range.identity, '--accept-new-host-keys', '--out', file];
   const ran = await raftyard('import', ...hosts, ...options);
   expect(ran.code, ran.stderr).toBe(0);
-  return { file, said: ran.stderr + ran.stdout };
+  return { file, output: ran.stderr + ran.stdout };
 }
 
 describe('import of a cluster that was made by hand', () => {
@@ -130,10 +130,10 @@ describe('import of a cluster that was made by hand', () => {
         ),
       ),
     );
-    const { file, said } = await imported();
+    const { file, output } = await imported();
     const beyond = '-v /srv/extra:/extra:ro, --ulimit nofile=4096:4096, --log-opt max-size';
-    expect(said).toContain(`-e CONSUL_LICENSE, -e CONSUL_LOCAL_CONFIG, ${beyond}`);
-    expect(said).toContain('-v /srv/discovery:/consul/config');
+    expect(output).toContain(`-e CONSUL_LICENSE, -e CONSUL_LOCAL_CONFIG, ${beyond}`);
+    expect(output).toContain('-v /srv/discovery:/consul/config');
     const { topology: document } = readTopology(readFileSync(file, 'utf8'));
     expect(document?.datacenters[0]?.nodes.map(({ name, role }) => `${name} ${role}`)).toEqual(
       [1, 2, 3].map((n) => `node_${n}.example.com server`),

@@ -4,7 +4,7 @@ import type { Topology } from '../../src/shared/topology/types.js';
 import { interruptedApply } from '../soak/moments.js';
 import { expectSurvived } from '../soak/survived.js';
 import { more } from './steps.js';
-import { bareHosts, madeWhole, rangeDocument, statusOf } from './support.js';
+import { bareHosts, ensureHealthyCluster, rangeDocument, statusOf } from './support.js';
 
 let topology: Topology;
 beforeAll(async () => {
@@ -14,7 +14,7 @@ beforeAll(async () => {
 beforeEach(async () => {
   // Another document's cluster may be left.
   if (!(await statusOf(topology)).healthy) await bareHosts(topology);
-  await madeWhole(topology);
+  await ensureHealthyCluster(topology);
 });
 
 describe('an apply', () => {

@@ -1,6 +1,6 @@
 /** A cluster with 100,000 keys and 2,000 checks: listings far above the size of an ordinary response. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { askAgent } from '../../src/main/cluster/sessions/chosen-agent.js';
+import { queryAgent } from '../../src/main/cluster/sessions/query-agent.js';
 import { readKv } from '../../src/main/features/kv/read.js';
 import { readDatacenter } from '../../src/main/features/status/read-datacenter.js';
 import type { Topology } from '../../src/shared/topology/types.js';
@@ -61,7 +61,7 @@ more.describe('a cluster with 100,000 keys and 2,000 checks', () => {
     const context = sharedContext(topology);
     const { keys } = await readKv(topology, 'dc1', '', context, undefined, '099999');
     expect(keys).toHaveLength(1);
-    await askAgent(topology, { datacenter: 'dc1' }, context, async ({ api }) => {
+    await queryAgent(topology, { datacenter: 'dc1' }, context, async ({ api }) => {
       expect(await api.countKeys()).toBe(100_000);
       expect((await api.kvTree('')).size).toBe(100_000);
       expect([...(await api.kvReadMany([...keys, 'other/key'])).keys()]).toEqual(keys);

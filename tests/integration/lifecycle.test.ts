@@ -1,7 +1,7 @@
 /** One fixed sequence of `npm run lifecycle`: the operations that can lose data, judged by an application. */
 import { afterAll, beforeAll, beforeEach, describe, it } from 'vitest';
 import { rangeDown, rangeUp } from '../../src/main/range/index.js';
-import { Life } from '../lifecycle/life.js';
+import { ClusterLifecycle } from '../lifecycle/life.js';
 import { HOSTS, readSequence } from '../lifecycle/shape.js';
 import { temporaryFolder } from '../temporary.js';
 import { givenConsul, givenSuite } from './given.js';
@@ -16,11 +16,11 @@ describe(`a secured cluster (npm run lifecycle -- --seed ${SEED} --sequence ${SE
   const name = `${range.name}-life`;
   const operations = readSequence(SEQUENCE);
   const commands = new AbortController();
-  let life: Life | undefined;
+  let life: ClusterLifecycle | undefined;
 
   beforeEach(afterEarlierSteps);
   beforeAll(async () => {
-    life = new Life({
+    life = new ClusterLifecycle({
       range: await rangeUp({ name, hosts: HOSTS, consul: givenConsul(), pull: false, ...givenSuite() }),
       folder: temporaryFolder('raftyard-lifecycle-'),
       seed: SEED,

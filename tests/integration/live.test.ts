@@ -10,7 +10,7 @@ import type {
   LiveEvent,
   LiveNode,
   LiveProblem,
-  LiveSnapshot,
+  LiveState,
 } from '../../src/shared/live/index.js';
 import { quorumAfterLosing } from '../../src/shared/live/index.js';
 import { english } from '../../src/shared/text/index.js';
@@ -20,7 +20,7 @@ import {
   bareHosts,
   CONSUL,
   consulVersion,
-  madeWhole,
+  ensureHealthyCluster,
   newContext,
   outer,
   PROGRIUM,
@@ -33,7 +33,7 @@ import {
 
 interface Seen {
   readonly watch: ClusterWatch;
-  readonly snapshots: LiveSnapshot[];
+  readonly snapshots: LiveState[];
   readonly events: LiveEvent[];
   /** Host of every request. */
   readonly requests: string[];
@@ -42,14 +42,14 @@ interface Seen {
 
 function look(topology: Topology, options: WatchOptions = {}): Seen {
   const context = newContext(topology);
-  const snapshots: LiveSnapshot[] = [];
+  const snapshots: LiveState[] = [];
   const events: LiveEvent[] = [];
   const requests: string[] = [];
   const watch = watchCluster(
     topology,
     context,
     {
-      onSnapshot: (snapshot) => snapshots.push(snapshot),
+      onState: (liveState) => snapshots.push(liveState),
       onEvents: (list) => events.push(...list),
     },
     { ...options, onRequest: (host) => requests.push(host) },
@@ -111,7 +111,7 @@ afterAll(async () => {
 
 describe('a cluster of three servers', () => {
   beforeEach(async () => {
-    await madeWhole(topology);
+    await ensureHealthyCluster(topology);
     seen = look(topology);
     await until('the whole cluster on the screen', 60_000, whole(seen));
   });
@@ -122,7 +122,7 @@ describe('a cluster of three servers', () => {
   it('shows leader, voters, versions, containers, services and round-trip times', async () => {
     await until('coordinates of all three', 60_000, () => Promise.resolve(dc(seen).rtt.length === 3));
     const datacenter = dc(seen);
-    const snapshot = seen.watch.current();
+    const liveState = seen.watch.current();
     expect(datacenter.quorum).toEqual({ voters: 3, alive: 3, needed: 2, tolerates: 1 });
     expect(datacenter.nodes.filter((entry) => entry.leader).map((entry) => entry.name)).toEqual([
       datacenter.leader,
@@ -138,14 +138,14 @@ describe('a cluster of three servers', () => {
     for (const { ms } of datacenter.rtt) expect(ms).toBeGreaterThan(0);
     // The unit is milliseconds: even on a busy computer, a value in microseconds would exceed this bound.
     for (const { ms } of datacenter.rtt) expect(ms).toBeLessThan(60_000);
-    expect(snapshot?.services.find((service) => service.name === 'consul')?.instances).toHaveLength(3);
+    expect(liveState?.services.find((service) => service.name === 'consul')?.instances).toHaveLength(3);
     for (const entry of datacenter.nodes)
       expect(entry.nodeChecks.map((check) => check.id)).toContain('serfHealth');
     await until('raft figures', 60_000, () =>
       Promise.resolve(dc(seen).nodes.every((entry) => (entry.raft?.lastIndex ?? 0) > 0)),
     );
-    expect(Object.keys(snapshot?.readingFrom ?? {})).toEqual(['dc1']);
-    expect(snapshot === null ? null : quorumAfterLosing(snapshot, 'dc1', 1)?.writes).toBe('at-risk');
+    expect(Object.keys(liveState?.readingFrom ?? {})).toEqual(['dc1']);
+    expect(liveState === null ? null : quorumAfterLosing(liveState, 'dc1', 1)?.writes).toBe('at-risk');
   });
 
   it('sees a service, its check and its end by blocking queries', async () => {
@@ -224,10 +224,10 @@ describe('a cluster of three servers', () => {
       votersAlive: 2,
       voters: 3,
     });
-    const snapshot = seen.watch.current();
-    expect(snapshot?.problems.map((problem) => problem.code)).toContain('quorum-at-risk');
-    expect(snapshot === null ? null : quorumAfterLosing(snapshot, 'dc1', [now])?.stopsWrites).toBe(true);
-    expect(snapshot?.readingFrom['dc1']).not.toBe(old);
+    const liveState = seen.watch.current();
+    expect(liveState?.problems.map((problem) => problem.code)).toContain('quorum-at-risk');
+    expect(liveState === null ? null : quorumAfterLosing(liveState, 'dc1', [now])?.stopsWrites).toBe(true);
+    expect(liveState?.readingFrom['dc1']).not.toBe(old);
 
     const count = seen.events.length;
     expect(await containerOperation(topology, old, 'start', newContext(topology))).toEqual({ changed: true });
@@ -264,17 +264,17 @@ describe('a cluster of three servers', () => {
   it('says since when it knows nothing, and comes back by itself', async () => {
     const before = Date.now();
     const sshd = (command: string) => Promise.all(topology.hosts.map(({ name }) => inHost(name, command)));
-    let told: number;
+    let reported: number;
     try {
       await sshd('systemctl stop ssh; pkill -x -KILL sshd; true');
       await until('stale', 30_000, () => Promise.resolve(seen.watch.current()?.staleSince !== null));
-      told = seen.events.findIndex((event) => event.kind === 'stale');
-      expect(told).toBeGreaterThanOrEqual(0);
-      const snapshot = seen.watch.current();
-      expect(Date.parse(snapshot?.staleSince ?? '')).toBeGreaterThan(before - 1000);
-      expect(snapshot?.problems.map((problem) => problem.code)).toContain('stale');
+      reported = seen.events.findIndex((event) => event.kind === 'stale');
+      expect(reported).toBeGreaterThanOrEqual(0);
+      const liveState = seen.watch.current();
+      expect(Date.parse(liveState?.staleSince ?? '')).toBeGreaterThan(before - 1000);
+      expect(liveState?.problems.map((problem) => problem.code)).toContain('stale');
       // The last known state stays visible with its age, and produces no events.
-      expect(snapshot?.datacenters[0]?.nodes.map((entry) => entry.status)).toEqual([
+      expect(liveState?.datacenters[0]?.nodes.map((entry) => entry.status)).toEqual([
         'alive',
         'alive',
         'alive',
@@ -285,7 +285,7 @@ describe('a cluster of three servers', () => {
             3,
         ),
       );
-      expect(seen.events.slice(told + 1)).toEqual([]);
+      expect(seen.events.slice(reported + 1)).toEqual([]);
     } finally {
       await sshd('systemctl start ssh');
     }

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type ClusterSecrets, reading, type UseCaseContext } from '../../src/main/cluster/index.js';
+import { type ClusterSecrets, type UseCaseContext, withReadToken } from '../../src/main/cluster/index.js';
 import { readKv, readKvValue } from '../../src/main/features/kv/read.js';
 import { lookUp } from '../../src/main/features/lookup/resolve.js';
 import { setMaintenance } from '../../src/main/features/maintenance/mode.js';
@@ -181,8 +181,8 @@ describe('maintenance', () => {
     const found = await asked('web', silent('web-1'));
     expect(why(found, 'web-1')).toBe('it is in maintenance: disk change');
     // The exit code also reports that no instance is left.
-    const told = await raftyard('lookup', file, 'web');
-    expect([told.code, told.stdout]).toEqual([
+    const reported = await raftyard('lookup', file, 'web');
+    expect([reported.code, reported.stdout]).toEqual([
       1,
       expect.stringContaining('it is in maintenance: disk change'),
     ]);
@@ -203,17 +203,17 @@ describe('maintenance', () => {
   });
 
   it('of a node takes all of it out of the answers, and back', async () => {
-    const wish = { node: 'node1', on: true, reason: 'new kernel' };
-    expect(await setMaintenance(topology, wish, context, undefined)).toMatchObject({ changed: true });
+    const request = { node: 'node1', on: true, reason: 'new kernel' };
+    expect(await setMaintenance(topology, request, context, undefined)).toMatchObject({ changed: true });
     const found = await asked('web', silent('web-1'));
     expect(why(found, 'web-1')).toBe('its node is in maintenance: new kernel');
     const status = await statusOf(topology);
     const node1 = status.datacenters[0]?.nodes.find(({ name }) => name === 'node1');
     expect(node1?.maintenance).toBe('new kernel');
-    await setMaintenance(topology, { ...wish, on: false }, context, undefined);
+    await setMaintenance(topology, { ...request, on: false }, context, undefined);
     await asked('web', answering('web-1'));
     await expect(
-      setMaintenance(topology, { ...wish, service: 'nothing' }, context, undefined),
+      setMaintenance(topology, { ...request, service: 'nothing' }, context, undefined),
     ).rejects.toMatchObject({
       code: 'usage',
       hint: { values: [expect.arrayContaining([expect.stringContaining('web-1')])] },
@@ -236,23 +236,24 @@ describe('a cluster with ACLs', () => {
           secrets.token(MANAGEMENT_TOKEN),
           async (api) => (await api.aclTokens()).length,
         );
-      const ask = (): Promise<LookupResult> => lookUp(acl, 'web', { node: 'node1' }, reading(here, secrets));
+      const ask = (): Promise<LookupResult> =>
+        lookUp(acl, 'web', { node: 'node1' }, withReadToken(here, secrets));
       const inHttp = (wanted: boolean) => async () => instance(await ask(), 'web-1')?.inHttp === wanted;
       await until('web-1 answers', 60_000, inHttp(true));
       const before = await tokens();
-      const wish = { node: 'node1', service: 'web-1', on: true, reason: 'disk change' };
-      await expect(setMaintenance(acl, wish, here, undefined)).rejects.toMatchObject({
+      const request = { node: 'node1', service: 'web-1', on: true, reason: 'disk change' };
+      await expect(setMaintenance(acl, request, here, undefined)).rejects.toMatchObject({
         code: 'secrets-needed',
       });
-      expect(await setMaintenance(acl, wish, here, secrets)).toMatchObject({ changed: true, told: true });
+      expect(await setMaintenance(acl, request, here, secrets)).toMatchObject({ changed: true, told: true });
       await until('web-1 does not', 30_000, inHttp(false));
       expect(await tokens()).toBe(before + 1);
-      const off = { ...wish, on: false, reason: '' };
+      const off = { ...request, on: false, reason: '' };
       expect(await setMaintenance(acl, off, here, secrets)).toMatchObject({ changed: true, told: true });
       await until('web-1 answers again', 30_000, inHttp(true));
       expect(await tokens()).toBe(before);
       // If maintenance is ended outside Raftyard, the token stays until Raftyard notices.
-      await setMaintenance(acl, wish, here, secrets);
+      await setMaintenance(acl, request, here, secrets);
       await asking(acl, 'docker01', secrets.token(MANAGEMENT_TOKEN), (api) =>
         api.setMaintenance('web-1', false, ''),
       );

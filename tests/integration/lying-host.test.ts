@@ -11,29 +11,29 @@ import { bareHosts, rangeDocument, rootScript, withoutSharedConnections } from '
 
 withoutSharedConnections();
 
-const MOST_MEMORY_MB = 500;
+const MAX_MEMORY_MB = 500;
 const folder = temporaryFolder('raftyard-lying-');
 let topology: Topology;
 let document = '';
 
-interface Ran {
+interface CommandResult {
   readonly code: number;
-  readonly said: string;
+  readonly output: string;
   readonly memoryMb: number;
   readonly seconds: number;
 }
 
 /** Runs the command as a user would, and records its peak memory. */
-async function raftyard(...args: string[]): Promise<Ran> {
+async function raftyard(...args: string[]): Promise<CommandResult> {
   const began = Date.now();
   const child = spawn(process.execPath, ['bin/raftyard.js', '--lang', 'en', ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  let said = '';
+  let output = '';
   let memoryMb = 0;
   for (const stream of [child.stdout, child.stderr])
     stream.on('data', (chunk: Buffer) => {
-      said += chunk.toString();
+      output += chunk.toString();
     });
   const timer = setInterval(() => {
     try {
@@ -45,13 +45,13 @@ async function raftyard(...args: string[]): Promise<Ran> {
   }, 50);
   const code = await new Promise<number>((resolve) => child.on('close', (result) => resolve(result ?? -1)));
   clearInterval(timer);
-  return { code, said, memoryMb, seconds: (Date.now() - began) / 1000 };
+  return { code, output, memoryMb, seconds: (Date.now() - began) / 1000 };
 }
 
 /** Asserts that the output has no terminal escapes, bidirectional controls or other non-text characters. */
-function isClean(said: string): void {
+function isClean(output: string): void {
   // Line ends are the only control characters; without a terminal nothing is coloured.
-  expect(said).not.toMatch(/[\x00-\x09\x0b-\x1f\x7f\u202a-\u202e\u2066-\u2069]/u);
+  expect(output).not.toMatch(/[\x00-\x09\x0b-\x1f\x7f\u202a-\u202e\u2066-\u2069]/u);
 }
 
 beforeAll(async () => {
@@ -72,16 +72,16 @@ describe('a host that lies', () => {
     it('is named by plan and status, which end soon, need little memory, and say only text', async () => {
       for (const command of ['plan', 'status']) {
         const ran = await raftyard(command, document);
-        expect(ran.memoryMb, command).toBeLessThan(MOST_MEMORY_MB);
+        expect(ran.memoryMb, command).toBeLessThan(MAX_MEMORY_MB);
         expect(ran.seconds, command).toBeLessThan(60);
-        expect(ran.code, ran.said).toBeLessThan(2);
-        expect(ran.said.length).toBeLessThan(100_000);
-        expect(ran.said).toMatch(command === 'plan' ? LIAR : /problem: node1|no agent responds/);
-        isClean(ran.said);
+        expect(ran.code, ran.output).toBeLessThan(2);
+        expect(ran.output.length).toBeLessThan(100_000);
+        expect(ran.output).toMatch(command === 'plan' ? LIAR : /problem: node1|no agent responds/);
+        isClean(ran.output);
       }
       const applied = await raftyard('apply', document, '--yes');
-      expect(applied.code, applied.said).toBe(1);
-      isClean(applied.said);
+      expect(applied.code, applied.output).toBe(1);
+      isClean(applied.output);
       expect(await rootScript(topology, LIAR, 'ls /tmp/pwned 2>/dev/null || echo nothing')).toBe('nothing');
     });
   });
@@ -90,6 +90,6 @@ describe('a host that lies', () => {
     await lie(topology, 'silent');
     const ran = await raftyard('plan', document);
     expect(ran.seconds).toBeLessThan(60);
-    expect(ran.said).toMatch(new RegExp(`${LIAR}\\n.*\\n.*Docker did not respond`));
+    expect(ran.output).toMatch(new RegExp(`${LIAR}\\n.*\\n.*Docker did not respond`));
   });
 });

@@ -104,11 +104,11 @@ describe('a sudo that wants a terminal', () => {
 describe('a login that speaks Chinese, in a fish', () => {
   it('is heard without what it says by itself', async () => {
     // The output as a plain SSH client would see it.
-    const said = await onHost(documentOf('pw'), fishy, (connection) =>
+    const output = await onHost(documentOf('pw'), fishy, (connection) =>
       connection.exec(['env', 'LC_ALL=zh_CN.UTF-8', 'sh', '-c', 'locale charmap; date +%A; echo "$LANG"']),
     );
-    expect(said.stdout).toMatch(/^UTF-8\n星期.\nzh_CN.UTF-8\n$/);
-    expect(said.stderr).toBe('');
+    expect(output.stdout).toMatch(/^UTF-8\n星期.\nzh_CN.UTF-8\n$/);
+    expect(output.stderr).toBe('');
     const shell = await rootScript(asRoot, fishy, 'getent passwd pw | cut -d: -f7');
     expect(shell.trim()).toBe('/usr/bin/fish');
   });

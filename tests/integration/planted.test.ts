@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { clusterPrefix } from '../../src/main/cluster/secrets/index.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
-import { serialiseTopology, WHOLLY_SECURED } from '../../src/shared/topology/index.js';
+import { FULLY_SECURED, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
 import { afterEarlierSteps } from './steps.js';
@@ -43,7 +43,7 @@ for (const [name, value] of Object.entries(PLANTED))
 let asRoot: Topology;
 let topology: Topology;
 let document = '';
-let told = '';
+let reported = '';
 const seen = new Set<string>();
 
 const processes = (): string[] => readdirSync('/proc').filter((name) => /^\d+$/.test(name));
@@ -74,7 +74,7 @@ async function raftyard(...args: string[]): Promise<number> {
     });
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (chunk: Buffer) => {
-        told += chunk.toString();
+        reported += chunk.toString();
       });
     return await new Promise<number>((resolve) => child.on('close', (code) => resolve(code ?? -1)));
   } finally {
@@ -160,7 +160,7 @@ beforeAll(async () => {
   const authorized = readFileSync(`${identity}.pub`, 'utf8').trim();
   topology = {
     ...asRoot,
-    secure: WHOLLY_SECURED,
+    secure: FULLY_SECURED,
     hosts: asRoot.hosts.map((host, index) => ({
       ...host,
       // A password for both, and a key with a passphrase of its own.
@@ -214,9 +214,9 @@ describe('secrets that are planted everywhere', () => {
     }));
     writeFileSync(wrong, serialiseTopology({ ...topology, hosts }));
     expect(await raftyard('apply', wrong, '--yes', '--verbose', ...agreed, ...unlock)).toBe(1);
-    expect(await raftyard('apply', document, '--yes', '--verbose', '--json', ...unlock), told).toBe(0);
+    expect(await raftyard('apply', document, '--yes', '--verbose', '--json', ...unlock), reported).toBe(0);
     await remember();
-    expect(await raftyard('status', document, '--json', ...unlock), told).toBe(0);
+    expect(await raftyard('status', document, '--json', ...unlock), reported).toBe(0);
     for (const format of ['scripts', 'compose', 'ansible', 'config'])
       expect(await raftyard('export', document, '--format', format, '--out', out(format), '--zip')).toBe(0);
     const tls = join(mkdtempSync(join(kept, 'try-')), 'tls');
@@ -224,18 +224,18 @@ describe('secrets that are planted everywhere', () => {
     const kit = out('cluster.kit');
     expect(
       await raftyard('secrets', 'kit', document, '--out', kit, '--kit-passphrase-file', at('kit'), ...unlock),
-      told,
+      reported,
     ).toBe(0);
     const other = ['--vault', out('other.json'), ...unlock];
     expect(
       await raftyard('secrets', 'restore', kit, '--kit-passphrase-file', at('kit'), ...other),
-      told,
+      reported,
     ).toBe(0);
-    expect(await raftyard('rotate', document, '--yes', '--verbose', ...unlock), told).toBe(0);
+    expect(await raftyard('rotate', document, '--yes', '--verbose', ...unlock), reported).toBe(0);
     await remember();
-    expect(await raftyard('acl-reset', document, '--yes', '--verbose', ...unlock), told).toBe(0);
+    expect(await raftyard('acl-reset', document, '--yes', '--verbose', ...unlock), reported).toBe(0);
     await remember();
-    expect(await raftyard('apply', document, '--yes', ...unlock), told).toBe(0);
+    expect(await raftyard('apply', document, '--yes', ...unlock), reported).toBe(0);
     const wanted = ['gossip', 'tls-ca', 'tls-ca-key', 'acl-management', 'acl-read'];
     for (const name of wanted)
       expect(Object.keys(made).filter((entry) => entry.startsWith(name))).not.toEqual([]);
@@ -251,7 +251,7 @@ describe('secrets that are planted everywhere', () => {
     expect(secrets.length).toBeGreaterThan(15);
     expect(seen.size).toBeGreaterThan(5);
     for (const secret of secrets) {
-      expect(told.includes(secret)).toBe(false);
+      expect(reported.includes(secret)).toBe(false);
       expect([...seen].filter((line) => line.includes(secret))).toEqual([]);
     }
     for (const { name, text } of files(written))
@@ -290,7 +290,7 @@ describe('secrets that are planted everywhere', () => {
   });
 
   it('are gone from the hosts after destroy', async () => {
-    expect(await raftyard('destroy', document, '--yes', '--no-snapshot'), told).toBe(0);
+    expect(await raftyard('destroy', document, '--yes', '--no-snapshot'), reported).toBe(0);
     const all = Object.values(made).flatMap(secretLines);
     for (const { name } of topology.hosts) expect(await holding(name, all), name).toEqual([]);
   });

@@ -1,6 +1,6 @@
 /** The exported playbook as a person runs it. */
 import { join } from 'node:path';
-import { folder, type Ran, run } from './exported.js';
+import { type CommandResult, folder, run } from './exported.js';
 
 export interface Recap {
   readonly changed: number;
@@ -12,7 +12,7 @@ export async function playbook(
   directory: string,
   argv: readonly string[] = [],
   environment: NodeJS.ProcessEnv = {},
-): Promise<Ran & { readonly recap: Readonly<Record<string, Recap>> }> {
+): Promise<CommandResult & { readonly recap: Readonly<Record<string, Recap>> }> {
   const ran = await run('ansible-playbook', ['-i', 'inventory.yaml', 'playbook.yaml', ...argv], {
     cwd: directory,
     env: {

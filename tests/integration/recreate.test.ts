@@ -120,11 +120,11 @@ describe('a live cluster whose document changes', () => {
     if (plan === undefined) throw new Error('nothing was applied');
 
     // According to the events, each server is replaced and healthy before the next, with quorum at the end.
-    const told = steps
+    const reported = steps
       .filter(({ step }) => /\/(container-replace|quorum)\//.test(step))
       .map(({ step, state }) => `${step.split('/')[1]} ${state}`);
     const once = ['container-replace running', 'container-replace done'];
-    expect(told).toEqual([...once, ...once, ...once, 'quorum running', 'quorum done']);
+    expect(reported).toEqual([...once, ...once, ...once, 'quorum running', 'quorum done']);
 
     // According to the hosts' engines, no two servers were down at once, and the leader was last.
     const gone = await absences(changed, began);

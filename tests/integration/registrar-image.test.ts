@@ -9,7 +9,7 @@ import { readTopology, serialiseTopology } from '../../src/shared/topology/index
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
 import { RemoteEngine } from './compose.js';
-import { LOGIN, MIRROR, push, raiseRegistry, removeRegistry } from './registry.js';
+import { LOGIN, MIRROR, push, removeRegistry, startRegistry } from './registry.js';
 import { afterEarlierSteps, more } from './steps.js';
 import { bareHosts, CONSUL, changesLeft, raftyard, range, rangeDocument, rootScript } from './support.js';
 
@@ -43,7 +43,7 @@ more.describe('the image of the registrar', () => {
     three = await rangeDocument({ registerContainers: {}, pull });
     await bareHosts(three);
     await preparePracticeHosts(onlyOn(three, AT));
-    await raiseRegistry(three, AT);
+    await startRegistry(three, AT);
     await push(three, AT, CONSUL, `${MIRROR}/${CONSUL}`);
     await push(three, AT, REGISTRAR_IMAGE, `${MIRROR}/library/${REGISTRAR_IMAGE}`);
     for (const host of ['docker02', 'docker03'])

@@ -13,8 +13,8 @@ import { preparePracticeHosts } from '../../src/main/range/index.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { registrarToken } from '../../src/shared/features/registrar/acl.js';
-import { registrarName } from '../../src/shared/features/registrar/places.js';
-import { said } from '../../src/shared/text/index.js';
+import { registrarName } from '../../src/shared/features/registrar/paths.js';
+import { renderMessages } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
 import { remoteEngines } from './compose.js';
@@ -167,7 +167,7 @@ describe('containers that Compose scales on two hosts', () => {
     const left = await published('docker01', 'docker02');
     expect(left).toHaveLength(3);
     await resolvesTo('web', left);
-    const { hosts } = said(await listContainers(cluster, topology, { signal, node: 'node2' }));
+    const { hosts } = renderMessages(await listContainers(cluster, topology, { signal, node: 'node2' }));
     expect(hosts).toMatchObject([{ node: 'node2', registrar: 'running', stale: [] }]);
     expect(hosts[0]?.containers.filter(({ name }) => name.startsWith('shop'))).toEqual(
       expect.arrayContaining([
@@ -182,25 +182,25 @@ more.describe('a registrar', () => {
   it('is a problem in status and drift while it is stopped, and its stale instance can be removed', async () => {
     await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
     await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
-    const wish = { node: 'node2', id: 'node2:api:80' };
-    await expect(removeInstance(cluster, topology, wish, signal)).rejects.toThrow(
+    const request = { node: 'node2', id: 'node2:api:80' };
+    await expect(removeInstance(cluster, topology, request, signal)).rejects.toThrow(
       'the running container api',
     );
     await on('docker02', `docker stop ${registrarName(topology.id)}; docker rm -f api`);
     expect((await statusOf(topology, secrets)).problems).toEqual([
       'the registrar of node2 is not running: container changes no longer reach the catalog',
     ]);
-    expect(said(await findDrift(cluster, topology, { signal })).groups).toMatchObject([
+    expect(renderMessages(await findDrift(cluster, topology, { signal })).groups).toMatchObject([
       {
         cause: 'registrar',
         differences: [{ host: 'docker02', what: 'node2: the registrar is not running' }],
       },
     ]);
-    expect(said(await listContainers(cluster, topology, { signal })).hosts[1]).toMatchObject({
+    expect(renderMessages(await listContainers(cluster, topology, { signal })).hosts[1]).toMatchObject({
       registrar: 'stopped',
-      stale: [{ id: wish.id, reason: 'Its container no longer exists.' }],
+      stale: [{ id: request.id, reason: 'Its container no longer exists.' }],
     });
-    expect(await removeInstance(cluster, topology, wish, signal)).toEqual({ removed: true });
+    expect(await removeInstance(cluster, topology, request, signal)).toEqual({ removed: true });
     await resolvesTo('api', []);
     await apply();
     expect((await statusOf(topology, secrets)).problems).toEqual([]);

@@ -18,7 +18,7 @@ import type { Topology } from '../../src/shared/topology/types.js';
 import { withoutTag } from '../../src/shared/values/index.js';
 import { temporaryFolder } from '../temporary.js';
 import { loadInto, saveImage } from './own-engine.js';
-import { LOGIN, MIRROR, push, raiseRegistry, registryHere, removeRegistry } from './registry.js';
+import { LOGIN, MIRROR, push, registryHere, removeRegistry, startRegistry } from './registry.js';
 import { afterEarlierTests } from './steps.js';
 import {
   applyTo,
@@ -89,7 +89,7 @@ beforeAll(async () => {
   topology = { ...plain, pull: { mirror: MIRROR, user: LOGIN.user, password: `env:${VARIABLE}` } };
   await bareHosts(topology);
   await saveImage(topology, AT, topology.image, archive);
-  await raiseRegistry(topology, AT);
+  await startRegistry(topology, AT);
   await push(topology, AT, topology.image, `${MIRROR}/${topology.image}`);
   await push(topology, AT, topology.image, `${MIRROR}/${withoutTag(topology.image)}:${FULL}`);
   id = await inspected(AT, topology.image, '{{.Id}}');
@@ -165,9 +165,9 @@ describe('a private registry as a mirror', () => {
     const context = newContext(topology);
     try {
       await expect(imageVersions(topology, {}, context)).rejects.toMatchObject({ retryable: true });
-      const told = await imageVersions(topology, { thorough: true }, context);
-      expect(told).toMatchObject({ registry: MIRROR, host: AT });
-      expect(told.versions).toContain(FULL);
+      const reported = await imageVersions(topology, { thorough: true }, context);
+      expect(reported).toMatchObject({ registry: MIRROR, host: AT });
+      expect(reported.versions).toContain(FULL);
     } finally {
       await context.close();
     }
@@ -367,10 +367,10 @@ describe('an archive', () => {
     }
 
     it('is sent without them', async () => {
-      const said = await loadedAgain();
-      if (leftOut === '') expect(said).not.toContain('left out');
-      else expect(said).toContain(leftOut);
-      expect(said).not.toContain(WHOLE);
+      const output = await loadedAgain();
+      if (leftOut === '') expect(output).not.toContain('left out');
+      else expect(output).toContain(leftOut);
+      expect(output).not.toContain(WHOLE);
       expect(readdirSync(tmpdir()).filter((name) => name.startsWith('raftyard-image-'))).toEqual([]);
     });
 
@@ -386,9 +386,9 @@ exec /usr/bin/docker "$@"
         connection.writeFile('/usr/local/bin/docker', picky, 0o755),
       );
       try {
-        const said = await loadedAgain();
-        expect(said).toContain(leftOut);
-        expect(said.indexOf(WHOLE)).toBeGreaterThan(said.indexOf(leftOut));
+        const output = await loadedAgain();
+        expect(output).toContain(leftOut);
+        expect(output.indexOf(WHOLE)).toBeGreaterThan(output.indexOf(leftOut));
       } finally {
         await rootScript(topology, 'docker03', 'rm /usr/local/bin/docker');
       }

@@ -29,7 +29,7 @@ const hostOf = ({ hosts }: Topology, name: string) => {
 };
 
 /** Starts it on a host, and forwards port 5000 of the others' loopback to it. */
-export async function raiseRegistry(topology: Topology, at: string): Promise<void> {
+export async function startRegistry(topology: Topology, at: string): Promise<void> {
   await install(topology, at, 'docker-registry');
   await onHost(topology, at, async (connection) => {
     await connection.writeFile('/etc/docker/registry/config.yml', CONFIGURATION, 0o644);
@@ -46,12 +46,12 @@ export async function raiseRegistry(topology: Topology, at: string): Promise<voi
           `systemd-run -q --unit=registry-way --socket-property=ListenStream=${MIRROR} /lib/systemd/systemd-socket-proxyd ${advertise}:5000`,
         );
       await until(`${name} reaches the registry`, 60_000, async () => {
-        const said = await rootScript(
+        const output = await rootScript(
           topology,
           name,
           `curl -s -o /dev/null -w '%{http_code}' http://${MIRROR}/v2/`,
         );
-        return said === '401';
+        return output === '401';
       });
     }),
   );

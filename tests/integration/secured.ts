@@ -7,11 +7,11 @@ import type { HostConnection } from '../../src/main/host/types.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { changeCount } from '../../src/shared/plan/index.js';
 import type { Step } from '../../src/shared/plan/types.js';
-import { WHOLLY_SECURED } from '../../src/shared/topology/index.js';
+import { FULLY_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { newContext, planFor } from './support.js';
 
-export const ALL = { secure: WHOLLY_SECURED };
+export const ALL = { secure: FULLY_SECURED };
 
 export async function secretsFor(topology: Topology, store = memoryStore()): Promise<ClusterSecrets> {
   const secrets = await ClusterSecrets.of(topology, store);

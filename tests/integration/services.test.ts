@@ -119,7 +119,7 @@ describe('a service with an http check', () => {
     const events: LiveEvent[] = [];
     const context = newContext(topology);
     const watch = watchCluster(topology, context, {
-      onSnapshot: () => undefined,
+      onState: () => undefined,
       onEvents: (list) => events.push(...list),
     });
     const seen = () => watch.current()?.services.find(({ name }) => name === 'web')?.instances[0]?.checks[0];
@@ -137,8 +137,8 @@ describe('a service with an http check', () => {
         await rootScript(plain, HOST, START);
       }
       await until('it passes again', 30_000, is('passing'));
-      const told = events.filter(({ service: name }) => name === 'web').map(({ kind }) => kind);
-      expect(told.slice(-2)).toEqual(['check-critical', 'check-passing']);
+      const reported = events.filter(({ service: name }) => name === 'web').map(({ kind }) => kind);
+      expect(reported.slice(-2)).toEqual(['check-critical', 'check-passing']);
     } finally {
       await watch.close();
       await context.close();

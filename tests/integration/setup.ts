@@ -1,7 +1,7 @@
 import type { TestProject } from 'vitest/node';
 import { type RangeStatus, rangeDown, rangeUp } from '../../src/main/range/index.js';
 import { RaftyardError } from '../../src/shared/errors.js';
-import { said } from '../../src/shared/text/index.js';
+import { renderMessages } from '../../src/shared/text/index.js';
 import { givenConsul, givenSuite } from './given.js';
 
 declare module 'vitest' {
@@ -26,7 +26,7 @@ async function up(name: string): Promise<RangeStatus> {
     consul: givenConsul(),
     ...givenSuite(),
     onProgress: (progress) => {
-      const { title, detail } = said(progress);
+      const { title, detail } = renderMessages(progress);
       const line = title === last ? null : `${name}: ${title}${detail === undefined ? '' : ` – ${detail}`}\n`;
       last = title;
       if (line !== null) process.stdout.write(line);

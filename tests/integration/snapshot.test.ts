@@ -8,7 +8,7 @@ import { planRestore, restoreSnapshot } from '../../src/main/features/snapshots/
 import { saveSnapshot } from '../../src/main/features/snapshots/save.js';
 import { recordOf } from '../../src/main/features/snapshots/store/index.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
-import { MANAGEMENT_TOKEN, snapshotPlaces, snapshotToken } from '../../src/shared/desired/index.js';
+import { MANAGEMENT_TOKEN, snapshotPaths, snapshotToken } from '../../src/shared/desired/index.js';
 import type { SavedSnapshot } from '../../src/shared/snapshots/index.js';
 import { NOT_SECURED, serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
@@ -105,7 +105,7 @@ describe('a cluster without ACLs', () => {
   );
 
   it('is saved by its hosts every day, until it is destroyed', async () => {
-    const { unit, folder } = snapshotPlaces(topology.id, topology.workdir);
+    const { unit, folder } = snapshotPaths(topology.id, topology.workdir);
     expect(await changesLeft(topology)).toBe(0);
     expect(await onFirst(`systemctl list-timers --all ${unit}.timer`)).toContain('1 timers listed');
     await onFirst(`systemctl start ${unit}.service`);
@@ -160,7 +160,7 @@ describe('daily snapshots of a cluster with ACLs', () => {
 
   it('are saved with a token that only root can read, and that no other program on the port gets', async () => {
     token = await applied(agreed);
-    const { unit, folder, script, token: file } = snapshotPlaces(agreed.id, agreed.workdir);
+    const { unit, folder, script, token: file } = snapshotPaths(agreed.id, agreed.workdir);
     expect(await onFirst(`stat -c %a ${file} $(dirname ${file})`)).toBe('600\n700');
     expect(await onFirst(`systemctl start ${unit}.service && tar tzf ${folder}/*.snap`)).toContain(
       'state.bin',

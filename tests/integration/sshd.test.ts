@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../src/main/cluster/index.js';
 import { createConnector } from '../../src/main/host/index.js';
 import type { HostConnector } from '../../src/main/host/types.js';
-import { WHOLLY_SECURED } from '../../src/shared/topology/index.js';
+import { FULLY_SECURED } from '../../src/shared/topology/index.js';
 import type { Host, Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
 import { secretsFor, changesLeft as securedLeft } from './secured.js';
@@ -96,7 +96,7 @@ async function withBanner(lines: number, work: (path: string) => Promise<void>):
   }
 }
 
-async function raised(topology: Topology, secrets?: ClusterSecrets): Promise<void> {
+async function deployCluster(topology: Topology, secrets?: ClusterSecrets): Promise<void> {
   const { summary } = await applyTo(topology, secrets === undefined ? {} : { secrets });
   expect(summary.failed).toEqual([]);
   expect(summary.result).toBe('done');
@@ -163,15 +163,17 @@ afterAll(() => bareHosts(whole));
 
 describe('an sshd', () => {
   it('that allows one session at a time', async () => {
-    await withSshd('MaxSessions 1', () => raised(one));
+    await withSshd('MaxSessions 1', () => deployCluster(one));
   });
 
   it('that forwards nothing, neither sockets nor ports: no token is ever an argument', async () => {
-    const secured = { ...one, secure: WHOLLY_SECURED };
+    const secured = { ...one, secure: FULLY_SECURED };
     const secrets = await secretsFor(secured);
     await rootScript(whole, HOST, WATCHED_CURL);
     try {
-      await withSshd('AllowStreamLocalForwarding no\nAllowTcpForwarding no', () => raised(secured, secrets));
+      await withSshd('AllowStreamLocalForwarding no\nAllowTcpForwarding no', () =>
+        deployCluster(secured, secrets),
+      );
       const seen = await rootScript(whole, HOST, `cat ${ARGUMENTS}`);
       expect(seen).toMatch(/^curl /m);
       for (const secret of secrets.all) expect(seen).not.toContain(secret);
@@ -210,10 +212,10 @@ describe('an sshd', () => {
       const [host] = one.hosts;
       if (host === undefined) throw new Error(`no ${HOST}`);
       const { connection } = await context.connector.connect(host);
-      const said = await connection.exec(['echo', 'asked for']);
+      const output = await connection.exec(['echo', 'asked for']);
       await context.close();
-      expect(said.stdout).toBe('asked for\n');
-      await withBanner(600, (banner) => withSshd(`Banner ${banner}`, () => raised(one)));
+      expect(output.stdout).toBe('asked for\n');
+      await withBanner(600, (banner) => withSshd(`Banner ${banner}`, () => deployCluster(one)));
     } finally {
       await rootScript(whole, HOST, `mv ${saved} /root/.bashrc`);
     }
@@ -240,7 +242,7 @@ describe('an sshd', () => {
 
 describe('this computer’s own ssh', () => {
   it('raises the same cluster', async () => {
-    await raised(alone((host) => ({ ...host, ssh: { ...host.ssh, client: 'openssh' } })));
+    await deployCluster(alone((host) => ({ ...host, ssh: { ...host.ssh, client: 'openssh' } })));
   });
 });
 
@@ -251,7 +253,7 @@ describe('a network', () => {
     timing.connectMs = 15_000;
     const slow = alone((host) => ({ ...host, ssh: { ...host.ssh, port } }));
     try {
-      await raised(slow);
+      await deployCluster(slow);
     } finally {
       timing.connectMs = 5000;
     }

@@ -87,7 +87,7 @@ async function runOf(
 }
 
 /** Returns everything of a run that is visible to the user, in files or in logs. */
-function told(run: Run): string {
+function visibleOutput(run: Run): string {
   const { error } = run;
   const failure =
     error instanceof Error ? `${error.stack} ${JSON.stringify(error)} ${String(error.cause)}` : '';
@@ -127,7 +127,7 @@ describe('a wrong sudo password', () => {
     expect(blockers.map((issue) => issue.code)).toContain('no-root');
     expect(run.error).toMatchObject({ code: 'blocked', host: 'docker02' });
     expect(run.events).toEqual([]);
-    expect(told(run)).not.toContain(WRONG);
+    expect(visibleOutput(run)).not.toContain(WRONG);
     expect(await traces(asRoot, 'docker02')).toBe(before);
   });
 
@@ -142,7 +142,7 @@ describe('a wrong sudo password', () => {
       names.map((name) => [name, name, 'sudo-denied']),
     );
     expect(run.journal).toContain('sudo-denied');
-    expect(told(run)).not.toContain(WRONG);
+    expect(visibleOutput(run)).not.toContain(WRONG);
     expect(
       await rootScript(asRoot, 'docker01', 'docker ps -aq; ls -A /opt; ls /run | grep raftyard || true'),
     ).not.toMatch(/consul|raftyard/);
@@ -163,7 +163,7 @@ describe('the right sudo password', () => {
     expect(run.summary?.result).toBe('done');
     for (const facts of Object.values(run.facts)) expect(facts).toMatchObject({ root: 'sudo-password' });
     expect(run.journal).toContain(run.plan.id);
-    expect(told(run)).not.toContain(passwordOfPw());
+    expect(visibleOutput(run)).not.toContain(passwordOfPw());
     expect((await statusOf(topology)).problems).toEqual([]);
     expect(await rootScript(asRoot, 'docker01', 'stat -c %U:%a /opt/consul/consul-start.sh')).toBe(
       'root:755',
@@ -202,7 +202,7 @@ describe('the right sudo password', () => {
     );
     expect(run.summary?.failed).toEqual([]);
     expect(run.summary?.result).toBe('done');
-    expect(told(run)).not.toContain(passwordOfPw());
+    expect(visibleOutput(run)).not.toContain(passwordOfPw());
     const after = await Promise.all(topology.hosts.map((host) => traces(asRoot, host.name)));
     expect(after).toEqual(before);
   });

@@ -10,8 +10,8 @@ import {
   applyPlan,
   type ClusterSecrets,
   preflight,
-  reading,
   type UseCaseContext,
+  withReadToken,
 } from '../../src/main/cluster/index.js';
 import type {
   ApplyOptions,
@@ -33,7 +33,7 @@ import {
   planDestroy,
 } from '../../src/shared/plan/index.js';
 import type { Plan } from '../../src/shared/plan/types.js';
-import { type Said, said } from '../../src/shared/text/index.js';
+import { type Rendered, renderMessages } from '../../src/shared/text/index.js';
 import { readTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import type { ImageFamilyName } from '../../src/shared/values/index.js';
@@ -163,8 +163,8 @@ export async function rangeDocument(
 /** The result of a run, with its messages in English. */
 export interface Applied {
   readonly plan: Plan;
-  readonly summary: Said<ApplySummary>;
-  readonly events: readonly Said<ProgressEvent>[];
+  readonly summary: Rendered<ApplySummary>;
+  readonly events: readonly Rendered<ProgressEvent>[];
 }
 
 export async function planFor(
@@ -172,10 +172,14 @@ export async function planFor(
   options: PlanOptions = {},
   secrets?: ClusterSecrets,
 ): Promise<Plan> {
-  return planApply(topology, await preflight(topology, reading(sharedContext(topology), secrets), secrets), {
-    snapshot: false,
-    ...options,
-  });
+  return planApply(
+    topology,
+    await preflight(topology, withReadToken(sharedContext(topology), secrets), secrets),
+    {
+      snapshot: false,
+      ...options,
+    },
+  );
 }
 
 export async function applyTo(
@@ -187,17 +191,17 @@ export async function applyTo(
       onStep?(event: ProgressEvent): void;
     } = {},
 ): Promise<Applied> {
-  const events: Said<ProgressEvent>[] = [];
+  const events: Rendered<ProgressEvent>[] = [];
   const { asked, signal, onStep, secrets, ...options } = given;
   const context = sharedContext(topology, {
     onEvent: (event) => {
-      events.push(said(event));
+      events.push(renderMessages(event));
       onStep?.(event);
     },
     ...(signal === undefined ? {} : { signal }),
   });
   const known = secrets?.forPlan();
-  const plan = planApply(topology, await preflight(topology, reading(context, secrets), secrets), {
+  const plan = planApply(topology, await preflight(topology, withReadToken(context, secrets), secrets), {
     // A snapshot would be saved in the home folder of whoever runs the tests.
     snapshot: false,
     ...options,
@@ -218,7 +222,7 @@ export async function applyTo(
     ...options,
     ...(secrets === undefined ? {} : { secrets }),
   });
-  return { plan, summary: said(summary), events };
+  return { plan, summary: renderMessages(summary), events };
 }
 
 /** Applies, and cancels at the first matching event. */
@@ -233,18 +237,18 @@ export async function cancelledAt(
   return await applyTo(topology, { signal: controller.signal, onStep });
 }
 
-export async function destroyAll(topology: Topology, keepData = false): Promise<Said<ApplySummary>> {
+export async function destroyAll(topology: Topology, keepData = false): Promise<Rendered<ApplySummary>> {
   const context = sharedContext(topology);
   const plan = planDestroy(topology, await preflight(topology, context), { keepData, snapshot: false });
-  return said(await applyPlan(topology, plan, context));
+  return renderMessages(await applyPlan(topology, plan, context));
 }
 
 /** The status, with its problems in words. */
 export async function statusOf(
   topology: Topology,
   secrets?: ClusterSecrets,
-): Promise<Omit<Said<ClusterStatus>, 'problems'> & { readonly problems: readonly string[] }> {
-  const found = said(await status(topology, reading(sharedContext(topology), secrets)));
+): Promise<Omit<Rendered<ClusterStatus>, 'problems'> & { readonly problems: readonly string[] }> {
+  const found = renderMessages(await status(topology, withReadToken(sharedContext(topology), secrets)));
   return { ...found, problems: found.problems.map(({ message }) => message) };
 }
 
@@ -286,7 +290,7 @@ export async function bareHosts(topology: Topology): Promise<void> {
 }
 
 /** Redeploys a shared cluster if an earlier test has left it broken. */
-export async function madeWhole(topology: Topology): Promise<void> {
+export async function ensureHealthyCluster(topology: Topology): Promise<void> {
   if ((await statusOf(topology)).healthy) return;
   await bareHosts(topology);
   const { summary } = await applyTo(topology);

@@ -46,7 +46,7 @@ beforeAll(async () => {
   const context = newContext(topology);
   closeContext = () => context.close();
   watch = watchCluster(topology, context, {
-    onSnapshot: () => undefined,
+    onState: () => undefined,
     onEvents: (list) => events.push(...list),
   });
 });

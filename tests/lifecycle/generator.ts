@@ -1,5 +1,5 @@
 /** Chooses the next operation so that ordered pairs that have not passed yet are covered soon. Pure. */
-import type { Dice } from './dice.js';
+import type { SeededRandom } from './random.js';
 import { type Operation, type Shape, shapeAfter } from './shape.js';
 
 export type Pair = `${Operation} > ${Operation}`;
@@ -76,7 +76,7 @@ export function nextOperation(
   from: Position,
   allowed: readonly Operation[],
   coverage: Coverage,
-  dice: Dice,
+  dice: SeededRandom,
 ): Operation {
   const operations = dice.shuffled(allowed);
   const open = (pair: Pair): boolean => !coverage.passed.has(pair);

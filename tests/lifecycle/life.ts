@@ -6,13 +6,13 @@ import { imageFamily } from '../../src/shared/consul/index.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { Agent } from './agent.js';
 import { Application } from './application.js';
-import { Dice } from './dice.js';
 import type { Position } from './generator.js';
-import { Judge } from './judge.js';
 import { Machine } from './machine.js';
 import { PERFORM, type Snapshot, saveSnapshot } from './operations.js';
 import { Operator } from './operator.js';
+import { SeededRandom } from './random.js';
 import { type Operation, START } from './shape.js';
+import { Verifier } from './verifier.js';
 
 /** Returns the Consul that the hosts of a range run. @throws Error if the name of its image has no version */
 export function consulOf({ images }: RangeStatus): { image: string; version: string } {
@@ -22,7 +22,7 @@ export function consulOf({ images }: RangeStatus): { image: string; version: str
   return { image, version };
 }
 
-export interface LifeOptions {
+export interface LifecycleOptions {
   readonly range: RangeStatus;
   /** An empty folder for the document, the vault, snapshots and logs. */
   readonly folder: string;
@@ -33,14 +33,14 @@ export interface LifeOptions {
   readonly signal: AbortSignal;
 }
 
-export class Life {
+export class ClusterLifecycle {
   /** The operations that were begun. */
   readonly sequence: Operation[] = [];
   readonly operator: Operator;
   readonly #snapshots: Snapshot[] = [];
-  #judge: Judge | undefined;
+  #judge: Verifier | undefined;
 
-  constructor(readonly options: LifeOptions) {
+  constructor(readonly options: LifecycleOptions) {
     const { range, folder, signal } = options;
     const machines = range.hosts.map((host) => new Machine(range, host));
     this.operator = new Operator(folder, machines, consulOf(range).image, signal);
@@ -61,7 +61,7 @@ export class Life {
     const [first] = hosts;
     if (first === undefined) throw new Error('the range has no hosts');
     const administrator = new Agent(first, await operator.secret(MANAGEMENT_TOKEN));
-    this.#judge = await Judge.appoint(operator, await Application.start(hosts), administrator);
+    this.#judge = await Verifier.appoint(operator, await Application.start(hosts), administrator);
     await this.#judge.judge();
   }
 
@@ -71,7 +71,7 @@ export class Life {
     const judge = this.#judge;
     if (judge === undefined) throw new Error('the cluster was not created');
     const step = this.sequence.push(operation);
-    const dice = new Dice(this.options.seed, step);
+    const dice = new SeededRandom(this.options.seed, step);
     const scene = { operator, application: judge.application, dice, step, snapshots: this.#snapshots };
     operator.log(`== ${step}. ${operation}`);
     operator.unlistIdleHosts();

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { until } from '../until.js';
 import { Agent } from './agent.js';
 import type { Application } from './application.js';
-import type { Dice } from './dice.js';
 import { expireCertificate } from './expiry.js';
-import { eventually, membersOf } from './judge.js';
 import type { Machine } from './machine.js';
 import { CLUSTER, type Node, type Operator, type Role } from './operator.js';
+import type { SeededRandom } from './random.js';
 import { fatalLoss, type Operation, promotes } from './shape.js';
+import { eventually, membersOf } from './verifier.js';
 
 /** How long Consul may take to notice a failure. */
 const NOTICE_MS = 120_000;
@@ -22,7 +22,7 @@ export interface Snapshot {
 export interface Scene {
   readonly operator: Operator;
   readonly application: Application;
-  readonly dice: Dice;
+  readonly dice: SeededRandom;
   /** Position of the operation in its sequence, from 1. */
   readonly step: number;
   /** Snapshots from before each earlier operation, and from before this one, oldest first. */

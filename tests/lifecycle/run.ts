@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type RangeStatus, rangeDown, rangeUp } from '../../src/main/range/index.js';
 import { commandLine } from '../../src/shared/shell/quote.js';
-import { Dice } from './dice.js';
 import { nextOperation } from './generator.js';
-import { consulOf, Life } from './life.js';
+import { ClusterLifecycle, consulOf } from './life.js';
+import { SeededRandom } from './random.js';
 import { appendResult, coverageOf, readResults, report } from './results.js';
 import { HOSTS, type Operation } from './shape.js';
 
@@ -35,7 +35,7 @@ const MAX_OPERATIONS = 25;
 const secondsSince = (start: number): number => Math.round((Date.now() - start) / 1000);
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-function replayOf({ options, sequence }: Life, { consul }: RunOptions): string {
+function replayOf({ options, sequence }: ClusterLifecycle, { consul }: RunOptions): string {
   const steps = sequence.length === 0 ? [] : ['--sequence', sequence.join(',')];
   const files = consul.flatMap((file) => ['--consul', file]);
   return commandLine([
@@ -52,11 +52,11 @@ function replayOf({ options, sequence }: Life, { consul }: RunOptions): string {
 }
 
 /** Performs the operations of one cluster and records their results. @throws Error at the first failure */
-async function live(life: Life, options: RunOptions, deadline: number): Promise<void> {
+async function live(life: ClusterLifecycle, options: RunOptions, deadline: number): Promise<void> {
   const { sequence, results, commit, signal } = options;
   const { range, seed, operations } = life.options;
   const consul = consulOf(range).version;
-  const dice = new Dice(seed, 'sequence');
+  const dice = new SeededRandom(seed, 'sequence');
   const next = (): Operation | undefined => {
     if (sequence !== undefined) return sequence[life.sequence.length];
     if (Date.now() >= deadline || life.sequence.length >= MAX_OPERATIONS) return undefined;
@@ -93,7 +93,7 @@ async function oneCluster(
 ): Promise<string | null> {
   const { signal, sequence, operations } = options;
   const folder = mkdtempSync(join(tmpdir(), 'raftyard-lifecycle-'));
-  const life = new Life({ range, folder, seed, signal, operations: sequence ?? operations });
+  const life = new ClusterLifecycle({ range, folder, seed, signal, operations: sequence ?? operations });
   try {
     await live(life, options, deadline);
   } catch (error) {
@@ -119,7 +119,7 @@ export async function runLifecycle(options: RunOptions): Promise<boolean> {
   try {
     console.log(`Starting ${HOSTS} practice hosts in the range ${name}.`);
     const range = await rangeUp({ name, hosts: HOSTS, consul, pull: false, signal });
-    const seeds = new Dice(options.seed, 'clusters');
+    const seeds = new SeededRandom(options.seed, 'clusters');
     for (let seed = options.seed; ; seed = seeds.below(2 ** 31)) {
       const failure = await oneCluster(range, seed, options, deadline);
       if (failure !== null) failures.push(failure);

@@ -23,7 +23,7 @@ const isRoot = process.getuid?.() === 0;
 
 let folder: string;
 let child: ChildProcess;
-let said = '';
+let output = '';
 
 beforeAll(async () => {
   if (process.platform !== 'linux') return;
@@ -52,7 +52,7 @@ beforeAll(async () => {
   });
   for (const stream of [child.stdout, child.stderr])
     stream?.on('data', (chunk: Buffer) => {
-      said += chunk.toString('utf8');
+      output += chunk.toString('utf8');
     });
 });
 
@@ -83,9 +83,9 @@ describe.runIf(process.platform === 'linux')('as a normal user', () => {
   test('draws its window', async () => {
     const endpoint = await vi.waitFor(
       () => {
-        const address = /DevTools listening on (ws:\S+)/.exec(said)?.[1];
+        const address = /DevTools listening on (ws:\S+)/.exec(output)?.[1];
         if (address === undefined)
-          throw new Error(`no debugging port (exit code ${child.exitCode}):\n${said}`);
+          throw new Error(`no debugging port (exit code ${child.exitCode}):\n${output}`);
         return address;
       },
       { timeout: 30_000, interval: 50 },
@@ -94,7 +94,7 @@ describe.runIf(process.platform === 'linux')('as a normal user', () => {
     const page = await vi.waitFor(
       () => {
         const found = browser.contexts().flatMap((context) => context.pages())[0];
-        if (found === undefined) throw new Error(`no window:\n${said}`);
+        if (found === undefined) throw new Error(`no window:\n${output}`);
         return found;
       },
       { timeout: 30_000, interval: 50 },

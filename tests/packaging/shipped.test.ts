@@ -14,11 +14,11 @@ const screen = inject('display');
 let home: string;
 let child: ChildProcess | undefined;
 let browser: Browser | undefined;
-let said = '';
+let output = '';
 
 beforeEach(async () => {
   home = temporaryFolder('raftyard-shipped-');
-  said = '';
+  output = '';
 });
 
 afterEach(async () => {
@@ -41,7 +41,7 @@ function launch(words: string[] = [], more: NodeJS.ProcessEnv = {}): ChildProces
   });
   for (const stream of [started.stdout, started.stderr]) {
     stream.on('data', (chunk: Buffer) => {
-      said += chunk.toString('utf8');
+      output += chunk.toString('utf8');
     });
   }
   child = started;
@@ -52,8 +52,8 @@ function launch(words: string[] = [], more: NodeJS.ProcessEnv = {}): ChildProces
 async function firstPage(app: ChildProcess): Promise<Page> {
   const endpoint = await vi.waitFor(
     () => {
-      const address = /DevTools listening on (ws:\S+)/.exec(said)?.[1];
-      if (address === undefined) throw new Error(`no debugging port (exit code ${app.exitCode}):\n${said}`);
+      const address = /DevTools listening on (ws:\S+)/.exec(output)?.[1];
+      if (address === undefined) throw new Error(`no debugging port (exit code ${app.exitCode}):\n${output}`);
       return address;
     },
     { timeout: 30_000, interval: 50 },
@@ -63,7 +63,7 @@ async function firstPage(app: ChildProcess): Promise<Page> {
   return await vi.waitFor(
     () => {
       const page = connected.contexts().flatMap((context) => context.pages())[0];
-      if (page === undefined) throw new Error(`no window:\n${said}`);
+      if (page === undefined) throw new Error(`no window:\n${output}`);
       return page;
     },
     { timeout: 30_000, interval: 50 },
@@ -90,7 +90,7 @@ test('opens no inspector of its main process, asked by switch or by environment'
   const page = await firstPage(app);
   await page.locator('#root main').first().waitFor({ timeout: 30_000 });
   // Node prints this before it runs an app; Playwright uses it to attach to the other build.
-  expect(said).not.toContain('Debugger listening');
+  expect(output).not.toContain('Debugger listening');
 });
 
 test('is no Node for other programs: ELECTRON_RUN_AS_NODE is not heard', async () => {

@@ -2,7 +2,7 @@
 import { appendFileSync } from 'node:fs';
 import { afterEach, beforeAll, beforeEach, it } from 'vitest';
 import type { Topology } from '../../src/shared/topology/types.js';
-import { bareHosts, madeWhole, rangeDocument, statusOf } from '../integration/support.js';
+import { bareHosts, ensureHealthyCluster, rangeDocument, statusOf } from '../integration/support.js';
 import { closedApp } from './app-closed.js';
 import { interruptedApply } from './moments.js';
 import { expectSurvived } from './survived.js';
@@ -26,7 +26,7 @@ beforeAll(async () => {
 beforeEach(async () => {
   // The fault before this one may have left the cluster of the other document.
   if (!(await statusOf(topology)).healthy) await bareHosts(topology);
-  await madeWhole(topology);
+  await ensureHealthyCluster(topology);
 });
 
 afterEach(({ task }) => {

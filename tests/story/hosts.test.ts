@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { WHOLLY_SECURED } from '../../src/shared/topology/index.js';
+import { FULLY_SECURED } from '../../src/shared/topology/index.js';
 import { afterEarlierSteps } from '../integration/steps.js';
 import { bareHosts, rangeDocument } from '../integration/support.js';
 import { ClusterLife, run } from './cluster-life.js';
@@ -71,7 +71,7 @@ describe('the story of a cluster on hosts', () => {
   });
 
   it('is secured while it lives, with its data kept', async () => {
-    life.write({ secure: WHOLLY_SECURED });
+    life.write({ secure: FULLY_SECURED });
     await life.apply();
     const [asked = ''] = await life.everywhere('curl -s http://127.0.0.1:8500/v1/kv/story; true');
     expect(asked).not.toContain('kept');

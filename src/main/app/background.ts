@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { app, Menu, type NativeImage, Notification, nativeImage, powerMonitor, Tray } from 'electron';
 import { type KnownCluster, stateOf } from '../../shared/live/index.js';
 import { format, type Language, msg, type Text } from '../../shared/text/index.js';
-import { Yard, type YardDeps } from '../features/watch/ipc-cluster-list.js';
+import { ClusterList, type ClusterListDeps } from '../features/watch/cluster-list.js';
 import type { Outbox } from '../ipc/gateway.js';
 import { type Notice, Notices } from './notices.js';
 import { ICON } from './window.js';
@@ -14,7 +14,7 @@ const PIXELS = 32;
 const BADGE_RADIUS = 8;
 const RED_BGRA = [38, 38, 220, 255];
 
-interface BackgroundDeps extends Omit<YardDeps, 'onChange' | 'onAlert'> {
+interface BackgroundDeps extends Omit<ClusterListDeps, 'onChange' | 'onAlert'> {
   readonly outbox: Outbox;
   readonly language: () => Language;
   /** Brings the window to the front, with the problems of a document if one is given. */
@@ -91,7 +91,7 @@ const addresses = (): string =>
     .join();
 
 /** Starts watching the clusters that the user has selected. */
-export function setupBackground(deps: BackgroundDeps): Yard {
+export function setupBackground(deps: BackgroundDeps): ClusterList {
   // Also prevents garbage collection, after which a click would do nothing.
   const latest = new Map<string, Notification>();
   const notify = ({ path, title, body }: Notice): void => {
@@ -102,28 +102,30 @@ export function setupBackground(deps: BackgroundDeps): Yard {
   };
   const notices = new Notices(notify, () => deps.language());
   const showInTray = trayOf(deps, notices);
-  const yard = new Yard({
+  const clusterList = new ClusterList({
     ...deps,
     onChange: (all) => {
-      deps.outbox.send('yard:changed', all);
+      deps.outbox.send('cluster-list:changed', all);
       showInTray(all);
     },
     onAlert: (cluster, alert) => notices.add(cluster, alert),
   });
-  const wake = (): void => yard.restart(powerMonitor.isOnBatteryPower() ? 'battery' : null);
-  const sleep = (): void => yard.restart('asleep');
+  const wake = (): void => clusterList.restart(powerMonitor.isOnBatteryPower() ? 'battery' : null);
+  const sleep = (): void => clusterList.restart('asleep');
   powerMonitor.on('suspend', sleep).on('resume', wake);
-  powerMonitor.on('on-battery', () => yard.restart('battery')).on('on-ac', () => yard.restart(null));
+  powerMonitor
+    .on('on-battery', () => clusterList.restart('battery'))
+    .on('on-ac', () => clusterList.restart(null));
   let network: string | undefined;
   setInterval(() => {
-    if (!yard.watches) return;
+    if (!clusterList.watches) return;
     const before = network;
     network = addresses();
-    if (before === undefined || before === network) void yard.refresh();
-    else yard.restart();
+    if (before === undefined || before === network) void clusterList.refresh();
+    else clusterList.restart();
   }, AGAIN_MS);
   // Windows shows notifications only under the identity of the installed shortcut.
   if (process.platform === 'win32') app.setAppUserModelId('io.raftyard.app');
   wake();
-  return yard;
+  return clusterList;
 }

@@ -2,7 +2,7 @@
 import type { BrowserWindow } from 'electron';
 import { type EventName, type Events, type OpenedDocument, PREFIX } from '../../shared/ipc/index.js';
 import type { Language } from '../../shared/text/index.js';
-import { drawable, type Outbox } from '../ipc/gateway.js';
+import { type Outbox, sanitiseForDisplay } from '../ipc/gateway.js';
 import { isTopologyFile } from '../store/topology-file.js';
 import type { StartArguments } from './arguments.js';
 import { type CloseGuard, guardClosing } from './close-guard.js';
@@ -60,7 +60,7 @@ export class MainWindow implements Outbox {
   /** Sends an event to the page; does nothing if there is no window. */
   send<E extends EventName>(event: E, payload: Events[E]): void {
     if (this.#window !== null && !this.#window.isDestroyed())
-      this.#window.webContents.send(`${PREFIX}${event}`, drawable(event, payload));
+      this.#window.webContents.send(`${PREFIX}${event}`, sanitiseForDisplay(event, payload));
   }
 
   /** Opens the window, unless it is already open. */

@@ -4,8 +4,8 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { app, ipcMain, Menu, nativeTheme, protocol, session, shell } from 'electron';
 import { type Language, loadLanguage, resolveLanguage } from '../../shared/text/index.js';
+import type { ClusterList } from '../features/watch/cluster-list.js';
 import { clusterListHandlers } from '../features/watch/ipc-background.js';
-import type { Yard } from '../features/watch/ipc-cluster-list.js';
 import { documentHandlers, openDocument } from '../ipc/documents.js';
 import { openGateway, withRest } from '../ipc/gateway.js';
 import { OnDemand } from '../ipc/on-demand.js';
@@ -18,15 +18,15 @@ import { appHandlers, PAGES } from './app-handlers.js';
 import { parseArguments } from './arguments.js';
 import { setupBackground } from './background.js';
 import { systemDialogs } from './dialogs.js';
-import { leaveInOrder } from './leaving.js';
 import { setupLog, write } from './log.js';
 import { MainWindow } from './main-window.js';
 import { AppMenu } from './menu.js';
 import { CONSUL_SCHEME, ORIGIN, SCHEME, servePage } from './page.js';
+import { quitGracefully } from './quit.js';
 import { Redactor } from './redact.js';
 import { KeyringSecrets } from './secrets.js';
 import { setupSecurity } from './security.js';
-import { Updates, updateWay } from './updates.js';
+import { Updates, updateMode } from './updates.js';
 import { WindowStateStore } from './window-state.js';
 
 const folder = join(raftyardHome(), 'app');
@@ -89,8 +89,8 @@ function setupWindow(language: () => Language) {
 
 function setupUpdates(window: MainWindow): Updates {
   return new Updates({
-    way: () =>
-      updateWay({
+    mode: () =>
+      updateMode({
         packaged: app.isPackaged,
         platform: process.platform,
         env: process.env,
@@ -155,12 +155,12 @@ function start(): void {
     const { setupOperations } = await import('./operations.js');
     const loaded = setupOperations({ folder, window, settings, questions, dialogs, language, learn });
     // An unlocked vault may have the token that a watch lacks.
-    loaded.cluster.secrets.onNews(() => yard.restart());
+    loaded.cluster.secrets.onChange(() => clusterList.restart());
     loaded.live.setHidden(hidden);
     return loaded;
   });
   const isRunning = (): boolean => operations.current?.tasks.running === true;
-  const yard: Yard = setupBackground({
+  const clusterList: ClusterList = setupBackground({
     file: join(folder, 'yard.json'),
     watch: (...all) => operations.use(({ watchUnattended }) => watchUnattended(...all)),
     prompts: questions.unattended,
@@ -174,7 +174,7 @@ function start(): void {
     },
   });
   // The answer may provide a credential that a watch needs, once it is stored.
-  questions.onAnswer = () => setTimeout(() => yard.askAgain(), STORED_MS);
+  questions.onAnswer = () => setTimeout(() => clusterList.restartPrompted(), STORED_MS);
   openGateway(
     { ipc: ipcMain, origin: ORIGIN, log: write },
     withRest(
@@ -197,7 +197,7 @@ function start(): void {
           onState: (state) => window.setDocument(state),
           onRecent: () => menu.renew(),
         }),
-        ...clusterListHandlers(yard),
+        ...clusterListHandlers(clusterList),
       },
       operations,
     ),
@@ -205,7 +205,7 @@ function start(): void {
   const openWindow = (): void =>
     window.open({
       running: isRunning,
-      end: () => operations.ifWanted(({ endPage }) => endPage()),
+      end: () => operations.ifLoaded(({ endPage }) => endPage()),
       setHidden: (now) => {
         hidden = now;
         operations.current?.live.setHidden(now);
@@ -213,17 +213,17 @@ function start(): void {
     });
   menu.renew();
   openWindow();
-  const isLeaving = leaveInOrder(app, {
+  const isLeaving = quitGracefully(app, {
     isRunning,
     end: async () => await operations.current?.tasks.end(),
     isOpen: () => window.isOpen,
     close: async () => await operations.current?.cluster.connections.close(),
   });
-  setupSystem(window, openWindow, isLeaving, () => yard.watches);
+  setupSystem(window, openWindow, isLeaving, () => clusterList.watches);
   // The menu and the tray are first drawn before the catalogue has loaded.
   void applied.then(() => {
     if (language() !== 'en') menu.renew();
-    return yard.watches ? yard.refresh() : undefined;
+    return clusterList.watches ? clusterList.refresh() : undefined;
   });
   void tidy();
   if (settings.current.lookForUpdates) void updates.check();

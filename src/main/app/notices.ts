@@ -5,8 +5,8 @@ import { format, type Language, msg, type Text, withoutCommands } from '../../sh
 
 const GAP_MS = 20_000;
 const MUTE_MS = 60 * 60_000;
-const MOST_LINES = 4;
-const MOST_CHARACTERS = 160;
+const MAX_LINES = 4;
+const MAX_CHARACTERS = 160;
 
 export interface Notice {
   readonly path: string;
@@ -57,7 +57,7 @@ export class Notices {
 
   #flush(): void {
     const say = (text: Text): string =>
-      cleaned(format(withoutCommands(text), this.language())).slice(0, MOST_CHARACTERS);
+      cleaned(format(withoutCommands(text), this.language())).slice(0, MAX_CHARACTERS);
     for (const [path, { name, alert }] of this.#waiting) {
       if (this.muted || this.#resting.has(path)) continue;
       this.#waiting.delete(path);
@@ -77,7 +77,7 @@ export class Notices {
         path,
         title: `${say(name)}: ${say(alert.healthy ? msg`healthy` : msg`unhealthy`)}`,
         // Notification servers interpret markup, including links and images, and parts of this text come from hosts.
-        body: [...lines.slice(0, MOST_LINES), ...(lines.length > MOST_LINES ? ['…'] : [])]
+        body: [...lines.slice(0, MAX_LINES), ...(lines.length > MAX_LINES ? ['…'] : [])]
           .join('\n')
           .replaceAll('<', '‹'),
       });

@@ -4,7 +4,7 @@ import { safeStorage } from 'electron';
 import { z } from 'zod';
 import type { SecretKeeper } from '../ipc/questions.js';
 import { writeFileAtomic } from '../store/atomic.js';
-import { readKept } from '../store/json-file.js';
+import { readPersistentFile } from '../store/json-file.js';
 import { write } from './log.js';
 
 /** Returns whether safeStorage uses a real keyring: on Linux, it may use a constant key in the program. */
@@ -16,7 +16,7 @@ export function hasKeyring(): boolean {
 /** Returns the secrets in a file; null if it cannot be read: it is then not overwritten, and secrets are kept for this run only. */
 function keptIn(path: string): Readonly<Record<string, string>> | null {
   try {
-    return readKept(path, z.record(z.string(), z.string())) ?? {};
+    return readPersistentFile(path, z.record(z.string(), z.string())) ?? {};
   } catch (error) {
     write('error', `secrets are kept for this run only: ${String(error)}`);
     return null;

@@ -6,9 +6,9 @@ import { promisify } from 'node:util';
 import type { UpdateState } from '../../shared/ipc/index.js';
 
 /** `self`: the package replaces itself; `notice`: the user installs the update; `off`: the package has no update feed. */
-export type UpdateWay = 'self' | 'notice' | 'off';
+export type UpdateMode = 'self' | 'notice' | 'off';
 
-export interface Surroundings {
+export interface UpdateEnvironment {
   readonly packaged: boolean;
   readonly platform: NodeJS.Platform;
   readonly env: NodeJS.ProcessEnv;
@@ -30,7 +30,7 @@ async function isSigned(executable: string): Promise<boolean> {
  * Returns how this package is updated: AppImages, nsis installations and signed macOS apps replace themselves; packages from a package
  * manager are updated by it, and a portable program does not know its own location.
  */
-export async function updateWay(here: Surroundings): Promise<UpdateWay> {
+export async function updateMode(here: UpdateEnvironment): Promise<UpdateMode> {
   if (!here.packaged || !existsSync(join(here.resources, 'app-update.yml'))) return 'off';
   if (here.platform === 'darwin') return (await isSigned(here.executable)) ? 'self' : 'notice';
   if (here.platform === 'win32') return here.env['PORTABLE_EXECUTABLE_DIR'] === undefined ? 'self' : 'notice';
@@ -53,7 +53,7 @@ export interface Updater {
 }
 
 export interface UpdatesDeps {
-  readonly way: () => Promise<UpdateWay>;
+  readonly mode: () => Promise<UpdateMode>;
   readonly updater: () => Promise<Updater>;
   readonly onState: (state: UpdateState) => void;
   readonly log: (level: 'info' | 'warn', text: string) => void;
@@ -76,16 +76,16 @@ export class Updates {
   async check(): Promise<UpdateState> {
     if (this.#state.kind === 'checking' || this.#state.kind === 'downloading' || this.#state.kind === 'ready')
       return this.#state;
-    const way = await this.#deps.way();
-    if (way === 'off') return this.#set({ kind: 'off' });
+    const mode = await this.#deps.mode();
+    if (mode === 'off') return this.#set({ kind: 'off' });
     this.#set({ kind: 'checking' });
     try {
       const updater = await this.#prepare();
       // By default, the updater only checks if it can replace the package; a notice needs the check as well.
-      if (way === 'notice') updater.isUpdaterActive = () => true;
+      if (mode === 'notice') updater.isUpdaterActive = () => true;
       const found = await updater.checkForUpdates();
       if (found?.isUpdateAvailable !== true) return this.#set({ kind: 'current' });
-      return this.#set({ kind: 'available', version: found.updateInfo.version, self: way === 'self' });
+      return this.#set({ kind: 'available', version: found.updateInfo.version, self: mode === 'self' });
     } catch (error) {
       return this.#failed(error);
     }

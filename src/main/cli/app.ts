@@ -82,7 +82,7 @@ export class App {
   }
 
   /** Writes a message to standard error, except with `--json`. */
-  tell(text: Text): void {
+  notify(text: Text): void {
     if (!this.json) this.err.line(text);
   }
 
@@ -92,7 +92,7 @@ export class App {
   }
 
   /** Fails early if a command needs confirmation and there is neither `--yes` nor a terminal. @throws RaftyardError usage */
-  needAnswer(yes: boolean | undefined, what: string): void {
+  requireConfirmable(yes: boolean | undefined, what: string): void {
     if (yes === true || this.io.interactive) return;
     throw new RaftyardError('usage', msg`${what} requires confirmation, but no terminal is attached`, {
       hint: msg`Use --yes to confirm in advance.`,
@@ -203,10 +203,10 @@ export class App {
           interactive: this.io.interactive,
           askSecret: (question) => this.askSecret(question),
           line: (text) => this.err.line(text),
-          tell: (text) => this.tell(text),
+          notify: (text) => this.notify(text),
         }),
       },
-      onLook: (hosts) => {
+      onPreflight: (hosts) => {
         if (!this.json) this.err.setLive([this.errStyle.say(msg`Checking ${hostsIn(hosts)}…`)]);
         return () => this.err.setLive([]);
       },
@@ -229,10 +229,10 @@ export class App {
     if (error instanceof InvalidTopology && !stopped)
       for (const finding of error.findings) this.err.line(findingLine(error.file, finding, this.errStyle));
     if (this.json) this.event({ type: 'error', error: envelope });
-    const said = this.errStyle.say(envelope);
-    const host = said.host === undefined ? '' : ` (${said.host})`;
-    const hint = said.hint === undefined ? '' : ` — ${said.hint}`;
-    this.err.line(`${this.errStyle('red', msg`error:`)} ${said.message}${host}${hint}`);
+    const rendered = this.errStyle.say(envelope);
+    const host = rendered.host === undefined ? '' : ` (${rendered.host})`;
+    const hint = rendered.hint === undefined ? '' : ` — ${rendered.hint}`;
+    this.err.line(`${this.errStyle('red', msg`error:`)} ${rendered.message}${host}${hint}`);
     if (this.io.env['RAFTYARD_DEBUG'] === '1' && error instanceof Error) this.err.foreign(error.stack ?? '');
     return exitCodeOf(envelope.code);
   }
@@ -243,14 +243,14 @@ export class App {
  * the output does not stop the command, but is reported as an error at the end.
  */
 export async function perform(app: App, work: (app: App) => Promise<number>): Promise<number> {
-  let told = false;
-  const stop = app.io.onInterrupt((insists) => {
-    if (app.signal.aborted || (app.completing && told)) {
-      if (insists) app.io.abandon(EXIT.cancelled);
+  let notified = false;
+  const stop = app.io.onInterrupt((isRepeated) => {
+    if (app.signal.aborted || (app.completing && notified)) {
+      if (isRepeated) app.io.abandon(EXIT.cancelled);
       return;
     }
     if (app.completing) {
-      told = true;
+      notified = true;
       app.err.line(msg`This can no longer be cancelled. Press Ctrl-C again to stop immediately.`);
       return;
     }

@@ -57,7 +57,7 @@ export interface Execution {
   /** Consent to an API that is open to the network without ACLs; only `apply` has the option for it. */
   readonly exposeApi?: boolean;
   /** Returns whether there is nothing to do for a new plan; prints the message itself. */
-  readonly comesToNothing?: (planned: PlannedChange) => boolean;
+  readonly hasNothingToDo?: (planned: PlannedChange) => boolean;
   /** Called after the plan was shown. */
   readonly shown?: (plan: Plan) => void;
   /** Called once the plan is confirmed and its hosts are locked, before the first step. */
@@ -85,7 +85,7 @@ export async function runChange(
   const run = new Run(app, () => cluster.interrupted(topology), options.verbose === true);
   const running = { signal, onEvent: run.onEvent, breakLock: options.breakLock === true };
   const show = (planned: PlannedChange): boolean => {
-    if (execution.comesToNothing?.(planned) === true) return false;
+    if (execution.hasNothingToDo?.(planned) === true) return false;
     showPlan(app, planned, options.verbose === true);
     execution.shown?.(planned.plan);
     if (planned.applicable) refuseOpenApi(topology, planned.plan, exposeApi);
@@ -105,7 +105,7 @@ export async function runChange(
   const { plan } = planned;
   if (!show(planned)) return null;
   // Do not ask about a plan that cannot be applied or changes nothing.
-  if (planned.toAgree) {
+  if (planned.needsConfirmation) {
     if (app.json) app.err.line(planSummary(plan));
     if (!(await app.confirm(question))) throw execution.refusal?.(plan) ?? declined();
   }
@@ -143,7 +143,7 @@ class Run {
     const open = this.interrupted();
     if (open !== null) {
       const steps = stepsIn(open.done);
-      this.app.tell(
+      this.app.notify(
         msg`The run started at ${open.startedAt} was interrupted after ${steps}; its changes are kept.`,
       );
     }

@@ -5,7 +5,7 @@ import { type Message, msg } from '../../shared/text/index.js';
 import { type Style, width, wrap } from './print/style.js';
 
 /** Below this number of columns, descriptions are not wrapped, as in Commander. */
-const LEAST_COLUMNS = 40;
+const MIN_COLUMNS = 40;
 
 /** Titles and placeholders by Commander's English ones. */
 const TITLES: Readonly<Record<string, Message>> = {
@@ -36,7 +36,7 @@ export function helpIn(style: Style): HelpConfiguration {
   return {
     showGlobalOptions: true,
     displayWidth: width,
-    boxWrap: (text, columns) => (columns < LEAST_COLUMNS ? text : wrap(text, columns)),
+    boxWrap: (text, columns) => (columns < MIN_COLUMNS ? text : wrap(text, columns)),
     // Any other title is the message template of a command group.
     styleTitle: (title) => say(TITLES[title] ?? `${inWords(title)}:`),
     styleUsage: inPlace,

@@ -27,7 +27,7 @@ export interface Io {
    * Adds a listener for Ctrl-C, SIGTERM and a closed terminal; returns the function that removes it.
    * @param listener receives whether a repeated call means to exit immediately: false for a closed terminal, which often signals twice
    */
-  onInterrupt(listener: (insists: boolean) => void): () => void;
+  onInterrupt(listener: (isRepeated: boolean) => void): () => void;
   /** Exits the process immediately. */
   abandon(code: number): void;
 }

@@ -7,7 +7,7 @@ import { run } from './run.js';
 import { processIo } from './terminal.js';
 
 /** After this many internal errors, the process exits without waiting for running work. */
-const MOST_ERRORS = 10;
+const MAX_ERRORS = 10;
 
 /** Runs the command line and sets the exit code of the process. */
 export async function main(): Promise<void> {
@@ -20,7 +20,7 @@ export async function main(): Promise<void> {
     const { say } = styleIn(languageOf(argv, process.env), false);
     io.stderr.write(`${say(msg`error: ${text} — internal error; set RAFTYARD_DEBUG=1 for a stack trace`)}\n`);
     // Steps running on hosts finish, and their locks are released.
-    if (errors > MOST_ERRORS || !io.cancel()) process.exit(EXIT.failed);
+    if (errors > MAX_ERRORS || !io.cancel()) process.exit(EXIT.failed);
   });
   // A process that exits early has failed. The code is not set before, because Commander takes it for that of `raftyard help`.
   process.once('exit', () => {

@@ -43,7 +43,7 @@ export async function run(argv: readonly string[], io: Io, use: Services = servi
   } catch (error) {
     // Commander also throws after printing help or the version.
     if (error instanceof CommanderError && error.exitCode === 0) return EXIT.good;
-    const told = error instanceof CommanderError ? usageError(error) : error;
-    return new App(io, use, { json, color }, language).fail(told);
+    const failure = error instanceof CommanderError ? usageError(error) : error;
+    return new App(io, use, { json, color }, language).fail(failure);
   }
 }

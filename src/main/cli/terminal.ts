@@ -116,7 +116,7 @@ export interface ProcessIo extends Io {
 export function processIo(): ProcessIo {
   const stdout = output(process.stdout);
   const stderr = output(process.stderr);
-  const listeners = new Set<(insists: boolean) => void>();
+  const listeners = new Set<(isRepeated: boolean) => void>();
   return {
     stdout,
     stderr,

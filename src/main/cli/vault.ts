@@ -24,7 +24,7 @@ interface Terminal {
   /** Prints a line, also with `--json`. */
   line(text: Message): void;
   /** Prints a line, except with `--json`. */
-  tell(text: Message): void;
+  notify(text: Message): void;
 }
 
 const TRIES = 3;
@@ -91,7 +91,7 @@ export function passphrases(options: VaultOptions, terminal: Terminal): SecretOp
           ? msg`Use --kit-passphrase-file or --kit-passphrase-fd.`
           : msg`Use --vault-passphrase-file or --vault-passphrase-fd.`,
       });
-    if (of === 'new-vault') terminal.tell(msg`Cluster keys are stored in the new vault ${path}.`);
+    if (of === 'new-vault') terminal.notify(msg`Cluster keys are stored in the new vault ${path}.`);
     const passphrase =
       fd !== undefined
         ? readDescriptor(fd)
@@ -101,7 +101,7 @@ export function passphrases(options: VaultOptions, terminal: Terminal): SecretOp
             ? await typeTwice(terminal, path)
             : await typeOnce(terminal, path, wrong !== null);
     if (of === 'new-vault' && passphrase !== null)
-      terminal.tell(
+      terminal.notify(
         msg`If you lose the vault or its passphrase, the keys are lost. Create a recovery kit with raftyard secrets kit.`,
       );
     return passphrase;

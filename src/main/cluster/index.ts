@@ -10,6 +10,6 @@ export { preflight } from './preflight/index.js';
 export { requireTls } from './secrets/access.js';
 export type { Change } from './secrets/change.js';
 export { ClusterSecrets, clusterPrefix } from './secrets/index.js';
-export { reading } from './secrets/tokens.js';
-export { datacenterOf } from './sessions/chosen-agent.js';
+export { withReadToken } from './secrets/tokens.js';
+export { datacenterOf } from './sessions/query-agent.js';
 export * from './types.js';

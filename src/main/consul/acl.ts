@@ -17,7 +17,7 @@ export interface AclTokenAnswer {
   readonly policies: readonly string[];
 }
 
-export interface AclTokenWish {
+export interface AclTokenSpec {
   /** UUID, the token's public identifier. */
   readonly accessor: string;
   /** UUID; absent to keep the current secret. */
@@ -47,9 +47,9 @@ export interface AclApi {
   /** Reads the token used for the request; null if Consul does not know it. */
   aclSelf(): Promise<AclTokenAnswer | null>;
   aclTokens(): Promise<z.output<typeof tokensAnswer>>;
-  aclPutToken(token: AclTokenWish, exists: boolean): Promise<void>;
+  aclPutToken(token: AclTokenSpec, exists: boolean): Promise<void>;
   /** Creates a token that Consul deletes after `ttlMs`. Returns when that is; null if this Consul ignores the limit (before 1.5). */
-  aclCreateExpiring(token: Omit<AclTokenWish, 'services' | 'local'>, ttlMs: number): Promise<string | null>;
+  aclCreateExpiring(token: Omit<AclTokenSpec, 'services' | 'local'>, ttlMs: number): Promise<string | null>;
   /** Adds a policy to a token, which keeps its other policies, its roles and its identities. Does nothing if there is no such token. */
   aclGrant(accessor: string, policy: string): Promise<void>;
   aclDeleteToken(accessor: string): Promise<void>;
@@ -58,7 +58,7 @@ export interface AclApi {
 }
 
 /** Request functions shared by the client's methods. */
-export interface Asking {
+export interface Requester {
   send(
     method: HttpRequest['method'],
     path: string,
@@ -84,7 +84,7 @@ const expiryAnswer = z.object({ ExpirationTime: z.iso.datetime({ offset: true })
 const isMissing = ({ status, body }: HttpResponse): boolean => status === 404 || /ACL not found/i.test(body);
 
 /** Returns the client's ACL methods; they throw RaftyardError consul-api when Consul refuses. */
-export function aclMethods({ send, get, put, read, refuse }: Asking): AclApi {
+export function aclMethods({ send, get, put, read, refuse }: Requester): AclApi {
   return {
     async aclBootstrap(proposed) {
       const path = '/v1/acl/bootstrap';

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { type AutopilotValues, autopilotChanges, autopilotValues } from '../../shared/consul/index.js';
 import { english } from '../../shared/text/index.js';
 import { has } from '../../shared/versions/index.js';
-import type { Asking } from './acl.js';
+import type { Requester } from './acl.js';
 import { expectedIn, selfBase } from './fields.js';
 import { unexpectedForm } from './refusals.js';
 import { integers, parseJson } from './schemas.js';
@@ -53,7 +53,7 @@ export const withValues = (body: string, values: AutopilotValues): string =>
   );
 
 /** Returns the client's methods for the autopilot configuration. */
-export function autopilotMethods({ send, get, put, read, refuse }: Asking, host: string): AutopilotApi {
+export function autopilotMethods({ send, get, put, read, refuse }: Requester, host: string): AutopilotApi {
   return {
     async autopilotConfiguration() {
       const response = await send('GET', PATH);

@@ -1,6 +1,6 @@
 /** Checks certificates with Node's own OpenSSL, so that read-only commands do not load the library that creates them. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { CertificateWish } from '../../shared/desired/index.js';
+import type { CertificateSpec } from '../../shared/desired/index.js';
 import { renewalWindowMs } from '../../shared/topology/index.js';
 
 /** The longest time before its expiry at which a certificate is renewed. */
@@ -18,7 +18,7 @@ export interface KeyPair {
 }
 
 /** A certificate to issue, with its lifetime. */
-export interface CertificateOrder extends CertificateWish {
+export interface CertificateOrder extends CertificateSpec {
   readonly lifetimeMs: number;
 }
 
@@ -37,7 +37,12 @@ export const isDue = (certificate: X509Certificate, now: number): boolean =>
  * Returns why a certificate must be renewed; null if it is still valid.
  * @param now milliseconds since 1970
  */
-export function whyRenew(pair: KeyPair, wish: CertificateOrder, ca: string, now: number): Renewal | null {
+export function renewalReason(
+  pair: KeyPair,
+  spec: CertificateOrder,
+  ca: string,
+  now: number,
+): Renewal | null {
   try {
     const certificate = new X509Certificate(pair.certificate);
     const issuer = new X509Certificate(ca);
@@ -46,12 +51,12 @@ export function whyRenew(pair: KeyPair, wish: CertificateOrder, ca: string, now:
     // No certificate outlives its CA, so a new one would not last longer than one that ends with it.
     const extendable = Date.parse(certificate.validTo) < Date.parse(issuer.validTo);
     if (extendable && isDue(certificate, now)) return 'expiry';
-    const excess = lifetimeOf(certificate) - wish.lifetimeMs;
+    const excess = lifetimeOf(certificate) - spec.lifetimeMs;
     // A certificate that was issued in the first hour of its CA may be backdated less.
     if (excess > ROUNDING_MS || (extendable && excess < -BACKDATED_MS - ROUNDING_MS)) return 'lifetime';
     const lacks =
-      wish.names.some((name) => certificate.checkHost(name) === undefined) ||
-      wish.addresses.some((address) => certificate.checkIP(address) === undefined);
+      spec.names.some((name) => certificate.checkHost(name) === undefined) ||
+      spec.addresses.some((address) => certificate.checkIP(address) === undefined);
     return lacks ? 'names' : null;
   } catch {
     return 'unreadable';
@@ -59,7 +64,7 @@ export function whyRenew(pair: KeyPair, wish: CertificateOrder, ca: string, now:
 }
 
 /** Returns a certificate's expiry date (ISO 8601); undefined if it cannot be parsed. */
-export function endOf(certificate: string): string | undefined {
+export function expiryOf(certificate: string): string | undefined {
   try {
     return new Date(new X509Certificate(certificate).validTo).toISOString();
   } catch {

@@ -20,7 +20,7 @@ import { hasTooManyValues, limitOf, MAX_VALUES } from './limits.js';
 import { type LookupApi, lookupMethods } from './lookup.js';
 import { type MembershipApi, membershipMethods } from './membership.js';
 import { type Metrics, metricsAnswer } from './metrics.js';
-import { datacenterQuery, type OtherDatacenter, placeQuery } from './other-datacenter.js';
+import { datacenterQuery, type OtherDatacenter, routingQuery } from './other-datacenter.js';
 import { ABSENT, Absent, LIMITED, refusalOf, Unreadable, unexpectedForm } from './refusals.js';
 import {
   type AutopilotHealth,
@@ -55,14 +55,14 @@ export type {
 export type { Self, Setup } from './self.js';
 export type { ServiceInstance } from './service-instance.js';
 
-export interface ApiPlace {
+export interface ApiEndpoint {
   /** As the host reaches it; absent: the container's own loopback, reached with `docker exec`. */
   readonly address?: string;
   readonly port: number;
 }
 
 /** Returns the API address of a host's agent: Raftyard's default, or the document's `httpApi` for an adopted agent. */
-export function apiPlace({ httpApi }: Pick<Host, 'httpApi'>): Required<ApiPlace> {
+export function apiEndpoint({ httpApi }: Pick<Host, 'httpApi'>): Required<ApiEndpoint> {
   const { address = '127.0.0.1', port = String(API_PORT) } = parseEndpoint(httpApi ?? '') ?? {};
   return { address, port: Number(port) };
 }
@@ -70,8 +70,8 @@ export function apiPlace({ httpApi }: Pick<Host, 'httpApi'>): Required<ApiPlace>
 export interface ConsulApiOptions {
   /** The agent's container, used for `docker exec` if sshd refuses TCP forwarding. */
   readonly container?: string;
-  /** Where the API listens; default: see {@link apiPlace}. */
-  readonly at?: ApiPlace;
+  /** Where the API listens; default: see {@link apiEndpoint}. */
+  readonly at?: ApiEndpoint;
   /** Send requests only to this agent, because they carry a secret. */
   readonly listener?: Listener;
   /** Use this token instead of the connection's. */
@@ -178,7 +178,7 @@ function waitQuery(wait: Wait | undefined): string {
  */
 export function consulApi(connection: HostConnection, options: ConsulApiOptions = {}): ConsulApi {
   const host = connection.host.name;
-  const { listener, at = apiPlace(connection.host), container } = options;
+  const { listener, at = apiEndpoint(connection.host), container } = options;
   const inside = at.address === undefined;
   const proven = listener ?? recipientOf(connection.host, at.address, container);
 
@@ -340,11 +340,11 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
       await put(`/v1/agent/join/${encodeURIComponent(address)}${wan ? '?wan=1' : ''}`);
     },
     catalogServices: (wait, from) =>
-      indexed(servicesAnswer, `/v1/catalog/services?${placeQuery(from)}`, wait),
+      indexed(servicesAnswer, `/v1/catalog/services?${routingQuery(from)}`, wait),
     serviceInstances: (service, from) =>
-      get(instancesAnswer, `/v1/catalog/service/${encodeURIComponent(service)}?${placeQuery(from)}`),
+      get(instancesAnswer, `/v1/catalog/service/${encodeURIComponent(service)}?${routingQuery(from)}`),
     checks: (wait, from, state = 'any') =>
-      indexed(checksAnswer, `/v1/health/state/${state}?${placeQuery(from)}`, wait),
+      indexed(checksAnswer, `/v1/health/state/${state}?${routingQuery(from)}`, wait),
     coordinates: (wait) => orNull(indexed(coordinatesAnswer, '/v1/coordinate/nodes?stale', wait)),
     wanCoordinates: () => orNull(get(wanCoordinatesAnswer, '/v1/coordinate/datacenters?stale')),
     ...kvMethods({ send, get, put, read, refuse }, putBytes),

@@ -5,7 +5,7 @@ import { outputOf } from '../host/docker/stream.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../host/types.js';
 
 /** Limits for both streams in bytes, and for silence in milliseconds; these programs exit within 30 s. */
-const BOUNDS = { mostBytes: 16 * 1024 * 1024, silenceMs: 60_000 };
+const BOUNDS = { maxBytes: 16 * 1024 * 1024, silenceMs: 60_000 };
 
 /** Returns the output of a program run in a container. @throws Docker's errors; RaftyardError timeout, cancelled, docker-failed */
 export async function runInContainer(
@@ -13,7 +13,7 @@ export async function runInContainer(
   container: string,
   argv: readonly string[],
   signal?: AbortSignal,
-  mostBytes = BOUNDS.mostBytes,
+  maxBytes = BOUNDS.maxBytes,
 ): Promise<{ readonly stdout: string; readonly stderr: string }> {
   const docker = await connection.docker();
   const abortable = signal === undefined ? {} : { abortSignal: signal };
@@ -21,7 +21,7 @@ export async function runInContainer(
     .getContainer(container)
     .exec({ Cmd: [...argv], AttachStdout: true, AttachStderr: true, ...abortable });
   const stream = await exec.start({ Tty: false, ...abortable });
-  return await outputOf(stream, { ...BOUNDS, mostBytes, host: connection.host.name, signal });
+  return await outputOf(stream, { ...BOUNDS, maxBytes, host: connection.host.name, signal });
 }
 
 /**

@@ -164,8 +164,8 @@ export function fieldReader(
   answer: z.output<typeof selfBase>,
   wrong: (at: string, what: Text) => void,
 ): ReadField {
-  const { Version: said } = answer.Config;
-  const known = parseVersion(said) === undefined ? undefined : said;
+  const { Version: output } = answer.Config;
+  const known = parseVersion(output) === undefined ? undefined : output;
   const rowsOf = (rows: readonly Row[]): readonly Row[] =>
     known === undefined
       ? [...rows].reverse()

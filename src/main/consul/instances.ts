@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { NOTES_PREFIX } from '../../shared/desired/services.js';
 import type { RegisteredService } from '../../shared/desired/types.js';
 import type { HttpResponse } from '../host/types.js';
-import type { Asking } from './acl.js';
+import type { Requester } from './acl.js';
 import { nodePath } from './lookup.js';
 import { instanceOf, serviceEntry } from './service-instance.js';
 
@@ -48,7 +48,7 @@ const isUnknown = ({ status, body }: HttpResponse): boolean =>
   status === 404 || /unknown service/i.test(body);
 
 /** Returns the client's methods for the instances of a node. */
-export function instanceMethods({ send, get, refuse }: Asking): InstancesApi {
+export function instanceMethods({ send, get, refuse }: Requester): InstancesApi {
   const remove = async (path: string, body?: string): Promise<void> => {
     const response = await send('PUT', path, body);
     if (response.status !== 200 && !isUnknown(response)) refuse(path, response);

@@ -1,7 +1,7 @@
 /** Gossip keys over the HTTP API: https://developer.hashicorp.com/consul/api-docs/operator/keyring */
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
-import type { Asking } from './acl.js';
+import type { Requester } from './acl.js';
 import { type KeyringPool, keyringAnswer } from './schemas.js';
 
 const PATH = '/v1/operator/keyring';
@@ -17,7 +17,7 @@ export interface KeyringApi {
 }
 
 /** Returns the client's methods for the gossip keys. */
-export function keyringMethods({ send, read, refuse }: Asking, host: string): KeyringApi {
+export function keyringMethods({ send, read, refuse }: Requester, host: string): KeyringApi {
   return {
     async keyring() {
       const response = await send('GET', PATH);

@@ -3,8 +3,8 @@ import { z } from 'zod';
 import type { KeyChange, KeyContent, KeySession, StoredKey } from '../../shared/live/index.js';
 import { TRANSACTION_OPERATIONS } from '../../shared/live/keys.js';
 import type { HttpResponse } from '../host/types.js';
-import type { Asking } from './acl.js';
-import { datacenterQuery, type OtherDatacenter, placeQuery } from './other-datacenter.js';
+import type { Requester } from './acl.js';
+import { datacenterQuery, type OtherDatacenter, routingQuery } from './other-datacenter.js';
 import { integers, keysAnswer, parseJson } from './schemas.js';
 
 export interface KvApi {
@@ -55,7 +55,7 @@ const TRANSACTION_BYTES = 512 * 1024;
 
 /** Returns the client's methods for keys. */
 export function kvMethods(
-  { send, get, read, refuse }: Asking,
+  { send, get, read, refuse }: Requester,
   putBytes: (path: string, bytes: Buffer) => Promise<HttpResponse>,
 ): KvApi {
   /** Only 404 means that there is none: denied access is an error. */
@@ -70,7 +70,7 @@ export function kvMethods(
     from?: OtherDatacenter,
   ): Promise<[string, StoredKey][] | null> {
     if (keys.length === 0) return [];
-    const path = `/v1/txn?${placeQuery(from)}`;
+    const path = `/v1/txn?${routingQuery(from)}`;
     const response = await send(
       'PUT',
       path,
@@ -96,18 +96,18 @@ export function kvMethods(
         const together = some.length === 1 ? null : await readTogether(some, from).catch(() => null);
         for (const [key, stored] of together ?? []) found.set(key, stored);
         for (const key of together === null ? some : []) {
-          const [one] = await listed(entriesAnswer, `${keyPath(key)}?${placeQuery(from)}`);
+          const [one] = await listed(entriesAnswer, `${keyPath(key)}?${routingQuery(from)}`);
           if (one !== undefined) found.set(key, one[1]);
         }
       }
       return found;
     },
     kvKeys: (prefix, from, deep = false) =>
-      listed(keysAnswer, `${keyPath(prefix)}?keys${deep ? '' : '&separator=%2F'}&${placeQuery(from)}`),
+      listed(keysAnswer, `${keyPath(prefix)}?keys${deep ? '' : '&separator=%2F'}&${routingQuery(from)}`),
     kvRead: async (key, from) =>
-      (await listed(entriesAnswer, `${keyPath(key)}?${placeQuery(from)}`))[0]?.[1] ?? null,
+      (await listed(entriesAnswer, `${keyPath(key)}?${routingQuery(from)}`))[0]?.[1] ?? null,
     kvTree: async (prefix, from) =>
-      new Map(await listed(entriesAnswer, `${keyPath(prefix)}?recurse&${placeQuery(from)}`)),
+      new Map(await listed(entriesAnswer, `${keyPath(prefix)}?recurse&${routingQuery(from)}`)),
     async kvCommit(changes, from) {
       const path = `/v1/txn${datacenterQuery(from)}`;
       const operations = changes.map(({ key, before, after }) => ({
@@ -137,7 +137,7 @@ export function kvMethods(
       return response.status === 200 || refuse(path, response);
     },
     sessions: async (from) =>
-      ((await get(sessionsAnswer, `/v1/session/list?${placeQuery(from)}`)) ?? []).map(
+      ((await get(sessionsAnswer, `/v1/session/list?${routingQuery(from)}`)) ?? []).map(
         ({ ID, Name, Node, TTL }) => ({ id: ID, name: Name, node: Node, ttl: TTL }),
       ),
   };

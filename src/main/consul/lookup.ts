@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { DnsSettings } from '../../shared/live/index.js';
 import type { HttpResponse } from '../host/types.js';
-import type { Asking } from './acl.js';
+import type { Requester } from './acl.js';
 import { check, checksAnswer, type HealthCheck } from './schemas.js';
 import { dnsAnswer } from './self.js';
 import { instanceOf, serviceEntry } from './service-instance.js';
@@ -98,7 +98,7 @@ export const queryPath = (name: string, datacenter?: string): string =>
   `/v1/query/${encodeURIComponent(name)}/execute${queryOf({ dc: datacenter })}`;
 
 /** Returns the client's methods for lookups and maintenance mode. */
-export function lookupMethods({ send, get, put, read, refuse }: Asking): LookupApi {
+export function lookupMethods({ send, get, put, read, refuse }: Requester): LookupApi {
   return {
     serviceHealth: (service, query) => get(entriesAnswer, serviceHealthPath(service, query)),
     catalogNode: (node, datacenter) => get(nodeAnswer, nodePath(node, datacenter)),

@@ -1,6 +1,6 @@
 /** Removes members and catalog nodes over the HTTP API. */
 import { z } from 'zod';
-import type { Asking } from './acl.js';
+import type { Requester } from './acl.js';
 import { datacenterQuery, type OtherDatacenter } from './other-datacenter.js';
 
 export interface MembershipApi {
@@ -56,7 +56,7 @@ const nodesAnswer = z.array(
 );
 
 /** Returns the client's methods for members and the catalog's nodes. */
-export function membershipMethods({ send, get, put, refuse }: Asking): MembershipApi {
+export function membershipMethods({ send, get, put, refuse }: Requester): MembershipApi {
   return {
     async leave() {
       await put('/v1/agent/leave');

@@ -1,7 +1,7 @@
 /** Schema of an agent's metrics: https://developer.hashicorp.com/consul/api-docs/agent#view-metrics */
 
 import { z } from 'zod';
-import { type NodeFigures, SAMPLE_MS } from '../../shared/live/index.js';
+import { type NodeMetrics, SAMPLE_MS } from '../../shared/live/index.js';
 import type { Role } from '../../shared/topology/types.js';
 
 const value = z.union([z.number(), z.string().regex(/^-?\d+$/)]).transform(Number);
@@ -41,7 +41,7 @@ export const metricsAnswer = z
 export type Metrics = z.output<typeof metricsAnswer>;
 
 /** Extracts the chart values. Metric names have a configurable prefix, and gauge names may contain the hostname. */
-export function figuresOf({ gauges, counters, samples }: Metrics, role: Role): NodeFigures {
+export function chartMetrics({ gauges, counters, samples }: Metrics, role: Role): NodeMetrics {
   const named = <T extends { readonly name: string }>(all: readonly T[], end: string): T[] =>
     all.filter(({ name }) => name.endsWith(`.${end}`));
   const level = (end: string): number | undefined => named(gauges, end).find((one) => one.value > 0)?.value;

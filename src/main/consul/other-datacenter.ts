@@ -8,5 +8,5 @@ export const datacenterQuery = (place: OtherDatacenter | undefined): string =>
   place === undefined ? '' : `?dc=${encodeURIComponent(place.datacenter)}`;
 
 /** Any server answers for the local datacenter; for another datacenter, its leader does. */
-export const placeQuery = (from: OtherDatacenter | undefined): string =>
+export const routingQuery = (from: OtherDatacenter | undefined): string =>
   from === undefined ? 'stale' : `dc=${encodeURIComponent(from.datacenter)}`;

@@ -67,20 +67,20 @@ const RAISE_RATE = msg`Wait a moment, or raise limits.request_limits under confi
 
 /** Returns the error for a status other than 200. */
 export function refusalOf(host: string, path: string, { status, body }: HttpResponse): RaftyardError {
-  const said = excerpt(body);
-  const connections = /concurrent connections/i.test(said) || !/rate limit/i.test(said);
-  if (status === LIMITED || (status === UNAVAILABLE && /rate limit/i.test(said)))
+  const output = excerpt(body);
+  const connections = /concurrent connections/i.test(output) || !/rate limit/i.test(output);
+  if (status === LIMITED || (status === UNAVAILABLE && /rate limit/i.test(output)))
     return new (connections ? TooManyConnections : RaftyardError)(
       'consul-api',
-      said === ''
+      output === ''
         ? msg`Consul is rate limiting requests to ${path} (HTTP ${status})`
-        : msg`Consul is rate limiting requests to ${path} (HTTP ${status}): ${said}`,
+        : msg`Consul is rate limiting requests to ${path} (HTTP ${status}): ${output}`,
       { host, hint: connections ? RAISE_CONNECTIONS : RAISE_RATE, retryable: true },
     );
   const text =
-    said === ''
+    output === ''
       ? msg`Consul returned ${status} for ${path}`
-      : msg`Consul returned ${status} for ${path}: ${said}`;
+      : msg`Consul returned ${status} for ${path}: ${output}`;
   if (ABSENT.has(status)) return new Absent(text, host, status);
   // 5xx: no leader yet, or the agent is still starting.
   return new RaftyardError('consul-api', text, { host, retryable: status >= 500 });

@@ -6,7 +6,7 @@ import { chunksOf, type StreamBounds } from '../host/docker/stream.js';
 import { answerLost, readBody } from '../host/ssh/agent.js';
 import type { HttpRequest } from '../host/types.js';
 import { pollUntil } from '../lib/wait.js';
-import type { Asking } from './acl.js';
+import type { Requester } from './acl.js';
 import type { OtherDatacenter } from './other-datacenter.js';
 import { keysAnswer } from './schemas.js';
 
@@ -14,7 +14,7 @@ import { keysAnswer } from './schemas.js';
 const ANSWER_MS = 15 * 60_000;
 const SILENCE_MS = 60_000;
 /** More than any state that Consul keeps in memory: a host must not be able to fill this computer's disk. */
-export const MOST_SNAPSHOT_BYTES = 16 * 1024 ** 3;
+export const MAX_SNAPSHOT_BYTES = 16 * 1024 ** 3;
 
 /** Raft takes no snapshot while the last entry of its log is a change of servers. The leader writes another one within a minute. */
 export const AWAITS_ENTRY = /cannot take snapshot now, wait until the configuration entry/;
@@ -48,7 +48,7 @@ export type Streaming = (
 ) => Promise<IncomingMessage>;
 
 /** Yields the chunks of a response. @throws RaftyardError connection-lost, timeout, cancelled */
-async function* unbroken(
+async function* responseChunks(
   response: IncomingMessage,
   bounds: StreamBounds & { readonly host: string },
 ): AsyncGenerator<Buffer> {
@@ -61,7 +61,7 @@ async function* unbroken(
 
 /** Returns the client's methods for snapshots. */
 export function snapshotMethods(
-  { send, read, refuse }: Asking,
+  { send, read, refuse }: Requester,
   stream: Streaming,
   { host, signal }: { readonly host: string; readonly signal?: AbortSignal | undefined },
 ): SnapshotApi {
@@ -86,12 +86,12 @@ export function snapshotMethods(
           ![AWAITS_ENTRY, REFUSAL_LOST].some((reason) => reason.test(refusal.body)),
       );
       if (refusal !== null) refuse(path, refusal);
-      return unbroken(response, {
+      return responseChunks(response, {
         from: 'Consul',
         host,
         signal,
         silenceMs: SILENCE_MS,
-        mostBytes: MOST_SNAPSHOT_BYTES,
+        maxBytes: MAX_SNAPSHOT_BYTES,
       });
     },
     async restoreSnapshot(archive, to) {

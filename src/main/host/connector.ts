@@ -37,7 +37,7 @@ interface Entry {
 }
 
 /** How a host is reached. */
-interface Way {
+interface DialRoute {
   readonly signal: AbortSignal | undefined;
   readonly through?: DialOptions['through'];
   /** Remaining time limit. */
@@ -197,8 +197,8 @@ class Connector implements HostConnector {
   /** Rejects a cycle of jump hosts: it would deadlock, because all callers of a host share one dial attempt. */
   #checkJumps(host: Host, path: readonly string[]): void {
     if (path.includes(host.name)) {
-      const way = [...path, host.name].join(' → ');
-      throw new RaftyardError('invalid-topology', msg`the jump hosts of ${host.name} form a loop: ${way}`, {
+      const hops = [...path, host.name].join(' → ');
+      throw new RaftyardError('invalid-topology', msg`the jump hosts of ${host.name} form a loop: ${hops}`, {
         host: host.name,
       });
     }
@@ -305,7 +305,7 @@ class Connector implements HostConnector {
       await this.#secrets.consents.toOpenSsh(this.#configuration.route(host).host);
   }
 
-  async #login(host: Host, { signal, through, timeoutMs = this.#timeoutMs }: Way): Promise<SshClient> {
+  async #login(host: Host, { signal, through, timeoutMs = this.#timeoutMs }: DialRoute): Promise<SshClient> {
     const cancellable = signal === undefined ? {} : { signal };
     if (this.#usesOpenSsh(host))
       return await this.#openssh.dial(host, {

@@ -57,7 +57,7 @@ export function isOurs(sender: SenderLike, origin: string): boolean {
 const EXACT = /^(?:document|kv|app|menu|logs|export):/;
 
 /** Returns a value that is safe to display: hosts supply parts of it, and control or bidirectional characters could misrepresent them. */
-export function drawable<T>(channel: string, value: T): T {
+export function sanitiseForDisplay<T>(channel: string, value: T): T {
   return EXACT.test(channel) ? value : cleaned(value);
 }
 
@@ -102,7 +102,7 @@ async function answer<C extends Channel>(
     return refused(msg`the request has an unexpected format`);
   }
   try {
-    return { ok: true, value: drawable(channel, await handler(request.data as Request<C>)) };
+    return { ok: true, value: sanitiseForDisplay(channel, await handler(request.data as Request<C>)) };
   } catch (error) {
     const envelope = toEnvelope(error);
     if (envelope.code === 'internal')

@@ -23,7 +23,7 @@ export class OnDemand<T> {
   }
 
   /** Runs `work` only if the part is loaded or loading; an unused part has nothing to clean up. */
-  ifWanted(work: (part: T) => void): void {
+  ifLoaded(work: (part: T) => void): void {
     if (this.#current !== undefined) work(this.#current);
     else void this.#loading?.then(work);
   }

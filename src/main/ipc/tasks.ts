@@ -77,9 +77,9 @@ export class Tasks {
     let last = { title: '', at: 0 };
     return ({ title, detail, progress }) => {
       const now = Date.now();
-      const words = english(title);
-      if (words === last.title && now - last.at < PACE_MS) return;
-      last = { title: words, at: now };
+      const text = english(title);
+      if (text === last.title && now - last.at < PACE_MS) return;
+      last = { title: text, at: now };
       this.#outbox.send('task:note', {
         task,
         title,
@@ -91,13 +91,13 @@ export class Tasks {
 
   /** Returns a listener that sends a task's progress to the window; frequent values are throttled. */
   progress(task: string): (event: ProgressEvent) => void {
-    const told = new Map<string, { readonly at: number; readonly state: string }>();
+    const lastSent = new Map<string, { readonly at: number; readonly state: string }>();
     return (event) => {
       if (event.type === 'step') {
-        const last = told.get(event.step);
+        const last = lastSent.get(event.step);
         const now = Date.now();
         if (event.state === 'running' && last?.state === 'running' && now - last.at < PACE_MS) return;
-        told.set(event.step, { at: now, state: event.state });
+        lastSent.set(event.step, { at: now, state: event.state });
       }
       // The plan and the summary are part of the response.
       if (event.type === 'step' || event.type === 'output')

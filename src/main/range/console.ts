@@ -4,7 +4,7 @@ import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { dockerError } from '../host/docker/errors.js';
 import { openEngine } from './engine.js';
-import { inside } from './exec.js';
+import { execInHost } from './exec.js';
 import { readState } from './state.js';
 
 /** A root shell on a practice host. */
@@ -72,7 +72,7 @@ export async function rangeConsole(name: string): Promise<RangeConsole> {
   return {
     run: (host, script, signal) =>
       onHost(host, async (container) => {
-        const { code, stdout } = await inside(
+        const { code, stdout } = await execInHost(
           container,
           ['timeout', '60', 'bash', '-ec', `exec 2>&1; ${script}`],
           undefined,

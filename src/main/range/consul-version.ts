@@ -8,7 +8,7 @@ import { HOME_LABEL, RANGE_LABEL } from './types.js';
 
 const RUN_MS = 60_000;
 
-export interface Asked {
+export interface VersionQuery {
   /** Range that owns the container: one left by a crash is removed with the range. */
   readonly range: string;
   /** An image in the engine. */
@@ -21,7 +21,7 @@ export interface Asked {
 }
 
 /** Returns the version in the output of `consul version`, with its suffix: `1.8.7+dfsg1`; null if it is not Consul's output. */
-export function versionSaid(printed: string): string | null {
+export function parseConsulVersion(printed: string): string | null {
   return /^Consul v?(\d+\.\d+\.\d+[\w.+-]*)\s*$/m.exec(printed)?.[1] ?? null;
 }
 
@@ -56,7 +56,7 @@ async function ended(container: Docker.Container, signal: AbortSignal | undefine
  */
 export async function inEmptyContainer<T>(
   docker: Docker,
-  asked: Asked,
+  asked: VersionQuery,
   use: (container: Docker.Container, ran: { code: number | null; printed: Text }) => Promise<T>,
 ): Promise<T> {
   const container = await docker.createContainer({
@@ -98,11 +98,14 @@ export async function inEmptyContainer<T>(
  */
 export async function consulVersion(
   docker: Docker,
-  asked: Asked,
+  asked: VersionQuery,
 ): Promise<{ version: string | null; printed: Text }> {
   return await inEmptyContainer(docker, asked, async (_container, { printed }) =>
     typeof printed === 'string'
-      ? { version: versionSaid(printed), printed: printed.split('\n').slice(-3).join('\n').slice(-300) }
+      ? {
+          version: parseConsulVersion(printed),
+          printed: printed.split('\n').slice(-3).join('\n').slice(-300),
+        }
       : { version: null, printed },
   );
 }

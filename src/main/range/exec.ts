@@ -15,7 +15,7 @@ export interface InsideResult {
 }
 
 /** Runs a program inside a practice host, through the engine that the host runs in (not over SSH). */
-export async function inside(
+export async function execInHost(
   container: Docker.Container,
   argv: readonly string[],
   stdin?: string | Readable,
@@ -44,15 +44,15 @@ export async function inside(
   return { code: ExitCode ?? 1, stdout, stderr };
 }
 
-/** Like {@link inside}, but throws on a non-zero exit code. @throws RaftyardError command-failed */
-export async function insideOrThrow(
+/** Like {@link execInHost}, but throws on a non-zero exit code. @throws RaftyardError command-failed */
+export async function execInHostOrThrow(
   host: string,
   what: Message,
   container: Docker.Container,
   argv: readonly string[],
   stdin?: string | Readable,
 ): Promise<string> {
-  const { code, stdout, stderr } = await inside(container, argv, stdin);
+  const { code, stdout, stderr } = await execInHost(container, argv, stdin);
   if (code !== 0) {
     throw new RaftyardError(
       'command-failed',

@@ -190,19 +190,19 @@ async function makeImage(to: GivenTo, file: string, kept: string, options: Build
     const own = join(work, 'program.tar');
     await pipeline(program(file), createWriteStream(own));
     let layers = [...base, own];
-    let said = await versionOfProgram(to, layers, options.signal);
-    if (said.version === null) {
+    let reported = await versionOfProgram(to, layers, options.signal);
+    if (reported.version === null) {
       // HashiCorp's programs need no library; a distribution's program may need a newer one than Debian's Consul has.
       const library = join(work, 'library.tar');
       await libraryLayer(to, library, options.signal);
       layers = [...base, library, own];
-      said = await versionOfProgram(to, layers, options.signal);
+      reported = await versionOfProgram(to, layers, options.signal);
     }
-    if (said.version === null) throw notConsul(basename(file), said.printed);
-    options.onDetail(msg`Consul ${said.version} from ${basename(file)}`);
-    const reference = `hashicorp/consul:${tagOf(said.version)}`;
+    if (reported.version === null) throw notConsul(basename(file), reported.printed);
+    options.onDetail(msg`Consul ${reported.version} from ${basename(file)}`);
+    const reference = `hashicorp/consul:${tagOf(reported.version)}`;
     const about = 'from a program that was given for practice hosts';
-    await writeImageArchive(kept, [hashicorpImage(reference, said.version, layers, about)]);
+    await writeImageArchive(kept, [hashicorpImage(reference, reported.version, layers, about)]);
   } finally {
     await rm(work, { recursive: true, force: true });
   }

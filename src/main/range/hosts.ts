@@ -8,7 +8,7 @@ import { msg, type Text } from '../../shared/text/index.js';
 import { dockerError, dockerStatus } from '../host/docker/errors.js';
 import { pollUntil } from '../lib/wait.js';
 import type { ConsulArchive } from './consul-images.js';
-import { inside, insideOrThrow } from './exec.js';
+import { execInHost, execInHostOrThrow } from './exec.js';
 import { homeId } from './paths.js';
 import type { Credentials, RangeStateHost } from './state.js';
 import { HOME_LABEL, RANGE_LABEL } from './types.js';
@@ -165,11 +165,11 @@ export async function startHost(docker: Docker, host: RangeStateHost, plan: Host
   }
   // The engine restores the route whenever it starts the host.
   if (plan.isolated)
-    await insideOrThrow(host.name, msg`isolating the host`, container, ['sh', '-c', WITHOUT_ROUTE]);
+    await execInHostOrThrow(host.name, msg`isolating the host`, container, ['sh', '-c', WITHOUT_ROUTE]);
 }
 
 /** Returns whether sshd answers on the published loopback port. */
-function greets(port: number): Promise<boolean> {
+function sshAnswers(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = createConnection({ host: '127.0.0.1', port });
     const end = (good: boolean) => {
@@ -195,8 +195,8 @@ export async function waitForHost(
     { everyMs: 200, withinMs: timeoutMs, signal },
     async (): Promise<Text | null> => {
       try {
-        const up = await inside(container, ['systemctl', 'is-active', 'ssh', 'docker', 'firewalld']);
-        if (up.code === 0 && (await greets(host.sshPort))) return null;
+        const up = await execInHost(container, ['systemctl', 'is-active', 'ssh', 'docker', 'firewalld']);
+        if (up.code === 0 && (await sshAnswers(host.sshPort))) return null;
         return `ssh, docker, firewalld: ${up.stdout.trim().replaceAll('\n', ', ')}`;
       } catch (error) {
         const state = await container.inspect().catch(() => null);
@@ -246,13 +246,13 @@ export async function setUpHost(
   credentials: Credentials,
 ): Promise<string> {
   const container = docker.getContainer(host.container);
-  const done = await inside(container, ['test', '-e', SETUP_MARK]);
+  const done = await execInHost(container, ['test', '-e', SETUP_MARK]);
   if (done.code !== 0) {
     const input = `${credentials.publicKey}\n${credentials.password}\n${await nameservers()}`;
-    await insideOrThrow(host.name, msg`setting up the users`, container, ['sh', '-c', SETUP], input);
+    await execInHostOrThrow(host.name, msg`setting up the users`, container, ['sh', '-c', SETUP], input);
   }
   const path = '/etc/ssh/ssh_host_ed25519_key.pub';
-  const text = await insideOrThrow(host.name, msg`reading the host key`, container, ['cat', path]);
+  const text = await execInHostOrThrow(host.name, msg`reading the host key`, container, ['cat', path]);
   const [type = '', key = ''] = text.trim().split(/\s+/);
   if (type !== 'ssh-ed25519' || key === '') {
     throw new RaftyardError('internal', msg`${path} does not hold an ed25519 host key`, { host: host.name });
@@ -273,9 +273,9 @@ export async function sideLoad(
   // The first archives are loaded last: they win if two contain the same name.
   for (const archive of archives.toReversed()) {
     const mark = `${IMAGES_MARK}/${basename(archive.file)}`;
-    const look = ['docker', 'image', 'inspect', '-f', '{{.Id}}', ...archive.references];
-    const there = await inside(container, ['test', '-e', mark]);
-    const has = await inside(container, look);
+    const inspect = ['docker', 'image', 'inspect', '-f', '{{.Id}}', ...archive.references];
+    const there = await execInHost(container, ['test', '-e', mark]);
+    const has = await execInHost(container, inspect);
     if (there.code === 0 && has.code === 0) continue;
     if (!existsSync(archive.file)) {
       throw new RaftyardError(
@@ -288,9 +288,9 @@ export async function sideLoad(
       );
     }
     const file = createReadStream(archive.file);
-    await insideOrThrow(host.name, msg`loading the Consul images`, container, ['docker', 'load'], file);
-    await insideOrThrow(host.name, msg`looking for the Consul images`, container, look);
-    await insideOrThrow(host.name, msg`recording the images`, container, ['mkdir', '-p', IMAGES_MARK]);
-    await insideOrThrow(host.name, msg`recording the images`, container, ['touch', mark]);
+    await execInHostOrThrow(host.name, msg`loading the Consul images`, container, ['docker', 'load'], file);
+    await execInHostOrThrow(host.name, msg`looking for the Consul images`, container, inspect);
+    await execInHostOrThrow(host.name, msg`recording the images`, container, ['mkdir', '-p', IMAGES_MARK]);
+    await execInHostOrThrow(host.name, msg`recording the images`, container, ['touch', mark]);
   }
 }

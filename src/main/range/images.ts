@@ -188,8 +188,8 @@ export async function follow(
 ): Promise<void> {
   try {
     for await (const line of progressOf(stream as Readable, { signal })) {
-      const said = (line.stream ?? line.status ?? '').trim();
-      if (said !== '') onDetail?.(said);
+      const output = (line.stream ?? line.status ?? '').trim();
+      if (output !== '') onDetail?.(output);
     }
   } catch (error) {
     if (error instanceof RaftyardError) throw error;

@@ -76,7 +76,7 @@ export async function rangeUp(options: RangeUpOptions = {}): Promise<RangeStatus
 
 async function up(name: string, options: RangeUpOptions, files: readonly GivenFile[]): Promise<RangeStatus> {
   const { signal } = options;
-  const tell = (progress: RangeProgress) => {
+  const emit = (progress: RangeProgress) => {
     stopIfAborted({ signal });
     options.onProgress?.(progress);
   };
@@ -95,7 +95,7 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
     options.onProgress?.({ title, detail: text, progress });
   };
   const title = msg`Preparing Docker Engine`;
-  tell({ title, progress: 0 });
+  emit({ title, progress: 0 });
   const engine = await ensureEngine(old?.engine ?? null, { signal, onDetail: detail(title, 0.02) });
   const state: RangeState = old ?? {
     version: 1,
@@ -113,7 +113,7 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
   state.engine = { socket: engine.socket, ours: engine.ours };
   await writeState(state);
 
-  tell({ title: msg`Images`, progress: 0.1 });
+  emit({ title: msg`Images`, progress: 0.1 });
   const keeps = options.consul === undefined && options.consulImages === undefined;
   const { hostImage, given, archives } = await prepareImages(
     engine.docker,
@@ -130,14 +130,14 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
   // Saved at once: removing another range deletes the archives that no range references.
   await writeState(state);
 
-  tell({ title: msg`Network`, progress: 0.65 });
+  emit({ title: msg`Network`, progress: 0.65 });
   state.subnet = await ensureNetwork(engine.docker, name, state.network, signal);
   await raiseInotify(inotifyNote());
   if (engine.ours) await openBridge(bridgeName(name), state.subnet, isolated);
   await addHosts(state, count);
   await writeState(state);
 
-  tell({ title: msg`Booting the hosts`, progress: 0.7 });
+  emit({ title: msg`Booting the hosts`, progress: 0.7 });
   const info = (await engine.docker.info()) as { CgroupVersion?: string };
   const plan: HostPlan = {
     range: name,
@@ -147,11 +147,11 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
     cgroupVersion: info.CgroupVersion === '2' ? '2' : '1',
     credentials,
   };
-  await boot(engine.docker, state, plan, archives, tell, signal);
+  await boot(engine.docker, state, plan, archives, emit, signal);
   // Only now: every host has these images.
   state.images = [...new Set(archives.flatMap((each) => each.references))];
   await writeState(state);
-  tell({
+  emit({
     title: msg`The practice range is up`,
     detail: hostsIn(count),
     progress: 1,
@@ -195,7 +195,7 @@ async function boot(
   state: RangeState,
   plan: HostPlan,
   archives: readonly ConsulArchive[],
-  tell: (progress: RangeProgress) => void,
+  emit: (progress: RangeProgress) => void,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const queue = new PQueue({ concurrency: 8 });
@@ -206,7 +206,7 @@ async function boot(
     host.hostKey = await setUpHost(docker, host, plan.credentials);
     await sideLoad(docker, host, archives);
     done++;
-    tell({
+    emit({
       title: msg`Booting the hosts`,
       detail: msg`${host.name} is up`,
       progress: 0.7 + (0.3 * done) / state.hosts.length,
@@ -329,7 +329,7 @@ async function removeAll(
 ): Promise<boolean> {
   const filters = { label: [`${RANGE_LABEL}=${name}`, `${HOME_LABEL}=${homeId()}`] };
   const problems: Text[] = [];
-  const quiet = async (work: Promise<unknown>) => {
+  const ignoreErrors = async (work: Promise<unknown>) => {
     await work.catch((error: unknown) => {
       if (dockerStatus(error) !== 404) problems.push(message(error));
     });
@@ -337,12 +337,12 @@ async function removeAll(
   const containers = await docker.listContainers({ all: true, filters });
   if (containers.length > 0) onProgress?.({ title: msg`Removing the hosts`, detail: `${containers.length}` });
   await Promise.all(
-    containers.map((entry) => quiet(docker.getContainer(entry.Id).remove({ force: true, v: true }))),
+    containers.map((entry) => ignoreErrors(docker.getContainer(entry.Id).remove({ force: true, v: true }))),
   );
   const networks = await docker.listNetworks({ filters });
-  for (const entry of networks) await quiet(docker.getNetwork(entry.Id).remove());
+  for (const entry of networks) await ignoreErrors(docker.getNetwork(entry.Id).remove());
   const volumes = (await docker.listVolumes({ filters: JSON.stringify(filters) })).Volumes ?? [];
-  for (const entry of volumes) await quiet(docker.getVolume(entry.Name).remove());
+  for (const entry of volumes) await ignoreErrors(docker.getVolume(entry.Name).remove());
   if (problems.length > 0) {
     throw new RaftyardError('docker-failed', msg`could not remove the whole range: ${problems}`, {
       hint: msg`Run the same command again.`,

@@ -5,7 +5,7 @@ import { msg } from '../../shared/text/index.js';
 import { allNodes } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';
 import { openEngine } from './engine.js';
-import { inside, insideOrThrow } from './exec.js';
+import { execInHost, execInHostOrThrow } from './exec.js';
 import { registryHas } from './images.js';
 import { pulledNodeArchive, standInArchive } from './node-image.js';
 import { type RangeState, type RangeStateHost, rangeNames, readState } from './state.js';
@@ -19,7 +19,12 @@ async function load(
   if (engine === null) return;
   const { docker } = engine;
   const checked = hosts.map(async (host) => {
-    const ids = await inside(docker.getContainer(host.container), ['docker', 'images', '-q', REGISTRAR_IMAGE])
+    const ids = await execInHost(docker.getContainer(host.container), [
+      'docker',
+      'images',
+      '-q',
+      REGISTRAR_IMAGE,
+    ])
       // A host that is down, or whose Docker is, is reported by the preflight.
       .catch(() => null);
     return ids?.code === 0 && ids.stdout.trim() === '' ? [host] : [];
@@ -33,7 +38,7 @@ async function load(
   if (file === null) return;
   await Promise.all(
     lacking.map(({ name, container }) =>
-      insideOrThrow(
+      execInHostOrThrow(
         name,
         msg`loading the Node.js image`,
         docker.getContainer(container),

@@ -79,7 +79,7 @@ export async function withLock<T>(
 ): Promise<T> {
   const { signal, timeoutMs = 20 * 60_000, onWait } = options;
   stopIfAborted({ signal });
-  let told = false;
+  let notified = false;
   const taken = await pollUntil(
     { everyMs: 20, withinMs: timeoutMs, signal },
     async () => {
@@ -88,8 +88,8 @@ export async function withLock<T>(
         await removeDead(file);
         if (await take(file)) return true;
       }
-      if (!told) onWait?.();
-      told = true;
+      if (!notified) onWait?.();
+      notified = true;
       return false;
     },
     (ours) => ours,

@@ -10,7 +10,7 @@ import { fileError } from './file-error.js';
  * Returns the content of a file that cannot be recreated; null if it does not exist.
  * @throws RaftyardError io if it cannot be read or is damaged: it must not be treated as empty and overwritten
  */
-export function readKept<T>(path: string, schema: z.ZodType<T>): T | null {
+export function readPersistentFile<T>(path: string, schema: z.ZodType<T>): T | null {
   let text: string;
   try {
     text = readFileSync(path, 'utf8');
@@ -52,7 +52,7 @@ function putAside(path: string): void {
  */
 export function readJson<T>(path: string, schema: z.ZodType<T>, fallback: T): T {
   try {
-    return readKept(path, schema) ?? fallback;
+    return readPersistentFile(path, schema) ?? fallback;
   } catch {
     try {
       putAside(path);

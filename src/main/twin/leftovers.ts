@@ -26,7 +26,7 @@ export const twinMark = (name: string): string => join(raftyardHome(), `${name}.
 const tidyLock = (): string => twinLock('tidy');
 
 /** Waits while leftovers are being removed. @throws RaftyardError cancelled, lock-held */
-export const tidied = (signal: AbortSignal): Promise<void> =>
+export const waitForCleanup = (signal: AbortSignal): Promise<void> =>
   withLock(tidyLock(), async () => undefined, { signal });
 
 /** Removes this computer's records of a twin cluster. */
@@ -40,7 +40,7 @@ export async function forgetTwin(id: string): Promise<void> {
  * Runs a command if this process exits before the returned function is called. A detached shell waits for a line on a pipe; end of file
  * without one is the only way to detect a kill. Without a shell, as on Windows, nothing is run.
  */
-export function afterKill(command: readonly string[]): () => void {
+export function runOnProcessExit(command: readonly string[]): () => void {
   const guard = spawn('/bin/sh', ['-c', 'read -r line || exec "$@"', 'raftyard-guard', ...command], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],

@@ -20,7 +20,7 @@ import type {
 import { withLock } from '../store/file-lock.js';
 import { memoryStore } from '../store/secrets/memory.js';
 import type { SecretStore } from '../store/secrets/types.js';
-import { afterKill, forgetTwin, tidied, twinLock, twinMark } from './leftovers.js';
+import { forgetTwin, runOnProcessExit, twinLock, twinMark, waitForCleanup } from './leftovers.js';
 
 /** Returns the number of servers in a datacenter. */
 export const serversIn = ({ datacenters }: Topology, datacenter: string): number =>
@@ -57,7 +57,7 @@ export interface TwinServices {
   }>;
 }
 
-export interface TwinWish extends Pick<RangeUpOptions, 'consul' | 'consulImages'> {
+export interface TwinRequest extends Pick<RangeUpOptions, 'consul' | 'consulImages'> {
   /** Name of the practice range, which belongs to the twin alone. */
   readonly name: string;
   /** Constant for each purpose, so that the twin cluster's local journal is replaced instead of growing. */
@@ -103,12 +103,12 @@ const serversOf = (cluster: Topology | undefined, datacenter: string): number =>
 
 /** Starts the practice hosts, with the cluster's own version of Consul if this computer can get it. */
 async function hostsFor(
-  { cluster, datacenter, name, consul, consulImages, signal, onProgress, ...wish }: TwinWish,
+  { cluster, datacenter, name, consul, consulImages, signal, onProgress, ...request }: TwinRequest,
   up: typeof rangeUp,
 ): Promise<RangeStatus> {
   const hosts = {
     name,
-    hosts: wish.hosts ?? serversOf(cluster, datacenter),
+    hosts: request.hosts ?? serversOf(cluster, datacenter),
     isolated: true,
     signal,
     onProgress,
@@ -120,7 +120,7 @@ async function hostsFor(
   if (cluster === undefined || Object.keys(given).length > 0)
     return await up({ ...hosts, ...given, pull: cluster !== undefined });
   try {
-    return await up({ ...hosts, consulImages: wish.images ?? [cluster.image] });
+    return await up({ ...hosts, consulImages: request.images ?? [cluster.image] });
   } catch (error) {
     if (!(error instanceof RaftyardError) || error.code !== 'image-unavailable') throw error;
     return await up(hosts);
@@ -163,11 +163,11 @@ async function applyTo(
  * @throws RaftyardError lock-held if another process has a twin cluster of this name; errors of the practice range, and of `use`
  */
 export async function withTwin<T>(
-  wish: TwinWish,
+  request: TwinRequest,
   services: TwinServices,
   use: (twin: Twin) => Promise<T>,
 ): Promise<T> {
-  const { name, id, cluster, datacenter, signal, onProgress } = wish;
+  const { name, id, cluster, datacenter, signal, onProgress } = request;
   const range = await services.range();
   const secrets = memoryStore();
   const connect = () =>
@@ -184,16 +184,16 @@ export async function withTwin<T>(
   const raised = async (): Promise<T> => {
     await clear(false);
     await writeFile(twinMark(name), '');
-    const dismiss = services.tidyCommand && afterKill(services.tidyCommand);
+    const dismiss = services.tidyCommand && runOnProcessExit(services.tidyCommand);
     try {
-      const hosts = await hostsFor(wish, range.rangeUp);
+      const hosts = await hostsFor(request, range.rangeUp);
       const image = imageOf(hosts, cluster?.image ?? hosts.images[0] ?? '');
       const servers = serversOf(cluster, datacenter);
       const text = range.rangeTopology(name, {
         id,
         image,
         servers,
-        clients: (wish.hosts ?? servers) - servers,
+        clients: (request.hosts ?? servers) - servers,
       });
       const practice = readTopology(text).topology;
       if (practice === undefined) throw new RaftyardError('internal', msg`the twin has no valid document`);
@@ -214,6 +214,6 @@ export async function withTwin<T>(
       await rm(twinMark(name), { force: true });
     }
   };
-  await tidied(signal);
+  await waitForCleanup(signal);
   return await withLock(twinLock(name), raised, { signal, timeoutMs: 0 });
 }

@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core';
 import { clusterPresence } from '../../shared/live/index.js';
-import { changeCount, isAsWanted } from '../../shared/plan/index.js';
+import { changeCount, isConverged } from '../../shared/plan/index.js';
 import { msg, plural } from '../../shared/text/index.js';
 import { runCommand } from '../commands/commands.js';
 import { closeDocument } from '../commands/files.js';
@@ -51,7 +51,7 @@ function Actions() {
   const plan = planned ? run.view?.plan : undefined;
   // "0 changes" implies that the cluster is up to date, which is unknown if the plan is blocked or reached no host.
   const changes =
-    plan !== undefined && (changeCount(plan) > 0 || isAsWanted(plan)) ? changeCount(plan) : null;
+    plan !== undefined && (changeCount(plan) > 0 || isConverged(plan)) ? changeCount(plan) : null;
   const busy = run.phase !== 'idle';
   const ready = canApply(run, text);
   if (run.phase === 'applying') {

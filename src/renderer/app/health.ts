@@ -1,5 +1,5 @@
 /** The cluster's health in a few words, for the top bar. Pure. */
-import { clusterPresence, hasMembers, type Look } from '../../shared/live/index.js';
+import { clusterPresence, hasMembers, type LastObservation } from '../../shared/live/index.js';
 import { msg, plural } from '../../shared/text/index.js';
 import type { Say } from '../i18n/index.js';
 import type { Tone } from '../ui/parts.js';
@@ -13,35 +13,35 @@ export interface Health {
 
 /** Returns the cluster's most severe state; it is healthy only if *Problems* has no error. @param time formats a time */
 export function healthOf(
-  live: Look & { readonly watching: boolean },
+  live: LastObservation & { readonly watching: boolean },
   say: Say,
   time: (at: string) => string,
 ): Health {
-  const { snapshot, watching } = live;
+  const { liveState, watching } = live;
   // An absent cluster is a current result, not stale data.
   if (clusterPresence(live) === 'absent') return { tone: 'muted', text: say(msg`not running`) };
-  if (snapshot === null) {
-    const unwatched = live.looked === 'present' ? msg`not connected` : msg`not connected yet`;
+  if (liveState === null) {
+    const unwatched = live.hostPresence === 'present' ? msg`not connected` : msg`not connected yet`;
     return { tone: 'muted', text: say(watching ? msg`connecting…` : unwatched) };
   }
-  const nodes = snapshot.datacenters.flatMap((dc) => dc.nodes.filter((node) => node.inTopology));
+  const nodes = liveState.datacenters.flatMap((dc) => dc.nodes.filter((node) => node.inTopology));
   if (nodes.every(({ status }) => status === 'none')) return { tone: 'muted', text: say(msg`connecting…`) };
-  if (snapshot.staleSince !== null)
-    return hasMembers(snapshot)
-      ? { tone: 'warn', text: say(msg`stale since ${time(snapshot.staleSince)}`) }
+  if (liveState.staleSince !== null)
+    return hasMembers(liveState)
+      ? { tone: 'warn', text: say(msg`stale since ${time(liveState.staleSince)}`) }
       : { tone: 'bad', text: say(msg`no server responds`) };
-  const asOf = say(msg`as of ${time(snapshot.asOf)}`);
+  const asOf = say(msg`as of ${time(liveState.asOf)}`);
   const alive = nodes.filter((node) => node.status === 'alive').length;
-  const leaders = snapshot.datacenters.map((dc) => dc.leader);
+  const leaders = liveState.datacenters.map((dc) => dc.leader);
   if (leaders.some((leader) => leader === null))
     return { tone: 'bad', text: say(msg`No leader · writes have stopped`), asOf };
   if (alive < nodes.length)
     return { tone: 'warn', text: say(msg`Degraded · ${alive} of ${nodes.length} alive`), asOf };
-  const old = snapshot.datacenters.find((dc) => dc.staleSince !== null);
+  const old = liveState.datacenters.find((dc) => dc.staleSince !== null);
   if (old !== undefined) return { tone: 'warn', text: say(msg`${old.name} does not respond`), asOf };
-  const cut = snapshot.wan.find(({ state }) => state === 'cut');
+  const cut = liveState.wan.find(({ state }) => state === 'cut');
   if (cut !== undefined) return { tone: 'warn', text: say(msg`Disconnected · ${cut.a} and ${cut.b}`), asOf };
-  const critical = snapshot.problems.filter(({ code }) => code === 'check-critical').length;
+  const critical = liveState.problems.filter(({ code }) => code === 'check-critical').length;
   if (critical > 0)
     return {
       tone: 'warn',
@@ -50,7 +50,7 @@ export function healthOf(
       ),
       asOf,
     };
-  const errors = snapshot.problems.filter(({ severity }) => severity === 'error').length;
+  const errors = liveState.problems.filter(({ severity }) => severity === 'error').length;
   if (errors > 0)
     return { tone: 'warn', text: say(plural(errors, msg`1 problem`, msg`${errors} problems`)), asOf };
   const only = leaders.length === 1 ? leaders[0] : undefined;

@@ -5,7 +5,7 @@ import type { Response } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
 import { listenToMenu } from '../commands/commands.js';
 import { openFile, show } from '../commands/files.js';
-import { tell, tellError } from '../commands/notify.js';
+import { notify, notifyError } from '../commands/notify.js';
 import { startDriftPolicy, startLivePolicy } from '../commands/watch.js';
 import { sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
@@ -41,7 +41,7 @@ export async function startApp(): Promise<void> {
   startAutosave();
   startLivePolicy();
   startDriftPolicy();
-  const [start] = await Promise.all([call('app:ready').catch(tellError), useApp.getState().load()]);
+  const [start] = await Promise.all([call('app:ready').catch(notifyError), useApp.getState().load()]);
   if (start?.open) {
     await loadWorkspace();
     void firstScreen(start);
@@ -118,11 +118,11 @@ function listenToDrops(): void {
 
 /** Listens to app updates: the settings show their state, and a new version is announced once. */
 function listenToUpdates(): void {
-  let told = '';
+  let notifiedVersion = '';
   listen('app:update-state', (update) => {
     useApp.getState().setUpdate(update);
-    if (update.kind !== 'available' || update.version === told) return;
-    told = update.version;
-    tell(sayNow(msg`Raftyard ${update.version} is available. See Settings.`));
+    if (update.kind !== 'available' || update.version === notifiedVersion) return;
+    notifiedVersion = update.version;
+    notify(sayNow(msg`Raftyard ${update.version} is available. See Settings.`));
   });
 }

@@ -6,7 +6,7 @@ import { documentName, isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
-import { tellError } from './notify.js';
+import { notifyError } from './notify.js';
 import { watch } from './watch.js';
 
 /** Replaces the open document. The caller must have handled unsaved changes. */
@@ -47,7 +47,7 @@ export async function openFile(path?: string, connect = false): Promise<void> {
     const opened = await call('document:open', path === undefined ? {} : { path });
     if (opened !== null) guarded(() => show({ ...opened, connect }));
   } catch (error) {
-    tellError(error);
+    notifyError(error);
   }
 }
 
@@ -72,7 +72,7 @@ export async function saveFile(as = false): Promise<boolean> {
     askAboutCopy(saved.copyOf);
     return true;
   } catch (error) {
-    tellError(error);
+    notifyError(error);
     return false;
   }
 }

@@ -3,28 +3,28 @@ import { dateText, msg, plural } from '../../shared/text/index.js';
 import { languageNow, sayNow } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
 import { useDocument } from '../stores/document.js';
-import { tell, tellError } from './notify.js';
+import { notify, notifyError } from './notify.js';
 
 const document = () => ({ text: useDocument.getState().text });
 
 export function importCa(): void {
   call('secrets:ca', document()).then((done) => {
     if (done !== null)
-      tell(
+      notify(
         sayNow(msg`The cluster uses this CA, which is valid until ${dateText(done.ends, languageNow())}.`),
       );
-  }, tellError);
+  }, notifyError);
 }
 
 export function saveKit(): void {
   call('secrets:kit', document()).then((made) => {
-    if (made !== null) tell(sayNow(msg`The recovery kit was saved to ${made.path}`));
-  }, tellError);
+    if (made !== null) notify(sayNow(msg`The recovery kit was saved to ${made.path}`));
+  }, notifyError);
 }
 
 export function restoreKit(): void {
   call('secrets:restore', document()).then((done) => {
     if (done !== null)
-      tell(sayNow(plural(done.secrets, msg`1 key restored`, msg`${done.secrets} keys restored`)));
-  }, tellError);
+      notify(sayNow(plural(done.secrets, msg`1 key restored`, msg`${done.secrets} keys restored`)));
+  }, notifyError);
 }

@@ -26,13 +26,13 @@ function add(toast: Omit<Toast, 'id'>): number {
 }
 
 /** Shows a success notification that disappears automatically. */
-export function tell(text: string): void {
+export function notify(text: string): void {
   const id = add({ kind: 'done', text });
   setTimeout(() => dismissToast(id), SHOWN_MS);
 }
 
 /** Shows an error notification until it is dismissed. Actions cancelled by the user are not reported. */
-export function tellError(error: unknown): void {
+export function notifyError(error: unknown): void {
   const envelope = toEnvelope(error);
   if (envelope.code !== 'cancelled') add({ kind: 'error', error: envelope });
 }
@@ -42,11 +42,11 @@ export function attempt(edit: () => void): void {
   try {
     edit();
   } catch (error) {
-    tellError(error);
+    notifyError(error);
   }
 }
 
 /** Copies a text to the clipboard. @param done notification shown afterwards */
 export function copyText(text: string, done: string): void {
-  call('app:write-clipboard', text).then(() => tell(done), tellError);
+  call('app:write-clipboard', text).then(() => notify(done), notifyError);
 }

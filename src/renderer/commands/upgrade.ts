@@ -10,7 +10,7 @@ import { isDirty, useDocument } from '../stores/document.js';
 import { issueKey, unconfirmed, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { saveFile } from './files.js';
-import { tellError } from './notify.js';
+import { notifyError } from './notify.js';
 
 export interface Upgrade {
   /** Key of the document that it belongs to. */
@@ -31,7 +31,7 @@ const progress = (next: Partial<Upgrade>): void =>
 /**
  * Finds the upgrade path from the running version, without changing anything. Returns null if there is none, or an agent does not respond.
  */
-async function findWay(version: string): Promise<ClusterWay | null> {
+async function findUpgradePath(version: string): Promise<ClusterWay | null> {
   const { key } = useDocument.getState();
   useUpgrade.setState({ upgrade: null });
   const found = await useRun.getState().findUpgrade(version);
@@ -43,7 +43,7 @@ async function findWay(version: string): Promise<ClusterWay | null> {
 /** Shows the upgrade path to a Consul version on the plan page. */
 export async function showUpgrade(version: string): Promise<void> {
   useUi.getState().show('plan');
-  await findWay(version);
+  await findUpgradePath(version);
 }
 
 /** Begins the upgrade whose way is shown. It ends early if a task fails, is cancelled, or is replaced by another plan. */
@@ -54,7 +54,7 @@ export async function startUpgrade(): Promise<void> {
   try {
     await runUpgrade(upgrade.way, upgrade.tasks, windowUi(upgrade));
   } catch (error) {
-    tellError(error);
+    notifyError(error);
   } finally {
     progress({ running: false });
   }
@@ -62,7 +62,7 @@ export async function startUpgrade(): Promise<void> {
 
 /** Resumes an interrupted upgrade from the running version. */
 export async function continueUpgrade({ way }: Upgrade): Promise<void> {
-  if ((await findWay(way.to)) !== null) await startUpgrade();
+  if ((await findUpgradePath(way.to)) !== null) await startUpgrade();
 }
 
 function windowUi({ document }: Upgrade): UpgradeUi {
@@ -75,7 +75,7 @@ function windowUi({ document }: Upgrade): UpgradeUi {
       return isOpen() ? await planAndApply(change) : 'not-applied';
     },
     verify: async (version) => {
-      if (isOpen()) await findWay(version);
+      if (isOpen()) await findUpgradePath(version);
     },
   };
 }

@@ -23,13 +23,13 @@ export function startLivePolicy(): void {
       if (state.view?.plan.kind === 'destroy') {
         void useLive.getState().stop();
         useLive.getState().clear();
-        if (state.summary.result === 'done') useLive.setState({ looked: 'absent' });
+        if (state.summary.result === 'done') useLive.setState({ hostPresence: 'absent' });
       } else void watch();
     }
-    const looked = lookedAt(state, before);
-    if (looked === null) return;
-    useLive.setState({ looked });
-    if (looked === 'present' && !useLive.getState().watching) void watch();
+    const hostPresence = observedPresence(state, before);
+    if (hostPresence === null) return;
+    useLive.setState({ hostPresence });
+    if (hostPresence === 'present' && !useLive.getState().watching) void watch();
   });
   useDocument.subscribe((state, before) => {
     // A topology change (hosts, nodes) restarts the watch; moving a card does not.
@@ -47,7 +47,7 @@ const FIRST_DRIFT_MS = 20_000;
 const DRIFT_MS = 5 * 60_000;
 
 /** Returns whether drift can be distinguished from work in progress: nothing is running and the document is saved. */
-const isQuiet = (): boolean =>
+const isIdle = (): boolean =>
   useLive.getState().watching &&
   useRun.getState().phase === 'idle' &&
   !isDirty(useDocument.getState()) &&
@@ -56,29 +56,29 @@ const isQuiet = (): boolean =>
 /** Checks for drift periodically while a cluster is watched, except during a host check, plan or run. */
 export function startDriftPolicy(): void {
   let next: ReturnType<typeof setTimeout> | undefined;
-  const lookIn = (ms: number): void => {
+  const scheduleCheck = (ms: number): void => {
     clearTimeout(next);
     next = setTimeout(async () => {
-      if (isQuiet()) await useLive.getState().findDrift();
-      lookIn(DRIFT_MS);
+      if (isIdle()) await useLive.getState().findDrift();
+      scheduleCheck(DRIFT_MS);
     }, ms);
   };
   useLive.subscribe(({ watching }, before) => {
-    if (watching && !before.watching) lookIn(FIRST_DRIFT_MS);
+    if (watching && !before.watching) scheduleCheck(FIRST_DRIFT_MS);
   });
   useRun.subscribe(({ phase }, before) => {
     if (phase === before.phase) return;
     // The previous result is stale, or soon will be.
     useLive.setState({ drift: null });
-    lookIn(FIRST_DRIFT_MS);
+    scheduleCheck(FIRST_DRIFT_MS);
   });
 }
 
 /** Returns the result of a check or plan of the open document that has just finished; null if none has. */
-function lookedAt({ facts, view, text }: RunState, before: RunState): Presence | null {
+function observedPresence({ facts, view, text }: RunState, before: RunState): Presence | null {
   const cluster = useDocument.getState().model.topology?.id;
   // It may have begun before another document was opened.
   if (cluster === undefined || text?.includes(cluster) !== true) return null;
-  if (view !== null && view !== before.view) return view.looked;
+  if (view !== null && view !== before.view) return view.hostPresence;
   return facts === null || facts === before.facts ? null : presenceOn(facts, cluster);
 }

@@ -5,10 +5,10 @@
  */
 export function matching<T>(
   entries: readonly T[],
-  words: string,
+  query: string,
   textOf: (entry: T) => string,
 ): readonly T[] {
-  const wanted = words
+  const wanted = query
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== '');

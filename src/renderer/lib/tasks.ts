@@ -28,8 +28,8 @@ export function useTask(kind: string): Task {
   );
   useEffect(
     () =>
-      listen('task:note', (told) => {
-        if (told.task === current.current) setNote(told);
+      listen('task:note', (event) => {
+        if (event.task === current.current) setNote(event);
       }),
     [],
   );

@@ -2,7 +2,7 @@
 import { useMemo } from 'react';
 import { create } from 'zustand';
 import type { HostTest } from '../../shared/ipc/index.js';
-import { hostReach, type LiveSnapshot } from '../../shared/live/index.js';
+import { hostReach, type LiveState } from '../../shared/live/index.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
 import { msg } from '../../shared/text/index.js';
 import { useDocument } from './document.js';
@@ -34,7 +34,7 @@ export function noteHostTest({ host, error }: HostTest): void {
 
 /** Keeps the results up to date. Returns a function that unsubscribes. */
 export function followHostChecks(): () => void {
-  const stops = [
+  const subscriptions = [
     useRun.subscribe(({ checks, summary }, before) => {
       if (checks !== before.checks && checks !== null) useHostChecks.setState({ checks });
       // A successful run has resolved its blockers, for example by adopting a container.
@@ -46,7 +46,7 @@ export function followHostChecks(): () => void {
     }),
   ];
   return () => {
-    for (const stop of stops) stop();
+    for (const stop of subscriptions) stop();
   };
 }
 
@@ -57,7 +57,7 @@ export function followHostChecks(): () => void {
 export function failedChecks(
   checks: readonly HostCheck[],
   { hosts, datacenters }: ReturnType<typeof useDocument.getState>['shown']['draft'],
-  live: LiveSnapshot | null,
+  live: LiveState | null,
 ): readonly HostCheck[] {
   const isWatched = (host: string): boolean => {
     const node = datacenters.flatMap(({ nodes }) => nodes).find((one) => one.host === host);
@@ -76,6 +76,6 @@ export function useFailedChecks(): readonly HostCheck[] {
   const checks = useHostChecks((state) => state.checks);
   const draft = useDocument((state) => state.shown.draft);
   const any = useMemo(() => checks.some(({ severity }) => severity === 'blocker'), [checks]);
-  const live = useLive(({ watching, snapshot }) => (any && watching ? snapshot : null));
+  const live = useLive(({ watching, liveState }) => (any && watching ? liveState : null));
   return useMemo(() => failedChecks(checks, draft, live), [checks, draft, live]);
 }

@@ -4,7 +4,7 @@ import type { ErrorEnvelope } from '../../shared/errors.js';
 import { toEnvelope } from '../../shared/errors.js';
 import {
   type CheckHistory,
-  type Look,
+  type LastObservation,
   NO_HISTORY,
   rememberChanges,
   type Sample,
@@ -14,7 +14,7 @@ import type { LiveEvent } from '../../shared/live/types.js';
 import type { Drift } from '../../shared/plan/index.js';
 import { call, listen } from '../lib/ipc.js';
 
-interface LiveStore extends Look {
+interface LiveStore extends LastObservation {
   readonly watching: boolean;
   /** Newest first, bounded. */
   readonly events: readonly LiveEvent[];
@@ -34,8 +34,8 @@ interface LiveStore extends Look {
 
 const MAX_EVENTS = 500;
 const EMPTY = {
-  looked: 'unseen',
-  snapshot: null,
+  hostPresence: 'unseen',
+  liveState: null,
   events: [],
   samples: [],
   history: NO_HISTORY,
@@ -61,29 +61,29 @@ export const useLive = create<LiveStore>((set, get) => ({
   },
   clear: () => set(EMPTY),
   findDrift: async () => {
-    const { snapshot } = get();
+    const { liveState } = get();
     const drift = await call('live:drift').catch(() => null);
     // The watch may have been restarted or stopped meanwhile, with another document.
-    if (get().watching && get().snapshot?.cluster === snapshot?.cluster) set({ drift });
+    if (get().watching && get().liveState?.cluster === liveState?.cluster) set({ drift });
   },
 }));
 
 /** Returns whether an agent of the cluster is known to run. */
-export const hasAgents = ({ snapshot }: LiveStore): boolean =>
-  (snapshot?.datacenters ?? []).some(({ nodes }) => nodes.some(({ status }) => status === 'alive'));
+export const hasAgents = ({ liveState }: LiveStore): boolean =>
+  (liveState?.datacenters ?? []).some(({ nodes }) => nodes.some(({ status }) => status === 'alive'));
 
 /** Updates the store with each live state from the main process. Ignores one that arrives after the watch has stopped. */
 export function listenToLive(): void {
   const { setState, getState } = useLive;
-  listen('live:snapshot', (snapshot) => {
-    const { history, snapshot: before, watching } = getState();
+  listen('live:state', (liveState) => {
+    const { history, liveState: before, watching } = getState();
     if (!watching) return;
-    setState({ snapshot, error: null, history: rememberChanges(history, before, snapshot) });
+    setState({ liveState, error: null, history: rememberChanges(history, before, liveState) });
   });
-  listen('live:figures', (figures) => {
-    const { samples, snapshot, events, watching } = getState();
-    if (watching && snapshot !== null)
-      setState({ samples: withSamples(samples, new Map(figures), snapshot, events, Date.now()) });
+  listen('live:metrics', (metrics) => {
+    const { samples, liveState, events, watching } = getState();
+    if (watching && liveState !== null)
+      setState({ samples: withSamples(samples, new Map(metrics), liveState, events, Date.now()) });
   });
   listen('live:events', (events) => {
     if (!getState().watching) return;

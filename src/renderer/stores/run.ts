@@ -302,9 +302,9 @@ export function discardOutOfSight(): () => void {
     // The result of a run stays, and so does the error that prevented it.
     if (view !== null && summary === null && isDestructive(view)) useRun.setState(noPlan);
   };
-  const stops = [useUi.subscribe(check), useRun.subscribe(check)];
+  const subscriptions = [useUi.subscribe(check), useRun.subscribe(check)];
   return () => {
-    for (const stop of stops) stop();
+    for (const stop of subscriptions) stop();
   };
 }
 

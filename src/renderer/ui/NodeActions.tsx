@@ -3,9 +3,9 @@ import { useMutation } from '@tanstack/react-query';
 import { Play, RotateCw, Square, Wrench } from 'lucide-react';
 import { useState } from 'react';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
-import { maintenanceOutlook, quorumAfterLosing } from '../../shared/live/index.js';
+import { maintenanceEffect, quorumAfterLosing } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
-import { tell, tellError } from '../commands/notify.js';
+import { notify, notifyError } from '../commands/notify.js';
 import { useSay } from '../i18n/index.js';
 import { call, newTask } from '../lib/ipc.js';
 import { queryClient } from '../lib/queries.js';
@@ -57,7 +57,7 @@ const ANYWAY_LABELS = {
  */
 export function NodeActions({ datacenter, node }: NodeActionsProps) {
   const say = useSay();
-  const snapshot = useLive((state) => state.snapshot);
+  const liveState = useLive((state) => state.liveState);
   const [asking, setAsking] = useState<Operation | null>(null);
   const [refusal, setRefusal] = useState<ErrorEnvelope | null>(null);
   const ask = (operation: Operation | null, why: ErrorEnvelope | null = null): void => {
@@ -69,23 +69,23 @@ export function NodeActions({ datacenter, node }: NodeActionsProps) {
       onMutate: () => ask(null),
       mutationFn: (request: { operation: Operation; anyway: boolean }) =>
         call('live:operate', { task: newTask('operate'), datacenter, node, ...request }),
-      onSuccess: (_, { operation }) => tell(say(doneLabels(node)[operation])),
+      onSuccess: (_, { operation }) => notify(say(doneLabels(node)[operation])),
       onError: (error, { operation, anyway }) => {
         const envelope = toEnvelope(error);
         if (envelope.code === 'blocked' && !anyway) ask(operation, envelope);
-        else tellError(error);
+        else notifyError(error);
       },
     },
     queryClient,
   );
   const operate = (operation: Operation, anyway = false): void => mutate({ operation, anyway });
-  const found = snapshot?.datacenters
+  const found = liveState?.datacenters
     .find((dc) => dc.name === datacenter)
     ?.nodes.find((entry) => entry.name === node);
   if (found === undefined || found.container === null || found.container === 'missing') return null;
   const running = found.container === 'running' || found.container === 'restarting';
   const possible: readonly Operation[] = running ? ['restart', 'stop'] : ['start'];
-  const outlook = snapshot === null ? null : quorumAfterLosing(snapshot, datacenter, [node]);
+  const outlook = liveState === null ? null : quorumAfterLosing(liveState, datacenter, [node]);
   const cost =
     outlook === null || found.role === 'client'
       ? say(msg`Its services and checks are unavailable while it is down. The servers are not affected.`)
@@ -153,12 +153,12 @@ interface MaintenanceProps {
   readonly reason: string | undefined;
 }
 
-const MOST = 400;
+const MAX = 400;
 
 /** Switches maintenance mode of a node or a service instance, which excludes it from query results; shows the consequences first. */
 export function Maintenance({ datacenter, node, service, reason: now }: MaintenanceProps) {
   const say = useSay();
-  const snapshot = useLive((state) => state.snapshot);
+  const liveState = useLive((state) => state.liveState);
   const [asking, setAsking] = useState(false);
   const [reason, setReason] = useState('');
   const what = service === undefined ? node : say(msg`${service} on ${node}`);
@@ -176,13 +176,13 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
           on,
           reason: on ? text : '',
         });
-        tell(say(on ? msg`${what} is in maintenance.` : msg`${what} is out of maintenance.`));
+        notify(say(on ? msg`${what} is in maintenance.` : msg`${what} is out of maintenance.`));
       },
-      onError: tellError,
+      onError: notifyError,
     },
     queryClient,
   );
-  const outlook = snapshot === null ? null : maintenanceOutlook(snapshot, datacenter, node, service);
+  const outlook = liveState === null ? null : maintenanceEffect(liveState, datacenter, node, service);
   const label = say(on ? msg`Put ${what} into maintenance` : msg`Take ${what} out of maintenance`);
   const id = service === undefined ? node : `${node}-${service}`;
   return (
@@ -232,7 +232,7 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
             mt="sm"
             label={say(msg`Reason`)}
             description={say(msg`Optional; shown to others.`)}
-            maxLength={MOST}
+            maxLength={MAX}
             value={reason}
             onChange={(event) => setReason(event.currentTarget.value)}
             data-autofocus

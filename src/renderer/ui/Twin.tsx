@@ -3,7 +3,7 @@ import { Button, Modal } from '@mantine/core';
 import { type ReactNode, useEffect, useState } from 'react';
 import { type Rehearsal, rehearsalLines, verdictOf } from '../../shared/run/rehearsal.js';
 import { msg, type Text } from '../../shared/text/index.js';
-import { tellError } from '../commands/notify.js';
+import { notifyError } from '../commands/notify.js';
 import { useSay } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
 import { useTask } from '../lib/tasks.js';
@@ -29,7 +29,9 @@ export function ConsulChoice({ consul, otherwise, disabled = false, onChoose }: 
         size="compact-xs"
         variant="default"
         disabled={disabled}
-        onClick={() => void call('range:choose-consul').then((chosen) => onChoose(chosen?.paths), tellError)}
+        onClick={() =>
+          void call('range:choose-consul').then((chosen) => onChoose(chosen?.paths), notifyError)
+        }
       >
         {say(msg`From files…`)}
       </Button>
@@ -40,7 +42,10 @@ export function ConsulChoice({ consul, otherwise, disabled = false, onChoose }: 
 interface TwinDialogProps {
   readonly kind: 'rehearsal' | 'drill';
   /** Returns the report. */
-  work(wish: { readonly task: string; readonly consul: readonly string[] | undefined }): Promise<ReactNode>;
+  work(request: {
+    readonly task: string;
+    readonly consul: readonly string[] | undefined;
+  }): Promise<ReactNode>;
   onClose(): void;
 }
 

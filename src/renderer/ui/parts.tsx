@@ -5,10 +5,10 @@ import { CircleAlert, CloudOff, FolderOpen, Lock, LockOpen, Radio } from 'lucide
 import type { ReactNode } from 'react';
 import type { ErrorEnvelope } from '../../shared/errors.js';
 import { clusterPresence, hasMembers } from '../../shared/live/index.js';
-import { msg, named, shortTimeText } from '../../shared/text/index.js';
+import { msg, nameList, shortTimeText } from '../../shared/text/index.js';
 import { labelKind } from '../../shared/values/index.js';
 import { runCommand } from '../commands/commands.js';
-import { tellError } from '../commands/notify.js';
+import { notifyError } from '../commands/notify.js';
 import { watch } from '../commands/watch.js';
 import { useLanguage, useSay, useTime } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
@@ -95,7 +95,7 @@ export function ErrorNote({
       <div className={styles.errorBody}>
         <strong>
           {say(ERROR_TITLES[error.code])}
-          {hosts.length > 0 && ` · ${say(msg`${named(hosts)}`)}`}
+          {hosts.length > 0 && ` · ${say(msg`${nameList(hosts)}`)}`}
         </strong>
         <p>{say(error.message)}</p>
         {error.hint !== undefined && <p className={styles.errorHint}>{say(error.hint)}</p>}
@@ -123,8 +123,8 @@ export function Logo({ size = 24 }: { readonly size?: number }) {
 export function Stale() {
   const say = useSay();
   const time = useTime();
-  const since = useLive(({ snapshot }) =>
-    snapshot !== null && hasMembers(snapshot) ? snapshot.staleSince : null,
+  const since = useLive(({ liveState }) =>
+    liveState !== null && hasMembers(liveState) ? liveState.staleSince : null,
   );
   if (since === null) return null;
   return (
@@ -142,7 +142,7 @@ export function Connect(props: ButtonProps) {
   const connect = async (): Promise<void> => {
     await watch();
     const { error } = useLive.getState();
-    if (error !== null) tellError(error);
+    if (error !== null) notifyError(error);
   };
   return (
     <Button {...props} disabled={!valid} onClick={() => void connect()} data-testid="connect">
@@ -221,7 +221,7 @@ export function ChooseKeyFile({ onChoose }: { onChoose(path: string): void }) {
       const chosen = await call('hosts:choose-identity');
       if (chosen !== null) onChoose(chosen.path);
     } catch (error) {
-      tellError(error);
+      notifyError(error);
     }
   };
   return (
@@ -258,7 +258,7 @@ export function AllowChanges({ until, testId, onAllow }: AllowChangesProps) {
       title={say(
         locked ? msg`Allow changes on this page for fifteen minutes` : msg`Switch back to read-only`,
       )}
-      onClick={() => void onAllow(locked).catch(tellError)}
+      onClick={() => void onAllow(locked).catch(notifyError)}
       data-testid={testId}
     >
       {locked ? say(msg`Read-only`) : say(msg`Changes allowed until ${shortTimeText(until, language)}`)}

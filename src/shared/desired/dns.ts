@@ -13,7 +13,7 @@ import type { DesiredDns, Settings } from './types.js';
 export const DEFAULT_BRIDGE = 'docker0';
 
 /** Data for an agent's configuration that only preflight can find on its host. */
-export interface FoundOnHost {
+export interface DiscoveredSettings {
   /** Interface of the engine's default bridge. */
   readonly bridge?: string;
   /** Resolvers for all other names. */
@@ -27,7 +27,7 @@ export interface FoundOnHost {
 }
 
 /** By host name; without it, defaults apply to every host. */
-export type FoundOnHosts = ReadonlyMap<string, FoundOnHost>;
+export type DiscoveredByHost = ReadonlyMap<string, DiscoveredSettings>;
 
 /** Makes hashicorp/consul's entrypoint let Consul bind ports below 1024. */
 export const LOW_PORTS = 'CONSUL_ALLOW_PRIVILEGED_PORTS=yes';
@@ -40,7 +40,7 @@ export const resolverPath = (id: string): string =>
   `/etc/systemd/resolved.conf.d/raftyard-${id.slice(0, 8)}.conf`;
 
 /** Returns the interface of Docker's default bridge on a host. */
-export function bridgeOn(host: Host, found: FoundOnHosts | undefined): string {
+export function bridgeOn(host: Host, found: DiscoveredByHost | undefined): string {
   const name = found?.get(host.name)?.bridge;
   return name !== undefined && /^[A-Za-z0-9_.-]{1,15}$/.test(name) ? name : DEFAULT_BRIDGE;
 }
@@ -50,7 +50,7 @@ export function desiredDns(
   { dns, id, api }: Topology,
   family: ImageFamily,
   host: Host,
-  found: FoundOnHosts | undefined,
+  found: DiscoveredByHost | undefined,
 ): DesiredDns | undefined {
   if (dns === undefined) return undefined;
   const old = family.family === 'progrium';
@@ -74,7 +74,7 @@ export const bridgeAddress = (bridge: string): string =>
  */
 export const readsVariable = (
   { family }: Pick<ImageFamily, 'family'>,
-  found: FoundOnHost | undefined,
+  found: DiscoveredSettings | undefined,
   variable: string,
 ): boolean =>
   family === 'hashicorp' ||
@@ -94,7 +94,7 @@ export function agentDns(
   { dns, api, bootstrap }: Topology,
   family: ImageFamily,
   host: Host,
-  found: FoundOnHosts | undefined,
+  found: DiscoveredByHost | undefined,
 ): AgentListeners {
   if (dns === undefined) return { settings: {}, options: [], env: [] };
   const known = found?.get(host.name);

@@ -11,7 +11,7 @@ export const REGISTRY_PASSWORD = 'CONSUL_REGISTRY_PASSWORD';
  * Returns the path of the file with `DIGEST ID` of an image that was loaded from an archive and verified to be the pinned one: an engine
  * knows only the digests of images that it pulled.
  */
-export const provenPath = (workdir: string): string => `${workdir}/.raftyard/image`;
+export const verifiedImagePath = (workdir: string): string => `${workdir}/.raftyard/image`;
 
 /** Returns the image that hosts pull, with the document's mirror, registry user and pinned digest applied. */
 export function desiredImage({ image, pull }: Pick<Topology, 'image' | 'pull'>): DesiredImage {
@@ -54,7 +54,7 @@ function presence(run: string, { digest }: DesiredImage, workdir: string): { lin
       `    grep -q ${quote(`@${digest}$`)} && return`,
       '  # Of one that Raftyard loaded from an archive, it wrote down what it proved.',
       `  id=$(docker image inspect --format '{{.Id}}' ${run} 2>/dev/null) &&`,
-      `    [ "$(cat ${quote(provenPath(workdir))} 2>/dev/null)" = "${digest} $id" ]`,
+      `    [ "$(cat ${quote(verifiedImagePath(workdir))} 2>/dev/null)" = "${digest} $id" ]`,
       '}',
       '',
     ],

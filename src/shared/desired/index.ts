@@ -13,7 +13,7 @@ import { show } from '../topology/text.js';
 import type { Datacenter, Host, Node, Topology } from '../topology/types.js';
 import { runReference, sameAddress } from '../values/index.js';
 import { has } from '../versions/index.js';
-import { desiredDns, type FoundOnHosts, KEEP_USER, readsVariable } from './dns.js';
+import { type DiscoveredByHost, desiredDns, KEEP_USER, readsVariable } from './dns.js';
 import { fileSettingsOf } from './file-settings.js';
 import { desiredImage } from './image.js';
 import { CLUSTER_LABEL, CONFIG_LABEL, FILES_LABEL, NODE_LABEL } from './labels.js';
@@ -44,7 +44,7 @@ interface Context {
   readonly familyOn: (host: string) => ImageFamily;
   readonly hosts: ReadonlyMap<string, Host>;
   readonly agents: ReadonlyMap<string, TlsAgent>;
-  readonly found: FoundOnHosts | undefined;
+  readonly found: DiscoveredByHost | undefined;
 }
 
 function hostOf({ hosts }: Context, node: Node): Host {
@@ -166,7 +166,7 @@ function assertCarriable(container: Pick<DesiredContainer, 'image' | 'mounts'>):
 function dockerAccess(
   node: Node,
   family: ImageFamily,
-  found: FoundOnHosts | undefined,
+  found: DiscoveredByHost | undefined,
 ): Pick<DesiredContainer, 'dockerUser' | 'env' | 'mounts'> {
   if (!needsDockerSocket(node)) return { env: [], mounts: [] };
   const dropsRoot = readsVariable(family, found?.get(node.host), KEEP_USER);
@@ -339,7 +339,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
  * @throws RaftyardError invalid-topology for a document that validation rejects: a node on an unknown host, two nodes on one host (they
  *   would share ports, working directory and start script), a value that Docker cannot take.
  */
-export function desiredNodes(written: Topology, found?: FoundOnHosts): DesiredNode[] {
+export function desiredNodes(written: Topology, found?: DiscoveredByHost): DesiredNode[] {
   const topology = mapConfigs(written);
   const familyOn = (host: string): ImageFamily => imageFamily(topology.image, found?.get(host)?.version);
   const context = {

@@ -10,6 +10,6 @@ export const CONFIG_LABEL = 'raftyard.config';
 export const FILES_LABEL = 'raftyard.files';
 
 /** Returns the name of a container while its replacement is being started. */
-export function asideName(name: string): string {
+export function backupContainerName(name: string): string {
   return `${name}-before`;
 }

@@ -1,8 +1,8 @@
 /** The part of consul-start.sh that handles secrets: the script receives them once, and never contains them. */
 import { quote } from '../shell/quote.js';
 import type { SecurePart } from '../topology/secure-parts.js';
-import { baseName, parent } from './places.js';
-import { freshTemplateOf, GOSSIP_KEY, placeOf } from './secrets.js';
+import { baseName, parent } from './paths.js';
+import { freshTemplateOf, GOSSIP_KEY, secretPlaceholder } from './secrets.js';
 import type { DesiredNode, SecretFile } from './types.js';
 
 const octal = (mode: number): string => mode.toString(8);
@@ -47,7 +47,7 @@ export const PEM_END = '^-----END ';
  * builtin, so that the key is in no process list either.
  */
 function writeKey(secret: SecretFile, tokens: boolean): string[] {
-  const [before = '', after = ''] = freshTemplateOf(secret).trimEnd().split(placeOf(GOSSIP_KEY));
+  const [before = '', after = ''] = freshTemplateOf(secret).trimEnd().split(secretPlaceholder(GOSSIP_KEY));
   const missing = `This cluster's gossip is encrypted, and its key is not on this host yet. Give it once: set CONSUL_GOSSIP_KEY, or CONSUL_GOSSIP_KEY_FILE to a file that only you can read (mode 600). All hosts have the same key; consul keygen makes one.`;
   return [
     '',

@@ -2,9 +2,9 @@
 import { FILE_LOG_DRIVERS, logArguments } from '../features/agent-config/log.js';
 import { quote } from '../shell/quote.js';
 import { getImage } from './image.js';
-import { asideName, CLUSTER_LABEL } from './labels.js';
+import { backupContainerName, CLUSTER_LABEL } from './labels.js';
 import { mountText } from './mounts.js';
-import { parent } from './places.js';
+import { parent } from './paths.js';
 import { askOthers, awaitOthers } from './script-gate.js';
 import { writeSecrets } from './script-secrets.js';
 import { DOCKER_SOCKET } from './services.js';
@@ -223,7 +223,7 @@ function replaceAndRun({ clusterName, node, role, container, volume }: ScriptInp
     '  # A reboot in between must not start both.',
     '  docker update --restart=no "$existing" >/dev/null',
     '  docker stop "$existing" >/dev/null',
-    `  docker rename "$existing" ${quote(asideName(container.name))}`,
+    `  docker rename "$existing" ${quote(backupContainerName(container.name))}`,
     '  aside=yes',
     'fi',
     '',

@@ -4,11 +4,11 @@ import { msg } from '../text/message.js';
 import { isSecured, SECURE_PARTS, type SecurePart } from '../topology/secure-parts.js';
 import type { Topology } from '../topology/types.js';
 import { type AclAgent, aclSettings, primaryDatacenter } from './acl.js';
-import { placeOf, secretDirectory, secretRoot } from './places.js';
+import { secretDirectory, secretPlaceholder, secretRoot } from './paths.js';
 import { CA_CERTIFICATE, certificateOf, type TlsAgent, tlsPaths, tlsSettings } from './tls.js';
 import type { SecretFile, SecretPart, Settings, Stage } from './types.js';
 
-export * from './places.js';
+export * from './paths.js';
 
 /** Names of a cluster's secrets in the secret store. */
 export const GOSSIP_KEY = 'gossip-key';
@@ -31,7 +31,7 @@ export const LAST_STAGE = 3;
 
 function gossipPart(): SecretPart {
   const settings = (stage: Stage): Settings => ({
-    encrypt: placeOf(GOSSIP_KEY),
+    encrypt: secretPlaceholder(GOSSIP_KEY),
     encrypt_verify_outgoing: stage >= 2,
     encrypt_verify_incoming: stage >= 3,
   });
@@ -44,7 +44,7 @@ function tlsPart(agent: TlsAgent, directory: string): SecretPart {
 }
 
 function aclPart(agent: AclAgent): SecretPart {
-  const settings = (stage: Stage | 'fresh'): Settings => aclSettings(agent, stage, placeOf);
+  const settings = (stage: Stage | 'fresh'): Settings => aclSettings(agent, stage, secretPlaceholder);
   return { part: 'acl', stages: [settings(1), settings(2), settings(3)], fresh: settings('fresh') };
 }
 
@@ -79,12 +79,12 @@ export function secretFileOf(topology: Topology, agent: TlsAgent): SecretFile | 
     ],
     files: secure.tls
       ? [
-          { path: paths.ca, template: placeOf(CA_CERTIFICATE) },
+          { path: paths.ca, template: secretPlaceholder(CA_CERTIFICATE) },
           ...(certificate === undefined
             ? []
             : [
-                { path: paths.certificate, template: placeOf(certificate.certificate) },
-                { path: paths.key, template: placeOf(certificate.key) },
+                { path: paths.certificate, template: secretPlaceholder(certificate.certificate) },
+                { path: paths.key, template: secretPlaceholder(certificate.key) },
               ]),
         ]
       : [],
@@ -127,5 +127,5 @@ export function renderSecrets(template: string, values: SecretValues): string {
 
 /** Returns the template of a file during a key rotation: with the next key in place of the current one. */
 export function withNextKey(template: string): string {
-  return template.replaceAll(placeOf(GOSSIP_KEY), placeOf(GOSSIP_KEY_NEXT));
+  return template.replaceAll(secretPlaceholder(GOSSIP_KEY), secretPlaceholder(GOSSIP_KEY_NEXT));
 }

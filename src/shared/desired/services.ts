@@ -7,7 +7,7 @@ import { kindOf } from '../topology/index.js';
 import type { Node, Service, ServiceCheck, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
 import { agentToken } from './acl.js';
-import { placeOf, secretDirectory } from './places.js';
+import { secretDirectory, secretPlaceholder } from './paths.js';
 import type { DesiredServices, RegisteredService, Settings } from './types.js';
 
 /** Prefix of the notes that mark and fully describe our checks: Consul's UI shows them, and the plan compares them. */
@@ -154,7 +154,7 @@ export function desiredServices(
   const registered = services.filter(isInDefaultScope).map(registeredOf);
   const checks = checksIn(node.config ?? {});
   if (services.length + checks.length === 0) return { ...places, registered };
-  const token = acl ? placeOf(agentToken(node.name)) : undefined;
+  const token = acl ? secretPlaceholder(agentToken(node.name)) : undefined;
   const definitions = {
     services: services.map((entry) => serviceSettings(entry, family, token)),
     ...(checks.length === 0 ? {} : { checks: checks.map((check) => ({ ...check, token })) }),
@@ -180,7 +180,7 @@ function same(a: RegisteredService, b: RegisteredService): boolean {
 }
 
 /** Returns the IDs of services that are missing or different in the catalog, and of services in `gone` that are still registered. */
-export function servicesAmiss(
+export function mismatchedServices(
   wanted: readonly RegisteredService[],
   gone: readonly string[],
   found: readonly RegisteredService[],

@@ -3,12 +3,12 @@
 import type { ImageFamily } from '../consul/index.js';
 import { API_PORT } from '../consul/index.js';
 import { sha256Hex } from '../digest.js';
-import { LISTENER_PROOF } from '../shell/listener.js';
+import { LISTENER_CHECK } from '../shell/listener.js';
 import { quote, SEARCH_PATH } from '../shell/quote.js';
 import { unitQuote } from '../shell/systemd.js';
 import type { Host, Node, Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
-import { placeOf, secretRoot } from './places.js';
+import { secretPlaceholder, secretRoot } from './paths.js';
 import type { DesiredSnapshots } from './types.js';
 
 /** Files stored next to the archives on a host, needed to restore on other machines. */
@@ -27,7 +27,7 @@ export const DAILY_SNAPSHOTS = '20??-??-??T??-??-??Z.snap';
 const MINUTES_A_DAY = 1440;
 
 /** Host paths of a cluster's timer and snapshots. */
-export interface SnapshotPlaces {
+export interface SnapshotPaths {
   /** Name of the systemd units, without the suffix. */
   readonly unit: string;
   readonly script: string;
@@ -41,7 +41,7 @@ export interface SnapshotPlaces {
 }
 
 /** Returns the paths for a cluster. @param clusterId names the units, so that clusters can share a host */
-export function snapshotPlaces(clusterId: string, workdir: string): SnapshotPlaces {
+export function snapshotPaths(clusterId: string, workdir: string): SnapshotPaths {
   const unit = `raftyard-snapshot-${clusterId.slice(0, 8)}`;
   return {
     unit,
@@ -63,7 +63,7 @@ export const snapshotToken = (node: string): string => `acl-snapshot/${node}`;
  */
 export function withTokenOf(file: string, inside: string): string {
   const reading = `read -r CONSUL_HTTP_TOKEN && export CONSUL_HTTP_TOKEN CONSUL_HTTP_ADDR=127.0.0.1:${API_PORT} && ${inside}`;
-  return `sh -c ${quote(LISTENER_PROOF)} sh ${API_PORT} "$(docker inspect -f '{{.State.Pid}}' "$container")" ||
+  return `sh -c ${quote(LISTENER_CHECK)} sh ${API_PORT} "$(docker inspect -f '{{.State.Pid}}' "$container")" ||
   { echo "Port ${API_PORT} does not belong to $container: the token is not sent." >&2; exit 1; }
 docker exec -i -u 0 "$container" sh -c ${quote(reading)} < ${quote(file)}`;
 }
@@ -109,7 +109,7 @@ const script = (
   httpApi: string | undefined,
 ): string => {
   const { id, workdir, secure, snapshotDays } = topology;
-  const { folder, token } = snapshotPlaces(id, workdir);
+  const { folder, token } = snapshotPaths(id, workdir);
   const address = httpApi === undefined || secure.acl ? '' : ` -http-addr=${httpApi}`;
   const save = `f=$(mktemp) && trap 'rm -f "$f"' EXIT && consul snapshot save${address} "$f" >&2 && cat "$f"`;
   const byAge =
@@ -163,14 +163,14 @@ export function desiredSnapshots(
 ): DesiredSnapshots | undefined {
   const keep = dailyKept(topology, node);
   if (keep === undefined || !has(version, 'command', 'consul snapshot')) return undefined;
-  const places = snapshotPlaces(topology.id, topology.workdir);
+  const places = snapshotPaths(topology.id, topology.workdir);
   const minute = Number.parseInt(sha256Hex(`${topology.id}/${node.name}`).slice(0, 8), 16) % MINUTES_A_DAY;
   const two = (value: number): string => String(value).padStart(2, '0');
   const at = `${two(Math.floor(minute / 60))}:${two(minute % 60)}`;
   return {
     keep,
     at,
-    ...(topology.secure.acl ? { token: `${placeOf(snapshotToken(node.name))}\n` } : {}),
+    ...(topology.secure.acl ? { token: `${secretPlaceholder(snapshotToken(node.name))}\n` } : {}),
     released: {
       [places.script]: script(savedOnce, topology, node, keep, httpApi),
       [places.service]: `[Unit]

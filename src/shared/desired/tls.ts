@@ -30,7 +30,7 @@ export interface TlsAgent {
 }
 
 /** A certificate that Raftyard issues for an agent. */
-export interface CertificateWish {
+export interface CertificateSpec {
   readonly node: string;
   /** Names of certificate and key in the secret store. */
   readonly certificate: string;
@@ -62,7 +62,7 @@ function domainOf(options: readonly string[]): string {
  * `verify_server_hostname` checks the name of a server.
  * Source: https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/tls#tls_internal_rpc_verify_server_hostname
  */
-export function certificateOf(agent: TlsAgent): CertificateWish | undefined {
+export function certificateOf(agent: TlsAgent): CertificateSpec | undefined {
   const { node, role, datacenter, advertise, wanAddress, family } = agent;
   if (role === 'client' && hasAutoEncrypt(family)) return undefined;
   const name = `${role}.${datacenter}.${domainOf(agent.options)}`;

@@ -13,8 +13,8 @@ import {
   firewallSection,
   membersInContainer,
   orderSection,
-  type Turn,
-  turnLines,
+  type StartPosition,
+  startPositionLines,
 } from './readme.js';
 import { keyCommands, keySection, startCommands } from './secrets.js';
 import { reloadInContainer, servicesSection } from './services.js';
@@ -142,14 +142,14 @@ function install(node: DesiredNode): string[] {
   ];
 }
 
-function hostReadme(node: DesiredNode, place: Turn): string {
+function hostReadme(node: DesiredNode, place: StartPosition): string {
   const kept =
     node.volume === undefined
       ? 'The data is in an anonymous volume: it is lost when Compose re-creates the container (数据在匿名卷中,重建容器即丢失).'
       : `The data is in the volume ${code(node.volume.name)}; ${code('docker compose down')} keeps it, ${code('down -v')} removes it (数据在命名卷中).`;
   return page([
     `# ${plainText(node.host)}: Consul ${node.role} ${plainText(node.node)}`,
-    ...turnLines(node, place),
+    ...startPositionLines(node, place),
     ...containerApiSection(node),
     '## Start (启动)',
     'As root on this host, in this folder (the paths in compose.yaml are those of the working directory):',

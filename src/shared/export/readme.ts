@@ -101,14 +101,14 @@ export function nodeLine(node: DesiredNode): string {
   return `Cluster ${plainText(node.clusterName)}, datacenter ${code(node.datacenter)}, advertised as ${code(node.advertise)}, container ${code(node.container.name)}, image ${code(node.container.image)}.`;
 }
 
-export interface Turn {
+export interface StartPosition {
   /** Counted from 1. */
   readonly turn: number;
   readonly of: number;
 }
 
 /** Returns which node a host runs, and its place in the start order, in English and Chinese. */
-export function turnLines(node: DesiredNode, { turn, of }: Turn): string[] {
+export function startPositionLines(node: DesiredNode, { turn, of }: StartPosition): string[] {
   return [
     `${nodeLine(node)} Turn ${turn} of ${of}.`,
     `本机是集群 ${plainText(node.clusterName)} 的 ${node.role} 节点,启动顺序为第 ${turn} 台(共 ${of} 台)。`,

@@ -11,8 +11,8 @@ import {
   firewallSection,
   membersInContainer,
   orderSection,
-  type Turn,
-  turnLines,
+  type StartPosition,
+  startPositionLines,
 } from './readme.js';
 import { keySection, scriptKey } from './secrets.js';
 import { reloadInContainer, servicesSection } from './services.js';
@@ -20,11 +20,11 @@ import { code, page, plainText, shellBlock } from './text.js';
 import type { ExportedFile } from './types.js';
 
 /** Returns README.md of a host's folder. */
-function hostReadme(node: DesiredNode, place: Turn): string {
+function hostReadme(node: DesiredNode, place: StartPosition): string {
   const script = filesOf(node).script.path;
   return page([
     `# ${plainText(node.host)}: Consul ${node.role} ${plainText(node.node)}`,
-    ...turnLines(node, place),
+    ...startPositionLines(node, place),
     ...containerApiSection(node),
     '## Start (启动)',
     'As root on this host, with consul-start.sh from this folder in the current directory:',

@@ -5,7 +5,7 @@ import {
   freshTemplateOf,
   GOSSIP_KEY,
   parent,
-  placeOf,
+  secretPlaceholder,
 } from '../desired/index.js';
 import { KEY_LENGTHS } from '../desired/script-secrets.js';
 import { commandLine, quote } from '../shell/quote.js';
@@ -66,7 +66,7 @@ export const startCommands = ({ secret }: DesiredNode, commands: readonly string
 export function keyCommands(node: DesiredNode): string[] {
   const { secret } = node;
   if (secret === undefined) return [];
-  const [before = '', after] = freshTemplateOf(secret).trimEnd().split(placeOf(GOSSIP_KEY));
+  const [before = '', after] = freshTemplateOf(secret).trimEnd().split(secretPlaceholder(GOSSIP_KEY));
   const directory = parent(secret.path);
   const text =
     after === undefined

@@ -1,12 +1,12 @@
 import type { ErrorEnvelope } from '../errors.js';
-import type { NodeFigures } from '../live/figures.js';
-import type { KnownCluster } from '../live/glance.js';
-import type { LiveEvent, LiveSnapshot } from '../live/types.js';
+import type { KnownCluster } from '../live/cluster-summary.js';
+import type { NodeMetrics } from '../live/metrics.js';
+import type { LiveEvent, LiveState } from '../live/types.js';
 import type { ProgressEvent } from '../run/types.js';
 import type { Text } from '../text/index.js';
 import type {
   ConsulUiState,
-  LabNews,
+  LabEvent,
   LogLine,
   MenuCommand,
   OpenedDocument,
@@ -35,13 +35,13 @@ export interface Events {
   question: Question;
   /** The question was answered elsewhere, or its connection is closed. */
   'question:withdrawn': { readonly id: string };
-  'yard:changed': readonly KnownCluster[];
+  'cluster-list:changed': readonly KnownCluster[];
   'lab:opened': { readonly task: string };
-  'lab:news': LabNews & { readonly round: string };
+  'lab:event': LabEvent & { readonly round: string };
   /** null when the shell has exited. Not sent as text, because IPC strips control characters from strings. */
   'lab:output': { readonly terminal: string; readonly base64: string | null };
-  'live:snapshot': LiveSnapshot;
-  'live:figures': readonly (readonly [node: string, NodeFigures])[];
+  'live:state': LiveState;
+  'live:metrics': readonly (readonly [node: string, NodeMetrics])[];
   'live:events': readonly LiveEvent[];
   /** The period in which keys may be changed has ended. */
   'kv:forbidden': undefined;

@@ -30,7 +30,7 @@ export const kvChannels = {
   'kv:plan': ask(
     z.strictObject({
       datacenter: name,
-      wish: z.discriminatedUnion('kind', [
+      request: z.discriminatedUnion('kind', [
         z.strictObject({ kind: z.literal('set'), key: path, text: value, seen: value }),
         z.strictObject({ kind: z.literal('undo'), edit: task }),
         z.strictObject({ kind: z.literal('import') }),

@@ -4,7 +4,7 @@ import type { ErrorEnvelope } from '../errors.js';
 import type { Rotation } from '../features/applications/plan-types.js';
 import type { StepResult } from '../lab/types.js';
 import type { Hop, LiveCheck, LiveService, Presence } from '../live/index.js';
-import type { LiveEvent, LiveSnapshot } from '../live/types.js';
+import type { LiveEvent, LiveState } from '../live/types.js';
 import type { HostCheck } from '../plan/checks/index.js';
 import type { PlannedOperation } from '../plan/operation.js';
 import type { Plan } from '../plan/types.js';
@@ -121,7 +121,7 @@ export interface PlanView {
   /** The last rehearsal of this exact plan. */
   readonly rehearsal?: Rehearsal;
   /** Whether preflight found any part of the cluster on the hosts. */
-  readonly looked: Presence;
+  readonly hostPresence: Presence;
 }
 
 export type Question =
@@ -295,8 +295,8 @@ export interface KvValue {
 }
 
 /** Progress event of a lab experiment. */
-export interface LabNews {
-  readonly snapshot?: LiveSnapshot;
+export interface LabEvent {
+  readonly liveState?: LiveState;
   readonly events?: readonly LiveEvent[];
   readonly line?: LogLine & { readonly node: string };
   readonly step?: StepResult;

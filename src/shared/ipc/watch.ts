@@ -1,16 +1,16 @@
 /** Channels for the live view and the list of clusters. */
 import { z } from 'zod';
-import type { KnownCluster } from '../live/glance.js';
+import type { KnownCluster } from '../live/cluster-summary.js';
 import { ask } from './channel.js';
 import { documentText, name, nothing, path } from './fields.js';
 
 export const watchChannels = {
-  'yard:list': ask(nothing).answers<readonly KnownCluster[]>(),
+  'cluster-list:list': ask(nothing).answers<readonly KnownCluster[]>(),
   /** Enables or disables background watching of a known document. */
-  'yard:watch': ask(z.strictObject({ path, on: z.boolean() })),
+  'cluster-list:watch': ask(z.strictObject({ path, on: z.boolean() })),
   /** One watch per window; a second one replaces the first. */
   'live:start': ask(z.strictObject({ text: documentText })),
-  /** Includes a node in `live:figures` from now on. */
+  /** Includes a node in `live:metrics` from now on. */
   'live:sample': ask(z.strictObject({ node: name })),
   'live:stop': ask(nothing),
 };

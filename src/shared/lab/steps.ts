@@ -15,8 +15,8 @@ export const on = ({ host }: Agent, says: Message, command: string, expected: Ex
 });
 
 /** Returns a step that runs Consul's own command line. */
-export const consul = (agent: Agent, says: Message, words: string, expected?: Expected): LabStep =>
-  on(agent, says, `docker exec ${agent.container} consul ${words}`, expected);
+export const consul = (agent: Agent, says: Message, text: string, expected?: Expected): LabStep =>
+  on(agent, says, `docker exec ${agent.container} consul ${text}`, expected);
 
 /** Writes the key `colour` as soon as that is possible. */
 export const write = (agent: Agent, value: string, says = msg`Write a key.`): LabStep =>
@@ -61,12 +61,12 @@ export const failed = (asked: Agent, { node }: Agent): LabStep =>
   });
 
 /** Waits for text to appear in an agent's log. */
-export const logs = (agent: Agent, words: string): LabStep =>
+export const logs = (agent: Agent, text: string): LabStep =>
   on(
     agent,
     msg`The log of ${agent.node} shows the cause.`,
-    `docker logs ${agent.container} 2>&1 | grep '${words}' | tail -1`,
-    { until: new RegExp(words) },
+    `docker logs ${agent.container} 2>&1 | grep '${text}' | tail -1`,
+    { until: new RegExp(text) },
   );
 
 /** Returns the steps that cut a host off from the two others, and that connect it again. */

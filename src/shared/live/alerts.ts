@@ -2,7 +2,7 @@
 
 import { groupBy } from '../group-by.js';
 import { LEADERLESS } from './status.js';
-import type { LiveProblem, LiveProblemCode, LiveSnapshot } from './types.js';
+import type { LiveProblem, LiveProblemCode, LiveState } from './types.js';
 
 /** How long a problem must persist, or stay resolved, before an alert: longer than a leader election. */
 const SETTLED_MS = 5000;
@@ -38,34 +38,34 @@ const OF_LEADERS: readonly LiveProblemCode[] = [
   'node-id-differs',
   'token-rejected',
 ];
-const SILENT: readonly LiveProblemCode[] = ['node-failed', 'node-unreachable'];
-const BLIND: readonly LiveProblemCode[] = ['stale', 'token-needed'];
+const NO_ANSWER_CODES: readonly LiveProblemCode[] = ['node-failed', 'node-unreachable'];
+const NO_DATA_CODES: readonly LiveProblemCode[] = ['stale', 'token-needed'];
 
 /** Returns whether a problem may appear resolved only because its source is unreachable. */
 const isHidden = ({ code, datacenter }: LiveProblem, now: readonly LiveProblem[]): boolean =>
   now.some(
     (other) =>
       other.datacenter === datacenter &&
-      ((BLIND.includes(other.code) && code !== 'stale') ||
+      ((NO_DATA_CODES.includes(other.code) && code !== 'stale') ||
         (LEADERLESS.has(other.code) && OF_LEADERS.includes(code)) ||
-        (SILENT.includes(other.code) && OF_HOSTS.includes(code))),
+        (NO_ANSWER_CODES.includes(other.code) && OF_HOSTS.includes(code))),
   );
 
 /** Reports each problem of a cluster once when it occurs and once when it resolves. */
 export class Alerts {
-  readonly #told: Map<string, readonly LiveProblem[]>;
+  readonly #reported: Map<string, readonly LiveProblem[]>;
   /** When each problem's state began to differ from its reported state. */
   #differs = new Map<string, number>();
   /** A healthy state must be reported explicitly: initially, and after an alert sent during an error too brief to be reported. */
   #owesHealth = true;
 
-  /** @param told unresolved problems that an earlier watch reported */
-  constructor(told: readonly LiveProblem[] = []) {
-    this.#told = new Map(groupBy(told, keyOf));
+  /** @param reported unresolved problems that an earlier watch reported */
+  constructor(reported: readonly LiveProblem[] = []) {
+    this.#reported = new Map(groupBy(reported, keyOf));
   }
 
-  get told(): readonly LiveProblem[] {
-    return [...this.#told.values()].flat();
+  get reported(): readonly LiveProblem[] {
+    return [...this.#reported.values()].flat();
   }
 
   /** Whether a change is still within the settling period. */
@@ -77,26 +77,26 @@ export class Alerts {
    * Returns the alert that is due; null if none. The first alert may have no problems, to report that the cluster is healthy.
    * @param now milliseconds on a monotonic clock
    */
-  next(snapshot: LiveSnapshot, now: number): Alert | null {
-    const problems = snapshot.problems.filter(({ severity }) => severity !== 'note');
+  next(liveState: LiveState, now: number): Alert | null {
+    const problems = liveState.problems.filter(({ severity }) => severity !== 'note');
     const present = groupBy(problems, keyOf);
     const differing = [
-      ...[...present.keys()].filter((key) => !this.#told.has(key)),
-      ...[...this.#told].flatMap(([key, told]) =>
-        present.has(key) || told.some((one) => isHidden(one, problems)) ? [] : [key],
+      ...[...present.keys()].filter((key) => !this.#reported.has(key)),
+      ...[...this.#reported].flatMap(([key, reported]) =>
+        present.has(key) || reported.some((one) => isHidden(one, problems)) ? [] : [key],
       ),
     ];
     this.#differs = new Map(differing.map((key) => [key, this.#differs.get(key) ?? now]));
     const due = [...this.#differs].flatMap(([key, since]) => (now - since >= SETTLED_MS ? [key] : []));
-    const well = !hasError(problems) && snapshot.datacenters.every(({ leader }) => leader !== null);
-    if (due.length === 0 && !(this.#owesHealth && well && !hasError(this.told))) return null;
-    const ended = due.flatMap((key) => this.#told.get(key) ?? []);
+    const healthy = !hasError(problems) && liveState.datacenters.every(({ leader }) => leader !== null);
+    if (due.length === 0 && !(this.#owesHealth && healthy && !hasError(this.reported))) return null;
+    const ended = due.flatMap((key) => this.#reported.get(key) ?? []);
     for (const key of due) {
       this.#differs.delete(key);
-      if (!this.#told.delete(key)) this.#told.set(key, present.get(key) ?? []);
+      if (!this.#reported.delete(key)) this.#reported.set(key, present.get(key) ?? []);
     }
-    const failing = hasError(this.told);
-    this.#owesHealth = !well && !failing;
-    return { healthy: well && !failing, began: due.flatMap((key) => present.get(key) ?? []), ended };
+    const failing = hasError(this.reported);
+    this.#owesHealth = !healthy && !failing;
+    return { healthy: healthy && !failing, began: due.flatMap((key) => present.get(key) ?? []), ended };
   }
 }

@@ -1,6 +1,6 @@
 /** Computes the timeline events between two live states. */
 import { isMaintenanceCheck } from './maintenance.js';
-import type { LiveDatacenter, LiveEvent, LiveNode, LiveSnapshot } from './types.js';
+import type { LiveDatacenter, LiveEvent, LiveNode, LiveState } from './types.js';
 
 type Draft = Omit<LiveEvent, 'at' | 'datacenter'>;
 
@@ -57,7 +57,7 @@ interface Check {
 }
 
 /** Returns every check by a unique key, except `serfHealth`, which repeats the member status, and maintenance checks. */
-function checksOf(snapshot: LiveSnapshot, datacenter: LiveDatacenter): Map<string, Check> {
+function checksOf(liveState: LiveState, datacenter: LiveDatacenter): Map<string, Check> {
   const found = new Map<string, Check>();
   for (const node of datacenter.nodes)
     for (const check of node.nodeChecks)
@@ -67,7 +67,7 @@ function checksOf(snapshot: LiveSnapshot, datacenter: LiveDatacenter): Map<strin
           check: check.name,
           status: check.status,
         });
-  for (const service of snapshot.services) {
+  for (const service of liveState.services) {
     if (service.datacenter !== datacenter.name) continue;
     for (const { node, id, checks } of service.instances)
       for (const check of checks)
@@ -100,11 +100,11 @@ interface Paused {
 }
 
 /** Returns nodes and services in maintenance, by a unique key. */
-function pausedIn(snapshot: LiveSnapshot, datacenter: LiveDatacenter): Map<string, Paused> {
+function pausedIn(liveState: LiveState, datacenter: LiveDatacenter): Map<string, Paused> {
   const found = new Map<string, Paused>();
   for (const { name: node, maintenance: reason } of datacenter.nodes)
     if (reason !== undefined) found.set(JSON.stringify([node]), { node, reason });
-  for (const { name: service, instances, datacenter: of } of snapshot.services)
+  for (const { name: service, instances, datacenter: of } of liveState.services)
     for (const { node, id, maintenance: reason } of instances)
       if (of === datacenter.name && reason !== undefined)
         found.set(JSON.stringify([node, id]), { node, service, reason });
@@ -123,8 +123,8 @@ function maintenanceEvents(before: Map<string, Paused>, after: Map<string, Pause
 }
 
 function datacenterEvents(
-  before: LiveSnapshot,
-  after: LiveSnapshot,
+  before: LiveState,
+  after: LiveState,
   old: LiveDatacenter,
   now: LiveDatacenter,
 ): Draft[] {
@@ -165,7 +165,7 @@ const COUNTED: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the changes of WAN links. The first `connected` state of a link is not an event. */
-function wanEvents(before: LiveSnapshot, after: LiveSnapshot): LiveEvent[] {
+function wanEvents(before: LiveState, after: LiveState): LiveEvent[] {
   return after.wan.flatMap(({ a, b, state }): LiveEvent[] => {
     const was = before.wan.find((link) => link.a === a && link.b === b)?.state ?? null;
     if (state === 'cut' && was !== 'cut') return [{ at: after.asOf, datacenter: a, kind: 'wan-cut', to: b }];
@@ -176,7 +176,7 @@ function wanEvents(before: LiveSnapshot, after: LiveSnapshot): LiveEvent[] {
 }
 
 /** Returns the events between two live states, in reading order; empty for the first state. Pure. */
-export function diffLive(before: LiveSnapshot | null, after: LiveSnapshot): LiveEvent[] {
+export function diffLive(before: LiveState | null, after: LiveState): LiveEvent[] {
   if (before === null) return [];
   const within = after.datacenters.flatMap((now) => {
     const old = before.datacenters.find((entry) => entry.name === now.name);

@@ -1,5 +1,5 @@
 /** History of service check state changes, kept separate from the live state to keep that small. */
-import type { CheckStatus, LiveSnapshot } from './types.js';
+import type { CheckStatus, LiveState } from './types.js';
 
 export interface CheckChange {
   /** ISO 8601 */
@@ -16,17 +16,17 @@ export const NO_HISTORY: CheckHistory = new Map();
 /** How long a change is kept. */
 export const REMEMBERED_MS = 3_600_000;
 /** Maximum number of changes kept per check; one that changes more often in an hour is flapping in any case. */
-const MOST_CHANGES = 120;
+const MAX_CHANGES = 120;
 /** Maximum number of checks with a history; those with the oldest last change are dropped first. */
-const MOST_CHECKS = 1000;
+const MAX_CHECKS = 1000;
 
 /** Returns a key that identifies a check of a service instance within the cluster. */
 export const checkKey = (datacenter: string, node: string, instance: string, check: string): string =>
   JSON.stringify([datacenter, node, instance, check]);
 
-function statesOf(snapshot: LiveSnapshot): Map<string, CheckStatus> {
+function statesOf(liveState: LiveState): Map<string, CheckStatus> {
   const states = new Map<string, CheckStatus>();
-  for (const { datacenter, instances } of snapshot.services)
+  for (const { datacenter, instances } of liveState.services)
     for (const { node, id, checks } of instances)
       for (const check of checks) states.set(checkKey(datacenter, node, id, check.id), check.status);
   return states;
@@ -38,8 +38,8 @@ function statesOf(snapshot: LiveSnapshot): Map<string, CheckStatus> {
  */
 export function rememberChanges(
   history: CheckHistory,
-  before: LiveSnapshot | null,
-  after: LiveSnapshot,
+  before: LiveState | null,
+  after: LiveState,
 ): CheckHistory {
   if (before === null || before.cluster !== after.cluster || before.services === after.services)
     return history;
@@ -54,10 +54,10 @@ export function rememberChanges(
     const kept = changesWithin(next.get(key) ?? [], Date.parse(after.asOf));
     // Deleted first, so that the map stays ordered by last change.
     next.delete(key);
-    next.set(key, [change, ...kept].slice(0, MOST_CHANGES));
+    next.set(key, [change, ...kept].slice(0, MAX_CHANGES));
   }
   for (const key of next.keys()) {
-    if (next.size <= MOST_CHECKS) break;
+    if (next.size <= MAX_CHECKS) break;
     next.delete(key);
   }
   return next;

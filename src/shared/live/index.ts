@@ -1,23 +1,23 @@
 /** Domain of the live view: merges the servers' views into one live state, and computes changes between states. */
 
 export * from './alerts.js';
+export * from './cluster-summary.js';
 export * from './coordinates.js';
 export { diffLive } from './diff.js';
-export * from './figures.js';
 export * from './flaps.js';
-export * from './glance.js';
 export * from './keys.js';
 export * from './lookup.js';
 export * from './lookup-name.js';
-export * from './lookup-words.js';
+export * from './lookup-text.js';
 export * from './maintenance.js';
 export { mergedLeader, mergedMembers, reuse } from './merge.js';
+export * from './metrics.js';
 export * from './observations.js';
 export * from './ports.js';
 export * from './presence.js';
 export { problem } from './problems.js';
 export { quorumAfterLosing } from './quorum.js';
 export * from './request-path.js';
-export { buildSnapshot, isNews, servicesOf } from './state.js';
+export { buildLiveState, hasChanged, servicesOf } from './state.js';
 export * from './status.js';
 export * from './types.js';

@@ -12,7 +12,7 @@ export interface StoredKey extends KeyContent {
   readonly session?: string;
 }
 
-export interface KeyWish {
+export interface KeyRequest {
   readonly key: string;
   /** null: deleted. Without flags, the key keeps its own. */
   readonly after: (Pick<KeyContent, 'base64'> & Partial<KeyContent>) | null;
@@ -50,10 +50,10 @@ export interface KeySession {
 
 /** Returns the requests that change a key, each with the previous content. */
 export const keyChanges = (
-  wishes: readonly KeyWish[],
+  requests: readonly KeyRequest[],
   stored: ReadonlyMap<string, StoredKey | null>,
 ): KeyChange[] =>
-  wishes.flatMap(({ key, after: wanted, seen }) => {
+  requests.flatMap(({ key, after: wanted, seen }) => {
     const before = stored.get(key) ?? null;
     const after = wanted && { base64: wanted.base64, flags: wanted.flags ?? before?.flags ?? '0' };
     if (before?.base64 === after?.base64 && before?.flags === after?.flags) return [];
@@ -61,14 +61,14 @@ export const keyChanges = (
   });
 
 /** Returns the requests that undo the changes. */
-export const undoing = (changes: readonly KeyChange[]): KeyWish[] =>
+export const undoing = (changes: readonly KeyChange[]): KeyRequest[] =>
   changes.map(({ key, before, after }) => ({ key, after: before, seen: after?.base64 ?? null }));
 
 /** The most operations that every version of Consul accepts in one transaction. */
 export const TRANSACTION_OPERATIONS = 64;
 
 /** Limits of a transaction, with room for its JSON. https://developer.hashicorp.com/consul/api-docs/txn */
-const MOST = { operations: TRANSACTION_OPERATIONS, bytes: 400_000 };
+const MAX = { operations: TRANSACTION_OPERATIONS, bytes: 400_000 };
 
 /** Splits changes into as few transactions as Consul's limits allow. */
 export function inTransactions(changes: readonly KeyChange[]): KeyChange[][] {
@@ -77,7 +77,7 @@ export function inTransactions(changes: readonly KeyChange[]): KeyChange[][] {
     some.reduce((sum, { key, after }) => sum + 3 * key.length + (after?.base64.length ?? 0), 0);
   for (const change of changes) {
     const last = all.at(-1);
-    if (last !== undefined && last.length < MOST.operations && sizeOf([...last, change]) <= MOST.bytes)
+    if (last !== undefined && last.length < MAX.operations && sizeOf([...last, change]) <= MAX.bytes)
       last.push(change);
     else all.push([change]);
   }

@@ -3,7 +3,7 @@ import type { Text } from '../text/message.js';
 import { canonicalAddress } from '../values/index.js';
 import type { LookupQuestion } from './lookup-name.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
-import type { ServicePlace } from './ports.js';
+import type { ServiceEndpoint } from './ports.js';
 import type { Hop } from './request-path.js';
 import type { LiveCheck } from './types.js';
 
@@ -45,7 +45,7 @@ export interface DnsSettings {
 }
 
 /** An instance as registered in the catalog. */
-export interface RegisteredInstance extends ServicePlace {
+export interface RegisteredInstance extends ServiceEndpoint {
   readonly node: string;
   readonly id: string;
   readonly tags: readonly string[];
@@ -76,7 +76,7 @@ export type Reason =
   | { readonly code: 'fault'; readonly version: string; readonly fault: Text }
   | { readonly code: 'changed' };
 
-export interface ExplainedInstance extends ServicePlace {
+export interface ExplainedInstance extends ServiceEndpoint {
   readonly node: string;
   readonly id: string;
   readonly tags: readonly string[];

@@ -26,7 +26,7 @@ export function maintenanceOf(checks: readonly Check[]): string | undefined {
 }
 
 /** Effect of a maintenance on lookups. */
-export interface MaintenanceOutlook {
+export interface MaintenanceEffect {
   /** Instances that are returned now and would no longer be. */
   readonly instances: readonly { readonly service: string; readonly id: string }[];
   /** Services that would have no instance left. */
@@ -51,7 +51,7 @@ function answers(services: Services, datacenter: string, failing: ReadonlySet<st
  * Returns what putting a node, or one of its services, into maintenance would remove from lookups.
  * @param id ID of one service; absent for the whole node
  */
-export function maintenanceOutlook(
+export function maintenanceEffect(
   {
     services,
     datacenters,
@@ -65,7 +65,7 @@ export function maintenanceOutlook(
   datacenter: string,
   node: string,
   id?: string,
-): MaintenanceOutlook {
+): MaintenanceEffect {
   const nodes = datacenters.find(({ name }) => name === datacenter)?.nodes ?? [];
   const failing = new Set(
     nodes

@@ -1,6 +1,6 @@
 /** Merges the views of several servers into one. */
 import { addressOf } from '../values/index.js';
-import type { DatacenterSeen, MemberSeen, RaftSeen, ServerView } from './observations.js';
+import type { ObservedDatacenter, ObservedMember, ObservedRaft, ServerView } from './observations.js';
 
 /**
  * Returns the leader's address according to the responding servers; empty if there is none. A leader that responds and reports itself is
@@ -33,7 +33,7 @@ export function mergedLeader(
   const candidates = [...named].filter(
     // Accept a leader that is not queried directly if other servers report it.
     ([address, entry]) =>
-      entry.confirmed || !asked(address) || (!noticed && !disputed) || isNews(entry, named),
+      entry.confirmed || !asked(address) || (!noticed && !disputed) || isNewLeader(entry, named),
   );
   candidates.sort(
     ([, a], [, b]) => Number(b.confirmed) - Number(a.confirmed) || b.votes - a.votes || b.since - a.since,
@@ -67,7 +67,7 @@ export const isAgreed = (servers: readonly ServerView[]): boolean =>
     .size === 1;
 
 /** Returns whether a leader is the most recently reported one: it is new and has not been queried since its election. */
-function isNews(
+function isNewLeader(
   entry: { readonly since: number },
   named: ReadonlyMap<string, { readonly since: number }>,
 ): boolean {
@@ -75,18 +75,18 @@ function isNews(
 }
 
 /** Returns the views to use: those of answering servers with a leader if there are any, else of answering servers, else all. */
-function trusted(datacenter: DatacenterSeen): readonly ServerView[] {
+function trusted(datacenter: ObservedDatacenter): readonly ServerView[] {
   const answering = datacenter.servers.filter((view) => view.answering === true);
   const led = answering.filter((view) => view.leader !== '');
   return led.length > 0 ? led : answering.length > 0 ? answering : datacenter.servers;
 }
 
 /** Returns the members of the LAN pool; if views differ, the latest change wins. null: no server has reported members yet. */
-export function mergedMembers(datacenter: DatacenterSeen): MemberSeen[] | null {
+export function mergedMembers(datacenter: ObservedDatacenter): ObservedMember[] | null {
   const views = trusted(datacenter).filter((view) => view.members !== null);
   const known = views.length > 0 ? views : datacenter.servers.filter((view) => view.members !== null);
   if (known.length === 0) return null;
-  const merged = new Map<string, MemberSeen & { readonly since: number }>();
+  const merged = new Map<string, ObservedMember & { readonly since: number }>();
   for (const view of known)
     for (const member of view.members ?? []) {
       const other = merged.get(member.name);
@@ -98,8 +98,8 @@ export function mergedMembers(datacenter: DatacenterSeen): MemberSeen[] | null {
 }
 
 /** Returns the newest Raft configuration; null: this Consul cannot report it, or no server has yet. */
-export function mergedRaft(datacenter: DatacenterSeen): RaftSeen | null {
-  let newest: RaftSeen | null = null;
+export function mergedRaft(datacenter: ObservedDatacenter): ObservedRaft | null {
+  let newest: ObservedRaft | null = null;
   for (const { raft } of trusted(datacenter))
     if (raft !== null && raft !== undefined && raft.servers.length > 0)
       if (newest === null || raft.index > newest.index) newest = raft;

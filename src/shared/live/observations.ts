@@ -1,10 +1,10 @@
 /** Observations of a cluster and reducers that each add one answer. Times are milliseconds since the epoch. */
 import type { Text } from '../text/message.js';
 import type { NodeCoordinate } from './coordinates.js';
-import type { ServicePlace } from './ports.js';
+import type { ServiceEndpoint } from './ports.js';
 import type { CheckStatus, ContainerState, LiveProblem, LiveSecurity, LiveStatus } from './types.js';
 
-export interface MemberSeen {
+export interface ObservedMember {
   readonly name: string;
   readonly address: string;
   readonly status: LiveStatus;
@@ -12,7 +12,7 @@ export interface MemberSeen {
   readonly version: string;
 }
 
-export interface RaftServerSeen {
+export interface ObservedRaftServer {
   readonly node: string;
   readonly id: string;
   readonly address: string;
@@ -21,10 +21,10 @@ export interface RaftServerSeen {
   readonly protocol: string;
 }
 
-export interface RaftSeen {
+export interface ObservedRaft {
   /** Raft index of the configuration: higher is newer. */
   readonly index: number;
-  readonly servers: readonly RaftServerSeen[];
+  readonly servers: readonly ObservedRaftServer[];
 }
 
 export interface RaftStats {
@@ -45,9 +45,9 @@ export interface ServerView {
   readonly leader: string;
   /** When it first reported this leader. */
   readonly leaderSince: number;
-  readonly members: readonly (MemberSeen & { readonly since: number })[] | null;
+  readonly members: readonly (ObservedMember & { readonly since: number })[] | null;
   /** null: this Consul cannot report it; undefined: not queried yet. */
-  readonly raft: RaftSeen | null | undefined;
+  readonly raft: ObservedRaft | null | undefined;
   readonly stats: RaftStats | null;
   readonly security: LiveSecurity | null;
   /** It answers but hides members or Raft: ACLs are enabled, and we have no token. */
@@ -58,7 +58,7 @@ export interface ServerView {
   readonly datacenter?: string | undefined;
 }
 
-export interface CheckSeen {
+export interface ObservedCheck {
   readonly node: string;
   readonly id: string;
   readonly name: string;
@@ -69,24 +69,24 @@ export interface CheckSeen {
   readonly service: string;
 }
 
-export interface InstanceSeen extends ServicePlace {
+export interface ObservedInstance extends ServiceEndpoint {
   readonly service: string;
   readonly node: string;
   readonly id: string;
   readonly tags: readonly string[];
 }
 
-export interface DatacenterSeen {
+export interface ObservedDatacenter {
   readonly name: string;
   readonly servers: readonly ServerView[];
   readonly readingFrom: string | null;
-  readonly checks: readonly CheckSeen[];
+  readonly checks: readonly ObservedCheck[];
   /** Why the checks cannot be read; `checks` is then empty or outdated. */
   readonly checksError?: Text | undefined;
   /** Why the catalog's services cannot be read; `instances` is then null or outdated. */
   readonly servicesError?: Text | undefined;
   /** null: not read yet. The status reads those of the document's nodes only. */
-  readonly instances: readonly InstanceSeen[] | null;
+  readonly instances: readonly ObservedInstance[] | null;
   /** There are more services than the limit. */
   readonly servicesTruncated: boolean;
   /** null: this Consul has no coordinates. */
@@ -95,7 +95,7 @@ export interface DatacenterSeen {
   readonly silentClients?: readonly string[];
 }
 
-export interface WanSeen {
+export interface ObservedWan {
   readonly datacenter: string;
   readonly coordinates: readonly NodeCoordinate[];
 }
@@ -106,24 +106,24 @@ export interface WanView {
   readonly members: readonly { readonly datacenter: string; readonly alive: boolean }[];
 }
 
-export interface HostSeen {
+export interface ObservedHost {
   readonly name: string;
   /** Why the connection fails; null if it works or was not tried yet. */
   readonly problem: Text | null;
   readonly dockerProblem: Text | null;
 }
 
-export interface ClusterSeen {
+export interface ObservedCluster {
   readonly startedAt: number;
-  readonly datacenters: readonly DatacenterSeen[];
+  readonly datacenters: readonly ObservedDatacenter[];
   /** By node name; absent: unknown. */
   readonly containers: Readonly<Record<string, ContainerState | null>>;
   /** Why agents fail to start or join, by node name, as diagnosed from their logs. */
   readonly causes?: Readonly<Record<string, Pick<LiveProblem, 'message' | 'hint'> | undefined>>;
   /** Problems found by separate checks of hosts and agents. */
   readonly found?: readonly LiveProblem[];
-  readonly hosts: readonly HostSeen[];
-  readonly wan: readonly WanSeen[];
+  readonly hosts: readonly ObservedHost[];
+  readonly wan: readonly ObservedWan[];
   readonly wanViews: readonly WanView[];
 }
 
@@ -143,7 +143,7 @@ export interface PlannedCluster {
 }
 
 /** Returns the initial state, before any answer. */
-export function nothingSeen(planned: PlannedCluster, now: number): ClusterSeen {
+export function emptyObservation(planned: PlannedCluster, now: number): ObservedCluster {
   const hosts = new Set(planned.datacenters.flatMap(({ nodes }) => nodes.map((node) => node.host)));
   return {
     startedAt: now,
@@ -178,7 +178,7 @@ export function nothingSeen(planned: PlannedCluster, now: number): ClusterSeen {
 }
 
 /** Returns the view after a server answered. `leader` as the server reports it; `now` in milliseconds since the epoch. */
-export function sawLeader(view: ServerView, leader: string, now: number): ServerView {
+export function withLeader(view: ServerView, leader: string, now: number): ServerView {
   return {
     ...view,
     answering: true,
@@ -190,12 +190,16 @@ export function sawLeader(view: ServerView, leader: string, now: number): Server
 }
 
 /** Returns the view after a server did not answer, with the reason; its last answers are kept. */
-export function sawSilence(view: ServerView, reason: Text): ServerView {
+export function withNoAnswer(view: ServerView, reason: Text): ServerView {
   return { ...view, answering: false, silence: reason };
 }
 
 /** Returns the view with new members, and since when each has its status and version: if gossip views differ, the latest change wins. */
-export function sawMembers(view: ServerView, members: readonly MemberSeen[], now: number): ServerView {
+export function withMemberList(
+  view: ServerView,
+  members: readonly ObservedMember[],
+  now: number,
+): ServerView {
   const before = new Map((view.members ?? []).map((member) => [member.name, member]));
   return {
     ...view,
@@ -208,11 +212,11 @@ export function sawMembers(view: ServerView, members: readonly MemberSeen[], now
 }
 
 /** Returns the state with one datacenter changed. @param change returns the new state of that datacenter. */
-export function inDatacenter(
-  seen: ClusterSeen,
+export function updateDatacenter(
+  seen: ObservedCluster,
   name: string,
-  change: (datacenter: DatacenterSeen) => DatacenterSeen,
-): ClusterSeen {
+  change: (datacenter: ObservedDatacenter) => ObservedDatacenter,
+): ObservedCluster {
   return {
     ...seen,
     datacenters: seen.datacenters.map((entry) => (entry.name === name ? change(entry) : entry)),
@@ -220,13 +224,13 @@ export function inDatacenter(
 }
 
 /** Returns the state with one server's view changed, found by datacenter and node name. */
-export function inServer(
-  seen: ClusterSeen,
+export function updateServer(
+  seen: ObservedCluster,
   datacenter: string,
   node: string,
   change: (view: ServerView) => ServerView,
-): ClusterSeen {
-  return inDatacenter(seen, datacenter, (entry) => ({
+): ObservedCluster {
+  return updateDatacenter(seen, datacenter, (entry) => ({
     ...entry,
     servers: entry.servers.map((view) => (view.node === node ? change(view) : view)),
   }));

@@ -7,7 +7,7 @@ export interface NamedPort {
   readonly port: number;
 }
 
-export interface ServicePlace {
+export interface ServiceEndpoint {
   readonly address: string;
   /** The only port, or the default one of several; 0: none. */
   readonly port: number;
@@ -16,7 +16,7 @@ export interface ServicePlace {
 }
 
 /** Returns `10.0.0.1:8080`, or with several ports `10.0.0.1:8080 (http 8080, grpc 9090)`. */
-export function placeText({ address, port, ports = [] }: ServicePlace): string {
+export function endpointText({ address, port, ports = [] }: ServiceEndpoint): string {
   const one = port === 0 ? address : endpoint(address, port);
   const all = ports.map((entry) => `${entry.name} ${entry.port}`).join(', ');
   return all === '' ? one : `${one} (${all})`;

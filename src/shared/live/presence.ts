@@ -1,14 +1,14 @@
 /** Determines whether a cluster is deployed, consistently for its cards, its hosts, the top bar and the inspector. Pure. */
-import type { LiveNode, LiveProblemCode, LiveSnapshot } from './types.js';
+import type { LiveNode, LiveProblemCode, LiveState } from './types.js';
 
 /** `unseen`: not checked yet, or no response; `absent`: checked, and nothing is deployed; `present`: at least part of it is deployed. */
 export type Presence = 'unseen' | 'absent' | 'present';
 
 /** The latest observation of a cluster. */
-export interface Look {
-  readonly snapshot: LiveSnapshot | null;
+export interface LastObservation {
+  readonly liveState: LiveState | null;
   /** Result of the last check, plan or removal; used until a live state is available. */
-  readonly looked: Presence;
+  readonly hostPresence: Presence;
 }
 
 function seenOf({ status, container }: Pick<LiveNode, 'status' | 'container'>): Presence {
@@ -23,19 +23,19 @@ function seenOf({ status, container }: Pick<LiveNode, 'status' | 'container'>): 
  * live state and not deployed
  */
 export function nodePresence(
-  { snapshot, looked }: Look,
+  { liveState, hostPresence }: LastObservation,
   node: Pick<LiveNode, 'status' | 'container'> | undefined,
 ): Presence {
-  if (snapshot === null) return looked;
+  if (liveState === null) return hostPresence;
   return node === undefined ? 'absent' : seenOf(node);
 }
 
 /** Returns whether the cluster is deployed. */
-export function clusterPresence({ snapshot, looked }: Look): Presence {
-  const nodes = (snapshot?.datacenters ?? []).flatMap((datacenter) =>
+export function clusterPresence({ liveState, hostPresence }: LastObservation): Presence {
+  const nodes = (liveState?.datacenters ?? []).flatMap((datacenter) =>
     datacenter.nodes.filter(({ inTopology }) => inTopology).map(seenOf),
   );
-  if (nodes.length === 0) return looked;
+  if (nodes.length === 0) return hostPresence;
   if (nodes.includes('present')) return 'present';
   return nodes.every((presence) => presence === 'absent') ? 'absent' : 'unseen';
 }
@@ -47,7 +47,7 @@ export type HostReach = 'reachable' | 'unreachable' | 'noDocker';
  * Returns a host's reachability in the live view; undefined if it has not been queried yet or is not watched. @param node its node's name
  */
 export function hostReach(
-  { problems, datacenters }: LiveSnapshot,
+  { problems, datacenters }: LiveState,
   host: string,
   node: string | undefined,
 ): HostReach | undefined {
@@ -62,5 +62,5 @@ export function hostReach(
 }
 
 /** Returns whether Consul has ever reported its members; if not, a stale live state has no earlier data to show. */
-export const hasMembers = ({ datacenters }: LiveSnapshot): boolean =>
+export const hasMembers = ({ datacenters }: LiveState): boolean =>
   datacenters.some(({ nodes }) => nodes.some(({ status }) => status !== 'none' && status !== 'unreachable'));

@@ -4,10 +4,10 @@ import { canonicalAddress, isIpAddress } from '../values/index.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
 import { isAgreed, mergedMembers } from './merge.js';
 import type {
-  CheckSeen,
-  ClusterSeen,
-  DatacenterSeen,
-  MemberSeen,
+  ObservedCheck,
+  ObservedCluster,
+  ObservedDatacenter,
+  ObservedMember,
   PlannedCluster,
   PlannedNode,
 } from './observations.js';
@@ -89,14 +89,14 @@ const because = (message: Message, why: Text | undefined): Message =>
   why === undefined || why === '' ? message : msg`${message}: ${why}`;
 
 /** Information about a datacenter in addition to its live state. */
-interface Sight {
-  readonly seen: DatacenterSeen;
-  readonly causes: ClusterSeen['causes'];
+interface DatacenterContext {
+  readonly seen: ObservedDatacenter;
+  readonly causes: ObservedCluster['causes'];
   /** Nodes on unreachable hosts, which are reported separately. */
   readonly cutOff: ReadonlySet<string>;
   /** The document's nodes, by name. */
   readonly planned: ReadonlyMap<string, PlannedNode>;
-  readonly members: ReadonlyMap<string, MemberSeen>;
+  readonly members: ReadonlyMap<string, ObservedMember>;
   /** A leader that responds and reports itself as leader; null if there is none. */
   readonly confirmed: string | null;
 }
@@ -105,7 +105,7 @@ interface Sight {
 function difference(
   datacenter: string,
   name: string,
-  { seen, planned, members }: Sight,
+  { seen, planned, members }: DatacenterContext,
 ): LiveProblem | undefined {
   const found = (
     message: Message,
@@ -137,10 +137,10 @@ function difference(
 function agentProblem(
   datacenter: string,
   { name, container, status, role, voter }: LiveNode,
-  sight: Sight,
+  context: DatacenterContext,
   stale: boolean,
 ): LiveProblem | undefined {
-  const { seen, causes, cutOff, confirmed } = sight;
+  const { seen, causes, cutOff, confirmed } = context;
   const view = seen.servers.find(({ node }) => node === name);
   const silence = cutOff.has(name) || view?.answering !== false ? undefined : (view.silence ?? '');
   const cause = causes?.[name];
@@ -155,7 +155,7 @@ function agentProblem(
           cause?.message ?? STOPPED[container](name),
           cause?.hint,
         );
-  const differs = stale ? undefined : difference(datacenter, name, sight);
+  const differs = stale ? undefined : difference(datacenter, name, context);
   if (differs !== undefined) return differs;
   if (!stale && status === 'failed') return found('node-failed', msg`${name} has failed`);
   if (!stale && (status === 'left' || status === 'leaving'))
@@ -178,14 +178,14 @@ function agentProblem(
     : undefined;
 }
 
-function nodeProblems(datacenter: string, node: LiveNode, sight: Sight): LiveProblem[] {
+function nodeProblems(datacenter: string, node: LiveNode, context: DatacenterContext): LiveProblem[] {
   const { name, address, status, security, maintenance } = node;
   const place = { datacenter, node: name };
   if (!node.inTopology)
     return status === 'left' || status === 'leaving'
       ? []
       : [problem('not-in-topology', place, msg`${name} (${address}) is a member but not in the document`)];
-  const found = [agentProblem(datacenter, node, sight, false) ?? []].flat();
+  const found = [agentProblem(datacenter, node, context, false) ?? []].flat();
   if (security?.endsSoon === true && security.expired !== true)
     found.push(
       problem(
@@ -196,11 +196,11 @@ function nodeProblems(datacenter: string, node: LiveNode, sight: Sight): LivePro
     );
   if (maintenance !== undefined)
     found.push(problem('node-maintenance', place, because(msg`${name} is in maintenance`, maintenance)));
-  const { instances, servicesTruncated, servicesError } = sight.seen;
+  const { instances, servicesTruncated, servicesError } = context.seen;
   if (status !== 'alive' || instances === null || servicesTruncated || servicesError !== undefined)
     return found;
   const there = new Set(instances.flatMap((one) => (one.node === name ? [one.id] : [])));
-  const lacking = (sight.planned.get(name)?.services ?? []).filter((id) => !there.has(id));
+  const lacking = (context.planned.get(name)?.services ?? []).filter((id) => !there.has(id));
   return [
     ...found,
     ...lacking.map((id) =>
@@ -213,17 +213,17 @@ function nodeProblems(datacenter: string, node: LiveNode, sight: Sight): LivePro
   ];
 }
 
-const MOST_OUTPUT = 160;
+const MAX_OUTPUT = 160;
 
 /** Returns the problem for a critical check. Maintenance mode is also a critical check, but intentional. */
-function checkProblem(datacenter: string, check: CheckSeen): LiveProblem[] {
+function checkProblem(datacenter: string, check: ObservedCheck): LiveProblem[] {
   const { node, id, name, service, serviceId, output } = check;
   const place = { datacenter, node };
-  const said = (output.trim().split('\n')[0] ?? '').slice(0, MOST_OUTPUT);
+  const detail = (output.trim().split('\n')[0] ?? '').slice(0, MAX_OUTPUT);
   if (serviceId === '')
     return id === 'serfHealth' || isMaintenanceCheck(id)
       ? []
-      : [problem('check-critical', place, because(msg`check ${name} on ${node} is critical`, said))];
+      : [problem('check-critical', place, because(msg`check ${name} on ${node} is critical`, detail))];
   const which = serviceId === service ? service : `${service} (${serviceId})`;
   const reason = maintenanceOf([check]);
   return [
@@ -231,7 +231,7 @@ function checkProblem(datacenter: string, check: CheckSeen): LiveProblem[] {
       ? problem(
           'check-critical',
           { ...place, service },
-          because(msg`service ${which} on ${node} is critical: ${name}`, said),
+          because(msg`service ${which} on ${node} is critical: ${name}`, detail),
         )
       : problem(
           'service-maintenance',
@@ -242,7 +242,7 @@ function checkProblem(datacenter: string, check: CheckSeen): LiveProblem[] {
 }
 
 /** Returns a problem for each listing that cannot be read: it could hide any other problem. */
-function unreadListings({ name, checksError, servicesError }: DatacenterSeen): LiveProblem[] {
+function unreadListings({ name, checksError, servicesError }: ObservedDatacenter): LiveProblem[] {
   const unread = (message: Message, why: Text | undefined): LiveProblem[] =>
     why === undefined
       ? []
@@ -260,19 +260,19 @@ function unreadListings({ name, checksError, servicesError }: DatacenterSeen): L
   ];
 }
 
-function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProblem[] {
+function datacenterProblems(datacenter: LiveDatacenter, context: DatacenterContext): LiveProblem[] {
   const { name, staleSince, quorum, nodes } = datacenter;
   const found = (code: LiveProblemCode, message: Message): LiveProblem =>
     problem(code, { datacenter: name }, message);
   if (staleSince !== null)
     return [
       found('stale', msg`no server of ${name} responds, so its leader is unknown`),
-      ...nodes.flatMap((node) => (node.inTopology ? (agentProblem(name, node, sight, true) ?? []) : [])),
+      ...nodes.flatMap((node) => (node.inTopology ? (agentProblem(name, node, context, true) ?? []) : [])),
     ];
-  const { servers, checks, servicesTruncated } = sight.seen;
+  const { servers, checks, servicesTruncated } = context.seen;
   // A server that reports no leader does not dispute a confirmed leader; it is reported as a separate problem.
   const disputed = !isAgreed(
-    sight.confirmed === null ? servers : servers.filter((view) => view.leader !== ''),
+    context.confirmed === null ? servers : servers.filter((view) => view.leader !== ''),
   );
   const leader = disputed ? null : datacenter.leader;
   // A confirmed leader has quorum, even if servers that cannot reach it report otherwise.
@@ -300,8 +300,8 @@ function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProbl
         ]
       : []),
     // Without a leader, report only the missing leader.
-    ...(datacenter.leader === null ? [] : unreadListings(sight.seen)),
-    ...nodes.flatMap((node) => nodeProblems(name, node, sight)),
+    ...(datacenter.leader === null ? [] : unreadListings(context.seen)),
+    ...nodes.flatMap((node) => nodeProblems(name, node, context)),
     ...checks
       .filter(({ status, node, serviceId }) => status === 'critical' && (serviceId !== '' || own.has(node)))
       .flatMap((check) => checkProblem(name, check)),
@@ -315,7 +315,7 @@ function datacenterProblems(datacenter: LiveDatacenter, sight: Sight): LiveProbl
 export function problemsOf(
   datacenters: readonly LiveDatacenter[],
   wan: readonly LiveWanLink[],
-  seen: ClusterSeen,
+  seen: ObservedCluster,
   planned: PlannedCluster,
 ): LiveProblem[] {
   const nodes = planned.datacenters.flatMap((entry) =>

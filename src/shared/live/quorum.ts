@@ -1,6 +1,6 @@
 import { type Message, msg, suggest } from '../text/index.js';
 import { type Quorum, quorumOf } from '../values/index.js';
-import type { LiveDatacenter, LiveNode, LiveSnapshot } from './types.js';
+import type { LiveDatacenter, LiveNode, LiveState } from './types.js';
 
 /**
  * Returns the missing voters of a datacenter that has lost quorum, and the remedies, least invasive first; null if it has quorum or its
@@ -22,7 +22,7 @@ export function quorumLoss(
   return msg`${name} has lost quorum: ${alive} of ${voters.length} voters are alive, and Consul needs ${needed} for a leader. Missing: ${missing}. Start their hosts, and apply the document to start stopped agents${suggest('apply')}. Only if they are permanently lost: recover the remaining servers with their data${suggest('recover')}, or restore a snapshot into a new cluster`;
 }
 
-export interface QuorumOutlook extends Quorum {
+export interface QuorumForecast extends Quorum {
   /** Voters alive after the loss. */
   readonly aliveAfter: number;
   /** `at-risk`: writes continue, but losing one more voter stops them. `stopped`: no leader, no writes. */
@@ -50,11 +50,11 @@ const isStopped = ({ container }: LiveNode): boolean => container !== null && co
  * @returns null for a datacenter that is not in the live state or has no known server.
  */
 export function quorumAfterLosing(
-  snapshot: LiveSnapshot,
+  liveState: LiveState,
   datacenter: string,
   losing: number | readonly string[],
-): QuorumOutlook | null {
-  const found = snapshot.datacenters.find((entry) => entry.name === datacenter);
+): QuorumForecast | null {
+  const found = liveState.datacenters.find((entry) => entry.name === datacenter);
   if (found === undefined) return null;
   const exact = found.quorum !== null;
   const alive = aliveVoters(found, exact);

@@ -19,7 +19,7 @@ export type Hop =
   /** `node` is null if the leader's name is unknown. */
   | { readonly kind: 'leader'; readonly datacenter: string; readonly node: string | null };
 
-export interface PathOf {
+export interface PathInput {
   readonly asked: AskedAgent;
   /** The queried datacenter. */
   readonly datacenter: string;
@@ -30,7 +30,7 @@ export interface PathOf {
 }
 
 /** Returns the agents that a request passes through, from the queried one to the one that answers. */
-export function requestPath({ asked, datacenter, leader, stale }: PathOf): Hop[] {
+export function requestPath({ asked, datacenter, leader, stale }: PathInput): Hop[] {
   const hops: Hop[] = [{ kind: 'agent', ...asked }];
   if (asked.role === 'client') hops.push({ kind: 'server', datacenter: asked.datacenter });
   if (asked.datacenter !== datacenter) hops.push({ kind: 'server', datacenter });
@@ -57,6 +57,6 @@ export const pathText = (path: readonly Hop[]): Message =>
   path
     .slice(1)
     .reduce(
-      (way, hop) => msg`${way} → ${hopText(hop)}`,
+      (route, hop) => msg`${route} → ${hopText(hop)}`,
       path[0] === undefined ? msg`queried no agent` : msg`queried ${hopText(path[0])}`,
     );

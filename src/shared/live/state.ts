@@ -5,14 +5,14 @@ import { lanRtt, wanRtt } from './coordinates.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
 import { mergedLeader, mergedMembers, mergedRaft, reuse, rivalLeaders } from './merge.js';
 import type {
-  CheckSeen,
-  ClusterSeen,
-  DatacenterSeen,
-  MemberSeen,
+  ObservedCheck,
+  ObservedCluster,
+  ObservedDatacenter,
+  ObservedMember,
+  ObservedRaft,
+  ObservedRaftServer,
   PlannedCluster,
   PlannedNode,
-  RaftSeen,
-  RaftServerSeen,
 } from './observations.js';
 import { problemsOf } from './problems.js';
 import type {
@@ -21,7 +21,7 @@ import type {
   LiveNode,
   LiveRaftServer,
   LiveService,
-  LiveSnapshot,
+  LiveState,
   LiveStatus,
   LiveWanLink,
 } from './types.js';
@@ -29,11 +29,11 @@ import type {
 const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
   a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
 
-const toCheck = ({ id, name, status, output }: CheckSeen): LiveCheck => ({ id, name, status, output });
+const toCheck = ({ id, name, status, output }: ObservedCheck): LiveCheck => ({ id, name, status, output });
 
 function statusOf(
-  member: MemberSeen | undefined,
-  members: readonly MemberSeen[] | null,
+  member: ObservedMember | undefined,
+  members: readonly ObservedMember[] | null,
   answering: boolean | null,
 ): LiveStatus {
   // Consul's member status takes precedence; our own connection counts only for nodes that Consul does not know.
@@ -42,18 +42,18 @@ function statusOf(
   return members === null ? 'none' : 'missing';
 }
 
-interface Sight {
-  readonly seen: DatacenterSeen;
-  readonly members: readonly MemberSeen[] | null;
-  readonly byName: ReadonlyMap<string, MemberSeen>;
-  readonly raft: RaftSeen | null;
+interface DatacenterContext {
+  readonly seen: ObservedDatacenter;
+  readonly members: readonly ObservedMember[] | null;
+  readonly byName: ReadonlyMap<string, ObservedMember>;
+  readonly raft: ObservedRaft | null;
   readonly leader: string | null;
   readonly rivals: readonly string[];
-  readonly checks: ReadonlyMap<string, readonly CheckSeen[]>;
-  readonly containers: ClusterSeen['containers'];
+  readonly checks: ReadonlyMap<string, readonly ObservedCheck[]>;
+  readonly containers: ObservedCluster['containers'];
 }
 
-function voterOf(name: string, address: string, role: string, raft: RaftSeen | null): boolean | null {
+function voterOf(name: string, address: string, role: string, raft: ObservedRaft | null): boolean | null {
   if (role !== 'server') return false;
   if (raft === null) return null;
   // Consul names a failed server '(unknown)' in the Raft configuration, so it is matched by address.
@@ -62,14 +62,18 @@ function voterOf(name: string, address: string, role: string, raft: RaftSeen | n
   );
 }
 
-function toNode(planned: PlannedNode | null, member: MemberSeen | undefined, sight: Sight): LiveNode {
+function toNode(
+  planned: PlannedNode | null,
+  member: ObservedMember | undefined,
+  context: DatacenterContext,
+): LiveNode {
   const name = planned?.name ?? member?.name ?? '';
   const role = planned?.role ?? (member?.server === true ? 'server' : 'client');
   const address = (member?.address ?? '') || (planned?.address ?? '');
-  const view = sight.seen.servers.find((entry) => entry.node === name);
-  const silent = sight.seen.silentClients?.includes(name) === true;
+  const view = context.seen.servers.find((entry) => entry.node === name);
+  const silent = context.seen.silentClients?.includes(name) === true;
   const answering = view?.answering ?? (silent ? false : null);
-  const checks = sight.checks.get(name) ?? [];
+  const checks = context.checks.get(name) ?? [];
   const count = (status: string): number =>
     checks.filter((check) => check.status === status && !isMaintenanceCheck(check.id)).length;
   const own = checks.filter((check) => check.serviceId === '').map(toCheck);
@@ -78,11 +82,11 @@ function toNode(planned: PlannedNode | null, member: MemberSeen | undefined, sig
     name,
     role,
     address,
-    status: statusOf(member, sight.members, answering),
-    voter: sight.rivals.includes(name) || voterOf(name, address, role, sight.raft),
-    leader: sight.leader === name || sight.rivals.includes(name),
+    status: statusOf(member, context.members, answering),
+    voter: context.rivals.includes(name) || voterOf(name, address, role, context.raft),
+    leader: context.leader === name || context.rivals.includes(name),
     version: member?.version ?? '',
-    container: planned === null ? null : (sight.containers[name] ?? null),
+    container: planned === null ? null : (context.containers[name] ?? null),
     inTopology: planned !== null,
     reachable: answering,
     checks: { passing: count('passing'), warning: count('warning'), critical: count('critical') },
@@ -93,7 +97,7 @@ function toNode(planned: PlannedNode | null, member: MemberSeen | undefined, sig
   };
 }
 
-function nameOf(address: string, nodes: readonly PlannedNode[], members: readonly MemberSeen[]): string {
+function nameOf(address: string, nodes: readonly PlannedNode[], members: readonly ObservedMember[]): string {
   const here = members.filter((member) => member.address === address);
   return (
     (here.find((member) => member.status === 'alive') ?? here[0])?.name ??
@@ -104,9 +108,9 @@ function nameOf(address: string, nodes: readonly PlannedNode[], members: readonl
 
 /** Returns the name of a Raft server. Consul takes it from any member with that address, also from one that left long ago. */
 function raftName(
-  { node, address }: RaftServerSeen,
+  { node, address }: ObservedRaftServer,
   nodes: readonly PlannedNode[],
-  members: readonly MemberSeen[],
+  members: readonly ObservedMember[],
 ): string {
   const ip = addressOf(address);
   const present = members.filter(
@@ -121,9 +125,9 @@ function raftName(
 }
 
 function raftServers(
-  raft: RaftSeen | null,
+  raft: ObservedRaft | null,
   leader: string | null,
-  nameFor: (server: RaftServerSeen) => string,
+  nameFor: (server: ObservedRaftServer) => string,
 ): LiveRaftServer[] | null {
   if (raft === null) return null;
   return raft.servers
@@ -135,7 +139,7 @@ function raftServers(
     .sort((a, b) => (a.node < b.node ? -1 : a.node > b.node ? 1 : 0));
 }
 
-function staleSince(seen: DatacenterSeen, startedAt: number): string | null {
+function staleSince(seen: ObservedDatacenter, startedAt: number): string | null {
   if (seen.servers.some((view) => view.answering === true)) return null;
   const last = Math.max(...seen.servers.map((view) => view.answeredAt ?? startedAt), startedAt);
   return new Date(last).toISOString();
@@ -143,8 +147,8 @@ function staleSince(seen: DatacenterSeen, startedAt: number): string | null {
 
 function toDatacenter(
   nodes: readonly PlannedNode[],
-  seen: DatacenterSeen,
-  cluster: ClusterSeen,
+  seen: ObservedDatacenter,
+  cluster: ObservedCluster,
   previous: LiveDatacenter | undefined,
 ): LiveDatacenter {
   const members = mergedMembers(seen);
@@ -161,7 +165,7 @@ function toDatacenter(
   const leader = rivals.find((node) => node === previous?.leader) ?? named;
   const raft =
     seen.servers.find(({ node }) => node === leader && rivals.includes(node))?.raft ?? mergedRaft(seen);
-  const sight: Sight = {
+  const context: DatacenterContext = {
     rivals,
     seen,
     members,
@@ -173,8 +177,8 @@ function toDatacenter(
   };
   const others = (members ?? []).filter((member) => !planned.has(member.name));
   const all = [
-    ...nodes.map((node) => toNode(node, known.get(node.name), sight)),
-    ...others.map((member) => toNode(null, member, sight)).sort(byName),
+    ...nodes.map((node) => toNode(node, known.get(node.name), context)),
+    ...others.map((member) => toNode(null, member, context)).sort(byName),
   ];
   const voters = all.filter(({ name, address, role }) => voterOf(name, address, role, raft) === true);
   const isServer = (name: string): boolean =>
@@ -196,7 +200,7 @@ function toDatacenter(
 }
 
 /** Returns services with their instances, and each instance with its checks. */
-export function servicesOf(seen: Pick<DatacenterSeen, 'name' | 'instances' | 'checks'>): LiveService[] {
+export function servicesOf(seen: Pick<ObservedDatacenter, 'name' | 'instances' | 'checks'>): LiveService[] {
   const checks = groupBy(
     seen.checks.filter((check) => check.serviceId !== ''),
     (check) => JSON.stringify([check.node, check.serviceId]),
@@ -223,7 +227,7 @@ export function servicesOf(seen: Pick<DatacenterSeen, 'name' | 'instances' | 'ch
     .sort(byName);
 }
 
-function wanLinks(planned: PlannedCluster, seen: ClusterSeen): LiveWanLink[] {
+function wanLinks(planned: PlannedCluster, seen: ObservedCluster): LiveWanLink[] {
   const names = planned.datacenters.map((entry) => entry.name);
   const of = (name: string) =>
     seen.wan
@@ -236,7 +240,7 @@ function wanLinks(planned: PlannedCluster, seen: ClusterSeen): LiveWanLink[] {
   );
 }
 
-function wanState({ wanViews, datacenters }: ClusterSeen, a: string, b: string): LiveWanLink['state'] {
+function wanState({ wanViews, datacenters }: ObservedCluster, a: string, b: string): LiveWanLink['state'] {
   const oneWay = (from: string, to: string): boolean | null => {
     // Members reported by a datacenter that no longer answers are outdated.
     const answers = datacenters.some((entry) => entry.name === from && entry.readingFrom !== null);
@@ -254,12 +258,12 @@ function wanState({ wanViews, datacenters }: ClusterSeen, a: string, b: string):
  * Returns the live state of the cluster. Unchanged parts are taken from `previous`, with the same identity.
  * @param now milliseconds since the epoch
  */
-export function buildSnapshot(
+export function buildLiveState(
   planned: PlannedCluster,
-  seen: ClusterSeen,
-  previous: LiveSnapshot | null,
+  seen: ObservedCluster,
+  previous: LiveState | null,
   now: number,
-): LiveSnapshot {
+): LiveState {
   const datacenters = planned.datacenters.flatMap(({ name, nodes }) => {
     const datacenter = seen.datacenters.find((entry) => entry.name === name);
     const before = previous?.datacenters.find((entry) => entry.name === name);
@@ -273,7 +277,7 @@ export function buildSnapshot(
   );
   const services = seen.datacenters.flatMap(servicesOf);
   const wan = wanLinks(planned, seen);
-  const snapshot: LiveSnapshot = {
+  const liveState: LiveState = {
     cluster: planned.name,
     asOf: new Date(now).toISOString(),
     staleSince:
@@ -284,16 +288,16 @@ export function buildSnapshot(
     services,
     problems: problemsOf(datacenters, wan, seen, planned),
   };
-  return previous === null ? snapshot : reuse(previous, snapshot);
+  return previous === null ? liveState : reuse(previous, liveState);
 }
 
 /** Returns whether anything changed except the timestamp and the Raft statistics. */
-export function isNews(before: LiveSnapshot | null, after: LiveSnapshot): boolean {
+export function hasChanged(before: LiveState | null, after: LiveState): boolean {
   if (before === null) return true;
-  const plain = (snapshot: LiveSnapshot): unknown => ({
-    ...snapshot,
+  const plain = (liveState: LiveState): unknown => ({
+    ...liveState,
     asOf: '',
-    datacenters: snapshot.datacenters.map((datacenter) => ({
+    datacenters: liveState.datacenters.map((datacenter) => ({
       ...datacenter,
       nodes: datacenter.nodes.map(({ raft: _raft, ...node }) => node),
     })),

@@ -1,14 +1,7 @@
 /** Result of `status`: the live state after querying every agent once. Pure. */
 import { maintenanceOf } from './maintenance.js';
-import type { DatacenterSeen } from './observations.js';
-import type {
-  LiveNode,
-  LiveProblem,
-  LiveProblemCode,
-  LiveSecurity,
-  LiveSnapshot,
-  LiveStatus,
-} from './types.js';
+import type { ObservedDatacenter } from './observations.js';
+import type { LiveNode, LiveProblem, LiveProblemCode, LiveSecurity, LiveState, LiveStatus } from './types.js';
 
 export interface NodeStatus {
   readonly name: string;
@@ -83,13 +76,13 @@ function nodeOf(node: LiveNode, leader: string | null): NodeStatus {
  * @param seen the checks of each datacenter: the live state has only those of the services that were read
  */
 export function statusOf(
-  { cluster, asOf, ...snapshot }: LiveSnapshot,
-  seen: readonly Pick<DatacenterSeen, 'name' | 'checks'>[] = [],
+  { cluster, asOf, ...liveState }: LiveState,
+  seen: readonly Pick<ObservedDatacenter, 'name' | 'checks'>[] = [],
 ): ClusterStatus {
   const found = (severity: LiveProblem['severity']): readonly LiveProblem[] =>
-    snapshot.problems.filter((problem) => problem.severity === severity);
+    liveState.problems.filter((problem) => problem.severity === severity);
   const problems = found('error');
-  const datacenters = snapshot.datacenters.map(({ name, nodes, leader: named }): DatacenterStatus => {
+  const datacenters = liveState.datacenters.map(({ name, nodes, leader: named }): DatacenterStatus => {
     const leaderless = problems.some(({ code, datacenter }) => datacenter === name && LEADERLESS.has(code));
     const leader = leaderless ? null : named;
     return {

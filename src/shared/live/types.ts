@@ -2,7 +2,7 @@
 
 import type { Message } from '../text/message.js';
 import type { Quorum } from '../values/index.js';
-import type { ServicePlace } from './ports.js';
+import type { ServiceEndpoint } from './ports.js';
 export type LiveStatus = 'alive' | 'failed' | 'left' | 'leaving' | 'unreachable' | 'missing' | 'none';
 export type ContainerState = 'running' | 'exited' | 'missing' | 'restarting' | 'paused';
 export type CheckStatus = 'passing' | 'warning' | 'critical';
@@ -99,7 +99,7 @@ export interface LiveDatacenter {
   readonly raft: readonly LiveRaftServer[] | null;
 }
 
-export interface LiveServiceInstance extends ServicePlace {
+export interface LiveServiceInstance extends ServiceEndpoint {
   readonly node: string;
   readonly id: string;
   readonly tags: readonly string[];
@@ -179,7 +179,7 @@ export interface LiveProblem {
   readonly hint?: Message;
 }
 
-export interface LiveSnapshot {
+export interface LiveState {
   readonly cluster: string;
   /** ISO 8601 */
   readonly asOf: string;

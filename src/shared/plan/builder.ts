@@ -2,7 +2,7 @@ import type { DesiredNode } from '../desired/types.js';
 import { type LaterWork, traitsOf } from './step-kinds.js';
 import type { PlanIssue, Step, StepAction } from './types.js';
 
-type StepWords = Omit<Step, 'id' | 'host' | 'action' | 'needs' | 'needsRoot' | 'commands' | 'risk'> &
+type StepText = Omit<Step, 'id' | 'host' | 'action' | 'needs' | 'needsRoot' | 'commands' | 'risk'> &
   Partial<Pick<Step, 'needs' | 'needsRoot' | 'commands' | 'risk'>>;
 
 /** Steps and issues that a plan has so far. */
@@ -37,7 +37,7 @@ export class PlanBuilder {
   }
 
   /** Adds a step and returns its ID. */
-  add(host: string, action: StepAction, words: StepWords): string {
+  add(host: string, action: StepAction, words: StepText): string {
     const key = `${host}/${action.kind}`;
     const id = `${key}/${this.#count(key)}`;
     this.steps.push({ needs: [], needsRoot: false, commands: [], risk: 'low', ...words, id, host, action });
@@ -68,7 +68,7 @@ export class Lane {
     readonly node: DesiredNode,
   ) {}
 
-  add(action: StepAction, words: StepWords): string {
+  add(action: StepAction, words: StepText): string {
     const { last } = this;
     const needs = [
       ...(words.needs ?? []),

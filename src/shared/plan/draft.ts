@@ -9,8 +9,8 @@ import { type Membership, membershipOf } from './cluster/former-nodes.js';
 import { withoutReturnedAgents } from './cluster/gone.js';
 import { withJoiningServers } from './cluster/migration.js';
 import type { Ordered } from './cluster/order.js';
+import { discoveredSettings } from './discovered.js';
 import type { Facts } from './facts.js';
-import { foundOf } from './found.js';
 import type { PlanOptions } from './host/node.js';
 import type { NodeWork } from './host/work.js';
 import { type RollOut, rollOutOf } from './security/stages.js';
@@ -45,7 +45,7 @@ export type Phase = (draft: Draft) => Draft;
 export function draftOf(topology: Topology, observed: Facts, options: PlanOptions = {}): Draft {
   const placed = new Set(allNodes(topology).map(({ host }) => host.name));
   const facts = withoutReturnedAgents(topology.id, observed, placed);
-  const nodes = withJoiningServers(desiredNodes(topology, foundOf(topology, facts)), facts);
+  const nodes = withJoiningServers(desiredNodes(topology, discoveredSettings(topology, facts)), facts);
   const rollOut = rollOutOf(nodes, facts, options.secrets?.rotate === true);
   return {
     topology,
@@ -63,7 +63,7 @@ export function draftOf(topology: Topology, observed: Facts, options: PlanOption
 }
 
 /** Returns the nodes of all datacenters that can be worked on. */
-export const worksOf = ({ datacenters }: Draft): readonly NodeWork[] =>
+export const nodeWorkOf = ({ datacenters }: Draft): readonly NodeWork[] =>
   datacenters.flatMap(({ works }) => works);
 
 /** Creates a phase from a function that adds steps and issues and returns data for later phases. */

@@ -7,11 +7,11 @@ import { type Message, msg, suggest } from '../text/index.js';
 import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { addressOf, sameAddress } from '../values/index.js';
-import { NO_LEADER } from './cluster/life.js';
+import { NO_LEADER } from './cluster/leadership.js';
 import type { ContainerFacts, Facts } from './facts.js';
 import { ADOPTED_STAYS } from './host/issues.js';
 import type { IssueCode } from './issue-codes.js';
-import { leftOut, stoppers } from './plan.js';
+import { blockingIssues, isOmission } from './plan.js';
 import { STEP_KINDS } from './step-kinds.js';
 import type { Plan, PlanIssue, Step } from './types.js';
 
@@ -161,7 +161,7 @@ const DIFFERS: ReadonlySet<IssueCode> = new Set<IssueCode>([
 ]);
 
 /** Issues raised when this computer lacks the right secrets. The plan would then rewrite them all, which does not indicate drift. */
-const BLIND: ReadonlySet<IssueCode> = new Set<IssueCode>([
+const MISSING_SECRET_CODES: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'secrets-missing',
   'secrets-needed',
   'other-key',
@@ -172,11 +172,11 @@ const BLIND: ReadonlySet<IssueCode> = new Set<IssueCode>([
 /** Returns the names of the options that differ between two commands; never their values, which may include a key. */
 function optionsApart(have: readonly string[], want: readonly string[]): readonly string[] {
   const all = [have, want].map((command) => parseAgentCommand(command));
-  const told = (options: (typeof all)[number] | undefined, name: string): string =>
+  const optionText = (options: (typeof all)[number] | undefined, name: string): string =>
     JSON.stringify((options ?? []).filter((option) => option.name === name));
   const names = new Set(all.flat().map(({ name }) => name));
   return [...names]
-    .filter((name) => told(all[0], name) !== told(all[1], name))
+    .filter((name) => optionText(all[0], name) !== optionText(all[1], name))
     .map((name) => (name === '' ? 'agent' : `-${name}`));
 }
 
@@ -275,7 +275,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
 }
 
 /** Returns a datacenter's voters that are in neither the document nor the plan. */
-function strangers(topology: Topology, facts: Facts, plan: Plan): readonly Found[] {
+function unknownVoters(topology: Topology, facts: Facts, plan: Plan): readonly Found[] {
   const known = [
     ...topology.hosts.map(({ advertise }) => advertise),
     ...plan.steps.flatMap(({ action }) => (action.kind === 'leave' ? [action.address] : [])),
@@ -295,7 +295,7 @@ function strangers(topology: Topology, facts: Facts, plan: Plan): readonly Found
   return [...seen.values()];
 }
 
-const toldBy = ({ host, message, hint }: PlanIssue): Difference => ({
+const issueDifference = ({ host, message, hint }: PlanIssue): Difference => ({
   ...(host === undefined ? {} : { host }),
   what: message,
   ...(hint === undefined ? {} : { hint }),
@@ -307,8 +307,8 @@ const toldBy = ({ host, message, hint }: PlanIssue): Difference => ({
  */
 export function driftOf(topology: Topology, facts: Facts, plan: Plan): Drift {
   const placed = new Set(allNodes(topology).map(({ host }) => host.name));
-  const found: Found[] = [...strangers(topology, facts, plan)];
-  const blind = plan.issues.some(({ code }) => BLIND.has(code));
+  const found: Found[] = [...unknownVoters(topology, facts, plan)];
+  const blind = plan.issues.some(({ code }) => MISSING_SECRET_CODES.has(code));
   for (const step of plan.steps) {
     if (blind && STEP_KINDS[step.action.kind].needsSecrets) continue;
     const difference = differenceOf(step, plan, facts);
@@ -317,11 +317,11 @@ export function driftOf(topology: Topology, facts: Facts, plan: Plan): Drift {
     found.push({ ...difference, cause, host: step.host });
   }
   const unseen: Difference[] = [];
-  const stopping = new Set(stoppers(plan));
+  const stopping = new Set(blockingIssues(plan));
   for (const issue of plan.issues) {
-    if (DIFFERS.has(issue.code)) found.push({ ...toldBy(issue), cause: 'foreign' });
-    else if (issue.code === 'returned-removed') found.push({ ...toldBy(issue), cause: 'former' });
-    else if (stopping.has(issue) || leftOut(issue)) unseen.push(toldBy(issue));
+    if (DIFFERS.has(issue.code)) found.push({ ...issueDifference(issue), cause: 'foreign' });
+    else if (issue.code === 'returned-removed') found.push({ ...issueDifference(issue), cause: 'former' });
+    else if (stopping.has(issue) || isOmission(issue)) unseen.push(issueDifference(issue));
   }
   const groups = (Object.keys(CAUSES) as DriftCause[]).flatMap((cause): readonly DriftGroup[] => {
     const differences = found

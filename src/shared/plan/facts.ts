@@ -95,8 +95,8 @@ export interface ImageFacts {
   readonly pullProblem?: string;
 }
 
-/** See {@link provenPath}. */
-export interface ProvenImage {
+/** See {@link verifiedImagePath}. */
+export interface VerifiedImage {
   readonly digest: string;
   readonly id: string;
 }
@@ -301,7 +301,7 @@ export interface ReachableFacts {
     /** Runs that changed this host, from the same file, oldest first; absent if none is recorded. */
     readonly runs?: readonly PastRun[];
     /** Image that was loaded from an archive and verified against the pinned digest. */
-    readonly proven?: ProvenImage;
+    readonly proven?: VerifiedImage;
     /** Left by a rollout round; {@link restartDueOf} returns it only while it is valid. */
     readonly restartDue?: RestartDue;
   };

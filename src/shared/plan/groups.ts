@@ -3,14 +3,14 @@ import { groupBy } from '../group-by.js';
 import {
   causeOf,
   english,
-  folded,
+  groupSimilar,
   hostsIn,
   type Message,
+  mergeTexts,
   msg,
-  named,
+  nameList,
   patternOf,
   type Text,
-  together,
 } from '../text/index.js';
 import type { HostCheck } from './checks/index.js';
 import type { Risk, Step } from './types.js';
@@ -44,9 +44,9 @@ export function ownNames({ host, node = host, action }: Step): readonly string[]
   return names;
 }
 
-const tell = (step: Step, text: Message) => ({ text, own: ownNames(step) });
+const toNamedText = (step: Step, text: Message) => ({ text, own: ownNames(step) });
 const patternIn = (step: Step, text: Message | undefined): string =>
-  text === undefined ? '' : patternOf(tell(step, text));
+  text === undefined ? '' : patternOf(toNamedText(step, text));
 const isLong = (text: Message): boolean => english(text).includes('\n');
 
 function changeOf(steps: readonly Step[]): StepCase['change'] {
@@ -54,7 +54,7 @@ function changeOf(steps: readonly Step[]): StepCase['change'] {
     const patterns = new Set(steps.map((step) => patternIn(step, text(step))));
     return patterns.size > 1 || (steps.length > 1 && steps.some((step) => isLong(text(step))))
       ? null
-      : together(steps.map((step) => tell(step, text(step))));
+      : mergeTexts(steps.map((step) => toNamedText(step, text(step))));
   };
   const before = one((step) => step.before);
   const after = one((step) => step.after);
@@ -62,25 +62,25 @@ function changeOf(steps: readonly Step[]): StepCase['change'] {
 }
 
 /** Groups steps by their before or after state; long texts count as equal. */
-const alike = (steps: readonly Step[], text: (step: Step) => Message): readonly Step[][] => [
+const groupByChange = (steps: readonly Step[], text: (step: Step) => Message): readonly Step[][] => [
   ...groupBy(steps, (step) => (isLong(text(step)) ? '' : patternIn(step, text(step)))).values(),
 ];
 
-const MOST_SINGLE = 3;
+const MAX_UNGROUPED = 3;
 
 /** Number of cases that are shown, and of hosts that are named. */
-export const MOST_CASES = 3;
+export const MAX_CASES = 3;
 
 /** Describes the hosts of a case: by name if there are few, otherwise by count. */
 export const hostsOf = ({ hosts }: StepCase): Message =>
-  hosts.length > MOST_CASES ? hostsIn(hosts.length) : msg`${named(hosts)}`;
+  hosts.length > MAX_CASES ? hostsIn(hosts.length) : msg`${nameList(hosts)}`;
 
 function casesOf(steps: readonly Step[]): readonly StepCase[] {
-  return alike(steps, (step) => step.before)
+  return groupByChange(steps, (step) => step.before)
     .flatMap((same) => {
-      const apart = alike(same, (step) => step.after);
+      const apart = groupByChange(same, (step) => step.after);
       // Avoid one case per host when many hosts all differ.
-      return apart.length === same.length && same.length > MOST_SINGLE ? [same] : apart;
+      return apart.length === same.length && same.length > MAX_UNGROUPED ? [same] : apart;
     })
     .sort((a, b) => b.length - a.length)
     .map((same) => ({ hosts: same.map(({ host }) => host), change: changeOf(same) }));
@@ -88,14 +88,14 @@ function casesOf(steps: readonly Step[]): readonly StepCase[] {
 
 function groupOf(steps: readonly [Step, ...Step[]]): StepGroup {
   const notes = steps.flatMap((step) =>
-    step.note === undefined || step.note.template === '' ? [] : [tell(step, step.note)],
+    step.note === undefined || step.note.template === '' ? [] : [toNamedText(step, step.note)],
   );
   return {
-    title: together(steps.map((step) => tell(step, step.title))),
+    title: mergeTexts(steps.map((step) => toNamedText(step, step.title))),
     steps,
     cases: casesOf(steps),
     risk: RISKS.findLast((risk) => steps.some((step) => step.risk === risk)) ?? 'none',
-    notes: [...groupBy(notes, patternOf).values()].map(together),
+    notes: [...groupBy(notes, patternOf).values()].map(mergeTexts),
   };
 }
 
@@ -123,7 +123,7 @@ export function checksByHosts(
   apart: boolean,
 ): (readonly [OfHost, ...OfHost[]])[] {
   const found = (check: HostCheck): string => (check.severity === 'ok' ? check.check : causeOf(check));
-  return folded([...groupBy(checks, ({ host }) => host).values()], (own) =>
+  return groupSimilar([...groupBy(checks, ({ host }) => host).values()], (own) =>
     apart ? own[0].host : own.map(found).join('\n'),
   );
 }

@@ -3,8 +3,8 @@ import { desiredNodes } from '../desired/index.js';
 import { msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { PlanBuilder } from './builder.js';
+import { discoveredSettings } from './discovered.js';
 import type { Facts } from './facts.js';
-import { foundOf } from './found.js';
 import { addImage, archiveBlocker, imageBlocker, pullWarning } from './host/image.js';
 import { changeableBlockers, unreachableHost } from './host/issues.js';
 import type { PlanOptions } from './host/node.js';
@@ -21,7 +21,7 @@ export function planImages(
   { archive = false, archiveKnown }: Pick<PlanOptions, 'archive' | 'archiveKnown'> = {},
 ): Plan {
   const builder = new PlanBuilder();
-  const nodes = desiredNodes(topology, foundOf(topology, facts));
+  const nodes = desiredNodes(topology, discoveredSettings(topology, facts));
   for (const node of nodes) {
     const { host } = node;
     const found = facts[host];

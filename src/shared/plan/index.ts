@@ -1,8 +1,8 @@
 export { planDestroy } from './destroy.js';
+export { presenceOn } from './discovered.js';
 export { sharedMachines } from './document-issues.js';
 export { type Difference, type Drift, driftOf } from './drift.js';
-export { presenceOn } from './found.js';
-export { checksByHosts, groupsOf, hostsOf, MOST_CASES, type StepCase, type StepGroup } from './groups.js';
+export { checksByHosts, groupsOf, hostsOf, MAX_CASES, type StepCase, type StepGroup } from './groups.js';
 export { SCRIPT_VALUES } from './host/earlier-script.js';
 export type { ArchiveKnown } from './host/image.js';
 export type { PlanOptions } from './host/node.js';
@@ -12,32 +12,32 @@ export { isStillValid } from './identity.js';
 export { planImages } from './images.js';
 export { needsName, outlineOf } from './outline.js';
 export {
+  blockingIssues,
   changeCount,
   changesOn,
   HOST_LOCK,
-  isAsWanted,
-  leftOut,
+  isConverged,
+  isOmission,
   lockPath,
   nothingPlanned,
   planApply,
-  stoppers,
 } from './plan.js';
 export { missingServers, planRecover, type RecoverOptions } from './recover.js';
-export { type Miniature, miniatureOf, stepsBeyond } from './rehearsal-topology.js';
+export { type RehearsalTopology, rehearsalTopology, unrehearsedSteps } from './rehearsal-topology.js';
 export type { LegacyTokens } from './security/legacy-tokens.js';
 export { NEW_HOLDER, type NewHolder, type PlanSecrets } from './security/secrets.js';
 export {
   type Behind,
   behind,
   type ClusterWay,
-  didAllBut,
+  completedExcept,
   hostsLeftOut,
   lastUpgradeText,
   leftOutText,
-  NO_WAY_BACK,
+  NO_DOWNGRADE,
+  planUpgradePath,
   runningVersions,
   UPGRADE_ORDER,
+  type UpgradePath,
   type UpgradeTask,
-  type UpgradeWay,
-  upgradeWay,
 } from './upgrade.js';

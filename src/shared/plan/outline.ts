@@ -1,5 +1,5 @@
 /** Summary of a plan, shown before its steps. Pure. */
-import { type Message, type MessageValue, msg, named, durationText } from '../text/index.js';
+import { durationText, type Message, type MessageValue, msg, nameList } from '../text/index.js';
 import { OLD_HOST } from './cluster/old-hosts.js';
 import { NO_SNAPSHOT } from './safety-snapshots.js';
 import { STEP_KINDS, type StepTraits, traitsOf } from './step-kinds.js';
@@ -11,11 +11,11 @@ export interface OutlineLine {
   readonly lasting: boolean;
 }
 
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 /** Returns `node1, node2`, or `64 agents (node1 … node64)`. */
 const agentsNamed = (names: readonly string[]): MessageValue =>
-  names.length <= MOST_NAMED ? named(names) : msg`${names.length} agents (${named(names)})`;
+  names.length <= MAX_NAMED ? nameList(names) : msg`${names.length} agents (${nameList(names)})`;
 
 const isOne =
   (...kinds: readonly StepKind[]) =>
@@ -78,8 +78,8 @@ export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly Ou
     ...line(others(begun), msg`Starts ${agentsNamed(others(begun))}.`),
     ...line(restarted, msg`Restarts ${agentsNamed(restarted)}.`),
     ...line(others(ended), msg`Stops ${agentsNamed(others(ended))}.`),
-    ...line(docker, msg`Restarts Docker, with all its containers, on ${named(docker)}.`),
-    ...line(open, msg`Turns the firewall off on ${named(open)}.`),
+    ...line(docker, msg`Restarts Docker, with all its containers, on ${nameList(docker)}.`),
+    ...line(open, msg`Turns the firewall off on ${nameList(open)}.`),
     ...line(wiped, msg`Deletes the data of ${agentsNamed(wiped)}: this cannot be undone.`, true),
     ...old.map(({ host = '', node = '' }) =>
       emptied.includes(host)
@@ -89,7 +89,7 @@ export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly Ou
           }
         : { text: msg`Cleans up ${host}, the old host of ${node}.`, lasting: false },
     ),
-    ...line(lost, msg`Deletes the daily snapshots on ${named(lost)}: this cannot be undone.`, true),
+    ...line(lost, msg`Deletes the daily snapshots on ${nameList(lost)}: this cannot be undone.`, true),
     ...(issues.some(({ code }) => code === 'upgrade')
       ? [{ text: msg`The Consul upgrade cannot be undone.`, lasting: true }]
       : []),

@@ -11,20 +11,20 @@ import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
 import { addFailedChecks } from './cluster/failed-checks.js';
 import { addFormerFirewalls } from './cluster/former-firewalls.js';
-import { atOnceBy, writesStop } from './cluster/in-turn.js';
+import { addLeaderlessIssues, isLeaderless } from './cluster/leadership.js';
 import { addLeaving, addMoves } from './cluster/leaving.js';
 import { leavingIssues } from './cluster/leaving-issues.js';
-import { isLeaderless, sayLeaderless } from './cluster/life.js';
 import { dataIssues } from './cluster/migration-issues.js';
 import { addNodeRegistration } from './cluster/node-ids.js';
-import { addAsideRemovals } from './cluster/old-containers.js';
+import { addBackupContainerRemovals } from './cluster/old-containers.js';
 import { noteOldHosts } from './cluster/old-hosts.js';
 import { addInOrder, type MakeTokens } from './cluster/order.js';
 import { reportReturned } from './cluster/returned.js';
+import { atOnceBy, writesStop } from './cluster/rolling.js';
 import { addSoleServerRenames } from './cluster/sole-server.js';
-import { addNames } from './dns/steps.js';
+import { addDnsSteps } from './dns/steps.js';
 import { documentIssues } from './document-issues.js';
-import { type Draft, findingPhase, type Phase, phase, worksOf } from './draft.js';
+import { type Draft, findingPhase, nodeWorkOf, type Phase, phase } from './draft.js';
 import { addStaleClosing } from './host/closing.js';
 import { archiveBlocker, pullWarning } from './host/image.js';
 import { addServices } from './host/services.js';
@@ -32,7 +32,7 @@ import { addTimers } from './host/snapshots.js';
 import { addSnapshots, refuseLegacyTokens, upgradeNote, versionIssues } from './host/versions.js';
 import { withSafetySnapshots } from './safety-snapshots.js';
 import { addTokens } from './security/acl.js';
-import { askedIssue } from './security/asked.js';
+import { unfulfilledRequestIssue } from './security/requested.js';
 import { addRounds } from './security/roll-out.js';
 import { addRotation } from './security/rotation.js';
 import { secretIssues } from './security/secrets.js';
@@ -97,7 +97,7 @@ const prepareHosts = findingPhase((builder, { topology, nodes, facts, rollOut, m
 const tokenMaker =
   (builder: PlanBuilder, draft: Draft): MakeTokens =>
   (needs) =>
-    addTokens(builder, draft, worksOf(draft), needs);
+    addTokens(builder, draft, nodeWorkOf(draft), needs);
 
 /** Starts and recreates agents, with the tokens that they need. */
 const startAgents = findingPhase((builder, draft) => ({
@@ -110,7 +110,7 @@ const startAgents = findingPhase((builder, draft) => ({
 }));
 
 /** Returns the leaderless datacenters, where no agent may be stopped; none if a user typed the cluster's name. */
-const stoppedIn = ({ datacenters, options, topology }: Draft): Draft['datacenters'] =>
+const leaderlessDatacenters = ({ datacenters, options, topology }: Draft): Draft['datacenters'] =>
   options.withoutLeader === topology.name ? [] : datacenters.filter(isLeaderless);
 
 /** Returns whether ACLs are in force: not while they are being turned on. */
@@ -119,15 +119,15 @@ const hasAcls = ({ topology, rollOut }: Draft): boolean => topology.secure.acl &
 /** Saves snapshots before servers get a newer Consul. */
 const snapshotBeforeUpgrade = findingPhase((builder, draft) => {
   const { datacenters, options } = draft;
-  const led = options.snapshot === false ? [] : datacenters.filter(({ life }) => life === 'led');
+  const led = options.snapshot === false ? [] : datacenters.filter(({ leadership }) => leadership === 'led');
   return { saved: addSnapshots(builder, led, hasAcls(draft)) };
 });
 
 /** Frees the names of nodes that move to another host, and the hosts of nodes that are renamed. */
 const moveNodes = findingPhase((builder, draft) => {
   const { datacenters, facts, saved } = draft;
-  if (stoppedIn(draft).length > 0) return {};
-  const { membership, works: renamed } = addSoleServerRenames(builder, draft, worksOf(draft));
+  if (leaderlessDatacenters(draft).length > 0) return {};
+  const { membership, works: renamed } = addSoleServerRenames(builder, draft, nodeWorkOf(draft));
   const works = addMoves(builder, membership, renamed, facts, {
     needs: saved,
     keepData: draft.options.keepData === true,
@@ -144,17 +144,17 @@ const moveNodes = findingPhase((builder, draft) => {
 /** Makes former nodes leave, and cleans up their hosts. Needs a leader. */
 const removeFormerNodes = findingPhase((builder, draft) => {
   const { membership, ordered, facts, options } = draft;
-  if (!membership.known || stoppedIn(draft).length > 0) return {};
+  if (!membership.known || leaderlessDatacenters(draft).length > 0) return {};
   const keepData = options.keepData === true;
-  const left = addLeaving(builder, membership, worksOf(draft), facts, { keepData });
+  const left = addLeaving(builder, membership, nodeWorkOf(draft), facts, { keepData });
   return { ordered: { ...ordered, ended: [...ordered.ended, ...left] } };
 });
 
 /** Restarts every agent to secure the cluster, or rotates the gossip key. Both need a leader. */
 const rollOutSecurity = phase((builder, draft) => {
   const { rollOut, ordered, options, topology } = draft;
-  if (stoppedIn(draft).length > 0) return;
-  const works = worksOf(draft);
+  if (leaderlessDatacenters(draft).length > 0) return;
+  const works = nodeWorkOf(draft);
   if (rollOut.change === 'roll-out')
     addRounds(builder, works, {
       rollOut,
@@ -172,7 +172,7 @@ const registerServices = phase((builder, draft) => {
   const late = rollOut.active.has('acl');
   addServices(
     builder,
-    worksOf(draft).filter(({ held }) => held === undefined),
+    nodeWorkOf(draft).filter(({ held }) => held === undefined),
     topology.secure.acl,
     {
       late,
@@ -185,9 +185,9 @@ const registerServices = phase((builder, draft) => {
 
 /** Lets containers and hosts resolve names through Consul. */
 const configureDns = phase((builder, draft) => {
-  const works = worksOf(draft);
+  const works = nodeWorkOf(draft);
   const held = new Set(works.flatMap((work) => (work.held === undefined ? [] : [work.node.datacenter])));
-  addNames(
+  addDnsSteps(
     builder,
     works.filter(({ node }) => !held.has(node.datacenter)),
   );
@@ -195,8 +195,8 @@ const configureDns = phase((builder, draft) => {
 
 /** Removes tokens of former nodes and firewall rules that are no longer needed. Skipped without a leader: membership is then unknown. */
 const revokeFormerAccess = phase((builder, draft) => {
-  if (stoppedIn(draft).length > 0) return;
-  const works = worksOf(draft);
+  if (leaderlessDatacenters(draft).length > 0) return;
+  const works = nodeWorkOf(draft);
   const { membership } = draft;
   const former = [...membership.leaving.filter(({ moved }) => !moved), ...membership.gone];
   const nodes = former.map(({ name }) => name);
@@ -214,7 +214,7 @@ const setMinQuorum = phase((builder, draft) => {
       builder,
       draft.nodes.filter(({ datacenter }) => datacenter === name),
       draft.facts,
-      worksOf(draft),
+      nodeWorkOf(draft),
       draft.options.minQuorum,
     );
 });
@@ -226,7 +226,7 @@ const configureAutopilot = phase((builder, { datacenters, facts, topology }) => 
 
 /** Starts or removes the timers for daily snapshots, once the agents run. */
 const scheduleSnapshots = phase((builder, draft) => {
-  const works = worksOf(draft);
+  const works = nodeWorkOf(draft);
   const make = (): readonly string[] => {
     const made = builder.steps.findLast(({ action }) => action.kind === 'acl-tokens');
     return made === undefined ? tokenMaker(builder, draft)(builder.steps.map(({ id }) => id)) : [made.id];
@@ -234,18 +234,20 @@ const scheduleSnapshots = phase((builder, draft) => {
   const remove = (node: string): readonly string[] =>
     hasAcls(draft) ? addNodeTokenRemoval(builder, draft, [node], [snapshotToken(node)]) : [];
   // Agents that reject the read token report no leader, although there is one.
-  const led = stoppedIn(draft).length === 0 || aclSeen(draft.facts) !== undefined;
+  const led = leaderlessDatacenters(draft).length === 0 || aclSeen(draft.facts) !== undefined;
   addTimers(builder, works, led ? { make, remove } : null);
 });
 
 /** Starts, recreates or removes the registrars. Without a leader they stay as they are. */
 const deployRegistrars = phase((builder, draft) => {
-  if (stoppedIn(draft).length === 0 || aclSeen(draft.facts) !== undefined)
+  if (leaderlessDatacenters(draft).length === 0 || aclSeen(draft.facts) !== undefined)
     addRegistrars(builder, draft, tokenMaker(builder, draft));
 });
 
 /** Removes containers that an interrupted recreation left. */
-const removeLeftoverContainers = phase((builder, draft) => addAsideRemovals(builder, worksOf(draft)));
+const removeLeftoverContainers = phase((builder, draft) =>
+  addBackupContainerRemovals(builder, nodeWorkOf(draft)),
+);
 
 /** Repeats the checks that failed in an earlier run. */
 const repeatFailedChecks = phase(addFailedChecks);
@@ -254,17 +256,17 @@ const repeatFailedChecks = phase(addFailedChecks);
 const reportConsequences = phase((builder, draft) => {
   const { nodes, facts, rollOut, options } = draft;
   writesStop(builder, nodes, facts);
-  refuseLegacyTokens(builder, worksOf(draft), options.secrets?.legacy);
-  upgradeNote(builder, worksOf(draft));
-  askedIssue(builder, rollOut, options.secrets?.asked);
+  refuseLegacyTokens(builder, nodeWorkOf(draft), options.secrets?.legacy);
+  upgradeNote(builder, nodeWorkOf(draft));
+  unfulfilledRequestIssue(builder, rollOut, options.secrets?.asked);
 });
 
 /** Reports the changes that are deferred in datacenters without a leader. */
 const reportLeaderless = phase((builder, draft) => {
   const alone = !draft.steps.some(changesHost);
   const restarts = draft.rollOut.change !== 'none';
-  for (const datacenter of stoppedIn(draft))
-    sayLeaderless(builder, datacenter, { restarts, alone, cluster: draft.topology.name });
+  for (const datacenter of leaderlessDatacenters(draft))
+    addLeaderlessIssues(builder, datacenter, { restarts, alone, cluster: draft.topology.name });
 });
 
 /** Reports servers that were declared lost and have returned, and the old hosts of moved nodes. */

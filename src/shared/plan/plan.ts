@@ -2,7 +2,7 @@ import { digestOf } from '../digest.js';
 import { changesIn, type Message, msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { PlanBuilder } from './builder.js';
-import { NO_LEADER } from './cluster/life.js';
+import { NO_LEADER } from './cluster/leadership.js';
 import { draftOf } from './draft.js';
 import type { Facts } from './facts.js';
 import { ADOPTED_STAYS } from './host/issues.js';
@@ -71,11 +71,11 @@ export function changesOn(plan: Plan): Message {
 }
 
 /** Returns the issues that prevent a plan from being applied. */
-export const stoppers = (plan: Pick<Plan, 'issues'>): readonly PlanIssue[] =>
+export const blockingIssues = (plan: Pick<Plan, 'issues'>): readonly PlanIssue[] =>
   plan.issues.filter(({ severity }) => severity === 'blocker' || severity === 'conflict');
 
 /** Returns whether an issue reports something that the plan leaves out: once applied, the hosts still differ from the document. */
-export const leftOut = ({ code }: Pick<PlanIssue, 'code'>): boolean => LEFT_OUT.has(code);
+export const isOmission = ({ code }: Pick<PlanIssue, 'code'>): boolean => LEFT_OUT.has(code);
 
 const LEFT_OUT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'host-unreachable',
@@ -88,10 +88,10 @@ const LEFT_OUT: ReadonlySet<IssueCode> = new Set<IssueCode>([
  * Returns whether the hosts match the document: no changes, no blocker or conflict, and nothing skipped, such as a host. An adopted
  * container with another image does not match, but apply never changes it, so this is not an apply failure.
  */
-export const isAsWanted = (plan: Plan): boolean =>
+export const isConverged = (plan: Plan): boolean =>
   changeCount(plan) === 0 &&
-  stoppers(plan).length === 0 &&
-  !plan.issues.some((issue) => leftOut(issue) || issue.code === ADOPTED_STAYS);
+  blockingIssues(plan).length === 0 &&
+  !plan.issues.some((issue) => isOmission(issue) || issue.code === ADOPTED_STAYS);
 
 /** Returns the message for a plan without changes whose hosts do not match the document. */
 export const nothingPlanned = ({ issues }: Pick<Plan, 'issues'>): Message =>

@@ -3,8 +3,8 @@ import { type FileSettings, fileSettingsOf, withFileSettings } from '../desired/
 import { desiredNodes } from '../desired/index.js';
 import { sha256Hex } from '../digest.js';
 import type { Topology } from '../topology/types.js';
+import { discoveredSettings } from './discovered.js';
 import type { Facts, ReachableFacts } from './facts.js';
-import { foundOf } from './found.js';
 import { digestAt } from './host/files.js';
 
 /**
@@ -40,7 +40,7 @@ export function presentSettings(
     if (fileSettings !== undefined && isCurrent) return fileSettings;
   }
   const digests = new Set(servers.map((server) => digestAt(server, path)));
-  const found = foundOf(topology, facts);
+  const found = discoveredSettings(topology, facts);
   return candidates(fileSettingsOf(topology)).find((settings) =>
     desiredNodes(withFileSettings(topology, settings), found).some(({ files }) =>
       files.some((file) => file.path === path && digests.has(sha256Hex(file.content))),

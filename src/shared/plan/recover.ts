@@ -8,14 +8,14 @@ import { msg, suggest } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { firstWith, has } from '../versions/index.js';
 import { PlanBuilder } from './builder.js';
-import { lifeOf } from './cluster/life.js';
+import { leadershipOf } from './cluster/leadership.js';
 import { noteOldHosts } from './cluster/old-hosts.js';
 import { type MissingServer, type Outage, outageOf, peersText, type Survivor } from './cluster/outage.js';
 import { dataDirectory } from './cluster/rejoin-age.js';
 import { addWipes } from './cluster/returned.js';
 import { addQuorum } from './cluster/steps.js';
+import { discoveredSettings } from './discovered.js';
 import type { Facts, GoneServer } from './facts.js';
-import { foundOf } from './found.js';
 import { changeableBlockers } from './host/issues.js';
 import { addRecord } from './host/steps.js';
 import type { IssueCode } from './issue-codes.js';
@@ -37,12 +37,12 @@ const isUnconfirmed =
 
 /** Returns the datacenters without a leader that once had one. */
 function outagesOf(topology: Topology, facts: Facts, gone: readonly string[]): readonly Outage[] {
-  const nodes = desiredNodes(topology, foundOf(topology, facts));
+  const nodes = desiredNodes(topology, discoveredSettings(topology, facts));
   return topology.datacenters.flatMap(({ name }) => {
     const own = nodes.filter(({ datacenter }) => datacenter === name);
     const servers = own.filter(({ role }) => role === 'server');
     const silent = servers.every(({ host }) => facts[host]?.reachable !== true);
-    return silent || lifeOf(own, facts) === 'leaderless' ? [outageOf(name, servers, facts, gone)] : [];
+    return silent || leadershipOf(own, facts) === 'leaderless' ? [outageOf(name, servers, facts, gone)] : [];
   });
 }
 

@@ -7,19 +7,19 @@ import { RaftyardError } from '../errors.js';
 import { boundKeys, portableConfig, withPresentSettings } from '../features/agent-config/plan-twin.js';
 import { mapConfigs } from '../features/agent-config/settings.js';
 import { withDefaultRegistrarImage, withPresentRegistrar } from '../features/registrar/plan-twin.js';
-import { type Message, msg, named } from '../text/index.js';
+import { type Message, msg, nameList } from '../text/index.js';
 import type { ApiExposure, Datacenter, Node, Topology } from '../topology/types.js';
 import type { ContainerFacts, Facts, ReachableFacts } from './facts.js';
 import { presentSettings } from './present-settings.js';
 import { changesHost, STEP_KINDS } from './step-kinds.js';
 import type { Plan, Step } from './types.js';
 
-const MOST_HOSTS = 9;
+const MAX_HOSTS = 9;
 
 /** Returns whether an agent option is portable to other hosts. */
 const isPortable = (option: string): boolean => !/^-[\w-]*(bind|join|advertise|cidrs)/.test(option);
 
-export interface Miniature {
+export interface RehearsalTopology {
   readonly datacenter: string;
   /** null: nothing runs there yet. */
   readonly before: Topology | null;
@@ -114,7 +114,7 @@ function present(
  * Returns a scaled-down copy of the datacenter that a plan changes most: all servers, and as many clients as fit, changed ones first.
  * @throws RaftyardError blocked if its current state cannot be reproduced
  */
-export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Miniature {
+export function rehearsalTopology(topology: Topology, facts: Facts, plan: Plan): RehearsalTopology {
   const changed = new Set(
     plan.steps.flatMap(({ host, action }) => (STEP_KINDS[action.kind].changesHost ? host : [])),
   );
@@ -136,7 +136,7 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
   if (unknown.length > 0)
     throw new RaftyardError(
       'blocked',
-      msg`cannot create a twin: on ${named(unknown)}, the agent does not respond or was not started by Raftyard`,
+      msg`cannot create a twin: on ${nameList(unknown)}, the agent does not respond or was not started by Raftyard`,
     );
   const all = [...nodes, ...running.map(({ node }) => node)];
   const servers = new Set(all.flatMap(({ role, host }) => (role === 'server' ? host : [])));
@@ -147,7 +147,7 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
       ...all.map(({ host }) => host),
     ]),
   ];
-  const kept = new Set(ranked.slice(0, Math.max(MOST_HOSTS, servers.size)));
+  const kept = new Set(ranked.slice(0, Math.max(MAX_HOSTS, servers.size)));
   const after: Topology = {
     ...plain,
     agentOptions: plain.agentOptions.filter(isPortable),
@@ -200,7 +200,7 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
         : [msg`agent options that contain addresses`]),
       ...(bound.length === 0 ? [] : [msg`these config keys: ${bound}`]),
       ...(others.length === 0 ? [] : [msg`WAN gossip, and the other datacenters: ${others}`]),
-      ...(kept.size === ranked.length ? [] : [msg`the clients on ${named(ranked.slice(kept.size))}`]),
+      ...(kept.size === ranked.length ? [] : [msg`the clients on ${nameList(ranked.slice(kept.size))}`]),
       ...(dns === undefined && nodes.every(({ services }) => services === undefined)
         ? []
         : [msg`services, their checks, and DNS`]),
@@ -212,7 +212,7 @@ export function miniatureOf(topology: Topology, facts: Facts, plan: Plan): Minia
 const OF_HOSTS = /^(firewall-|image-|docker-chains|directory)/;
 
 /** Returns the changes of a plan on these hosts that another plan does not make. */
-export function stepsBeyond(plan: Plan, other: Plan, hosts: readonly string[]): readonly Step[] {
+export function unrehearsedSteps(plan: Plan, other: Plan, hosts: readonly string[]): readonly Step[] {
   // systemd files are named after the cluster ID, which differs in a twin cluster.
   const keyOf = ({ host, action }: Step, { clusterId }: Plan): string =>
     `${host} ${action.kind} ${'path' in action ? action.path.replace(clusterId.slice(0, 8), '') : ''}`;

@@ -5,7 +5,7 @@
 import { imageFamily, isEnterprise, listensOn, parseAgentCommand } from '../consul/index.js';
 import { desiredNodes } from '../desired/index.js';
 import { RaftyardError } from '../errors.js';
-import { type Message, msg, suggest, durationText } from '../text/index.js';
+import { durationText, type Message, msg, suggest } from '../text/index.js';
 import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import {
@@ -19,19 +19,19 @@ import {
   withoutTag,
 } from '../values/index.js';
 import {
+  BEHAVIOUR_CHANGES,
   CAPABILITIES,
   type Capability,
   faultsOf,
+  intermediateVersions,
   isOutOfSupport,
   isUntried,
-  stopsBetween,
-  TURNS,
   upgradeProblem,
 } from '../versions/index.js';
 import type { Facts } from './facts.js';
 import { existingContainer, isOurs } from './host/compare.js';
-import { leftOut } from './plan.js';
-import { type LegacyTokens, legacyWords } from './security/legacy-tokens.js';
+import { isOmission } from './plan.js';
+import { type LegacyTokens, legacyTokensText } from './security/legacy-tokens.js';
 import type { Plan } from './types.js';
 
 export interface UpgradeStop {
@@ -44,7 +44,7 @@ export interface UpgradeStop {
   readonly warnings: readonly Message[];
 }
 
-export interface UpgradeWay {
+export interface UpgradePath {
   /** The oldest version that runs. */
   readonly from: string;
   readonly to: string;
@@ -60,7 +60,7 @@ export interface PastUpgrade {
 }
 
 /** A cluster's upgrade path, with the facts from its hosts. */
-export interface ClusterWay extends UpgradeWay {
+export interface ClusterWay extends UpgradePath {
   /** Agents that do not run the version yet. */
   readonly behind: readonly Behind[];
   /** Absent if none is recorded. */
@@ -84,7 +84,7 @@ export interface UpgradeTask {
 
 /** Describes the procedure of every upgrade, and the parts that cannot be undone. */
 export const UPGRADE_ORDER = msg`All hosts fetch the images first. Then, for each version, a snapshot is saved and the agents are recreated one at a time.`;
-export const NO_WAY_BACK = msg`An upgrade cannot be undone: an earlier Consul may not be able to read the data. To go back, restore a snapshot into a new cluster.`;
+export const NO_DOWNGRADE = msg`An upgrade cannot be undone: an earlier Consul may not be able to read the data. To go back, restore a snapshot into a new cluster.`;
 
 const refuse = (message: Message, hint: Message): RaftyardError =>
   new RaftyardError('usage', message, { hint });
@@ -165,8 +165,8 @@ function changesBetween(
       : [msg`Agents also listen on port ${opened}, which no other program may use`]),
     ...(closed.length === 0 ? [] : [msg`Agents no longer listen on port ${closed}`]),
     ...found.values(),
-    ...TURNS.filter(({ since }) => crossed(since, from, to)).flatMap(({ what, legacyAcl }) =>
-      legacyAcl !== true ? what : legacy === undefined ? [] : (legacyWords(legacy) ?? []),
+    ...BEHAVIOUR_CHANGES.filter(({ since }) => crossed(since, from, to)).flatMap(({ what, legacyAcl }) =>
+      legacyAcl !== true ? what : legacy === undefined ? [] : (legacyTokensText(legacy) ?? []),
     ),
   ];
 }
@@ -227,38 +227,42 @@ export function leftOutText({ behind }: Pick<ClusterWay, 'behind'>): Message | n
 }
 
 /** Returns whether a run completed its plan, skipping at most these hosts. */
-export function didAllBut(
+export function completedExcept(
   hosts: readonly string[],
   { issues }: Pick<Plan, 'issues'>,
   { result, failed }: { readonly result: string; readonly failed: readonly unknown[] },
 ): boolean {
   if (result === 'done' || result === 'cancelled' || failed.length > 0) return result === 'done';
-  const out = issues.filter(leftOut);
+  const out = issues.filter(isOmission);
   return (
     out.length > 0 && out.every(({ code, host = '' }) => code === 'host-unreachable' && hosts.includes(host))
   );
 }
 
 /** Returns the versions that run, oldest first; that of the document's image if none is known. */
-function sorted({ image }: Topology, told: readonly string[]): readonly string[] {
+function sorted({ image }: Topology, reportedVersions: readonly string[]): readonly string[] {
   const named = imageFamily(image).version;
-  return told.length > 0 ? [...told].sort(byVersion) : named === undefined ? [] : [named];
+  return reportedVersions.length > 0
+    ? [...reportedVersions].sort(byVersion)
+    : named === undefined
+      ? []
+      : [named];
 }
 
 /**
  * Returns the upgrade path to a version. An interrupted upgrade resumes: the path starts at the oldest agent and skips versions that
  * another agent has passed.
- * @param told versions of the agents, in any order; empty if none is known
+ * @param reportedVersions versions of the agents, in any order; empty if none is known
  * @param to full version, `1.18.2`
  * @param legacy undefined if the cluster cannot have such tokens
  * @throws RaftyardError usage if there is no upgrade path
  */
-export function upgradeWay(
+export function planUpgradePath(
   topology: Topology,
-  told: readonly string[],
+  reportedVersions: readonly string[],
   to: string,
   legacy?: LegacyTokens,
-): UpgradeWay {
+): UpgradePath {
   const { image } = topology;
   const wanted = parseVersion(to);
   if (wanted?.patch === undefined || !/^[\d.]+$/.test(to))
@@ -266,7 +270,7 @@ export function upgradeWay(
       msg`${to} is not a full Consul version`,
       msg`Use a full version, such as --to 1.18.2. See docs/reference/consul-versions.md for the list.`,
     );
-  const running = sorted(topology, told);
+  const running = sorted(topology, reportedVersions);
   const [from, newest] = [running.at(0), running.at(-1)];
   if (from === undefined || newest === undefined)
     throw refuse(
@@ -274,7 +278,7 @@ export function upgradeWay(
       msg`Start its agents first. The cluster’s status shows what is wrong${suggest('status')}.`,
     );
   const enterprise = isEnterprise(image, from);
-  const stops = stopsBetween(from, to, enterprise);
+  const stops = intermediateVersions(from, to, enterprise);
   const named = parseVersion(versionNamed(image) ?? '');
   // Tags of other repositories are not necessarily Consul versions. After an interruption, the document can name a version that no agent
   // runs yet.

@@ -4,13 +4,13 @@ import { groupBy } from '../group-by.js';
 import { groupsOf, ownNames } from '../plan/groups.js';
 import { traitsOf } from '../plan/step-kinds.js';
 import type { Plan } from '../plan/types.js';
-import { msg, patternOf, type Text, type Told, together } from '../text/index.js';
+import { mergeTexts, msg, type NamedText, patternOf, type Text } from '../text/index.js';
 import type { ApplySummary } from './types.js';
 
 /** Heading for the steps that did not start. */
-export const NOT_BEGUN = msg`Not started as a result:`;
+export const NOT_STARTED = msg`Not started as a result:`;
 /** Hint shown after a failure. */
-export const GOES_ON = msg`Completed steps are kept. Fix the cause and run this again to continue.`;
+export const RETRY_HINT = msg`Completed steps are kept. Fix the cause and run this again to continue.`;
 
 export interface Cause {
   /** Includes the host only if a single host is affected. */
@@ -36,14 +36,17 @@ export function causesOf(steps: Plan['steps'], failed: ApplySummary['failed']): 
     const earlier = needs.flatMap((id) => failures.get(id) ?? [])[0];
     return earlier === undefined ? failure : rootOf(earlier);
   };
-  const tell = ({ host, step }: Failure, text: Text = ''): Told => ({
+  const toNamedText = ({ host, step }: Failure, text: Text = ''): NamedText => ({
     text,
     own: [host, planned.get(step)?.node ?? host],
   });
   /** Ignore numbers: errors with the same cause differ in ports, byte counts and times. */
   const reasonOf = (root: Failure): string => {
     const { code, message, hint } = root.error;
-    return `${code} ${patternOf(tell(root, message))} ${patternOf(tell(root, hint))}`.replaceAll(/\d+/g, '#');
+    return `${code} ${patternOf(toNamedText(root, message))} ${patternOf(toNamedText(root, hint))}`.replaceAll(
+      /\d+/g,
+      '#',
+    );
   };
   const caused = failed.map((failure) => ({ failure, root: rootOf(failure) }));
   return [...groupBy(caused, ({ root }) => reasonOf(root)).values()].map((same) => {
@@ -58,8 +61,10 @@ export function causesOf(steps: Plan['steps'], failed: ApplySummary['failed']): 
     return {
       error: {
         ...error,
-        message: together(roots.map((root) => tell(root, root.error.message))),
-        ...(hint === undefined ? {} : { hint: together(roots.map((root) => tell(root, root.error.hint))) }),
+        message: mergeTexts(roots.map((root) => toNamedText(root, root.error.message))),
+        ...(hint === undefined
+          ? {}
+          : { hint: mergeTexts(roots.map((root) => toNamedText(root, root.error.hint))) }),
         ...(hosts.length === 1 && first.host !== '' ? { host: first.host } : {}),
       },
       hosts,
@@ -78,6 +83,6 @@ export function hostStates(
   const ended = Object.entries(hosts).map(([host, text]) => ({ host, text, own: own.get(host) ?? [] }));
   return [...groupBy(ended, patternOf).values()].map((alike) => ({
     hosts: alike.map(({ host }) => host),
-    text: together(alike),
+    text: mergeTexts(alike),
   }));
 }

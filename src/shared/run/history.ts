@@ -42,19 +42,19 @@ export const unreadNote = ({ unread }: History): Message =>
   msg`Could not reach ${unread}: runs recorded only there are missing.`;
 
 /** Number of runs that a host keeps: preflight reads them with the rest of its state. */
-const MOST_RUNS = 30;
+const MAX_RUNS = 30;
 /** Operations on single agents are counted separately, so that frequent maintenance does not push out the other runs. */
-const MOST_ON_AGENT = 15;
+const MAX_ON_AGENT = 15;
 /** The same for direct access, which scripts may use often. */
-const MOST_DIRECT = 15;
-const MOST_TITLES = 3;
+const MAX_DIRECT = 15;
+const MAX_TITLES = 3;
 
 type Titles = Required<Pick<RecordedRun, 'what' | 'titles'>>;
 
 /** Returns the first few distinct titles in the form that a record holds them. */
 export function recordedTitles(titles: readonly Message[]): Titles {
-  const told = [...new Map(titles.map((title) => [english(title), title]))].slice(0, MOST_TITLES);
-  return { what: told.map(([words]) => words), titles: told.map(([, title]) => title) };
+  const distinct = [...new Map(titles.map((title) => [english(title), title]))].slice(0, MAX_TITLES);
+  return { what: distinct.map(([text]) => text), titles: distinct.map(([, title]) => title) };
 }
 
 /** Returns the steps that the history lists, the most descriptive one first. */
@@ -64,13 +64,13 @@ export const rankedSteps = (steps: readonly Step[]): readonly Step[] =>
     .sort((a, b) => (traitsOf(a).historyRank ?? 0) - (traitsOf(b).historyRank ?? 0));
 
 /** Returns the titles of the steps that best describe a plan. */
-export function tellingTitles({ steps }: Pick<Plan, 'steps'>): Titles {
+export function mainTitles({ steps }: Pick<Plan, 'steps'>): Titles {
   return recordedTitles(rankedSteps(steps).map(({ title }) => title));
 }
 
 /** Returns the titles that describe the completed steps of a run; those of minor changes if there were no others. */
 export function doneTitles(done: readonly Step[]): Titles {
-  const main = tellingTitles({ steps: done });
+  const main = mainTitles({ steps: done });
   return main.titles.length > 0 ? main : recordedTitles(done.filter(changesHost).map(({ title }) => title));
 }
 
@@ -123,9 +123,9 @@ export function withRun(runs: readonly RecordedRun[], run: RecordedRun): readonl
   const onAgent = ({ operation }: RecordedRun): boolean => ON_AGENT.some((one) => one === operation);
   const direct = ({ operation }: RecordedRun): boolean => DIRECT_ACCESS.some((one) => one === operation);
   const kept = new Set([
-    ...all.filter((one) => !onAgent(one) && !direct(one)).slice(-MOST_RUNS),
-    ...all.filter(direct).slice(-MOST_DIRECT),
-    ...all.filter(onAgent).slice(-MOST_ON_AGENT),
+    ...all.filter((one) => !onAgent(one) && !direct(one)).slice(-MAX_RUNS),
+    ...all.filter(direct).slice(-MAX_DIRECT),
+    ...all.filter(onAgent).slice(-MAX_ON_AGENT),
   ]);
   return all.filter((one) => kept.has(one));
 }

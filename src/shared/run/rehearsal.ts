@@ -1,5 +1,5 @@
 /** Report of a rehearsal: a plan applied to a twin cluster on practice hosts. Pure. */
-import { type Message, msg, durationText } from '../text/index.js';
+import { durationText, type Message, msg } from '../text/index.js';
 
 /** Results of the test writes and reads during the rehearsal. */
 export interface Traffic {

@@ -1,5 +1,5 @@
 /** The upgrade workflow. The command line and the window both run it, and supply only an {@link UpgradeUi}. */
-import { type ClusterWay, didAllBut, hostsLeftOut, type UpgradeTask } from '../plan/index.js';
+import { type ClusterWay, completedExcept, hostsLeftOut, type UpgradeTask } from '../plan/index.js';
 import type { Plan, PlanIssue } from '../plan/types.js';
 import { setField } from '../topology/index.js';
 import type { ApplySummary } from './types.js';
@@ -67,7 +67,7 @@ export async function runUpgrade(
       },
     });
     if (outcome === 'not-applied') return { task, result: 'cancelled' };
-    if (outcome !== 'unchanged' && !didAllBut(skipped, outcome.plan, outcome.summary))
+    if (outcome !== 'unchanged' && !completedExcept(skipped, outcome.plan, outcome.summary))
       return { task, result: outcome.summary.result };
     if (changesAgents) confirmed = text;
   }

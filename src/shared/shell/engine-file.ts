@@ -33,7 +33,7 @@ const isTexts = (value: unknown): value is string[] =>
   Array.isArray(value) && value.every((entry) => typeof entry === 'string');
 
 /** Returns the line of a syntax error, if known. The parser's own message may quote the text, including a password. */
-function placeOf(text: string, error: unknown): Message {
+function errorLine(text: string, error: unknown): Message {
   const at = /position (\d+)/.exec(String((error as Error).message))?.[1];
   if (at === undefined) return msg`it is not valid JSON`;
   return msg`it is not valid JSON (line ${text.slice(0, Number(at)).split('\n').length})`;
@@ -45,7 +45,7 @@ function parseJson(text: string): { readonly value: Json } | { readonly problem:
     const value: unknown = JSON.parse(text);
     return isObject(value) ? { value } : { problem: msg`it does not contain a JSON object` };
   } catch (error) {
-    return { problem: placeOf(text, error) };
+    return { problem: errorLine(text, error) };
   }
 }
 

@@ -6,7 +6,7 @@
  * while the processes are read (other requests to the same agent) do not count: the connection to verify stays open all the time.
  * Source: https://docs.kernel.org/networking/proc_net_tcp.html
  */
-export const LISTENER_PROOF = `port=$(printf %04X "$1"); space=$(readlink "/proc/$2/ns/pid") || exit 86
+export const LISTENER_CHECK = `port=$(printf %04X "$1"); space=$(readlink "/proc/$2/ns/pid") || exit 86
 [ "$space" != "$(readlink /proc/self/ns/pid)" ] || exit 86
 number=$(printf %s "$space" | tr -cd 0-9)
 sockets() {
@@ -29,5 +29,5 @@ done
 [ -n "$found" ] || exit 86
 shift 2; [ $# = 0 ] || exec "$@"`;
 
-/** Exit code of {@link LISTENER_PROOF} if another program has the port. */
-export const STRANGER = 86;
+/** Exit code of {@link LISTENER_CHECK} if another program has the port. */
+export const FOREIGN_LISTENER = 86;

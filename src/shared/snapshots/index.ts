@@ -1,7 +1,7 @@
 /** Snapshot metadata, and the age limit for scheduled snapshots. */
 export { RecordCounter } from './state.js';
+export { drillVerdict, restoredText, restoreText } from './text.js';
 export * from './types.js';
-export { drillVerdict, restoredWords, restoreWords } from './words.js';
 
 /** Allow one missed daily snapshot: a host that was down catches up later. */
 const TOO_OLD_MS = 48 * 3600_000;

@@ -42,7 +42,7 @@ const TYPES: Readonly<Record<number, string>> = {
 const WHOLE: ReadonlySet<string> = new Set(['Register', 'ConnectCAConfig']);
 
 /** Limits memory use; no service record is this large. */
-const MOST_WHOLE = 1 << 20;
+const MAX_WHOLE = 1 << 20;
 
 /** Marks types that older servers may ignore. */
 const IGNORABLE = 0x80;
@@ -168,7 +168,7 @@ export class RecordCounter {
     }
     if (this.#complete || !this.#readable || !WHOLE.has(this.#type)) return;
     this.#bytes = joined(this.#bytes, bytes.subarray(from));
-    if (this.#bytes.length > MOST_WHOLE) this.#type = '';
+    if (this.#bytes.length > MAX_WHOLE) this.#type = '';
   }
 
   /** Returns the number of records of each type; null if the state has an unknown form. */

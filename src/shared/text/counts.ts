@@ -18,4 +18,4 @@ export const serversIn = (n: number): Message => plural(n, msg`1 server`, msg`${
 /** Returns `1 step` or `2 steps`. */
 export const stepsIn = (n: number): Message => plural(n, msg`1 step`, msg`${n} steps`);
 /** Returns the message with the number of collapsed findings. */
-export const moreAlike = (n: number): Message => msg`${n} more like this`;
+export const moreSimilar = (n: number): Message => msg`${n} more like this`;

@@ -1,5 +1,5 @@
 /** Renders messages in the supported languages. */
-import { type Catalogue, render, type Said, said, type Text } from './message.js';
+import { type Catalogue, type Rendered, render, renderMessages, type Text } from './message.js';
 
 /** BCP 47; any other language falls back to English. */
 export type Language = 'en' | 'zh';
@@ -21,4 +21,5 @@ export async function loadLanguage(language: Language): Promise<void> {
 export const format = (text: Text, language: string): string => render(text, catalogues[language]);
 
 /** Returns the value with every message in it rendered in the given language. */
-export const formatAll = <T>(value: T, language: string): Said<T> => said(value, catalogues[language]);
+export const formatAll = <T>(value: T, language: string): Rendered<T> =>
+  renderMessages(value, catalogues[language]);

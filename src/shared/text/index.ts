@@ -1,8 +1,8 @@
 export { actionsOf, type HintAction, suggest, withoutCommands } from './actions.js';
-export { causeOf, folded, type Noted, subjectOf } from './alike.js';
 export * from './counts.js';
 export { format, formatAll, type Language, loadLanguage, resolveLanguage } from './format.js';
 export * from './locale.js';
+export { mergeTexts, type NamedText, nameList, patternOf } from './merge.js';
 export {
   english,
   isMessage,
@@ -10,9 +10,9 @@ export {
   type MessageValue,
   msg,
   plural,
-  type Said,
-  said,
+  type Rendered,
+  renderMessages,
   strong,
   type Text,
 } from './message.js';
-export { named, patternOf, type Told, together } from './together.js';
+export { causeOf, type FindingLike, groupSimilar, subjectOf } from './similar.js';

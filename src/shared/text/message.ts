@@ -78,18 +78,19 @@ export const isList = (value: MessageValue): value is readonly MessageValue[] =>
 export const english = (text: Text): string => render(text);
 
 /** Type of a value after its messages were rendered. */
-export type Said<T> = T extends Message
+export type Rendered<T> = T extends Message
   ? string
   : T extends (...args: never[]) => unknown
     ? T
     : T extends readonly unknown[]
-      ? { readonly [K in keyof T]: Said<T[K]> }
+      ? { readonly [K in keyof T]: Rendered<T[K]> }
       : T extends object
-        ? { readonly [K in keyof T]: Said<T[K]> }
+        ? { readonly [K in keyof T]: Rendered<T[K]> }
         : T;
 
 /** Returns the value with every message in it rendered as text. */
-export const said = <T>(value: T, catalogue?: Catalogue): Said<T> => deep(value, catalogue) as Said<T>;
+export const renderMessages = <T>(value: T, catalogue?: Catalogue): Rendered<T> =>
+  deep(value, catalogue) as Rendered<T>;
 
 function deep(value: unknown, catalogue: Catalogue | undefined): unknown {
   if (isMessage(value)) return render(value, catalogue);

@@ -100,7 +100,7 @@ function checkPlaces(report: Report, nodes: readonly DraftNode[]): void {
 }
 
 /** A suggestion compares a name with that of every host: among thousands, only the first unknown names get one. */
-const MOST_COMPARED = 20_000;
+const MAX_COMPARED = 20_000;
 
 function checkReferences(report: Report, hosts: readonly DraftHost[], nodes: readonly DraftNode[]): void {
   const names = new Set(hosts.flatMap((h) => h.name ?? []));
@@ -111,7 +111,7 @@ function checkReferences(report: Report, hosts: readonly DraftHost[], nodes: rea
     used.add(name);
     if (names.has(name)) return;
     compared += names.size;
-    const candidates = compared <= MOST_COMPARED ? names : [];
+    const candidates = compared <= MAX_COMPARED ? names : [];
     report.add('unknown-host', path, () => didYouMean(sentence(show(name)), name, candidates));
   };
   for (const node of nodes)

@@ -9,7 +9,7 @@ import type { Report } from './report.js';
 import { show } from './text.js';
 
 /** Agent options that would move Consul's DNS away from the queried address. */
-const IN_THE_WAY = /^--?(dns-port|domain|client)(=|$)/;
+const CONFLICTING_OPTIONS = /^--?(dns-port|domain|client)(=|$)/;
 
 const hasDockerCheck = (draft: Draft): boolean =>
   draft.datacenters.some(({ nodes }) =>
@@ -73,7 +73,7 @@ export function checkDns(value: unknown, draft: Draft, report: Report): void {
       msg`progrium/consul answers DNS queries on every address; without a firewall, anyone can use it to resolve any name on the internet`,
     );
   for (const [path, option] of agentOptions(value))
-    if (IN_THE_WAY.test(option))
+    if (CONFLICTING_OPTIONS.test(option))
       report.add(
         'dns-option',
         path,

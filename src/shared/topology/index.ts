@@ -22,11 +22,11 @@ export { writtenAt } from './lenient.js';
 export { type DocumentModel, readModel, readTopology, sshSettings } from './read.js';
 export { MAX_FINDINGS } from './report.js';
 export {
+  FULLY_SECURED,
   isSecured,
   NOT_SECURED,
   SECURE_PARTS,
   type SecurePart,
-  WHOLLY_SECURED,
 } from './secure-parts.js';
 export { serialiseTopology } from './serialise.js';
 export * from './service-edits.js';

@@ -20,7 +20,7 @@ export const SECURE_PARTS = ['gossip', 'tls', 'acl'] as const satisfies readonly
 export const NOT_SECURED: Secure = { gossip: false, tls: false, acl: false };
 
 /** Default for new clusters, if style and image support it. */
-export const WHOLLY_SECURED: Secure = { gossip: true, tls: true, acl: true };
+export const FULLY_SECURED: Secure = { gossip: true, tls: true, acl: true };
 
 /** Returns whether any part is enabled. */
 export const isSecured = (secure: Secure): boolean => SECURE_PARTS.some((part) => secure[part]);

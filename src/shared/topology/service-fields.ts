@@ -22,7 +22,7 @@ const problem = (code: string, message: Message): Problem => ({ code, message })
 export const anyText: Rule = () => undefined;
 
 /** Consul has no limit for one text; the whole definition has to fit into a Raft entry of 512 KiB. */
-const MOST_TEXT_BYTES = 65_536;
+const MAX_TEXT_BYTES = 65_536;
 
 const withinBytes =
   (most: number): Rule =>
@@ -37,7 +37,7 @@ const withinBytes =
   };
 
 /** Returns the schema of a text that may be empty; with `lines`, it may also contain line breaks and tabs. */
-export const freeText = ({ lines = false, bytes = MOST_TEXT_BYTES } = {}) =>
+export const freeText = ({ lines = false, bytes = MAX_TEXT_BYTES } = {}) =>
   z.string().superRefine((value, context) => {
     const found = (lines ? isUnprintable(value) : hasControlCharacters(value))
       ? problem(
@@ -122,7 +122,7 @@ export const duration: Rule = (v) => {
 };
 
 const META_KEY = /^[a-zA-Z0-9_-]{1,128}$/;
-const MOST_META = 64;
+const MAX_META = 64;
 /** Consul's documentation and error message say characters, but it counts bytes. */
 export const META_VALUE_BYTES = 512;
 
@@ -146,6 +146,6 @@ export const nodeMetaOption: Rule = (v) => {
 /** https://developer.hashicorp.com/consul/docs/reference/service#meta */
 export function metaKeys(meta: Readonly<Record<string, string>>, context: z.RefinementCtx): void {
   const keys = Object.keys(meta);
-  if (keys.length > MOST_META) refuse(context, problem('too-many', tooMany(MOST_META)));
+  if (keys.length > MAX_META) refuse(context, problem('too-many', tooMany(MAX_META)));
   for (const key of keys) if (!isMetaKey(key)) refuse(context, badMetaKey(key), [key]);
 }

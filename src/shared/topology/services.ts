@@ -13,9 +13,9 @@ import { type AnyCheckKind, kindsOf } from './services-shape.js';
 import { show } from './text.js';
 
 /** Consul's minimum interval; shorter ones are raised to it. https://developer.hashicorp.com/consul/docs/reference/service/health-check */
-const LEAST_INTERVAL_MS = 1000;
+const MIN_INTERVAL_MS = 1000;
 /** With a shorter TTL, a service is busy reporting, and a single late report makes it critical. */
-const LEAST_TTL_MS = 5000;
+const MIN_TTL_MS = 5000;
 
 const runsCommands = (kind: AnyCheckKind | undefined): boolean => kind === 'script' || kind === 'docker';
 
@@ -71,14 +71,14 @@ function checkTimes({ path, interval, ttl, written }: DraftCheck, report: Report
       msg`must not be higher than failures_before_critical`,
     );
   const every = interval === undefined ? undefined : durationMs(interval);
-  if (every !== undefined && every > 0 && every < LEAST_INTERVAL_MS)
+  if (every !== undefined && every > 0 && every < MIN_INTERVAL_MS)
     report.warn(
       'interval-short',
       [...path, 'interval'],
       msg`Consul runs a check at most once a second; it uses 1s instead`,
     );
   const lives = ttl === undefined ? undefined : durationMs(ttl);
-  if (lives !== undefined && lives > 0 && lives < LEAST_TTL_MS)
+  if (lives !== undefined && lives > 0 && lives < MIN_TTL_MS)
     report.warn(
       'ttl-short',
       [...path, 'ttl'],

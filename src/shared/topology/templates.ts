@@ -3,7 +3,7 @@
 import { defaultApi } from '../features/container-api/document.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
 import { newTopology } from './create.js';
-import { NOT_SECURED, WHOLLY_SECURED } from './secure-parts.js';
+import { FULLY_SECURED, NOT_SECURED } from './secure-parts.js';
 import { serialiseTopology } from './serialise.js';
 import { DEFAULT_SEARCH } from './settings-groups.js';
 import type { DnsOptions, Service, Topology } from './types.js';
@@ -91,7 +91,7 @@ export function fromTemplate(template: TemplateName, choice: TemplateChoice): st
     image: choice.image ?? DEFAULT_IMAGE,
     bootstrap: shape.style,
     api: defaultApi({ acl: secure }, shape.style),
-    secure: secure ? WHOLLY_SECURED : NOT_SECURED,
+    secure: secure ? FULLY_SECURED : NOT_SECURED,
     servers: hostsOf(template) - (shape.clients ?? 0),
     hosts: Array.from({ length: hostsOf(template) }, (_, i) => ({
       name: `docker${String(i + 1).padStart(2, '0')}`,

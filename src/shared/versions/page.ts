@@ -2,7 +2,14 @@
 import { groupBy } from '../group-by.js';
 import { english } from '../text/message.js';
 import { CAPABILITIES, type Capability, type CapabilityKind } from './capability-rows.js';
-import { FAULTS, RECOMMENDED, RELEASES, RELEASES_AS_OF, TURNS, UNTRIED_SINCE } from './releases.js';
+import {
+  BEHAVIOUR_CHANGES,
+  FAULTS,
+  RECOMMENDED,
+  RELEASES,
+  RELEASES_AS_OF,
+  UNTRIED_SINCE,
+} from './releases.js';
 
 const TITLES: Readonly<Record<CapabilityKind, string>> = {
   flag: 'Agent options',
@@ -87,7 +94,7 @@ export function versionsPage(): string {
     '## Changes that an upgrade reports',
     '',
     ...head('Since', 'Change'),
-    ...TURNS.map(({ since, what }) => row([since, english(what)])),
+    ...BEHAVIOUR_CHANGES.map(({ since, what }) => row([since, english(what)])),
     '',
     ...(Object.keys(TITLES) as CapabilityKind[]).flatMap(section),
   ]

@@ -122,7 +122,7 @@ export const endsLegacyTokens = (from: string | undefined, to: string | undefine
   reaches(from, firstWithoutLegacyAcl) !== true && reaches(to, firstWithoutLegacyAcl) !== false;
 
 /** A version with a user-visible behavior change. */
-export interface Turn {
+export interface BehaviourChange {
   readonly since: string;
   /** One clause, without a full stop. */
   readonly what: Message;
@@ -131,7 +131,7 @@ export interface Turn {
 }
 
 /** Source: https://developer.hashicorp.com/consul/docs/upgrade/version-specific; consul #23254 for 1.19. */
-export const TURNS: readonly Turn[] = [
+export const BEHAVIOUR_CHANGES: readonly BehaviourChange[] = [
   {
     since: firstWithoutLegacyAcl,
     what: msg`ACL tokens from before Consul 1.4 (legacy tokens) no longer work: replace them first`,
@@ -252,7 +252,7 @@ function isOneJump(from: Version, to: Version, enterprise: boolean): boolean {
 }
 
 /** Returns the latest patch in the table that one jump toward a version can reach; undefined if there is none. */
-function nextStop(from: Version, to: Version, enterprise: boolean): string | undefined {
+function nextVersion(from: Version, to: Version, enterprise: boolean): string | undefined {
   // The 1.21 long-term line leads to 2.0; 1.22 is not a long-term release.
   if (enterprise && isShortOf2(from, to)) return ENTERPRISE_TO_2;
   const patches = RELEASES.map((release) => (enterprise ? release.enterprise : undefined) ?? release.patch);
@@ -271,18 +271,22 @@ const isBeforeTable = (version: string): boolean => reaches(version, RELEASES[0]
 /**
  * Returns the intermediate versions of an upgrade, each one jump from the previous; empty if none is needed, undefined if there is no path.
  */
-export function stopsBetween(from: string, to: string, enterprise = false): readonly string[] | undefined {
+export function intermediateVersions(
+  from: string,
+  to: string,
+  enterprise = false,
+): readonly string[] | undefined {
   if (isBeforeTable(from)) return undefined;
   const end = parseVersion(to);
-  const stops: string[] = [];
+  const versions: string[] = [];
   let at = parseVersion(from);
   while (at !== undefined && end !== undefined && !isOneJump(at, end, enterprise)) {
-    const stop = nextStop(at, end, enterprise);
+    const stop = nextVersion(at, end, enterprise);
     if (stop === undefined) return undefined;
-    stops.push(stop);
+    versions.push(stop);
     at = parseVersion(stop);
   }
-  return at === undefined || end === undefined ? undefined : stops;
+  return at === undefined || end === undefined ? undefined : versions;
 }
 
 /**
@@ -309,12 +313,12 @@ export function upgradeProblem(from: string, to: string, enterprise = false): Me
   if (isBeforeTable(from)) {
     return msg`Consul documents no upgrade path from ${from} to ${to}; export the data and create a new cluster, or upgrade to 0.8.5 first`;
   }
-  const stops = stopsBetween(from, to, enterprise);
-  const [first = to, ...rest] = [...(stops ?? []), to];
-  const way = rest.reduce<MessageValue>((before, stop) => msg`${before}, then ${stop}`, first);
-  if (enterprise && isShortOf2(old, next) && stops !== undefined)
-    return msg`Consul Enterprise supports upgrades to 2.0 from ${ENTERPRISE_TO_2} and later; upgrade through ${way}`;
-  return stops === undefined
+  const versions = intermediateVersions(from, to, enterprise);
+  const [first = to, ...rest] = [...(versions ?? []), to];
+  const pathText = rest.reduce<MessageValue>((before, stop) => msg`${before}, then ${stop}`, first);
+  if (enterprise && isShortOf2(old, next) && versions !== undefined)
+    return msg`Consul Enterprise supports upgrades to 2.0 from ${ENTERPRISE_TO_2} and later; upgrade through ${pathText}`;
+  return versions === undefined
     ? msg`Consul supports upgrading at most two releases at a time; upgrade through the intermediate releases, two at a time`
-    : msg`Consul supports upgrading at most two releases at a time; upgrade through ${way}`;
+    : msg`Consul supports upgrading at most two releases at a time; upgrade through ${pathText}`;
 }

@@ -14,7 +14,7 @@ const SETTLE_MS = 60_000;
 
 /** Runs in the page. */
 const countHealthy = async () =>
-  (await window.raftyard.invoke('yard:list')).value.filter(({ glance }) => glance?.healthy).length;
+  (await window.raftyard.invoke('cluster-list:list')).value.filter(({ summary }) => summary?.healthy).length;
 
 /** Runs one app per count concurrently, so that shared libraries are accounted for equally. */
 function withApps(withApp, homes, work, apps = []) {

@@ -1,7 +1,7 @@
 /** Provides a running cluster for the app to watch. */
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { apply } from './ways.mjs';
+import { apply } from './methods.mjs';
 
 /** Deploys a document on clean hosts while `work` runs; `work` receives the document's path. */
 export async function withCluster(hosts, text, work) {

@@ -1,7 +1,7 @@
 /** Measures how preflight scales with the number of hosts, compared with Ansible. */
 import { plot } from '../plot.mjs';
-import { atMost, looksTable, median, section } from './report.mjs';
-import { measureLook, SIZES as REPORTED } from './speed.mjs';
+import { atMost, median, preflightTable, section } from './report.mjs';
+import { measurePreflight, SIZES as REPORTED } from './speed.mjs';
 
 const SIZES = [1, 4, 16, 64, 256];
 /** Rounds with more hosts are slow, and vary less. */
@@ -11,7 +11,7 @@ const PICTURE = 'images/growth-by-hosts.svg';
 /** The part `hosts` of the bench. */
 export async function hostsPart(hosts, image, rounds) {
   await hosts.bare();
-  const rows = await measureLook(hosts, hosts.folder, image, SIZES, (size) =>
+  const rows = await measurePreflight(hosts, hosts.folder, image, SIZES, (size) =>
     size <= REPEATED ? rounds : 1,
   );
   const most = rows.at(-1);
@@ -23,7 +23,7 @@ export async function hostsPart(hosts, image, rounds) {
   const series = [line('raftyard plan', 'look'), line('ansible -m setup', 'ansible')];
   const body = `The same comparison for other sizes: ${rounds} rounds up to ${REPEATED} addresses, then one. Raftyard checks 64 hosts at a time.
 
-${looksTable(rows.filter(({ size }) => !REPORTED.includes(size)))}
+${preflightTable(rows.filter(({ size }) => !REPORTED.includes(size)))}
 
 ![${title}](${PICTURE})`;
   const pictures = {

@@ -110,17 +110,17 @@ const whole = (snapshot) =>
 
 /** Runs in the page: connects, and keeps the latest live state. */
 function connect() {
-  window.raftyard.on('live:snapshot', (snapshot) => {
-    window.latest = snapshot;
+  window.raftyard.on('live:state', (liveState) => {
+    window.latest = liveState;
   });
   document.querySelector('[data-testid=health] + button').click();
 }
 
 /** Runs in the page: returns when the leader's loss was received, and when the node was painted without its leader mark. */
-function dethroned(old) {
+function leaderLossTimes(old) {
   const crown = document.querySelector('.react-flow__node .lucide-crown');
   return new Promise((done) => {
-    const stop = window.raftyard.on('live:snapshot', async ({ datacenters }) => {
+    const stop = window.raftyard.on('live:state', async ({ datacenters }) => {
       if (datacenters[0].leader === old) return;
       stop();
       const told = Date.now();
@@ -144,7 +144,7 @@ async function round(hosts, inPage, observer) {
   const host = hosts.list.find((entry) => entry.address === old.address);
   const address = observer.said.get(host.name).leader;
   const [{ told, shown }, changed] = await Promise.all([
-    inPage(dethroned, old.name),
+    inPage(leaderLossTimes, old.name),
     observer.firstChange(address, host.name),
     hosts.ssh(host, 'docker kill $(docker ps -q)', { shared: true }),
   ]);

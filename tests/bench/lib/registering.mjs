@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Stop } from '../../../scripts/lib/run.mjs';
-import { raftyard } from './ways.mjs';
+import { raftyard } from './methods.mjs';
 
 /** Shell expressions for the IDs of a host's own containers. */
 export const REGISTRAR = '$(docker ps -aq --filter label=raftyard.registrar)';

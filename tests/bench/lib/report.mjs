@@ -32,7 +32,7 @@ export const within = (what, value, most, unit, digits = 0) => ({
 });
 
 /** The peak memory of these plans at any number of addresses, in MiB. */
-const MOST_MIB = 200;
+const MAX_MIB = 200;
 
 /** Evaluates the targets for Raftyard's own overhead. */
 function judgeSpeed({ looks, lives }) {
@@ -42,7 +42,7 @@ function judgeSpeed({ looks, lives }) {
     ...looks.map(({ size, look, ansible }) =>
       atMost(`plan of ${size} addresses ÷ Ansible’s setup`, median(look), median(ansible), 1),
     ),
-    within('peak memory of these plans', peak, MOST_MIB, 'MiB'),
+    within('peak memory of these plans', peak, MAX_MIB, 'MiB'),
     atMost('`apply` until exit ÷ `docker run` over new SSH connections', of('apply'), of('floor'), 2.5),
     atMost('`apply` again ÷ `plan`', of('again'), of('plan'), 1.2),
     atMost('`destroy` ÷ (`docker stop` + `plan`)', of('destroy'), of('stop') + of('plan'), 1.5),
@@ -102,7 +102,7 @@ export const goals = (verdicts) =>
   ].join('\n');
 
 /** Renders the table that compares preflight with Ansible. */
-export const looksTable = (looks) =>
+export const preflightTable = (looks) =>
   [
     '| Addresses | Plan, s | Range | Ansible, s | Range | Peak memory, MiB |',
     '|---|---|---|---|---|---|',
@@ -182,7 +182,7 @@ ${phases.join('\n')}
 \`raftyard plan\`, including host checks, beside \`ansible -m setup -f 50\`. The addresses share the three hosts. Both log in as root each
 time, after one warm-up run.
 
-${looksTable(speed.looks)}
+${preflightTable(speed.looks)}
 
 ${goals(judge(results, speed))}
 `;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
 import { Stop } from '../../../scripts/lib/run.mjs';
+import { ansible, raftyard } from './methods.mjs';
 import { atMost, goals, machine, median, s, spread } from './report.mjs';
-import { ansible, raftyard } from './ways.mjs';
 
 const SERVERS = 3;
 export const CLIENTS = 4;

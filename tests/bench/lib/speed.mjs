@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { parse, stringify } from 'yaml';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
 import { output } from './hosts.mjs';
+import { ansibleIn, floor } from './methods.mjs';
 import { phasesOf } from './phases.mjs';
-import { ansibleIn, floor } from './ways.mjs';
 
 /** Numbers of addresses to inspect, all on the range's three hosts. */
 export const SIZES = [3, 16, 64];
@@ -134,7 +134,7 @@ function factsByAnsible(hosts, all, folder) {
 }
 
 /** Runs a preflight for each number of addresses, compared with Ansible. @returns one row each, in milliseconds and MiB */
-export async function measureLook(hosts, folder, image, sizes, roundsAt) {
+export async function measurePreflight(hosts, folder, image, sizes, roundsAt) {
   const all = places(hosts, Math.max(...sizes));
   await addAddresses(hosts, all);
   const rows = [];
@@ -213,7 +213,7 @@ async function life(hosts, document, start, folder) {
  * @returns {Promise<{ looks: object[], lives: object[], phases: object[] }>} milliseconds, and MiB of memory; `phases` of each apply
  */
 export async function measureSpeed(hosts, folder, rounds, { document, image }) {
-  const looks = await measureLook(hosts, folder, image, SIZES, () => rounds);
+  const looks = await measurePreflight(hosts, folder, image, SIZES, () => rounds);
   await walled(hosts, false);
   const start = await floor(hosts, document, { shared: false });
   const lives = [];

@@ -4,7 +4,7 @@ import { basename, dirname } from 'node:path';
 import type { Readable } from 'node:stream';
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { inside } from '../../../src/main/range/exec.js';
+import { execInHost } from '../../../src/main/range/exec.js';
 import type { LookupResult } from '../../../src/shared/live/lookup.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { afterEarlierTests } from '../../integration/steps.js';
@@ -22,7 +22,11 @@ const SET_UP_MS = 1_200_000;
 /** Runs a shell script as root on a host, and returns its output. */
 export async function shell(host: string, script: string, input?: string | Readable): Promise<string> {
   const container = range.hosts.find(({ name }) => name === host)?.container ?? host;
-  const { code, stdout, stderr } = await inside(outer.getContainer(container), ['sh', '-ec', script], input);
+  const { code, stdout, stderr } = await execInHost(
+    outer.getContainer(container),
+    ['sh', '-ec', script],
+    input,
+  );
   if (code !== 0) throw new Error(`${host}: ${script}: ${stderr}${stdout}`);
   return stdout.trim();
 }

@@ -6,8 +6,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { errorPage } from '../../../src/main/app/consul-ui/error-page.js';
 import {
   answerHeaders,
+  checkRequest,
   hasBody,
-  judge,
   pageHost,
   type Upstream,
 } from '../../../src/main/app/consul-ui/request.js';
@@ -21,12 +21,14 @@ import { visit } from '../../visit.js';
 
 const HOST = 'c-12345678';
 const asked = (url: string, method = 'GET', headers: readonly (readonly [string, string])[] = []) =>
-  judge({ url, method, headers }, HOST, false);
+  checkRequest({ url, method, headers }, HOST, false);
 
 describe('a request of the page', () => {
   it('never reaches a cluster whose id only begins alike', () => {
     const [one, other] = ['a', 'b'].map((end) => pageHost(`5b0d7a52-93f4-4e0b-8a7c-d1e2f3a4b5c${end}`));
-    expect(judge({ url: `x://${one}/ui/`, method: 'GET', headers: [] }, other ?? '', false)).toMatchObject({
+    expect(
+      checkRequest({ url: `x://${one}/ui/`, method: 'GET', headers: [] }, other ?? '', false),
+    ).toMatchObject({
       refuse: 404,
     });
   });
@@ -42,7 +44,7 @@ describe('a request of the page', () => {
   it('never reads the token that is added for it, nor brings one, whoever allowed changes', () => {
     const kinds = (path: string, method = 'GET') =>
       [false, true].map((changes) =>
-        judge({ url: `x://${HOST}${path}`, method, headers: [] }, HOST, changes),
+        checkRequest({ url: `x://${HOST}${path}`, method, headers: [] }, HOST, changes),
       );
     for (const path of [
       '/v1/acl/token/self',

@@ -12,7 +12,7 @@ import { problem } from '../../../src/shared/live/index.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { groupsOf, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
-import { english, msg, said } from '../../../src/shared/text/index.js';
+import { english, msg, renderMessages } from '../../../src/shared/text/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { appliedFacts, bareFacts, threeServers } from '../plan/fixture.js';
@@ -116,7 +116,7 @@ describe('plan', () => {
   it('gives plan, checks and count as JSON', async () => {
     const ran = await raftyard(['plan', document, '--json'], fakeIo(), cluster());
     const result = JSON.parse(ran.stdout) as { changes: number; plan: Plan; applicable: boolean };
-    expect(result.plan).toMatchObject(said(planApply(topology, bare)));
+    expect(result.plan).toMatchObject(renderMessages(planApply(topology, bare)));
     expect(result.changes).toBeGreaterThan(0);
     expect(result.applicable).toBe(true);
   });

@@ -14,7 +14,7 @@ import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../../src/shared/desired/index.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import type { Restored, SavedSnapshot, SnapshotContent } from '../../../src/shared/snapshots/index.js';
-import { newTopology, serialiseTopology, WHOLLY_SECURED } from '../../../src/shared/topology/index.js';
+import { FULLY_SECURED, newTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { threeServers } from '../plan/fixture.js';
@@ -24,7 +24,7 @@ import { fakeIo, fakeServices, raftyard } from './fake-io.js';
 
 const TOKEN = '0b4a7b5e-1111-4222-8333-a1b2c3d4e5f6';
 const PASSPHRASE = 'a long passphrase of this test';
-const secured: Topology = threeServers({ secure: WHOLLY_SECURED });
+const secured: Topology = threeServers({ secure: FULLY_SECURED });
 
 let home: string;
 let document: string;
@@ -84,7 +84,7 @@ const use: Partial<Fakes> = {
     restore();
     return { tokens: false, found: null, notes: [] } as unknown as Restored;
   },
-  saveSnapshot: async (_topology, _wish, { signal }, secrets: ClusterSecrets | undefined | null) => {
+  saveSnapshot: async (_topology, _request, { signal }, secrets: ClusterSecrets | undefined | null) => {
     signal?.throwIfAborted();
     tokens.push(secrets?.token(READ_TOKEN));
     const [answer] = answers.length > 1 ? answers.splice(0, 1) : answers;

@@ -25,7 +25,7 @@ export interface FakeIo extends Io {
   readonly errors: string[];
   readonly questions: string[];
   /** As Ctrl-C does. */
-  interrupt(insists?: boolean): void;
+  interrupt(isRepeated?: boolean): void;
   abandoned: number | undefined;
 }
 
@@ -53,7 +53,7 @@ export function fakeIo({ tty = false, answers = [], env }: FakeOptions = {}): Fa
   const errors: string[] = [];
   const questions: string[] = [];
   const left = [...answers];
-  const listeners = new Set<(insists: boolean) => void>();
+  const listeners = new Set<(isRepeated: boolean) => void>();
   const ask = async (question: string): Promise<string | null> => {
     questions.push(question);
     return left.shift() ?? null;
@@ -74,8 +74,8 @@ export function fakeIo({ tty = false, answers = [], env }: FakeOptions = {}): Fa
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    interrupt: (insists = true) => {
-      for (const listener of [...listeners]) listener(insists);
+    interrupt: (isRepeated = true) => {
+      for (const listener of [...listeners]) listener(isRepeated);
     },
     abandoned: undefined,
     abandon(code) {
@@ -143,7 +143,7 @@ export function fakeServices(cluster: Partial<Fakes> = {}, range: Partial<RangeS
   };
 }
 
-export interface Ran {
+export interface CommandResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -154,7 +154,7 @@ export async function raftyard(
   argv: readonly string[],
   io = fakeIo(),
   services = fakeServices(),
-): Promise<Ran> {
+): Promise<CommandResult> {
   const code = await run(argv, io, services);
   checkJson(argv, io.out.join(''));
   return { code, stdout: io.out.join(''), stderr: io.errors.join(''), io };

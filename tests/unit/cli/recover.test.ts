@@ -3,20 +3,20 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { RaftyardError } from '../../../src/shared/errors.js';
-import { stoppers } from '../../../src/shared/plan/index.js';
+import { blockingIssues } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { threeServers } from '../plan/fixture.js';
 import { afterLoss } from '../plan/outage.js';
-import { fakeIo, fakeServices, type Ran, raftyard } from './fake-io.js';
+import { type CommandResult, fakeIo, fakeServices, raftyard } from './fake-io.js';
 
 const topology = threeServers();
 const file = join(temporaryFolder('raftyard-recover-'), 'shop.raftyard');
 const facts = afterLoss(topology, 'alone', 'lost', 'lost');
 let applied: Plan[];
 
-const recover = (answers: readonly string[] | null, ...options: readonly string[]): Promise<Ran> =>
+const recover = (answers: readonly string[] | null, ...options: readonly string[]): Promise<CommandResult> =>
   raftyard(
     ['recover', file, ...options],
     answers === null ? fakeIo() : fakeIo({ tty: true, answers }),
@@ -27,7 +27,7 @@ const recover = (answers: readonly string[] | null, ...options: readonly string[
       }),
       preflight: async () => facts,
       applyPlan: async (_topology, plan) => {
-        const [blocker] = stoppers(plan);
+        const [blocker] = blockingIssues(plan);
         if (blocker !== undefined) throw new RaftyardError('blocked', blocker.message);
         applied.push(plan);
         return { result: 'done', changed: 4, skipped: 0, failed: [], hosts: {} };

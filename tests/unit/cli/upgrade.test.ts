@@ -4,7 +4,7 @@ import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import type { ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import { temporaryFolder } from '../../temporary.js';
-import { clusterToUpgrade, first, type Odd, withClient } from '../cluster/cluster-to-upgrade.js';
+import { clusterToUpgrade, type Faults, first, withClient } from '../cluster/cluster-to-upgrade.js';
 import { fakeIo, raftyard } from './fake-io.js';
 
 const folder = temporaryFolder('raftyard-upgrade-');
@@ -15,7 +15,7 @@ const COMMENT = '# the shop’s cluster\n';
 /** What was done to the stand-in cluster, in order. */
 const done: string[] = [];
 
-const cluster = (odd: Odd = {}) => clusterToUpgrade(() => readFileSync(file, 'utf8'), done, odd);
+const cluster = (odd: Faults = {}) => clusterToUpgrade(() => readFileSync(file, 'utf8'), done, odd);
 
 beforeEach(() => {
   done.length = 0;

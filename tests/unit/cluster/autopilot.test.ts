@@ -22,9 +22,9 @@ class Agent {
 
   http({ method, path, body = '' }: HttpRequest): HttpResponse {
     if (method === 'GET') {
-      const said = answered(this.body);
+      const output = answered(this.body);
       this.between(this);
-      return said;
+      return output;
     }
     this.puts.push({ path, body });
     const index = /"ModifyIndex":\s*(\d+)/.exec(this.body)?.[1];
@@ -50,9 +50,9 @@ const run = (agent: Agent, minQuorum = 3) =>
 
 const ACTION = { kind: 'autopilot', datacenter: 'dc1', minQuorum: 3 } as const;
 /** An agent of a version, which says this of its configuration. */
-const agentOf = (version: string, said: HttpResponse): StepContext => {
+const agentOf = (version: string, output: HttpResponse): StepContext => {
   const self = { Config: { Version: version }, Member: { Name: 'node1', Addr: '192.0.2.1', Tags: {} } };
-  return contextOf(({ path }) => (path === '/v1/agent/self' ? answered(JSON.stringify(self)) : said));
+  return contextOf(({ path }) => (path === '/v1/agent/self' ? answered(JSON.stringify(self)) : output));
 };
 
 const ODD = `{
@@ -105,16 +105,16 @@ describe('the step that sets MinQuorum', () => {
     const right = new Agent('{"MinQuorum":3,"ModifyIndex":4}');
     expect(await run(right)).toBe('skipped');
     expect(right.puts).toEqual([]);
-    for (const [version, said] of [
+    for (const [version, output] of [
       ['1.5.3', answered('{"MaxTrailingLogs":250,"ModifyIndex":4}')],
       ['0.7.5', answered('', 404)],
     ] as const)
-      expect(await setAutopilot(ACTION, agentOf(version, said))).toBe('skipped');
+      expect(await setAutopilot(ACTION, agentOf(version, output))).toBe('skipped');
   });
 
   it('takes nothing for missing that Consul is known to have', async () => {
-    const asked = (said: HttpResponse) =>
-      consulApi(agentOf('1.8.7', said).connection as HostConnection).autopilotConfiguration();
+    const asked = (output: HttpResponse) =>
+      consulApi(agentOf('1.8.7', output).connection as HostConnection).autopilotConfiguration();
     await expect(asked(answered('{"MaxTrailingLogs":250,"ModifyIndex":4}'))).rejects.toMatchObject({
       host: 'docker01',
       message: expect.stringContaining(

@@ -81,7 +81,7 @@ async function cluster(takes: boolean, madeBefore = false) {
     docker: async () => ({ getContainer: () => container }),
   };
   await secrets.make();
-  await secrets.meet(connection as unknown as HostConnection);
+  await secrets.noteHost(connection as unknown as HostConnection);
   await secrets.admit();
   const node = {
     name: 'node1',

@@ -7,9 +7,9 @@ import { describe, expect, it } from 'vitest';
 import { makeCa, makeCertificate, readCa, readCaFiles } from '../../../src/main/cluster/secrets/ca.js';
 import {
   type CertificateOrder,
-  endOf,
+  expiryOf,
   type KeyPair,
-  whyRenew,
+  renewalReason,
 } from '../../../src/main/consul/certificates.js';
 import { temporaryFolder } from '../../temporary.js';
 
@@ -98,8 +98,8 @@ describe('a certificate', () => {
     const ca = await makeCa('shop');
     const made = await makeCertificate(WISH, ca);
     const now = Date.now();
-    const why = (pair: KeyPair, wish = WISH, authority = ca.certificate, at = now) =>
-      whyRenew(pair, wish, authority, at);
+    const why = (pair: KeyPair, spec = WISH, authority = ca.certificate, at = now) =>
+      renewalReason(pair, spec, authority, at);
     expect(why(made)).toBeNull();
     expect(why(made, WISH, ca.certificate, now + 334 * DAY)).toBeNull();
     expect(why(made, WISH, ca.certificate, now + 336 * DAY)).toBe('expiry');
@@ -108,8 +108,8 @@ describe('a certificate', () => {
     expect(why(made, WISH, (await makeCa('shop')).certificate)).toBe('issuer');
     expect(why({ ...made, key: (await makeCertificate(WISH, ca)).key })).toBe('key');
     expect(why({ certificate: 'x', key: 'y' })).toBe('unreadable');
-    expect(Date.parse(endOf(made.certificate) ?? '') - now).toBeGreaterThan(364 * DAY);
-    expect(endOf('nothing')).toBeUndefined();
+    expect(Date.parse(expiryOf(made.certificate) ?? '') - now).toBeGreaterThan(364 * DAY);
+    expect(expiryOf('nothing')).toBeUndefined();
   });
 
   it.each([
@@ -118,27 +118,27 @@ describe('a certificate', () => {
     [730 * DAY, 30 * DAY],
   ])('with a lifetime of %i ms is renewed %i ms before it expires', async (lifetimeMs, window) => {
     const ca = await makeCa('shop');
-    const wish = { ...WISH, lifetimeMs };
-    const made = await makeCertificate(wish, ca);
-    const ends = Date.parse(endOf(made.certificate) ?? '');
+    const spec = { ...WISH, lifetimeMs };
+    const made = await makeCertificate(spec, ca);
+    const ends = Date.parse(expiryOf(made.certificate) ?? '');
     expect(Math.abs(ends - Date.now() - lifetimeMs)).toBeLessThan(15_000);
-    expect(whyRenew(made, wish, ca.certificate, ends - window - 1000)).toBeNull();
-    expect(whyRenew(made, wish, ca.certificate, ends - window + 1000)).toBe('expiry');
+    expect(renewalReason(made, spec, ca.certificate, ends - window - 1000)).toBeNull();
+    expect(renewalReason(made, spec, ca.certificate, ends - window + 1000)).toBe('expiry');
   });
 
   it('is replaced when the lifetime changes', async () => {
     const ca = await makeCa('shop');
     const made = await makeCertificate(WISH, ca);
     for (const lifetimeMs of [60_000, 364 * DAY, 366 * DAY])
-      expect(whyRenew(made, { ...WISH, lifetimeMs }, ca.certificate, Date.now())).toBe('lifetime');
+      expect(renewalReason(made, { ...WISH, lifetimeMs }, ca.certificate, Date.now())).toBe('lifetime');
   });
 
   it('that ends with its CA is not renewed again and again', async () => {
     const ca = await makeCa('shop');
-    const wish = { ...WISH, lifetimeMs: 3651 * DAY };
-    const made = await makeCertificate(wish, ca);
-    expect(endOf(made.certificate)).toBe(endOf(ca.certificate));
-    expect(whyRenew(made, wish, ca.certificate, Date.now() + 3640 * DAY)).toBeNull();
+    const spec = { ...WISH, lifetimeMs: 3651 * DAY };
+    const made = await makeCertificate(spec, ca);
+    expect(expiryOf(made.certificate)).toBe(expiryOf(ca.certificate));
+    expect(renewalReason(made, spec, ca.certificate, Date.now() + 3640 * DAY)).toBeNull();
   });
 });
 
@@ -173,7 +173,7 @@ describe('a CA of the user’s own', () => {
       const ca = await readCa(own.certificate, own.key, Date.now());
       const made = await makeCertificate(WISH, ca);
       expect(await presented(made, ca.certificate, undefined, 'server.dc1.consul')).toBe('hello');
-      expect(endOf(made.certificate)).toBe(endOf(ca.certificate));
+      expect(expiryOf(made.certificate)).toBe(expiryOf(ca.certificate));
     }
   });
 

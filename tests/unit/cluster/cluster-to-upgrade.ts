@@ -2,7 +2,7 @@
 import type { Services } from '../../../src/main/cli/services.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import type { Facts, PastRun, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { leftOut, planApply, stoppers } from '../../../src/shared/plan/index.js';
+import { blockingIssues, isOmission, planApply } from '../../../src/shared/plan/index.js';
 import { msg } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { versionNamed } from '../../../src/shared/values/index.js';
@@ -49,7 +49,7 @@ const RUNS: readonly PastRun[] = ['1.8.7', '1.6.10'].map((version, index) => ({
   end: { at: `2026-01-0${2 - index}T10:04:30Z`, result: 'done', changed: 3 },
 }));
 
-export interface Odd {
+export interface Faults {
   /** Image from which agents do not start. */
   readonly failing?: string;
   /** Host that cannot be reached. */
@@ -62,7 +62,7 @@ export interface Odd {
  * @param documentText returns the document as it is now
  * @param done receives what is done to the cluster, in order
  */
-export function clusterToUpgrade(documentText: () => string, done: string[], odd: Odd = {}): Services {
+export function clusterToUpgrade(documentText: () => string, done: string[], odd: Faults = {}): Services {
   let now: Topology | undefined;
   const images = new Set([first.image]);
   const factsFor = (topology: Topology): Facts => {
@@ -89,7 +89,7 @@ export function clusterToUpgrade(documentText: () => string, done: string[], odd
     );
   };
   const applyPlan: Fakes['applyPlan'] = async (topology, plan) => {
-    const [stopper] = stoppers(plan);
+    const [stopper] = blockingIssues(plan);
     if (stopper !== undefined) throw new RaftyardError('blocked', stopper.message);
     const kinds = new Set(plan.steps.map(({ action }) => action.kind));
     const fails = kinds.has('container-replace') && topology.image === odd.failing;
@@ -100,7 +100,7 @@ export function clusterToUpgrade(documentText: () => string, done: string[], odd
       done.push(`${versionNamed(topology.image)} with ${written} in the document`);
       if (!fails) now = topology;
     } else done.push(`images of ${versionNamed(topology.image)}`);
-    const result = fails ? 'failed' : plan.issues.some(leftOut) ? 'partial' : 'done';
+    const result = fails ? 'failed' : plan.issues.some(isOmission) ? 'partial' : 'done';
     return { result, changed: 1, skipped: 0, failed: [], hosts: {} };
   };
   return fakeServices({

@@ -2,7 +2,7 @@
 import { type PassThrough, Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
-import { proveBack, spare } from '../../../src/main/cluster/apply/gate.js';
+import { prepareToStop, waitForAgentHealthy } from '../../../src/main/cluster/apply/gate.js';
 import { waitForQuorum } from '../../../src/main/cluster/apply/steps/quorum.js';
 import { agentFacts } from '../../../src/main/cluster/preflight/agent.js';
 import { voterAddresses } from '../../../src/main/cluster/sessions/servers.js';
@@ -88,7 +88,7 @@ const wordsOf = ({ problems }: ClusterStatus): string[] => problems.map(({ messa
 
 /** A step of an apply on the cluster; it is cancelled as soon as it waits. */
 function stepIn(cluster: Cluster, node = 'node1') {
-  const said: string[] = [];
+  const output: string[] = [];
   const abort = new AbortController();
   const hostOf = (name: string): string => `docker0${name.slice(-1)}`;
   const context = {
@@ -96,7 +96,7 @@ function stepIn(cluster: Cluster, node = 'node1') {
     connection: connectionTo({ name: hostOf(node) }, cluster),
     connectionOf: (host: string) => Promise.resolve(connectionTo({ name: host }, cluster)),
     progress: (_part: undefined, message: Text) => {
-      said.push(english(message));
+      output.push(english(message));
       abort.abort();
     },
     apply: { away: new Map(), quorum: new Map() },
@@ -114,7 +114,7 @@ function stepIn(cluster: Cluster, node = 'node1') {
       ]),
     ),
   } as unknown as StepContext;
-  return { context, said };
+  return { context, output };
 }
 
 describe('what 0.5.2 says', () => {
@@ -227,19 +227,19 @@ describe('its cluster', () => {
 
   it('can spare each server, and has it back, by what `consul info` says of its log', async () => {
     for (const node of ['node1', 'node2', 'node3']) {
-      const { context, said } = stepIn({}, node);
-      const spared = await spare(context, node);
+      const { context, output } = stepIn({}, node);
+      const spared = await prepareToStop(context, node);
       expect(spared).toEqual({ index: 45_832 });
-      await proveBack(context, node, { ...spared, version: '0.5.2' }, async () => undefined);
-      expect(said).toEqual([]);
+      await waitForAgentHealthy(context, node, { ...spared, version: '0.5.2' }, async () => undefined);
+      expect(output).toEqual([]);
     }
   });
 
   it('spares none while another one is away, or behind', async () => {
     const why = async (cluster: Cluster) => {
-      const { context, said } = stepIn(cluster, 'node2');
-      await expect(spare(context, 'node2')).rejects.toMatchObject({ code: 'cancelled' });
-      return said[0];
+      const { context, output } = stepIn(cluster, 'node2');
+      await expect(prepareToStop(context, 'node2')).rejects.toMatchObject({ code: 'cancelled' });
+      return output[0];
     };
     const one = 'waiting: 1 of 3 voters would remain healthy, and quorum needs 2; unhealthy: node3';
     expect(await why({ down: ['docker03'] })).toBe(one);
@@ -248,20 +248,20 @@ describe('its cluster', () => {
   });
 
   it('is not whole again before a server has the log that it had', async () => {
-    const { context, said } = stepIn({ logs: { docker02: 12 } }, 'node2');
-    const back = proveBack(context, 'node2', { index: 45_832 }, async () => undefined);
+    const { context, output } = stepIn({ logs: { docker02: 12 } }, 'node2');
+    const back = waitForAgentHealthy(context, 'node2', { index: 45_832 }, async () => undefined);
     await expect(back).rejects.toMatchObject({ code: 'cancelled' });
-    expect(said).toEqual(['waiting: node2 is at Raft index 12, but was at 45832 before']);
+    expect(output).toEqual(['waiting: node2 is at Raft index 12, but was at 45832 before']);
   });
 
   it('is judged by leader and peers where nothing tells the log', async () => {
-    const { context, said } = stepIn({ logs: null }, 'node2');
-    const spared = await spare(context, 'node2');
+    const { context, output } = stepIn({ logs: null }, 'node2');
+    const spared = await prepareToStop(context, 'node2');
     expect(spared).toEqual({ index: null });
-    await proveBack(context, 'node2', spared, async () => undefined);
-    expect(said).toEqual([]);
+    await waitForAgentHealthy(context, 'node2', spared, async () => undefined);
+    expect(output).toEqual([]);
     const lost = stepIn({ logs: null, down: ['docker03'] }, 'node2');
-    await expect(spare(lost.context, 'node2')).rejects.toMatchObject({ code: 'cancelled' });
+    await expect(prepareToStop(lost.context, 'node2')).rejects.toMatchObject({ code: 'cancelled' });
   });
 
   it('plans nothing where it is as the document says', async () => {

@@ -80,9 +80,9 @@ class Hosts {
 
   /** Runs the step on some hosts at once, as a plan does. */
   async restore(...names: readonly string[]): Promise<readonly string[]> {
-    const turns = new Map();
+    const restartQueues = new Map();
     const abort = new AbortController();
-    const said: string[] = [];
+    const output: string[] = [];
     const results = await Promise.allSettled(
       names.map((node) =>
         executeStep({
@@ -91,11 +91,11 @@ class Hosts {
           step: { node, action: { kind: 'docker-chains', containers: [] } },
           signal: abort.signal,
           progress: (_part: undefined, message: Text) => {
-            said.push(english(message));
+            output.push(english(message));
             // Restarted servers cannot return earlier, so waiting for them would be in vain.
             if (this.restarted.length === 0) abort.abort();
           },
-          apply: { away: new Map(), turns },
+          apply: { away: new Map(), restartQueues },
           nodes: new Map(
             NAMES.map((name, index) => [
               name,
@@ -113,7 +113,7 @@ class Hosts {
       ),
     );
     return results.map((each) =>
-      each.status === 'fulfilled' ? each.value : (said[0] ?? String(each.reason)),
+      each.status === 'fulfilled' ? each.value : (output[0] ?? String(each.reason)),
     );
   }
 }

@@ -3,21 +3,21 @@ import { describe, expect, it } from 'vitest';
 import type { StepContext } from '../../../src/main/cluster/apply/context.js';
 import {
   type Expected,
-  noteServices,
-  proveBack,
-  proveWhole,
-  spare,
+  prepareToStop,
+  recordServices,
+  waitForAgentHealthy,
+  waitForServersHealthy,
 } from '../../../src/main/cluster/apply/gate.js';
 import {
-  amiss,
-  needed,
-  neededToStay,
   type ServerState,
+  whyUnhealthy,
+  whyUnsafeToLeave,
+  whyUnsafeToStop,
 } from '../../../src/main/cluster/apply/server-states.js';
 import type { HttpRequest } from '../../../src/main/host/types.js';
 import { english, type Text } from '../../../src/shared/text/index.js';
 import { reaches } from '../../../src/shared/values/index.js';
-import { answer, type Circumstances, jsonOf } from '../consul-client/stand-in.js';
+import { answer, jsonOf, type Scenario } from '../consul-client/stand-in.js';
 
 /** `H` a healthy voter, `x` one that is not, `h` a healthy server without a vote. */
 const servers = (states: string): ServerState[] =>
@@ -30,7 +30,7 @@ const servers = (states: string): ServerState[] =>
 
 const words = (text: Text | null): string | null => (text === null ? null : english(text));
 const first = (states: string, wanted = states.length): string | null =>
-  words(needed(servers(states), '192.0.2.1', wanted));
+  words(whyUnsafeToStop(servers(states), '192.0.2.1', wanted));
 
 describe('a server is spared', () => {
   it.each([
@@ -72,7 +72,7 @@ describe('a server is spared', () => {
   it('not while its former ID is still a voter: Raft counts both, and waits for neither', () => {
     const [one, ...others] = servers('HHH');
     if (one === undefined) throw new Error('no server');
-    expect(words(needed([{ ...one, healthy: false }, one, ...others], one.address, 3))).toBe(
+    expect(words(whyUnsafeToStop([{ ...one, healthy: false }, one, ...others], one.address, 3))).toBe(
       '2 of 4 voters would remain healthy, and quorum needs 3',
     );
   });
@@ -89,7 +89,7 @@ describe('a server leaves for good', () => {
     ['H', 'no other server is a voter'],
     ['Hh', 'no other server is a voter'],
   ])('of %s: %s', (states, reason) => {
-    expect(words(neededToStay(servers(states), '192.0.2.1'))).toBe(reason);
+    expect(words(whyUnsafeToLeave(servers(states), '192.0.2.1'))).toBe(reason);
   });
 });
 
@@ -111,13 +111,13 @@ describe('before the next one is stopped, all servers are well', () => {
     ['HH', 'node3 is not a voter'],
     ['', 'node1 is not a voter'],
   ])('of %s: %s', (states, reason) => {
-    expect(words(amiss(servers(states), places))).toBe(reason);
+    expect(words(whyUnhealthy(servers(states), places))).toBe(reason);
   });
 
   it('where a former ID of one is still in the list, too', () => {
     const [one, ...others] = servers('HHH');
     if (one === undefined) throw new Error('no server');
-    expect(amiss([{ ...one, healthy: false }, one, ...others], places)).toBeNull();
+    expect(whyUnhealthy([{ ...one, healthy: false }, one, ...others], places)).toBeNull();
   });
 
   it('as Consul says; those on hosts that are away are not counted, and nobody waits beside a client', async () => {
@@ -134,10 +134,10 @@ describe('before the next one is stopped, all servers are well', () => {
     });
     const whole = async (healthy: boolean, away: readonly string[] = [], node = 'node2') => {
       const each = health(healthy);
-      const { context, said } = recorded('1.21.4', node, { node1: each, node2: each, node3: each });
+      const { context, output } = recorded('1.21.4', node, { node1: each, node2: each, node3: each });
       for (const host of away) (context.apply.away as Map<string, string>).set(host, 'no route');
-      await proveWhole(context, node).catch(() => undefined);
-      return said[0];
+      await waitForServersHealthy(context, node).catch(() => undefined);
+      return output[0];
     };
     expect(await whole(true)).toBeUndefined();
     expect(await whole(false)).toBe('waiting: unhealthy: node3');
@@ -146,17 +146,17 @@ describe('before the next one is stopped, all servers are well', () => {
   });
 
   it('but for those whose agents are still clients: their turn comes later', async () => {
-    const { context, said } = recorded('1.21.4', 'node2');
+    const { context, output } = recorded('1.21.4', 'node2');
     const { nodes, apply } = context;
     const client = nodes.get('client1');
     if (client === undefined) throw new Error('no client');
     (nodes as Map<string, typeof client>).set('client1', { ...client, role: 'server' });
     apply.clients?.add('client1');
-    await proveWhole(context, 'node2');
-    expect(said).toEqual([]);
+    await waitForServersHealthy(context, 'node2');
+    expect(output).toEqual([]);
     apply.clients?.clear();
-    await proveWhole(context, 'node2').catch(() => undefined);
-    expect(said).toEqual(['waiting: client1 is not a voter']);
+    await waitForServersHealthy(context, 'node2').catch(() => undefined);
+    expect(output).toEqual(['waiting: client1 is not a voter']);
   });
 });
 
@@ -164,7 +164,7 @@ describe('before the next one is stopped, all servers are well', () => {
 function recorded(
   version: string,
   node: string,
-  instead: Readonly<Record<string, Circumstances['instead']>> = {},
+  instead: Readonly<Record<string, Scenario['instead']>> = {},
 ) {
   const names = ['node1', 'node2', 'node3', 'client1'];
   const connection = (name: string) => ({
@@ -177,7 +177,7 @@ function recorded(
         }),
       ),
   });
-  const said: string[] = [];
+  const output: string[] = [];
   const abort = new AbortController();
   const context = {
     connection: connection(node),
@@ -186,7 +186,7 @@ function recorded(
     signal: abort.signal,
     // Cancel as soon as it waits.
     progress: (_part: undefined, message: Text) => {
-      said.push(english(message));
+      output.push(english(message));
       abort.abort();
     },
     apply: { away: new Map(), quorum: new Map(), clients: new Set() },
@@ -204,23 +204,26 @@ function recorded(
       ]),
     ),
   } as unknown as StepContext;
-  return { context, said };
+  return { context, output };
 }
 
 it('a server that was just stopped is ill, though autopilot does not know it yet', async () => {
   const stopped = { node3: { 'GET /v1/status/leader': { status: 500, body: '' } } };
-  const said = async (work: typeof spare | typeof proveWhole, away: readonly string[] = []) => {
-    const { context, said } = recorded('1.21.4', 'node2', stopped);
+  const output = async (
+    work: typeof prepareToStop | typeof waitForServersHealthy,
+    away: readonly string[] = [],
+  ) => {
+    const { context, output } = recorded('1.21.4', 'node2', stopped);
     for (const host of away) (context.apply.away as Map<string, string>).set(host, 'no route');
     await work(context, 'node2').catch(() => undefined);
-    return said[0];
+    return output[0];
   };
-  expect(await said(spare)).toBe(
+  expect(await output(prepareToStop)).toBe(
     'waiting: 1 of 3 voters would remain healthy, and quorum needs 2; unhealthy: node3',
   );
-  expect(await said(proveWhole)).toBe('waiting: unhealthy: node3');
+  expect(await output(waitForServersHealthy)).toBe('waiting: unhealthy: node3');
   // Only Consul reaches it.
-  expect(await said(spare, ['node3'])).toBeUndefined();
+  expect(await output(prepareToStop, ['node3'])).toBeUndefined();
 });
 
 /** Returns why an agent is not considered healthy; null if it is. */
@@ -228,14 +231,14 @@ async function missing(
   version: string,
   node: string,
   expected: Partial<Expected> = {},
-  instead?: Readonly<Record<string, Circumstances['instead']>>,
+  instead?: Readonly<Record<string, Scenario['instead']>>,
 ): Promise<string | null> {
-  const { context, said } = recorded(version, node, instead);
+  const { context, output } = recorded(version, node, instead);
   try {
-    await proveBack(context, node, { index: null, ...expected }, async () => undefined);
+    await waitForAgentHealthy(context, node, { index: null, ...expected }, async () => undefined);
     return null;
   } catch (error) {
-    return said[0] ?? (error as Error).message;
+    return output[0] ?? (error as Error).message;
   }
 }
 
@@ -266,7 +269,7 @@ describe.each(['1.8.7', '1.12.9', '1.21.4'])('an agent of Consul %s that was sta
  * @param takesMs how long the cluster takes to elect another leader after the request
  */
 async function handingOver(version: string, node: string, leads: string, takesMs = 0) {
-  const { context, said } = recorded(version, node);
+  const { context, output } = recorded(version, node);
   const { connection } = context;
   const asked: string[] = [];
   let leader = leads;
@@ -284,8 +287,8 @@ async function handingOver(version: string, node: string, leads: string, takesMs
       ? { status: 200, headers: {}, body: '{"Success":true}' }
       : { status: 404, headers: {}, body: '' };
   };
-  await spare({ ...context, connection: { ...connection, http } }, node);
-  expect(said).toEqual([]);
+  await prepareToStop({ ...context, connection: { ...connection, http } }, node);
+  expect(output).toEqual([]);
   return { asked, leader };
 }
 
@@ -339,10 +342,10 @@ describe('the services of a re-created agent', () => {
     ['critical', 'critical', false],
   ] as const)('that were %s and are %s are waited for: %s', async (before, after, waits) => {
     const instead = { client1: answers(before) };
-    const { context, said } = recorded('1.21.4', 'client1', instead);
-    const back = await noteServices(context, 'client1');
+    const { context, output } = recorded('1.21.4', 'client1', instead);
+    const back = await recordServices(context, 'client1');
     instead.client1 = answers(after);
     await back().catch(() => undefined);
-    expect(said).toEqual(waits ? ['waiting: services on client1 have not recovered yet: web'] : []);
+    expect(output).toEqual(waits ? ['waiting: services on client1 have not recovered yet: web'] : []);
   });
 });

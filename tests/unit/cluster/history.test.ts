@@ -6,7 +6,7 @@ import { readRuns, recordRun } from '../../../src/main/cluster/state-file.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import type { PastRun } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
-import { lastDuration, lastUpgrade, mergedRuns, tellingTitles } from '../../../src/shared/run/history.js';
+import { lastDuration, lastUpgrade, mainTitles, mergedRuns } from '../../../src/shared/run/history.js';
 import { english, msg } from '../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';
@@ -78,7 +78,7 @@ describe('the history of a cluster', () => {
 
   it('names the steps that tell what a plan was for', () => {
     const topology = threeServers();
-    const { what, titles } = tellingTitles(planApply(topology, bareFacts(topology)));
+    const { what, titles } = mainTitles(planApply(topology, bareFacts(topology)));
     expect(what).toHaveLength(3);
     expect(what[0]).toMatch(/^Start server node1/);
     expect(titles.map(english)).toEqual(what);
@@ -115,7 +115,7 @@ it('the last run that did the same tells how long a plan takes; none tells it of
   const plan = planApply(topology, bareFacts(topology));
   const took = (at: string, more: Partial<PastRun>) =>
     runAt('2026-01-01T10:00:00Z', { image: topology.image, end: { ...end, at }, ...more });
-  const same = { agents: 3, titles: tellingTitles(plan).titles };
+  const same = { agents: 3, titles: mainTitles(plan).titles };
   const small = took('2026-01-01T10:00:30Z', { agents: 0, titles: [] });
   const latest = took('2026-01-01T10:00:09Z', same);
   const older = took('2026-01-01T10:01:00Z', same);

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { makeSecretsFor, planChange } from '../../../src/main/cluster/secrets/change.js';
 import { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
-import { applying, reading } from '../../../src/main/cluster/secrets/tokens.js';
+import { withApplyToken, withReadToken } from '../../../src/main/cluster/secrets/tokens.js';
 import type { HostConnection, HostConnector, HttpRequest } from '../../../src/main/host/types.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { agentToken, GOSSIP_KEY, READ_TOKEN, secretDirectory } from '../../../src/shared/desired/index.js';
 import { english } from '../../../src/shared/text/index.js';
-import { newTopology, WHOLLY_SECURED } from '../../../src/shared/topology/index.js';
+import { FULLY_SECURED, newTopology } from '../../../src/shared/topology/index.js';
 import type { Host, Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { bareFacts } from '../plan/fixture.js';
@@ -23,7 +23,7 @@ const real: Topology = {
   ...newTopology({
     name: 'shop',
     hosts: [{ name: 'docker01', address: '192.0.2.1' }],
-    secure: WHOLLY_SECURED,
+    secure: FULLY_SECURED,
   }),
   workdir: join(folder, 'real'),
 };
@@ -72,7 +72,7 @@ async function applied() {
   const store = memoryStore();
   const secrets = await ClusterSecrets.of(real, store);
   const { connector } = hostsOf('SHA256:real');
-  await look(real, reading({ connector }, secrets).connector);
+  await look(real, withReadToken({ connector }, secrets).connector);
   expect(secrets.forPlan().newcomers).toEqual([]);
   await makeSecretsFor(APPLY, secrets);
   return { store, secrets };
@@ -82,11 +82,11 @@ describe('the secrets of a cluster', () => {
   it('go to the hosts that a person gave them, run after run', async () => {
     const { store, secrets } = await applied();
     const { connector, tokens } = hostsOf('SHA256:real');
-    await look(real, reading({ connector }, await ClusterSecrets.of(real, store)).connector);
-    await look(real, applying({ connector }, secrets).connector);
+    await look(real, withReadToken({ connector }, await ClusterSecrets.of(real, store)).connector);
+    await look(real, withApplyToken({ connector }, secrets).connector);
     expect(tokens).toEqual([secrets.value(READ_TOKEN)]);
     await secrets.keepManagementToken('all-rights');
-    await look(real, applying({ connector }, secrets).connector);
+    await look(real, withApplyToken({ connector }, secrets).connector);
     // An apply also reads with the read-only token.
     expect(tokens).toEqual([secrets.value(READ_TOKEN), secrets.value(READ_TOKEN)]);
   });
@@ -96,8 +96,8 @@ describe('the secrets of a cluster', () => {
     await secrets.keepManagementToken('all-rights');
     const { connector, tokens } = hostsOf('SHA256:evil');
     const opened = await ClusterSecrets.of(evil, store);
-    await look(evil, reading({ connector }, opened).connector);
-    await look(evil, applying({ connector }, opened).connector);
+    await look(evil, withReadToken({ connector }, opened).connector);
+    await look(evil, withApplyToken({ connector }, opened).connector);
     expect(tokens).toEqual([]);
     const plan = planChange(APPLY, evil, bareFacts(evil), opened);
     const issue = plan.issues.find(({ code }) => code === 'new-to-secrets');
@@ -110,9 +110,9 @@ describe('the secrets of a cluster', () => {
     const { connector, tokens } = hostsOf('');
     for (let run = 0; run < 2; run += 1) {
       const opened = await ClusterSecrets.of(real, store);
-      await look(real, reading({ connector }, opened).connector);
+      await look(real, withReadToken({ connector }, opened).connector);
       await makeSecretsFor(APPLY, opened);
-      await look(real, applying({ connector }, opened).connector);
+      await look(real, withApplyToken({ connector }, opened).connector);
     }
     expect(tokens).toEqual([]);
   });
@@ -124,7 +124,7 @@ describe('the secrets of a cluster', () => {
     const gate = { ...host, name: 'gate', address: '198.51.100.66', advertise: '198.51.100.66' };
     const first = await ClusterSecrets.of({ ...real, hosts: [...real.hosts, gate] }, store);
     const { connector } = hostsOf('SHA256:real');
-    await look({ ...real, hosts: [host, gate] }, reading({ connector }, first).connector);
+    await look({ ...real, hosts: [host, gate] }, withReadToken({ connector }, first).connector);
     expect(first.forPlan().newcomers).toEqual([]);
     await makeSecretsFor(APPLY, first);
     expect(JSON.parse(store.kept.get(`hosts/${real.id}`) ?? '')).toEqual(['SHA256:real 192.0.2.1']);
@@ -144,11 +144,11 @@ describe('the secrets of a cluster', () => {
     };
     writeFileSync(join(place, 'secret.json'), JSON.stringify(held, null, 2));
     const stranger = hostsOf('SHA256:evil');
-    await look(evil, reading(stranger, await withoutRecord(evil)).connector);
+    await look(evil, withReadToken(stranger, await withoutRecord(evil)).connector);
     expect(stranger.tokens).toEqual([]);
     const { connector, tokens } = hostsOf('SHA256:real');
     const opened = await withoutRecord(real);
-    await look(real, reading({ connector }, opened).connector);
+    await look(real, withReadToken({ connector }, opened).connector);
     expect(tokens).toEqual([secrets.value(READ_TOKEN)]);
     expect(opened.forPlan().newcomers).toEqual([]);
     // The host is recorded, so it is known next time.
@@ -170,7 +170,7 @@ describe('the secrets of a cluster', () => {
       },
     });
     const { connector } = hostsOf('SHA256:new');
-    await look(real, reading({ connector }, opened).connector);
+    await look(real, withReadToken({ connector }, opened).connector);
     racing = true;
     await makeSecretsFor(APPLY, opened);
     expect(JSON.parse(store.kept.get(record) ?? '')).toEqual([

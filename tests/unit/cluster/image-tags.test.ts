@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { imageVersions } from '../../../src/main/features/images/versions/index.js';
 import { listVersions } from '../../../src/main/features/images/versions/list.js';
-import { fromHere } from '../../../src/main/features/images/versions/ways.js';
+import { fromHere } from '../../../src/main/features/images/versions/transports.js';
 import type { ExecOptions, HostConnection, HostConnector } from '../../../src/main/host/types.js';
 import { fullVersions, pullReference, repositoryOf } from '../../../src/shared/values/index.js';
 import { threeServers } from '../plan/fixture.js';
@@ -296,8 +296,8 @@ describe('the document’s versions', () => {
     await expect(imageVersions(topology, {}, context(hostWithCurl([])))).rejects.toMatchObject({
       code: 'secrets-needed',
     });
-    const told = await imageVersions(topology, { thorough: true }, context(hostWithCurl([])));
-    expect(told.versions).toEqual(['2.0.3', '1.21.4']);
+    const reported = await imageVersions(topology, { thorough: true }, context(hostWithCurl([])));
+    expect(reported.versions).toEqual(['2.0.3', '1.21.4']);
   });
 
   it('are asked through a host where this computer gets no list, with no secret among the arguments', async () => {
@@ -309,8 +309,8 @@ describe('the document’s versions', () => {
       first = false;
     });
     const ran: { argv: readonly string[]; stdin: string }[] = [];
-    const told = await imageVersions(from(at, 'puller'), { thorough: true }, context(hostWithCurl(ran)));
-    expect(told).toMatchObject({ host: 'docker01', versions: ['2.0.3', '1.21.4'] });
+    const reported = await imageVersions(from(at, 'puller'), { thorough: true }, context(hostWithCurl(ran)));
+    expect(reported).toMatchObject({ host: 'docker01', versions: ['2.0.3', '1.21.4'] });
     expect(ran).toHaveLength(2);
     expect(ran[1]?.stdin).toContain(basic('puller', 'pässword'));
     for (const { argv } of ran) expect(argv.join(' ')).not.toMatch(/Basic|cHVsbGVy|authorization|http:\/\//);

@@ -9,7 +9,7 @@ import { importCluster } from '../../../src/main/features/import/index.js';
 import { status } from '../../../src/main/features/status/read.js';
 import { withHost } from '../../../src/main/host/with-host.js';
 import type { HostState, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, planApply, stoppers } from '../../../src/shared/plan/index.js';
+import { blockingIssues, changeCount, planApply } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import { english } from '../../../src/shared/text/index.js';
 import { newTopology, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
@@ -270,10 +270,10 @@ describe('the document', () => {
       'anonymous',
       'is lost with its container',
     ],
-  ] as const)('knows data in %s', async (_where, mount, data, said) => {
+  ] as const)('knows data in %s', async (_where, mount, data, output) => {
     const found = await read(one({ mounts: [mount] }));
     expect(found.topology?.data).toBe(data);
-    expect(found.notes).toContain(said);
+    expect(found.notes).toContain(output);
   });
 });
 
@@ -450,7 +450,7 @@ describe('adoption', () => {
     if (topology === undefined) throw new Error('no document');
     const facts = factsOf(topology, made);
     const plan = planApply(topology, facts, { adopt: true });
-    expect(stoppers(plan)).toEqual([]);
+    expect(blockingIssues(plan)).toEqual([]);
     const changing = plan.steps.filter(changesHost);
     expect([...new Set(changing.map(({ action }) => action.kind))].sort()).toEqual(['adopt']);
     expect(JSON.stringify(plan)).not.toMatch(/02MV4UU43BK5|c2VjcmV0/);
@@ -547,7 +547,7 @@ describe('adoption', () => {
       ]),
     );
     const plan = planApply(topology, encrypted);
-    expect(stoppers(plan).map(({ code, host }) => `${host} ${code}`)).toEqual(['host3 keyless']);
+    expect(blockingIssues(plan).map(({ code, host }) => `${host} ${code}`)).toEqual(['host3 keyless']);
     expect(english(plan.issues.find(({ code }) => code === 'keyless')?.message ?? '')).toBe(
       'c3 would be unable to join dc1: its agents require a gossip key, an ACL token, which Raftyard does not have',
     );
@@ -621,7 +621,7 @@ describe('several agents on one machine', () => {
       [1, 2, 3].map((n) => `c${n} alive 172.18.0.1${n}`),
     );
     const plan = planApply(named, bareFacts(named), { adopt: true });
-    expect(stoppers(plan).map(({ code }) => code)).toContain('shared-machine');
+    expect(blockingIssues(plan).map(({ code }) => code)).toContain('shared-machine');
     // Before their common lock is taken.
     const run = { plan: async () => plan, begin: async () => true as const };
     await expect(

@@ -20,17 +20,17 @@ type Counts = readonly [has: Readonly<Record<string, number>>, sends: Readonly<R
 const hosts = [1, 2, 3].map((n) => ({ name: `docker0${n}`, address: `192.0.2.${n}` }));
 const topology = newTopology({ name: 'shop', hosts, secure: { ...NOT_SECURED, gossip: true } });
 
-/** @param said the last server's LAN pool response at each poll; the last one repeats. The other servers are healthy. */
+/** @param output the last server's LAN pool response at each poll; the last one repeats. The other servers are healthy. */
 async function promote(
   version: string,
-  said: (old: string, next: string) => readonly Counts[],
+  output: (old: string, next: string) => readonly Counts[],
   { silent = false, lost = 0 } = {},
 ) {
   const secrets = await ClusterSecrets.of(topology, memoryStore());
   await secrets.make();
   await secrets.makeNextKey();
   const [old, next] = [secrets.value(GOSSIP_KEY), secrets.value(GOSSIP_KEY_NEXT)];
-  const looks = said(old, next);
+  const looks = output(old, next);
   let asked = 0;
   let failures = lost;
   const keyring = (name: string): string => {
@@ -62,7 +62,7 @@ async function promote(
     },
   });
   // State after a preflight and a confirmed plan.
-  await secrets.meet(connection('docker01') as unknown as HostConnection);
+  await secrets.noteHost(connection('docker01') as unknown as HostConnection);
   await secrets.admit();
   const context = {
     connection: connection('docker01'),
@@ -132,8 +132,8 @@ describe('a change of the gossip key', () => {
       (old: string, next: string): Counts => [{ [old]: 1, [next]: 4 }, { [next]: 4 }],
     ],
     ['an agent has no new key', (_old: string, next: string): Counts => [{ [next]: 3 }, { [next]: 3 }]],
-  ])('is not at its end while %s: both keys are kept, and it can be tried again', async (_name, said) => {
-    const { error, ...rest } = await promote('1.21.4', (old, next) => [said(old, next)]);
+  ])('is not at its end while %s: both keys are kept, and it can be tried again', async (_name, output) => {
+    const { error, ...rest } = await promote('1.21.4', (old, next) => [output(old, next)]);
     expect(error).toMatchObject({
       code: 'consul-api',
       retryable: true,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
 import { causesOf, whyExited } from '../../../src/main/cluster/sessions/last-log-lines.js';
-import type { NodePlace } from '../../../src/main/cluster/sessions/servers.js';
+import type { NodeLocation } from '../../../src/main/cluster/sessions/servers.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { whyNotJoined, whyNotStarted } from '../../../src/shared/consul/index.js';
 import { english } from '../../../src/shared/text/index.js';
@@ -62,7 +62,7 @@ const JOINING: Readonly<Record<string, string>> = {
   'acl-without-token.joining': 'the servers do not register node1: it has no ACL token with node:write',
 };
 
-const said = (cause: ReturnType<typeof whyNotStarted>): string | undefined =>
+const output = (cause: ReturnType<typeof whyNotStarted>): string | undefined =>
   cause === undefined ? undefined : english(cause.message);
 
 describe.each(VERSIONS)('the log of Consul %s', (version) => {
@@ -71,13 +71,13 @@ describe.each(VERSIONS)('the log of Consul %s', (version) => {
   it.each(recorded)('explains why an agent does not start: %s', (cause, words) => {
     // The agents were started with -auto-reload-config, which 1.8.7 does not have.
     const expected = version === '1.8.7' ? words.replace('-nonsense', '-auto-reload-config') : words;
-    expect(said(whyNotStarted(logOf(version, cause) ?? '', 'node1'))).toBe(
+    expect(output(whyNotStarted(logOf(version, cause) ?? '', 'node1'))).toBe(
       ACCEPTED[cause]?.(version) === true ? undefined : expected,
     );
   });
 
   it.each(Object.entries(JOINING))('explains why an agent does not join: %s', (cause, words) => {
-    expect(said(whyNotJoined(logOf(version, cause) ?? '', 'node1'))).toBe(words);
+    expect(output(whyNotJoined(logOf(version, cause) ?? '', 'node1'))).toBe(words);
   });
 
   it.each(['flat-tls-keys', 'legacy-acl-keys', 'node-name-with-dot'])(
@@ -90,7 +90,7 @@ describe.each(VERSIONS)('the log of Consul %s', (version) => {
 });
 
 it('reads the logs of agents whose hosts can be reached', async () => {
-  const place = (n: number): NodePlace => ({
+  const place = (n: number): NodeLocation => ({
     name: `node${n}`,
     host: `docker0${n}`,
     address: '',
@@ -107,7 +107,7 @@ it('reads the logs of agents whose hosts can be reached', async () => {
     [1, 2].map((n) => ({ node: place(n), answers: false })),
     connect,
   );
-  expect(found.map(said)).toEqual([STARTING['off-for-ten-days'], undefined]);
+  expect(found.map(output)).toEqual([STARTING['off-for-ten-days'], undefined]);
 });
 
 it('does not search the endless line of a lying host for long', async () => {

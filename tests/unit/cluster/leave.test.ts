@@ -113,7 +113,7 @@ async function leave(
     signal: controller.signal,
     cutOff: controller.signal,
     progress: (_fraction: unknown, reason: Text) => onProgress(english(reason), () => controller.abort()),
-    apply: { away: new Map(), former: new Map(), turns: new Map() },
+    apply: { away: new Map(), former: new Map(), restartQueues: new Map() },
     nodes: new Map(
       [1, 2, 3].map((n) => [
         `node${n}`,

@@ -134,14 +134,14 @@ const httpOf = ({ http = '127.0.0.1:8500' }: MadeAgent): string => http;
 function selfOf(agent: MadeAgent): string {
   const { name, client = false, datacenter = 'dc1', advertise, expect = 0, dataDir = '/consul/data' } = agent;
   const { version = '1.21.4', form = 'plain' } = agent;
-  const said = structuredClone(jsonOf(version, form, client ? 'self-client' : 'self-server')) as {
+  const output = structuredClone(jsonOf(version, form, client ? 'self-client' : 'self-server')) as {
     Config: object;
     DebugConfig: object;
     Member: object;
   };
   const port = Number(httpOf(agent).split(':')[1]);
-  Object.assign(said.Config, { NodeName: name, Datacenter: datacenter });
-  Object.assign(said.DebugConfig, {
+  Object.assign(output.Config, { NodeName: name, Datacenter: datacenter });
+  Object.assign(output.DebugConfig, {
     AdvertiseAddrLAN: advertise,
     AdvertiseAddrWAN: advertise,
     BootstrapExpect: expect,
@@ -150,8 +150,8 @@ function selfOf(agent: MadeAgent): string {
     HTTPPort: port,
     ...(agent.prometheus === true ? { Telemetry: { PrometheusOpts: { Expiration: '1m0s' } } } : {}),
   });
-  Object.assign(said.Member, { Name: name, Addr: advertise });
-  return JSON.stringify(said);
+  Object.assign(output.Member, { Name: name, Addr: advertise });
+  return JSON.stringify(output);
 }
 
 const member = ({ name, advertise, client = false, datacenter = 'dc1' }: MadeAgent): object => ({
@@ -229,7 +229,7 @@ export function madeByHand(
           const [at, own] = inside?.agent == null ? [] : httpOf(inside.agent).split(':');
           if (inside?.agent == null || own !== port || !['0.0.0.0', '127.0.0.1'].includes(at ?? ''))
             throw new Error('connection refused');
-          const { status, body } = await said(inside.agent, {
+          const { status, body } = await output(inside.agent, {
             method,
             port: Number(port),
             path,
@@ -245,9 +245,9 @@ export function madeByHand(
       const found = containers.find((container) => reaches(container, address, port))?.agent;
       if (found == null)
         throw new RaftyardError('connection-lost', 'connection refused', { host: host.name });
-      return await said(found, request);
+      return await output(found, request);
     };
-    const said = async (found: MadeAgent, request: HttpRequest) => {
+    const output = async (found: MadeAgent, request: HttpRequest) => {
       const { path, headers } = request;
       const token = headers?.['x-consul-token'];
       asked.push({ host: host.name, path, token });

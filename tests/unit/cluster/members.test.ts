@@ -10,7 +10,7 @@ const FAILED = 4;
 
 /** Responses in order; the last one repeats. */
 async function wait(answers: readonly Members[], members: readonly string[], aborted = 99) {
-  const said: string[] = [];
+  const output: string[] = [];
   const controller = new AbortController();
   let asked = 0;
   const context = {
@@ -31,7 +31,7 @@ async function wait(answers: readonly Members[], members: readonly string[], abo
       },
     },
     signal: controller.signal,
-    progress: (_fraction: unknown, message: Text) => said.push(english(message)),
+    progress: (_fraction: unknown, message: Text) => output.push(english(message)),
     nodes: new Map([
       [
         'node1',
@@ -42,12 +42,12 @@ async function wait(answers: readonly Members[], members: readonly string[], abo
   const result = await waitForMembers({ kind: 'members', datacenter: 'dc1', members }, context).catch(
     (error: Error) => error.message,
   );
-  return { result, said };
+  return { result, output };
 }
 
 describe('waiting for members', () => {
   it('ends when all that were started are alive, whatever the others are', async () => {
-    const { result, said } = await wait(
+    const { result, output } = await wait(
       [
         [['node1', ALIVE]],
         [
@@ -59,7 +59,7 @@ describe('waiting for members', () => {
       ['client1'],
     );
     expect(result).toBe('done');
-    expect(said).toEqual(['waiting: not alive in the LAN gossip pool: client1']);
+    expect(output).toEqual(['waiting: not alive in the LAN gossip pool: client1']);
   });
 
   it('goes on while one is failed, and ends with a cancel', async () => {

@@ -33,10 +33,10 @@ let sick: readonly string[];
 let leaderless: number;
 
 const health = (): string => {
-  const said = jsonOf(VERSION, 'plain', 'autopilot-health') as { Servers: { Name: string }[] };
+  const output = jsonOf(VERSION, 'plain', 'autopilot-health') as { Servers: { Name: string }[] };
   return JSON.stringify({
-    ...said,
-    Servers: said.Servers.map((server) => ({ ...server, Healthy: !sick.includes(server.Name) })),
+    ...output,
+    Servers: output.Servers.map((server) => ({ ...server, Healthy: !sick.includes(server.Name) })),
   });
 };
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { onlyNews } from '../../../src/main/cluster/apply/index.js';
+import { dropRepeatedProgress } from '../../../src/main/cluster/apply/index.js';
 import type { ProgressEvent } from '../../../src/main/cluster/types.js';
 
 const running = (step: string, message?: string, progress?: number): ProgressEvent => ({
@@ -14,8 +14,8 @@ const running = (step: string, message?: string, progress?: number): ProgressEve
 
 describe('progress', () => {
   it('is told when it changes: what a step said last is not said again, by whichever step is between', () => {
-    const told: ProgressEvent[] = [];
-    const emit = onlyNews((event) => told.push(event));
+    const reported: ProgressEvent[] = [];
+    const emit = dropRepeatedProgress((event) => reported.push(event));
     const all = [
       running('a'),
       running('a', '0 of 3 servers see a leader'),
@@ -27,12 +27,12 @@ describe('progress', () => {
       running('a', '0 of 3 servers see a leader'),
     ];
     for (const event of all) emit(event);
-    expect(told).toEqual([all[0], all[1], all[2], all[5], all[6], all[7]]);
+    expect(reported).toEqual([all[0], all[1], all[2], all[5], all[6], all[7]]);
   });
 
   it('leaves out neither the end of a step nor output that is the same twice', () => {
-    const told: ProgressEvent[] = [];
-    const emit = onlyNews((event) => told.push(event));
+    const reported: ProgressEvent[] = [];
+    const emit = dropRepeatedProgress((event) => reported.push(event));
     const output: ProgressEvent = { type: 'output', step: 'a', host: 'docker01', text: '.' };
     const done: ProgressEvent = {
       type: 'step',
@@ -43,6 +43,6 @@ describe('progress', () => {
       ms: 1,
     };
     for (const event of [output, output, done, done]) emit(event);
-    expect(told).toEqual([output, output, done, done]);
+    expect(reported).toEqual([output, output, done, done]);
   });
 });

@@ -1,7 +1,7 @@
 /** The step that lets a server start which was off for too long. */
 import { describe, expect, it } from 'vitest';
 import type { Action, StepContext } from '../../../src/main/cluster/apply/context.js';
-import { letRejoin } from '../../../src/main/cluster/apply/steps/rejoin.js';
+import { allowRejoin } from '../../../src/main/cluster/apply/steps/rejoin.js';
 
 async function run(action: Omit<Action<'rejoin'>, 'kind' | 'name'>, code = 0, source = '/srv/data') {
   const did: string[] = [];
@@ -27,7 +27,7 @@ async function run(action: Omit<Action<'rejoin'>, 'kind' | 'name'>, code = 0, so
     },
     cutOff: new AbortController().signal,
   } as unknown as StepContext;
-  const result = await letRejoin({ kind: 'rejoin', name: 'consul1', ...action }, context);
+  const result = await allowRejoin({ kind: 'rejoin', name: 'consul1', ...action }, context);
   return { result, did };
 }
 

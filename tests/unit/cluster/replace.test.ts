@@ -36,7 +36,7 @@ async function run(action: StepAction): Promise<string> {
       former: new Map(),
       firstCreate: new Map(),
       quorum: new Map(),
-      turns: new Map(),
+      restartQueues: new Map(),
     },
     nodes: new Map(
       [1, 2, 3].map((n) => [

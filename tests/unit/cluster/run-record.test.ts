@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { Journal } from '../../../src/main/cluster/apply/journal.js';
 import { leadersAfter } from '../../../src/main/cluster/apply/leaders.js';
 import { operationOfPlan, RunRecord } from '../../../src/main/cluster/apply/run-record.js';
-import { placesOf } from '../../../src/main/cluster/sessions/servers.js';
+import { nodeLocations } from '../../../src/main/cluster/sessions/servers.js';
 import { parseRuns } from '../../../src/main/cluster/state-file.js';
 import type { UseCaseContext } from '../../../src/main/cluster/types.js';
 import { recordedRestore } from '../../../src/main/features/snapshots/restore-record.js';
@@ -100,7 +100,7 @@ it('gives the time to quorum only after a bootstrap, and never a leader that has
     away: new Map(),
   };
   const after = (steps: readonly Step[], now?: string) =>
-    leadersAfter(steps, placesOf(topology), clock, async () => now);
+    leadersAfter(steps, nodeLocations(topology), clock, async () => now);
   expect(await after(plan.steps)).toEqual({ leader: { dc1: 'node1' }, quorumMs: { dc1: 2000 } });
   expect(await after(starts.slice(1))).toEqual({ leader: { dc1: 'node1' } });
   const leaves = starts.map(

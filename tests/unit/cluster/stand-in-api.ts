@@ -57,21 +57,21 @@ export class StandInApi {
   }
 
   #listed(name: string, fields: (node: DesiredNode) => object): Answer {
-    const said = jsonOf(this.version, 'secured', name) as { readonly Servers: readonly object[] };
+    const output = jsonOf(this.version, 'secured', name) as { readonly Servers: readonly object[] };
     const own = (node: DesiredNode): object => ({
       ID: node.node,
       Address: `${node.advertise}:8300`,
       Leader: node === this.#servers[this.#leader],
       ...fields(node),
     });
-    return json({ ...said, Servers: this.#each(said.Servers, this.#servers, own) });
+    return json({ ...output, Servers: this.#each(output.Servers, this.#servers, own) });
   }
 
   #members(): Answer {
-    const said = jsonOf(this.version, 'secured', 'members') as readonly { Tags: { role: string } }[];
+    const output = jsonOf(this.version, 'secured', 'members') as readonly { Tags: { role: string } }[];
     const members = this.nodes.flatMap((node) => {
       const role = node.role === 'server' ? 'consul' : 'node';
-      const like = said.filter(({ Tags }) => Tags.role === role);
+      const like = output.filter(({ Tags }) => Tags.role === role);
       return this.#each(like, [node], () => ({ Name: node.node, Addr: node.advertise, Status: 1 }));
     });
     return json(members);
@@ -85,12 +85,12 @@ export class StandInApi {
     if (method === 'PUT') this.#keys = [Key, ...others];
     if (method === 'DELETE') this.#keys = others;
     if (method !== 'GET') return { body: '' };
-    const said = jsonOf(this.version, 'secured', 'keyring') as readonly {
+    const output = jsonOf(this.version, 'secured', 'keyring') as readonly {
       WAN: boolean;
       PrimaryKeys?: object;
     }[];
     return json(
-      said.map(({ PrimaryKeys, ...pool }) => {
+      output.map(({ PrimaryKeys, ...pool }) => {
         const NumNodes = (pool.WAN ? this.#servers : this.nodes).length;
         const counted = (keys: readonly string[]) => Object.fromEntries(keys.map((key) => [key, NumNodes]));
         const primary = PrimaryKeys === undefined ? {} : { PrimaryKeys: counted(this.#keys.slice(0, 1)) };
@@ -102,10 +102,10 @@ export class StandInApi {
   #acl(method: string, path: string, body: string, secret: string | undefined): Answer {
     const [, , , what, id = ''] = path.split('/');
     const own = [...this.#tokens.values()].find(({ SecretID }) => SecretID === secret);
-    const wish = JSON.parse(body) as Partial<Token> & { BootstrapSecret?: string; Name?: string };
+    const request = JSON.parse(body) as Partial<Token> & { BootstrapSecret?: string; Name?: string };
     if (what === 'bootstrap') {
       if (this.#tokens.size > 0) return refused('ACL bootstrap no longer allowed (reset index: 7)');
-      const proposed = reaches(this.version, TAKES_PROPOSED) === true ? wish.BootstrapSecret : undefined;
+      const proposed = reaches(this.version, TAKES_PROPOSED) === true ? request.BootstrapSecret : undefined;
       return this.#put({ SecretID: proposed ?? randomUUID(), Policies: [{ Name: MANAGEMENT }] });
     }
     if (id === 'self') return own === undefined ? refused('ACL not found') : json(own);
@@ -114,22 +114,22 @@ export class StandInApi {
     if (what === 'policy' && method === 'GET') return json(this.#rules.get(id));
     if (what === 'policy') {
       const policy = id || randomUUID();
-      this.#policies.set(wish.Name ?? '', policy);
-      this.#rules.set(policy, wish);
+      this.#policies.set(request.Name ?? '', policy);
+      this.#rules.set(policy, request);
       return json({});
     }
     if (what === 'tokens') return json([...this.#tokens.values()]);
-    if (method === 'PUT') return this.#put(wish);
+    if (method === 'PUT') return this.#put(request);
     const found = this.#tokens.get(id);
     if (method === 'DELETE') this.#tokens.delete(id);
     return found === undefined ? refused('ACL not found') : json(found);
   }
 
-  #put({ AccessorID = String(randomUUID()), ...wish }: Partial<Token>): Answer {
+  #put({ AccessorID = String(randomUUID()), ...request }: Partial<Token>): Answer {
     const before = { SecretID: randomUUID(), Description: '', Policies: [], ...this.#tokens.get(AccessorID) };
-    const unknown = wish.Policies?.find(({ Name }) => !this.#policies.has(Name));
+    const unknown = request.Policies?.find(({ Name }) => !this.#policies.has(Name));
     if (unknown !== undefined) return refused(`no policy ${unknown.Name}`, 500);
-    const token: Token = { ...before, ...wish, AccessorID };
+    const token: Token = { ...before, ...request, AccessorID };
     this.#tokens.set(AccessorID, token);
     return json(token);
   }

@@ -166,13 +166,13 @@ export class StandInCluster {
    * @param form that of the recorded cluster, which answers as it did then; undefined: with the values of this one
    */
   #self({ node, container }: StandInHost, form?: Form): string {
-    const said = structuredClone(
+    const output = structuredClone(
       jsonOf(this.version, form ?? 'secured', node.role === 'server' ? 'self-server' : 'self-client'),
     ) as Record<string, Tree>;
-    if (form !== undefined) return JSON.stringify(said);
+    if (form !== undefined) return JSON.stringify(output);
     const { inForce = {}, shown = {} } = container ?? {};
     const put = (block: string, key: string, value: unknown): void => {
-      if (putIn(said[block] ?? {}, key, value) === 0) throw new Error(`${this.version} says no ${key}`);
+      if (putIn(output[block] ?? {}, key, value) === 0) throw new Error(`${this.version} says no ${key}`);
     };
     put('Config', 'NodeName', node.node);
     put('Config', 'Datacenter', node.datacenter);
@@ -183,8 +183,8 @@ export class StandInCluster {
     put('DebugConfig', 'ACLsEnabled', shown.acl?.enabled ?? false);
     put('DebugConfig', 'ACLDefaultPolicy', shown.acl?.default_policy ?? 'allow');
     const { defaults, internal_rpc: rpc } = shown.tls ?? {};
-    const tls = (said['DebugConfig'] as { TLS?: { InternalRPC: Tree } }).TLS?.InternalRPC;
-    const flat = said['DebugConfig'] ?? {};
+    const tls = (output['DebugConfig'] as { TLS?: { InternalRPC: Tree } }).TLS?.InternalRPC;
+    const flat = output['DebugConfig'] ?? {};
     if (tls === undefined)
       Object.assign(flat, {
         CAFile: shown.ca_file ?? '',
@@ -199,7 +199,7 @@ export class StandInCluster {
         VerifyIncoming: rpc?.verify_incoming ?? false,
         VerifyServerHostname: rpc?.verify_server_hostname ?? false,
       });
-    return JSON.stringify(said);
+    return JSON.stringify(output);
   }
 
   /** What the agent of a host answers. */
@@ -239,7 +239,7 @@ export class StandInCluster {
    * Returns the preflight facts.
    * @param form if given, agents return the recorded cluster's responses unmodified
    */
-  async look(topology: Topology, form?: Form): Promise<Facts> {
+  async preflight(topology: Topology, form?: Form): Promise<Facts> {
     const bare = bareFacts(topology);
     const entries = await Promise.all(
       [...this.#hosts.values()].map(async (host): Promise<[string, ReachableFacts]> => {

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { findUpgradePath } from '../../../src/main/features/upgrade/operations.js';
-import { tokensEnding, upgradeTasks } from '../../../src/main/features/upgrade/run.js';
-import { planApply, upgradeWay } from '../../../src/shared/plan/index.js';
+import { unsupportedTokens, upgradeTasks } from '../../../src/main/features/upgrade/run.js';
+import { planApply, planUpgradePath } from '../../../src/shared/plan/index.js';
 import { legacyBlocker } from '../../../src/shared/plan/security/legacy-tokens.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from '../plan/fixture.js';
@@ -14,8 +14,8 @@ const pin = async ({ image }: { readonly image: string }): Promise<string> => `$
 describe('upgradeTasks', () => {
   it('keeps a pinned document pinned, at every stop', async () => {
     const topology = threeServers({ image: `hashicorp/consul:1.8.7@sha256:${'b'.repeat(64)}` });
-    const way = upgradeWay(topology, ['1.8.7'], '1.12.9');
-    const tasks = await upgradeTasks(topology, way, undefined, pin);
+    const upgradePath = planUpgradePath(topology, ['1.8.7'], '1.12.9');
+    const tasks = await upgradeTasks(topology, upgradePath, undefined, pin);
     expect(tasks.map((task) => [task.kind, 'image' in task && task.image])).toEqual([
       ['images', `hashicorp/consul:1.10.12@${DIGEST}`],
       ['images', `hashicorp/consul:1.12.9@${DIGEST}`],
@@ -26,8 +26,8 @@ describe('upgradeTasks', () => {
 
   it('pins nothing in a document without a digest', async () => {
     const topology = threeServers({ image: 'hashicorp/consul:1.8.7' });
-    const way = upgradeWay(topology, ['1.8.7'], '1.10.12');
-    const [first] = await upgradeTasks(topology, way, undefined, pin);
+    const upgradePath = planUpgradePath(topology, ['1.8.7'], '1.10.12');
+    const [first] = await upgradeTasks(topology, upgradePath, undefined, pin);
     expect(first).toMatchObject({ kind: 'images', image: 'hashicorp/consul:1.10.12' });
   });
 });
@@ -45,14 +45,19 @@ describe('ACL tokens from before Consul 1.4', () => {
   const ask = async () => ['old app'];
 
   it('are asked for only on the way to a Consul that does not know them', async () => {
-    expect(await tokensEnding(secured, facts, ask, '1.10.12')).toBeUndefined();
-    expect(await tokensEnding(old, facts, ask, '1.12.9')).toBeUndefined();
-    expect(await tokensEnding(secured, facts, ask)).toBeUndefined();
-    expect(await tokensEnding(secured, facts, ask, '1.12.9')).toEqual({ tokens: ['old app'] });
+    expect(await unsupportedTokens(secured, facts, ask, '1.10.12')).toBeUndefined();
+    expect(await unsupportedTokens(old, facts, ask, '1.12.9')).toBeUndefined();
+    expect(await unsupportedTokens(secured, facts, ask)).toBeUndefined();
+    expect(await unsupportedTokens(secured, facts, ask, '1.12.9')).toEqual({ tokens: ['old app'] });
   });
 
   it('are unknown where nobody tells, and block the upgrade', async () => {
-    const legacy = await tokensEnding(secured, facts, () => Promise.reject(new Error('no leader')), '1.12.9');
+    const legacy = await unsupportedTokens(
+      secured,
+      facts,
+      () => Promise.reject(new Error('no leader')),
+      '1.12.9',
+    );
     if (legacy === undefined) throw new Error('nothing was asked');
     expect(legacyBlocker(legacy)).toMatchObject({ severity: 'blocker' });
     expect(legacyBlocker({ tokens: [] })).toBeNull();

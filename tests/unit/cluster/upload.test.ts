@@ -67,11 +67,11 @@ const run = async (
   host: FakeHost,
   { signal = new AbortController().signal, pausesMs }: { signal?: AbortSignal; pausesMs?: number[] } = {},
 ): Promise<number[]> => {
-  const told: number[] = [];
-  const onBytes = (sent: number) => told.push(sent);
+  const reported: number[] = [];
+  const onBytes = (sent: number) => reported.push(sent);
   const pauses = pausesMs === undefined ? {} : { pausesMs };
   await upload(host.connection, { from, to: '/x/image.tar', signal, onBytes, ...pauses });
-  return told;
+  return reported;
 };
 
 describe('an upload', () => {

@@ -2,15 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { foundBy, signsOf } from '../../../src/main/cluster/sessions/warnings.js';
+import { hostAndAgentProblems, readHostHealth } from '../../../src/main/cluster/sessions/warnings.js';
 import type { AutopilotHealth } from '../../../src/main/consul/client.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import {
-  type DatacenterSeen,
+  emptyObservation,
   type LiveProblem,
-  type MemberSeen,
-  nothingSeen,
-  sawMembers,
+  type ObservedDatacenter,
+  type ObservedMember,
+  withMemberList,
 } from '../../../src/shared/live/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
@@ -31,10 +31,12 @@ const hostWith = (stdout?: string) =>
     }),
   }) as unknown as HostConnection;
 
-const told = (found: readonly LiveProblem[]): string[] =>
+const describeFindings = (found: readonly LiveProblem[]): string[] =>
   found.map(({ severity, message }) => `${severity} ${english(message)}`);
 const hostProblems = async (stdout?: string): Promise<string[]> =>
-  told(foundBy(topology, [await signsOf('docker01', hostWith(stdout), topology)], [], []));
+  describeFindings(
+    hostAndAgentProblems(topology, [await readHostHealth('docker01', hostWith(stdout), topology)], [], []),
+  );
 
 describe('a host', () => {
   const answer = (aheadMs: number, freeKiB: number, ...more: readonly string[]): string =>
@@ -62,9 +64,11 @@ describe('a host', () => {
       'warning docker01 listens on port 8500 on a non-loopback address',
       'warning docker01 listens on port 2375 on a non-loopback address',
     ]);
-    expect((await signsOf('docker01', hostWith(both), { ...topology, api: 'exposed' })).open).toEqual([2375]);
+    expect((await readHostHealth('docker01', hostWith(both), { ...topology, api: 'exposed' })).open).toEqual([
+      2375,
+    ]);
     const openWith = async (place: string) =>
-      (await signsOf('docker01', hostWith(listening(place)), { ...topology, api: 'containers' })).open;
+      (await readHostHealth('docker01', hostWith(listening(place)), { ...topology, api: 'containers' })).open;
     expect(await openWith('172.17.0.1:8500')).toBeUndefined();
     for (const place of ['*:8500', '192.0.2.1:8500']) expect(await openWith(place)).toEqual([8500]);
   });
@@ -81,44 +85,46 @@ describe('a host', () => {
       ...{ lastPlan: '', rules: [], firewallDisabled: false, files: [], madeWorkdir: true, gone },
     };
     writeFileSync(join(workdir, '.raftyard/state.json'), JSON.stringify(state));
-    const signs = await signsOf('docker01', hostWith(), topology);
-    expect(signs).toMatchObject({ gone, snapshot: { at: '2023-11-14T22:13:20.000Z', failed: false } });
-    expect(Math.abs(signs.vitals?.clockOffsetMs ?? Number.NaN)).toBeLessThan(
-      1000 + (signs.vitals?.latencyMs ?? 0),
+    const hostHealth = await readHostHealth('docker01', hostWith(), topology);
+    expect(hostHealth).toMatchObject({ gone, snapshot: { at: '2023-11-14T22:13:20.000Z', failed: false } });
+    expect(Math.abs(hostHealth.vitals?.clockOffsetMs ?? Number.NaN)).toBeLessThan(
+      1000 + (hostHealth.vitals?.latencyMs ?? 0),
     );
-    expect(signs.vitals?.diskFreeBytes).toBeGreaterThan(0);
+    expect(hostHealth.vitals?.diskFreeBytes).toBeGreaterThan(0);
     const old = 'warning the last snapshot of dc1 was saved at 2023-11-14T22:13:20.000Z';
-    expect(told(foundBy(topology, [signs], [], []))).toContain(old);
+    expect(describeFindings(hostAndAgentProblems(topology, [hostHealth], [], []))).toContain(old);
     // One recent snapshot anywhere is enough, and without a schedule there is no age limit.
     const latest = (hours: number) => new Date(Date.now() - hours * 3600_000).toISOString();
     const here = (hours: number) => [{ datacenter: 'dc1', takenAt: latest(hours) }];
-    const aboutAge = (...given: Parameters<typeof foundBy>) =>
-      told(foundBy(...given)).filter((text) => text.includes('last snapshot'));
-    expect(aboutAge(topology, [signs], [], here(47))).toEqual([]);
-    expect(aboutAge(topology, [signs], [], here(49))).toHaveLength(1);
+    const aboutAge = (...given: Parameters<typeof hostAndAgentProblems>) =>
+      describeFindings(hostAndAgentProblems(...given)).filter((text) => text.includes('last snapshot'));
+    expect(aboutAge(topology, [hostHealth], [], here(47))).toEqual([]);
+    expect(aboutAge(topology, [hostHealth], [], here(49))).toHaveLength(1);
     expect(aboutAge(topology, [], [], here(49))).toEqual([]);
-    const elsewhere = { ...signs, host: 'docker02', snapshot: { at: latest(1), failed: false } };
-    expect(aboutAge(topology, [signs, elsewhere], [], [])).toEqual([]);
-    expect(aboutAge(threeServers(), [signs], [], here(49))).toEqual([]);
+    const elsewhere = { ...hostHealth, host: 'docker02', snapshot: { at: latest(1), failed: false } };
+    expect(aboutAge(topology, [hostHealth, elsewhere], [], [])).toEqual([]);
+    expect(aboutAge(threeServers(), [hostHealth], [], here(49))).toEqual([]);
     const never = (hours: number) => [
       { host: 'docker01', vitals: null, gone: [], timerSince: latest(hours) },
     ];
-    expect(told(foundBy(topology, never(49), [], []))).toEqual(['warning no snapshot of dc1 has been saved']);
-    expect(told(foundBy(topology, never(47), [], []))).toEqual([]);
+    expect(describeFindings(hostAndAgentProblems(topology, never(49), [], []))).toEqual([
+      'warning no snapshot of dc1 has been saved',
+    ]);
+    expect(describeFindings(hostAndAgentProblems(topology, never(47), [], []))).toEqual([]);
     const failing = never(49).map((one) => ({ ...one, snapshot: { at: latest(1), failed: true } }));
-    expect(told(foundBy(topology, failing, [], []))).toEqual([
+    expect(describeFindings(hostAndAgentProblems(topology, failing, [], []))).toEqual([
       'warning docker01 could not save its last daily snapshot',
     ]);
     // With ACLs the timer goes, and the snapshots stay.
     const secure = { ...topology.secure, acl: true };
-    expect((await signsOf('docker01', hostWith(), { ...topology, secure })).snapshot).toBeUndefined();
-    const other = await signsOf('docker01', hostWith(), { ...topology, id: 'another' });
+    expect((await readHostHealth('docker01', hostWith(), { ...topology, secure })).snapshot).toBeUndefined();
+    const other = await readHostHealth('docker01', hostWith(), { ...topology, id: 'another' });
     expect(other.gone).toEqual([]);
   });
 });
 
 describe('agents', () => {
-  const [nothing] = nothingSeen(
+  const [nothing] = emptyObservation(
     {
       name: 'shop',
       datacenters: [
@@ -127,8 +133,8 @@ describe('agents', () => {
     },
     0,
   ).datacenters;
-  const seen = (change: Partial<DatacenterSeen['servers'][number]>): DatacenterSeen => ({
-    ...(nothing as DatacenterSeen),
+  const seen = (change: Partial<ObservedDatacenter['servers'][number]>): ObservedDatacenter => ({
+    ...(nothing as ObservedDatacenter),
     servers: (nothing?.servers ?? []).map((view) => ({ ...view, ...change })),
   });
 
@@ -138,7 +144,14 @@ describe('agents', () => {
       { name: 'node2', healthy: false },
     ];
     const found = (health: unknown) =>
-      told(foundBy(topology, [], [{ seen: seen({}), health: health as AutopilotHealth | null }], []));
+      describeFindings(
+        hostAndAgentProblems(
+          topology,
+          [],
+          [{ seen: seen({}), health: health as AutopilotHealth | null }],
+          [],
+        ),
+      );
     expect(found({ healthy: false, servers })).toEqual(['warning autopilot reports dc1 as unhealthy: node2']);
     const none = [{ healthy: true, servers }, { healthy: false, servers: [] }, null];
     expect(none.map(found)).toEqual([[], [], []]);
@@ -147,14 +160,14 @@ describe('agents', () => {
   it('whose version has no support are one warning', () => {
     const members = ['1.8.7', '1.8.7', '2.0.3', ''].map((version, index) => ({
       ...{ name: `node${index}`, address: '', status: 'alive', server: true, since: 0, version },
-    })) as DatacenterSeen['servers'][number]['members'];
-    expect(told(foundBy(topology, [], [{ seen: seen({ members }), health: null }], []))).toEqual([
-      'warning Consul 1.8.7 is no longer supported and receives no fixes',
-    ]);
+    })) as ObservedDatacenter['servers'][number]['members'];
+    expect(
+      describeFindings(hostAndAgentProblems(topology, [], [{ seen: seen({ members }), health: null }], [])),
+    ).toEqual(['warning Consul 1.8.7 is no longer supported and receives no fixes']);
   });
 
   it('count with their version after an upgrade, also where one server was not asked again', () => {
-    const member = (version: string): MemberSeen => ({
+    const member = (version: string): ObservedMember => ({
       name: 'node3',
       address: '192.0.2.3',
       status: 'alive',
@@ -164,17 +177,19 @@ describe('agents', () => {
     const [view] = seen({ answering: true, leader: '192.0.2.3:8300' }).servers;
     if (view === undefined) throw new Error('no server');
     // The second server was last queried in the middle of the upgrade.
-    const first = sawMembers(sawMembers(view, [member('1.8.7')], 1000), [member('2.0.3')], 3000);
-    const second = { ...sawMembers(view, [member('1.8.7')], 2000), node: 'node2' };
+    const first = withMemberList(withMemberList(view, [member('1.8.7')], 1000), [member('2.0.3')], 3000);
+    const second = { ...withMemberList(view, [member('1.8.7')], 2000), node: 'node2' };
     const datacenter = { ...seen({}), servers: [first, second] };
-    expect(told(foundBy(topology, [], [{ seen: datacenter, health: null }], []))).toEqual([]);
+    expect(
+      describeFindings(hostAndAgentProblems(topology, [], [{ seen: datacenter, health: null }], [])),
+    ).toEqual([]);
   });
 
   it('that a recovery gave up must not run with their old data', () => {
     const gone = [{ node: 'node3', id: 'old-3', since: '2026-01-01' }];
-    const signs = [{ host: 'docker01', vitals: null, gone }];
-    const found = (change: Partial<DatacenterSeen['servers'][number]>) =>
-      foundBy(topology, signs, [{ seen: seen(change), health: null }], []);
+    const hostHealth = [{ host: 'docker01', vitals: null, gone }];
+    const found = (change: Partial<ObservedDatacenter['servers'][number]>) =>
+      hostAndAgentProblems(topology, hostHealth, [{ seen: seen(change), health: null }], []);
     expect(found({ answering: true, id: 'old-3' })).toMatchObject([
       { code: 'returned', severity: 'error', node: 'node3' },
     ]);

@@ -10,11 +10,11 @@ import { ChannelAgent, readBody, sendHttp, TooLarge } from '../../../src/main/ho
 import { curlRequest } from '../../../src/main/host/ssh/curl.js';
 import type { ExecOptions, HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 import {
-  buildSnapshot,
-  inDatacenter,
-  inServer,
-  nothingSeen,
-  sawLeader,
+  buildLiveState,
+  emptyObservation,
+  updateDatacenter,
+  updateServer,
+  withLeader,
 } from '../../../src/shared/live/index.js';
 import { english } from '../../../src/shared/text/index.js';
 
@@ -117,11 +117,11 @@ describe('a listing that the live view cannot read', () => {
         { name: 'dc1', nodes: [{ name: 'node1', role: 'server', address: '10.0.0.1', host: 'docker01' }] },
       ],
     } as const;
-    let seen = inServer(nothingSeen(planned, 0), 'dc1', 'node1', (view) =>
-      sawLeader(view, '10.0.0.1:8300', 0),
+    let seen = updateServer(emptyObservation(planned, 0), 'dc1', 'node1', (view) =>
+      withLeader(view, '10.0.0.1:8300', 0),
     );
-    const said = () =>
-      buildSnapshot(planned, seen, null, 0).problems.map(
+    const output = () =>
+      buildLiveState(planned, seen, null, 0).problems.map(
         ({ severity, message }) => `${severity}: ${english(message)}`,
       );
     const link = new HostLink(connection.host, {
@@ -137,19 +137,19 @@ describe('a listing that the live view cannot read', () => {
     const reading = readFrom(
       { node: 'node1', container: 'consul', link },
       (change) => {
-        seen = inDatacenter(seen, 'dc1', change);
+        seen = updateDatacenter(seen, 'dc1', change);
       },
       end.signal,
     );
     try {
       await expect
-        .poll(said, { timeout: 10_000 })
+        .poll(output, { timeout: 10_000 })
         .toEqual([
           expect.stringMatching(/^error: the health checks of dc1 cannot be read.*500.*broken$/),
           expect.stringMatching(/^error: the services of dc1 cannot be read.*500.*broken$/),
         ]);
       respond = (response, path) => response.end(path.includes('/services') ? '{}' : '[]');
-      await expect.poll(said, { timeout: 10_000 }).toEqual([]);
+      await expect.poll(output, { timeout: 10_000 }).toEqual([]);
     } finally {
       end.abort();
       await reading;

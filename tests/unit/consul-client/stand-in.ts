@@ -44,7 +44,7 @@ export const bodyOf = ({ json, text }: Recorded): string => text ?? JSON.stringi
 
 const NOWHERE = 'Invalid URL path: not a recognized HTTP API endpoint';
 
-export interface Circumstances {
+export interface Scenario {
   /** The one that is asked. */
   readonly agent?: 'server' | 'client';
   /** Two of the three servers are gone. */
@@ -98,7 +98,7 @@ export function answer(
     lost = false,
     token = form === 'secured' ? 'management' : 'none',
     instead = {},
-  }: Circumstances = {},
+  }: Scenario = {},
 ): HttpResponse {
   const asked = `${method} ${bare(path)}`;
   const given = instead[asked];
@@ -123,7 +123,7 @@ export function answer(
 }
 
 /** A connection to a host on which such an agent answers. */
-export function connectionTo(version: string, form: Form, circumstances: Circumstances = {}): HostConnection {
+export function connectionTo(version: string, form: Form, circumstances: Scenario = {}): HostConnection {
   return {
     host: { name: 'docker01' },
     http: (request: HttpRequest) => Promise.resolve(answer(version, form, request, circumstances)),

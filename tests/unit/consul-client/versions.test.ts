@@ -2,21 +2,21 @@
 
 import { describe, expect, it } from 'vitest';
 import { type ConsulApi, consulApi, Unreadable } from '../../../src/main/consul/client.js';
-import { figuresOf } from '../../../src/main/consul/metrics.js';
+import { chartMetrics } from '../../../src/main/consul/metrics.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import {
   answer,
   answersOf,
   bodyOf,
-  type Circumstances,
   connectionTo,
   FORMS,
   type Form,
   jsonOf,
+  type Scenario,
   VERSIONS,
 } from './stand-in.js';
 
-const api = (version: string, form: Form, circumstances?: Circumstances) =>
+const api = (version: string, form: Form, circumstances?: Scenario) =>
   consulApi(connectionTo(version, form, circumstances));
 const recorded = (version: string, form: Form, name: string) => {
   const found = answersOf(version, form).find((entry) => entry.name === name);
@@ -118,7 +118,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
   };
 /**
  * They change something, or answer with a stream of bytes. Sessions, single policies and Connect roots have no recording:
- * tests/e2e/yard.test.ts and tests/integration/lifecycle.test.ts read real ones.
+ * tests/e2e/production-cluster.test.ts and tests/integration/lifecycle.test.ts read real ones.
  */
 const OTHERS =
   'aclGrant aclPolicy connectRoots ' +
@@ -349,10 +349,10 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
   it.for(Object.entries(READERS))(
     'is not believed by %s in another form',
     async ([, [ask, path, field]], { skip }) => {
-      const said = answer(version, form, { method: 'GET', path });
-      skip(said.status !== 200, 'the recorded agent has no keyring, no ACLs, or no metrics yet');
+      const output = answer(version, form, { method: 'GET', path });
+      skip(output.status !== 200, 'the recorded agent has no keyring, no ACLs, or no metrics yet');
       for (const instead of [undefined, { unlike: 'any' }]) {
-        const body = JSON.stringify(without(JSON.parse(said.body), field, instead));
+        const body = JSON.stringify(without(JSON.parse(output.body), field, instead));
         // An empty list is `null` in Go.
         if (body === 'null' && path !== '/v1/status/leader') continue;
         const error = await ask(api(version, form, { instead: { [`GET ${path}`]: { body } } })).catch(
@@ -400,7 +400,7 @@ describe.each(ALL)('Consul %s, %s', (version, form) => {
     };
     // One recording is from an agent that had just started.
     if (sample !== null && Gauges.length > 0)
-      expect(Math.min(...Object.values(figuresOf(sample, 'server')).map(Number))).toBeGreaterThan(0);
+      expect(Math.min(...Object.values(chartMetrics(sample, 'server')).map(Number))).toBeGreaterThan(0);
     expect(sample?.gauges.map(({ name, value }) => [name, value])).toEqual(
       Gauges.map(({ Name, Value }) => [Name, Value]),
     );

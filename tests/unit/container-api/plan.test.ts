@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { containerEndpoint } from '../../../src/shared/features/container-api/endpoint.js';
-import { guardFiles, guardPlaces } from '../../../src/shared/features/container-api/guard.js';
+import { guardFiles, guardLayout } from '../../../src/shared/features/container-api/guard.js';
 import type { ContainerApiFacts } from '../../../src/shared/features/container-api/plan-types.js';
+import { discoveredSettings } from '../../../src/shared/plan/discovered.js';
 import { driftOf } from '../../../src/shared/plan/drift.js';
 import type { FirewallFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { foundOf } from '../../../src/shared/plan/found.js';
-import { changeCount, miniatureOf, planApply, planDestroy } from '../../../src/shared/plan/index.js';
+import { changeCount, planApply, planDestroy, rehearsalTopology } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { appliedFacts, bareFacts, threeServers } from '../plan/fixture.js';
@@ -15,7 +15,7 @@ import { appliedFacts, bareFacts, threeServers } from '../plan/fixture.js';
 type Hosts = Record<string, ReachableFacts>;
 const topology = threeServers({ api: 'containers' });
 const loopback = threeServers();
-const places = guardPlaces(topology.id, topology.workdir);
+const places = guardLayout(topology.id, topology.workdir);
 const FOUND: ContainerApiFacts = {
   bridge: { interface: 'docker0', address: '172.17.0.1' },
   bridgeTrusted: true,
@@ -74,7 +74,7 @@ describe('the agent', () => {
   it('listens on loopback and on the bridge that the host has, beside its DNS address', () => {
     const named = { ...topology, dns: { containers: false, hosts: true, upstream: [], search: [] } };
     const facts = bare({ containerApi: { ...FOUND, bridge: { interface: 'dock.1', address: '10.9.0.1' } } });
-    const [node] = desiredNodes(named, foundOf(named, facts));
+    const [node] = desiredNodes(named, discoveredSettings(named, facts));
     expect(JSON.parse(node?.files[1]?.content ?? '').addresses).toEqual({
       dns: '127.0.0.1',
       http: '127.0.0.1 {{ GetInterfaceIP "^dock[.]1$" }}',
@@ -195,7 +195,7 @@ describe('the plan', () => {
   });
 
   it('is rehearsed from the setting that the agents run with', () => {
-    const { before, after } = miniatureOf(loopback, applied(), planApply(loopback, applied()));
+    const { before, after } = rehearsalTopology(loopback, applied(), planApply(loopback, applied()));
     expect([before?.api, after.api]).toEqual(['containers', 'loopback']);
   });
 });

@@ -61,14 +61,14 @@ describe('desiredNodes', () => {
     const [robust] = desiredNodes(modernTopology(quiet));
     expect(JSON.parse(robust?.files[1]?.content ?? '')).toMatchObject({ disable_update_check: true });
     const classic = { ...modernTopology(), bootstrap: 'classic' as const };
-    const said = (change: Partial<typeof classic>): boolean =>
+    const output = (change: Partial<typeof classic>): boolean =>
       desiredNodes({ ...classic, ...change })[0]?.container.command.includes(
         '-hcl=disable_update_check = true',
       ) ?? false;
-    expect(said(quiet)).toBe(true);
-    expect(said({})).toBe(false);
+    expect(output(quiet)).toBe(true);
+    expect(output({})).toBe(false);
     // This version has no such option, and does not start with unknown ones.
-    expect(said({ ...quiet, image: 'progrium/consul' })).toBe(false);
+    expect(output({ ...quiet, image: 'progrium/consul' })).toBe(false);
   });
 
   it('gives 0.5.2 no configuration key that it would refuse', () => {

@@ -4,10 +4,10 @@ import { parse } from 'yaml';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { exportTopology } from '../../../src/shared/export/index.js';
 import { changeCount, driftOf, planApply } from '../../../src/shared/plan/index.js';
-import { readTopology, serialiseTopology, WHOLLY_SECURED } from '../../../src/shared/topology/index.js';
+import { FULLY_SECURED, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';
-import { applied, before, of } from '../plan/secured.js';
+import { applied, before, stepsOfKind } from '../plan/secured.js';
 
 const on = threeServers({ prometheus: true });
 const JOB = `consul-${on.id.slice(0, 8)}`;
@@ -26,7 +26,7 @@ it.each(['robust', 'classic'] as const)(
     const both = [threeServers({ bootstrap }), { ...on, bootstrap }] as const;
     for (const [was, now] of [both, [both[1], both[0]] as const]) {
       const plan = planApply(now, applied(was));
-      const steps = of(plan, 'container-replace');
+      const steps = stepsOfKind(plan, 'container-replace');
       expect(
         steps.map((step) => steps.filter(({ id }) => id !== step.id && before(plan, step).has(id)).length),
       ).toEqual([0, 1, 2]);
@@ -49,7 +49,7 @@ it.each([
 });
 
 it('scrapes an API on the loopback from its own host, also with TLS', () => {
-  const change = { secure: WHOLLY_SECURED };
+  const change = { secure: FULLY_SECURED };
   expect(job(change)).toBeUndefined();
   expect(job(change, 'hosts/docker02/')).toMatchObject({
     authorization: { credentials_file: `${JOB}-token` },
@@ -63,7 +63,7 @@ it('scrapes an exposed API directly, and verifies its certificate', () => {
   expect(job({ api: 'exposed', hosts }).static_configs[0].targets).toEqual(['[2001:db8::1]:8500']);
   expect(job({ api: 'exposed' })).not.toHaveProperty('authorization');
   expect(job({ api: 'exposed' }, 'hosts/docker01/')).toBeUndefined();
-  const { scheme, tls_config, static_configs } = job({ api: 'exposed', secure: WHOLLY_SECURED });
+  const { scheme, tls_config, static_configs } = job({ api: 'exposed', secure: FULLY_SECURED });
   expect([scheme, tls_config, static_configs[0].targets]).toEqual([
     'https',
     { ca_file: `${JOB}-ca.pem` },
@@ -109,7 +109,7 @@ it('says what adopted agents need for alerts on gauges', () => {
 
 it('shares no file and no title with another cluster of the same name', () => {
   const names = ['aaaaaaaa', 'bbbbbbbb'].flatMap((start) => {
-    const change = { id: start + on.id.slice(8), api: 'exposed', secure: WHOLLY_SECURED } as const;
+    const change = { id: start + on.id.slice(8), api: 'exposed', secure: FULLY_SECURED } as const;
     const [rules] = parse(text(change, 'prometheus.yml')).rule_files;
     expect(text(change, rules)).toContain('ConsulNoLeader');
     const { authorization, tls_config } = job(change);

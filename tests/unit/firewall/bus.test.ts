@@ -4,7 +4,7 @@ import { chmodSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { LOOK_SCRIPT } from '../../../src/main/cluster/preflight/script.js';
+import { PREFLIGHT_SCRIPT } from '../../../src/main/cluster/preflight/script.js';
 import { busPairs, busSetting, busStrings } from '../../../src/main/host/firewall/bus-answer.js';
 import { FIREWALL_SCRIPT, parseFirewall } from '../../../src/main/host/firewall/read.js';
 import {
@@ -96,7 +96,14 @@ describe('a whole look at a host', () => {
     ['over D-Bus', ANSWERS, 'Get ss'],
     ['by its program', [], 'firewall-cmd --state'],
   ])('asks firewalld once whether it runs, also where names are looked at: %s', (_way, answers, question) => {
-    const { stdout, calls } = host(answers).run(LOOK_SCRIPT, '/nowhere', '198.18.0.2', 'yes', '/none', '0');
+    const { stdout, calls } = host(answers).run(
+      PREFLIGHT_SCRIPT,
+      '/nowhere',
+      '198.18.0.2',
+      'yes',
+      '/none',
+      '0',
+    );
     expect(stdout).toContain('\nfirewall=firewalld-state=running\n');
     expect(stdout).toContain('\nnames=config-path=');
     expect(calls.filter((call) => call.includes(question))).toHaveLength(1);
@@ -206,8 +213,8 @@ describe('a change of a firewalld', () => {
     ['add', 'Call failed: NOT_ENABLED: x', 1, 'NOT_ENABLED: x'],
     ['add', "Call failed: INVALID_RULE: 'ALREADY_ENABLED'", 1, "INVALID_RULE: 'ALREADY_ENABLED'"],
     ['remove', 'Call failed: Access denied', 1, 'Access denied'],
-  ])('to %s, answered by "%s": exit code %i', (verb, said, code, words) => {
-    expect(change(verb, [[`${verb}RichRule`, said]])).toMatchObject({ status: code, stderr: words });
+  ])('to %s, answered by "%s": exit code %i', (verb, output, code, words) => {
+    expect(change(verb, [[`${verb}RichRule`, output]])).toMatchObject({ status: code, stderr: words });
   });
 
   it('ends with the first refusal', () => {

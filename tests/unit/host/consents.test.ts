@@ -14,7 +14,7 @@ import type {
   SecretQuestion,
 } from '../../../src/main/host/types.js';
 import { newKeyPair } from '../../../src/main/range/state.js';
-import { said } from '../../../src/shared/text/index.js';
+import { renderMessages } from '../../../src/shared/text/index.js';
 import type { Host, SshSettings } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 
@@ -89,7 +89,7 @@ function opening(
     prompts: {
       hostKey: () => Promise.resolve(true),
       consent: async (question) => {
-        asked.push(said(question));
+        asked.push(renderMessages(question));
         return answer;
       },
       secret: async (question) => {
@@ -117,7 +117,7 @@ describe('a secret that a document refers to', () => {
     if (answer === 'nobody')
       await expect(connector.connect(host(evil))).rejects.toMatchObject({
         code: 'auth-failed',
-        hint: { template: expect.stringContaining('--allow-secret-references') },
+        hint: { values: [{ action: 'allow-secret-references' }] },
       });
   });
 

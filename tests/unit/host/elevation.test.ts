@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { RootLine } from '../../../src/main/host/ssh/elevation.js';
+import { RootMarkerFilter } from '../../../src/main/host/ssh/elevation.js';
 
 describe('the line that says how a command became root', () => {
   it('is removed from the output, however that is cut', () => {
     const lines: string[] = [];
-    const first = new RootLine((line) => lines.push(line));
+    const first = new RootMarkerFilter((line) => lines.push(line));
     expect(['su', 'do\nclock', '=1\n'].map((text) => first.pass(text))).toEqual(['', 'clock', '=1\n']);
     expect(lines).toEqual(['sudo']);
   });
 
   it('is kept up to 4 KB where a host never ends it', () => {
     const lines: string[] = [];
-    const first = new RootLine((line) => lines.push(line));
+    const first = new RootMarkerFilter((line) => lines.push(line));
     for (let count = 0; count < 10; count += 1) expect(first.pass('x'.repeat(1000))).toBe('');
     expect(first.pass('x\nrest')).toBe('rest');
     expect(lines).toEqual(['x'.repeat(4096)]);

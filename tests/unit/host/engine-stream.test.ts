@@ -27,9 +27,13 @@ afterAll(() => {
 });
 
 const pulled = async (signal = new AbortController().signal): Promise<readonly number[]> => {
-  const told: number[] = [];
-  await pull(docker, 'consul:1.22', { signal, host: 'docker01', onBytes: (current) => told.push(current) });
-  return told;
+  const reported: number[] = [];
+  await pull(docker, 'consul:1.22', {
+    signal,
+    host: 'docker01',
+    onBytes: (current) => reported.push(current),
+  });
+  return reported;
 };
 
 /** Frames as the engine sends them. @param announced what the header says of the payload's length */
@@ -100,7 +104,7 @@ describe('output of containers', () => {
         for (;;) yield frame(Buffer.alloc(65_536));
       })(),
     );
-    await expect(outputOf(endless, { mostBytes: 1 << 20 })).rejects.toMatchObject({ code: 'docker-failed' });
+    await expect(outputOf(endless, { maxBytes: 1 << 20 })).rejects.toMatchObject({ code: 'docker-failed' });
     expect(endless.destroyed).toBe(true);
   });
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import {
-  drawable,
   type Handlers,
   type IpcMainLike,
   isOurs,
   openGateway,
   type SenderLike,
   type SomeHandlers,
+  sanitiseForDisplay,
   withRest,
 } from '../../../src/main/ipc/gateway.js';
 import { OnDemand } from '../../../src/main/ipc/on-demand.js';
@@ -55,15 +55,15 @@ describe('who asks', () => {
   it('is refused before the handler hears of it, and noted', async () => {
     let heard = 0;
     const { call, logged } = gateway({
-      'yard:list': () => {
+      'cluster-list:list': () => {
         heard += 1;
         return [];
       },
     });
-    const answer = await call('yard:list', undefined, from('https://example.org/'));
+    const answer = await call('cluster-list:list', undefined, from('https://example.org/'));
     expect(answer).toMatchObject({ ok: false, error: { code: 'usage' } });
     expect(heard).toBe(0);
-    expect(logged).toEqual([expect.stringContaining('yard:list: refused')]);
+    expect(logged).toEqual([expect.stringContaining('cluster-list:list: refused')]);
   });
 });
 
@@ -99,11 +99,11 @@ describe('what is asked', () => {
 describe('an error', () => {
   it('leaves with its code, host and hint', async () => {
     const { call, logged } = gateway({
-      'yard:list': () => {
+      'cluster-list:list': () => {
         throw new RaftyardError('io', 'the disk is full', { host: 'docker01', hint: 'Make room.' });
       },
     });
-    expect(await call('yard:list')).toMatchObject({
+    expect(await call('cluster-list:list')).toMatchObject({
       ok: false,
       error: { code: 'io', message: 'the disk is full', host: 'docker01', hint: 'Make room.' },
     });
@@ -112,9 +112,9 @@ describe('an error', () => {
 
   it('of our own making is logged with its stack, which does not leave', async () => {
     const { call, logged } = gateway({
-      'yard:list': () => Promise.reject(new TypeError('x is undefined')),
+      'cluster-list:list': () => Promise.reject(new TypeError('x is undefined')),
     });
-    const answer = await call('yard:list');
+    const answer = await call('cluster-list:list');
     expect(answer).toMatchObject({ ok: false, error: { code: 'internal' } });
     expect(JSON.stringify(answer)).not.toContain('gateway.test');
     expect(logged.join()).toContain('gateway.test');
@@ -126,15 +126,15 @@ describe('what the page gets', () => {
 
   it('can be drawn, whatever a host says; what is kept letter by letter stays so', () => {
     expect(
-      drawable('cluster:plan', { issues: [{ message: `Container ${ODD}` }], [ODD]: 1, none: null }),
+      sanitiseForDisplay('cluster:plan', { issues: [{ message: `Container ${ODD}` }], [ODD]: 1, none: null }),
     ).toEqual({
       issues: [{ message: 'Container <b>txt' }],
       '<b>txt': 1,
       none: null,
     });
-    expect(drawable('live:snapshot', [ODD, 'a\tb\nc'])).toEqual(['<b>txt', 'a\tb\nc']);
+    expect(sanitiseForDisplay('live:state', [ODD, 'a\tb\nc'])).toEqual(['<b>txt', 'a\tb\nc']);
     for (const channel of ['document:open', 'kv:value', 'logs:lines'])
-      expect(drawable(channel, ODD)).toBe(ODD);
+      expect(sanitiseForDisplay(channel, ODD)).toBe(ODD);
   });
 
   it('is so for answers and for errors', async () => {
@@ -159,13 +159,13 @@ describe('handlers that are loaded on demand', () => {
       };
       return { handlers: handlers as Handlers };
     });
-    const { call } = gateway(withRest({ 'yard:list': () => [] }, rest));
-    rest.ifWanted(() => happened.push('too early'));
-    expect(await call('yard:list')).toEqual({ ok: true, value: [] });
+    const { call } = gateway(withRest({ 'cluster-list:list': () => [] }, rest));
+    rest.ifLoaded(() => happened.push('too early'));
+    expect(await call('cluster-list:list')).toEqual({ ok: true, value: [] });
     await new Promise((done) => setImmediate(done));
     expect(rest.current).toBeUndefined();
     const started = call('live:start', { text: 'x' });
-    rest.ifWanted(() => happened.push('page ended'));
+    rest.ifLoaded(() => happened.push('page ended'));
     await Promise.all([started, call('live:stop')]);
     expect(happened).toEqual(['loaded', 'start', 'page ended', 'stop']);
   });

@@ -63,8 +63,10 @@ describe('a task', () => {
     const handlers = snapshotHandlers({} as ClusterOperations, tasks);
     const text = serialiseTopology(topology);
     await handlers['snapshots:plan-restore']({ task: 'plan', text, name: 'docker01:a.snap' });
-    const wish = { task: 'restore', archive: '/a.snap', cluster: topology.name, breakLock: false };
-    await expect(handlers['snapshots:restore'](wish)).rejects.toMatchObject({ code: 'quorum-not-reached' });
+    const request = { task: 'restore', archive: '/a.snap', cluster: topology.name, breakLock: false };
+    await expect(handlers['snapshots:restore'](request)).rejects.toMatchObject({
+      code: 'quorum-not-reached',
+    });
     expect(tasks.running).toBe(false);
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Dice } from '../../lifecycle/dice.js';
 import { nextOperation, type Pair, type Position, pairOf, URGENT } from '../../lifecycle/generator.js';
+import { SeededRandom } from '../../lifecycle/random.js';
 import { OPERATIONS, type Operation, readSequence, START, shapeAfter } from '../../lifecycle/shape.js';
 
 const ALL = OPERATIONS.flatMap((first) => OPERATIONS.map((second) => pairOf(first, second)));
@@ -17,7 +17,7 @@ interface Walk {
 
 /** Generates operations as a run does in which each one passes. */
 function walk({ seed = 1, passed = new Set(), failed = new Set(), allowed = OPERATIONS, steps }: Walk) {
-  const dice = new Dice(seed);
+  const dice = new SeededRandom(seed);
   const sequence: Operation[] = [];
   let position: Position = { shape: START, last: null };
   while (steps === undefined ? passed.size < ALL.length && sequence.length < 1000 : sequence.length < steps) {

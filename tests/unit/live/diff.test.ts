@@ -1,29 +1,29 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  type CheckSeen,
-  type ClusterSeen,
   diffLive,
-  inDatacenter,
-  inServer,
-  type LiveSnapshot,
+  emptyObservation,
+  type LiveState,
   type LiveStatus,
-  nothingSeen,
+  type ObservedCheck,
+  type ObservedCluster,
   reuse,
-  sawLeader,
-  sawMembers,
-  sawSilence,
+  updateDatacenter,
+  updateServer,
+  withLeader,
+  withMemberList,
+  withNoAnswer,
 } from '../../../src/shared/live/index.js';
-import { healthy, leaderAt, member, NAMES, planned, raft, snapshotOf } from './fixture.js';
+import { healthy, leaderAt, liveStateOf, member, NAMES, planned, raft } from './fixture.js';
 
-const everywhere = (seen: ClusterSeen, change: Parameters<typeof inServer>[3]): ClusterSeen =>
-  NAMES.reduce((all, name) => inServer(all, 'dc1', name, change), seen);
+const everywhere = (seen: ObservedCluster, change: Parameters<typeof updateServer>[3]): ObservedCluster =>
+  NAMES.reduce((all, name) => updateServer(all, 'dc1', name, change), seen);
 
-const leads = (seen: ClusterSeen, name: string, now = 3000): ClusterSeen =>
-  everywhere(seen, (view) => sawLeader(view, name === '' ? '' : leaderAt(name), now));
-const statuses = (seen: ClusterSeen, status: Record<string, LiveStatus>, now = 3000): ClusterSeen =>
+const leads = (seen: ObservedCluster, name: string, now = 3000): ObservedCluster =>
+  everywhere(seen, (view) => withLeader(view, name === '' ? '' : leaderAt(name), now));
+const statuses = (seen: ObservedCluster, status: Record<string, LiveStatus>, now = 3000): ObservedCluster =>
   everywhere(seen, (view) =>
-    sawMembers(
+    withMemberList(
       view,
       [...NAMES, 'node4'].map((name) => member(name, status[name] ?? 'alive')),
       now,
@@ -31,10 +31,10 @@ const statuses = (seen: ClusterSeen, status: Record<string, LiveStatus>, now = 3
   );
 
 /** Returns the kinds of events for a sequence of states. */
-function story(...states: readonly ClusterSeen[]): string[] {
-  let before: LiveSnapshot | null = null;
+function story(...states: readonly ObservedCluster[]): string[] {
+  let before: LiveState | null = null;
   return states.flatMap((state) => {
-    const after: LiveSnapshot = snapshotOf(state, before);
+    const after: LiveState = liveStateOf(state, before);
     const events = diffLive(before, after);
     before = after;
     return events.map((event) => [event.kind, event.node ?? event.to ?? event.from].join(' '));
@@ -44,12 +44,12 @@ function story(...states: readonly ClusterSeen[]): string[] {
 describe('what happened', () => {
   it('is nothing at first sight, nor when nothing changed', () => {
     expect(story(healthy(), healthy())).toEqual([]);
-    expect(diffLive(null, snapshotOf(healthy()))).toEqual([]);
+    expect(diffLive(null, liveStateOf(healthy()))).toEqual([]);
   });
 
   it('is told with the voters that are left', () => {
-    const before = snapshotOf(healthy());
-    const after = snapshotOf(statuses(healthy(), { node3: 'failed' }), before, 5000);
+    const before = liveStateOf(healthy());
+    const after = liveStateOf(statuses(healthy(), { node3: 'failed' }), before, 5000);
     expect(diffLive(before, after)).toEqual([
       {
         at: new Date(5000).toISOString(),
@@ -93,7 +93,7 @@ describe('what happened', () => {
       ),
     ).toEqual(['node-failed node2', 'node-alive node2', 'node-left node4', 'node-alive node4']);
     const more = everywhere(seen, (view) =>
-      sawMembers(
+      withMemberList(
         view,
         [...NAMES, 'node4', 'node9'].map((name) => member(name)),
         4000,
@@ -113,7 +113,7 @@ describe('what happened', () => {
   });
 
   it('checks turn critical and recover; serfHealth is told as the node', () => {
-    const check = (id: string, status: CheckSeen['status']): CheckSeen => ({
+    const check = (id: string, status: ObservedCheck['status']): ObservedCheck => ({
       node: 'node2',
       id,
       name: id,
@@ -122,8 +122,8 @@ describe('what happened', () => {
       serviceId: '',
       service: '',
     });
-    const checks = (...list: CheckSeen[]): ClusterSeen =>
-      inDatacenter(healthy(), 'dc1', (datacenter) => ({ ...datacenter, checks: list }));
+    const checks = (...list: ObservedCheck[]): ObservedCluster =>
+      updateDatacenter(healthy(), 'dc1', (datacenter) => ({ ...datacenter, checks: list }));
     expect(
       story(
         checks(check('disk', 'passing'), check('serfHealth', 'passing')),
@@ -137,7 +137,7 @@ describe('what happened', () => {
   });
 
   it('containers stop and start, and an engine that cannot be asked is no stop', () => {
-    const container = (state: 'running' | 'exited' | null): ClusterSeen => ({
+    const container = (state: 'running' | 'exited' | null): ObservedCluster => ({
       ...healthy(),
       containers: { ...healthy().containers, node3: state },
     });
@@ -154,7 +154,7 @@ describe('what happened', () => {
 
   it('sight is lost and comes back, with what changed meanwhile', () => {
     const seen = healthy();
-    const silent = everywhere(seen, (view) => sawSilence(view, 'gone'));
+    const silent = everywhere(seen, (view) => withNoAnswer(view, 'gone'));
     const back = statuses(leads(healthy(), 'node2', 9000), { node1: 'failed' }, 9000);
     expect(story(seen, silent, back).map((event) => event.split(' ')[0])).toEqual([
       'stale',
@@ -163,7 +163,7 @@ describe('what happened', () => {
       'leader-moved',
     ]);
     // The first observation is not a recovery.
-    expect(story(nothingSeen(planned, 0), seen).map((event) => event.split(' ')[0])).toEqual(['fresh']);
+    expect(story(emptyObservation(planned, 0), seen).map((event) => event.split(' ')[0])).toEqual(['fresh']);
   });
 });
 
@@ -184,14 +184,14 @@ describe('any sequence of answers', () => {
     }),
   );
 
-  function apply(seen: ClusterSeen, step: Act, now: number): ClusterSeen {
-    return inServer(seen, 'dc1', step.of, (view) => {
-      if (step.kind === 'silent') return sawSilence(view, 'gone');
-      if (step.kind === 'leader') return sawLeader(view, step.to === '' ? '' : leaderAt(step.to), now);
+  function apply(seen: ObservedCluster, step: Act, now: number): ObservedCluster {
+    return updateServer(seen, 'dc1', step.of, (view) => {
+      if (step.kind === 'silent') return withNoAnswer(view, 'gone');
+      if (step.kind === 'leader') return withLeader(view, step.to === '' ? '' : leaderAt(step.to), now);
       const members = (view.members ?? []).map((entry) =>
         entry.name === step.node ? { ...entry, status: step.status } : entry,
       );
-      return sawMembers(view, members, now);
+      return withMemberList(view, members, now);
     });
   }
 
@@ -199,19 +199,19 @@ describe('any sequence of answers', () => {
     fc.assert(
       fc.property(fc.array(act, { maxLength: 40 }), (steps) => {
         let seen = healthy();
-        let before = snapshotOf(seen);
+        let before = liveStateOf(seen);
         steps.forEach((step, index) => {
           seen = apply(seen, step, 3000 + index);
-          const after = snapshotOf(seen, before, 3000 + index);
+          const after = liveStateOf(seen, before, 3000 + index);
           const events = diffLive(before, after);
           const old = before.datacenters[0];
           const now = after.datacenters[0];
           if (old === undefined || now === undefined) throw new Error('no datacenter');
           // At most one leader event, and only if the leader has changed.
-          const told = events.filter((event) => event.kind.startsWith('leader-'));
-          expect(told).toHaveLength(old.leader === now.leader ? 0 : 1);
-          if (now.leader === null && told.length > 0) expect(told[0]?.from).toBe(old.leader);
-          if (now.leader !== null && told.length > 0) expect(told[0]?.to).toBe(now.leader);
+          const reported = events.filter((event) => event.kind.startsWith('leader-'));
+          expect(reported).toHaveLength(old.leader === now.leader ? 0 : 1);
+          if (now.leader === null && reported.length > 0) expect(reported[0]?.from).toBe(old.leader);
+          if (now.leader !== null && reported.length > 0) expect(reported[0]?.to).toBe(now.leader);
           for (const node of now.nodes) {
             const was = old.nodes.find((entry) => entry.name === node.name)?.status;
             const about = events.filter(

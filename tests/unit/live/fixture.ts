@@ -1,17 +1,17 @@
 /** Fixtures of a cluster as observed by the watch. */
 import {
-  buildSnapshot,
-  type ClusterSeen,
-  inDatacenter,
-  inServer,
-  type LiveSnapshot,
+  buildLiveState,
+  emptyObservation,
+  type LiveState,
   type LiveStatus,
-  type MemberSeen,
-  nothingSeen,
+  type ObservedCluster,
+  type ObservedMember,
+  type ObservedRaft,
   type PlannedCluster,
-  type RaftSeen,
-  sawLeader,
-  sawMembers,
+  updateDatacenter,
+  updateServer,
+  withLeader,
+  withMemberList,
 } from '../../../src/shared/live/index.js';
 
 export const NAMES = ['node1', 'node2', 'node3'] as const;
@@ -36,11 +36,11 @@ export const planned: PlannedCluster = {
   ],
 };
 
-export function member(name: string, status: LiveStatus = 'alive'): MemberSeen {
+export function member(name: string, status: LiveStatus = 'alive'): ObservedMember {
   return { name, address: addressOf(name), status, server: name !== 'node4', version: '1.8.7' };
 }
 
-export function raft(voters: readonly string[] = NAMES, index = 1): RaftSeen {
+export function raft(voters: readonly string[] = NAMES, index = 1): ObservedRaft {
   return {
     index,
     servers: voters.map((node) => ({
@@ -55,18 +55,18 @@ export function raft(voters: readonly string[] = NAMES, index = 1): RaftSeen {
 }
 
 /** Every server answers, names the same leader and sees the same members. */
-export function healthy(leader = 'node1', now = 1000): ClusterSeen {
-  let seen = nothingSeen(planned, 0);
+export function healthy(leader = 'node1', now = 1000): ObservedCluster {
+  let seen = emptyObservation(planned, 0);
   for (const name of NAMES)
-    seen = inServer(seen, 'dc1', name, (view) => ({
-      ...sawMembers(
-        sawLeader(view, leaderAt(leader), now),
+    seen = updateServer(seen, 'dc1', name, (view) => ({
+      ...withMemberList(
+        withLeader(view, leaderAt(leader), now),
         ['node1', 'node2', 'node3', 'node4'].map((entry) => member(entry)),
         now,
       ),
       raft: raft(),
     }));
-  return inDatacenter(
+  return updateDatacenter(
     {
       ...seen,
       containers: Object.fromEntries(['node1', 'node2', 'node3', 'node4'].map((name) => [name, 'running'])),
@@ -76,10 +76,6 @@ export function healthy(leader = 'node1', now = 1000): ClusterSeen {
   );
 }
 
-export function snapshotOf(
-  seen: ClusterSeen,
-  previous: LiveSnapshot | null = null,
-  now = 2000,
-): LiveSnapshot {
-  return buildSnapshot(planned, seen, previous, now);
+export function liveStateOf(seen: ObservedCluster, previous: LiveState | null = null, now = 2000): LiveState {
+  return buildLiveState(planned, seen, previous, now);
 }

@@ -4,19 +4,19 @@ import {
   type CheckStatus,
   changesWithin,
   checkKey,
-  type LiveSnapshot,
+  type LiveState,
   NO_HISTORY,
   rememberChanges,
 } from '../../../src/shared/live/index.js';
-import { healthy, snapshotOf } from './fixture.js';
+import { healthy, liveStateOf } from './fixture.js';
 
 const START = Date.parse('2026-01-01T00:00:00Z');
 const at = (seconds: number): string => new Date(START + seconds * 1000).toISOString();
 
 /** A live state with this many services, whose checks all have one status. */
-function picture(status: CheckStatus, seconds: number, count = 1): LiveSnapshot {
+function picture(status: CheckStatus, seconds: number, count = 1): LiveState {
   return {
-    ...snapshotOf(healthy()),
+    ...liveStateOf(healthy()),
     asOf: at(seconds),
     services: Array.from({ length: count }, (_, i) => ({
       datacenter: 'dc1',

@@ -4,6 +4,7 @@ import {
   type DnsReply,
   dnsName,
   type Evidence,
+  endpointText,
   explain,
   isForwarded,
   type LiveCheck,
@@ -14,7 +15,6 @@ import {
   noteText,
   parseLookup,
   pathText,
-  placeText,
   type Reason,
   type RegisteredInstance,
   reasonText,
@@ -217,10 +217,10 @@ describe('an instance', () => {
       evidence({ replies: [reply('SRV', ['1 1 1 node1.node.dc1.consul.'])] }),
     );
     expect(other?.inDns).toBe(false);
-    expect(placeText(several)).toBe('10.0.0.1:8080 (http 8080, admin 9090)');
-    expect(placeText(instance(1))).toBe('10.0.0.1:80');
-    expect(placeText(instance(1, { address: 'fd00::1' }))).toBe('[fd00::1]:80');
-    expect(placeText(instance(1, { port: 0 }))).toBe('10.0.0.1');
+    expect(endpointText(several)).toBe('10.0.0.1:8080 (http 8080, admin 9090)');
+    expect(endpointText(instance(1))).toBe('10.0.0.1:80');
+    expect(endpointText(instance(1, { address: 'fd00::1' }))).toBe('[fd00::1]:80');
+    expect(endpointText(instance(1, { port: 0 }))).toBe('10.0.0.1');
   });
 
   it('is found by the address in a name, by an additional record, and by a name of its own', () => {

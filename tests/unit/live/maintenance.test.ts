@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import {
-  type CheckSeen,
   diffLive,
-  inDatacenter,
   isMaintenanceCheck,
-  type LiveSnapshot,
+  type LiveState,
+  maintenanceEffect,
   maintenanceOf,
-  maintenanceOutlook,
+  type ObservedCheck,
+  updateDatacenter,
 } from '../../../src/shared/live/index.js';
-import { healthy, snapshotOf } from './fixture.js';
+import { healthy, liveStateOf } from './fixture.js';
 
-const seen = (node: string, id: string, output: string, serviceId = ''): CheckSeen => ({
+const seen = (node: string, id: string, output: string, serviceId = ''): ObservedCheck => ({
   node,
   id,
   name: id,
@@ -20,7 +20,7 @@ const seen = (node: string, id: string, output: string, serviceId = ''): CheckSe
   service: serviceId === '' ? '' : 'web',
 });
 
-function cluster(checks: readonly CheckSeen[], nodes: readonly string[] = ['node1', 'node2']): LiveSnapshot {
+function cluster(checks: readonly ObservedCheck[], nodes: readonly string[] = ['node1', 'node2']): LiveState {
   const instances = nodes.map((node) => ({
     service: 'web',
     node,
@@ -29,28 +29,30 @@ function cluster(checks: readonly CheckSeen[], nodes: readonly string[] = ['node
     port: 80,
     tags: [],
   }));
-  return snapshotOf(inDatacenter(healthy(), 'dc1', (datacenter) => ({ ...datacenter, checks, instances })));
+  return liveStateOf(
+    updateDatacenter(healthy(), 'dc1', (datacenter) => ({ ...datacenter, checks, instances })),
+  );
 }
 
 const nodeCheck = seen('node2', '_node_maintenance', 'disk change');
 const serviceCheck = seen('node1', '_service_maintenance:web', 'new version', 'web');
-const node2 = (snapshot: LiveSnapshot) => snapshot.datacenters[0]?.nodes.find(({ name }) => name === 'node2');
+const node2 = (liveState: LiveState) => liveState.datacenters[0]?.nodes.find(({ name }) => name === 'node2');
 
 describe('maintenance', () => {
   it('of a node is its reason, and no failed check', () => {
-    const snapshot = cluster([nodeCheck]);
-    expect(node2(snapshot)).toMatchObject({ maintenance: 'disk change', checks: { critical: 0 } });
-    expect(snapshot.problems).toMatchObject([
+    const liveState = cluster([nodeCheck]);
+    expect(node2(liveState)).toMatchObject({ maintenance: 'disk change', checks: { critical: 0 } });
+    expect(liveState.problems).toMatchObject([
       { code: 'node-maintenance', severity: 'note', datacenter: 'dc1', node: 'node2' },
     ]);
   });
 
   it('of a service is the instance’s own, and the node’s other checks still count', () => {
-    const snapshot = cluster([serviceCheck, seen('node1', 'alive', 'refused', 'web')]);
-    const [service] = snapshot.services;
+    const liveState = cluster([serviceCheck, seen('node1', 'alive', 'refused', 'web')]);
+    const [service] = liveState.services;
     expect(service?.instances.map(({ maintenance }) => maintenance)).toEqual(['new version', undefined]);
-    expect(snapshot.datacenters[0]?.nodes[0]?.checks.critical).toBe(1);
-    expect(snapshot.problems.map(({ code }) => code).sort()).toEqual([
+    expect(liveState.datacenters[0]?.nodes[0]?.checks.critical).toBe(1);
+    expect(liveState.problems.map(({ code }) => code).sort()).toEqual([
       'check-critical',
       'service-maintenance',
     ]);
@@ -79,7 +81,7 @@ describe('maintenance', () => {
 
 describe('what a maintenance costs', () => {
   it('is nothing while others answer', () => {
-    expect(maintenanceOutlook(cluster([]), 'dc1', 'node1')).toEqual({
+    expect(maintenanceEffect(cluster([]), 'dc1', 'node1')).toEqual({
       instances: [{ service: 'web', id: 'web' }],
       emptied: [],
     });
@@ -87,13 +89,13 @@ describe('what a maintenance costs', () => {
 
   it('is the service where nobody else answers', () => {
     for (const other of [nodeCheck, seen('node2', 'alive', 'x', 'web'), seen('node2', 'serfHealth', 'x')])
-      expect(maintenanceOutlook(cluster([other]), 'dc1', 'node1').emptied).toEqual(['web']);
-    expect(maintenanceOutlook(cluster([], ['node1']), 'dc1', 'node1', 'web').emptied).toEqual(['web']);
+      expect(maintenanceEffect(cluster([other]), 'dc1', 'node1').emptied).toEqual(['web']);
+    expect(maintenanceEffect(cluster([], ['node1']), 'dc1', 'node1', 'web').emptied).toEqual(['web']);
   });
 
   it('is nothing for what answers nobody now', () => {
     const ill = cluster([seen('node1', 'alive', 'x', 'web')]);
-    expect(maintenanceOutlook(ill, 'dc1', 'node1')).toEqual({ instances: [], emptied: [] });
-    expect(maintenanceOutlook(ill, 'dc1', 'node1', 'other').instances).toEqual([]);
+    expect(maintenanceEffect(ill, 'dc1', 'node1')).toEqual({ instances: [], emptied: [] });
+    expect(maintenanceEffect(ill, 'dc1', 'node1', 'other').instances).toEqual([]);
   });
 });

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { clusterPresence, hostReach, nodePresence } from '../../../src/shared/live/index.js';
-import { healthy, snapshotOf } from './fixture.js';
+import { healthy, liveStateOf } from './fixture.js';
 
 it('knows nothing of a cluster before anybody has looked', () => {
-  expect(clusterPresence({ snapshot: null, looked: 'unseen' })).toBe('unseen');
-  expect(nodePresence({ snapshot: null, looked: 'unseen' }, undefined)).toBe('unseen');
+  expect(clusterPresence({ liveState: null, hostPresence: 'unseen' })).toBe('unseen');
+  expect(nodePresence({ liveState: null, hostPresence: 'unseen' }, undefined)).toBe('unseen');
 });
 
 it('believes live data more than an earlier look', () => {
-  const look = { snapshot: snapshotOf(healthy()), looked: 'absent' as const };
+  const look = { liveState: liveStateOf(healthy()), hostPresence: 'absent' as const };
   expect(clusterPresence(look)).toBe('present');
   expect(nodePresence(look, { status: 'failed', container: 'exited' })).toBe('present');
   expect(nodePresence(look, { status: 'unreachable', container: null })).toBe('unseen');
@@ -18,7 +18,7 @@ it('believes live data more than an earlier look', () => {
 
 it('knows of each host how it answers', () => {
   const seen = healthy();
-  const snapshot = snapshotOf({
+  const liveState = liveStateOf({
     ...seen,
     containers: { node1: 'exited', node2: null, node3: null, node4: null },
     hosts: [
@@ -26,11 +26,11 @@ it('knows of each host how it answers', () => {
       { name: 'host-node3', problem: null, dockerProblem: 'timeout' },
     ],
   });
-  expect([1, 2, 3, 4].map((n) => hostReach(snapshot, `host-node${n}`, `node${n}`))).toEqual([
+  expect([1, 2, 3, 4].map((n) => hostReach(liveState, `host-node${n}`, `node${n}`))).toEqual([
     'reachable',
     'unreachable',
     'noDocker',
     undefined,
   ]);
-  expect(hostReach(snapshot, 'spare', undefined)).toBeUndefined();
+  expect(hostReach(liveState, 'spare', undefined)).toBeUndefined();
 });

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { inServer, quorumAfterLosing, sawMembers } from '../../../src/shared/live/index.js';
+import { quorumAfterLosing, updateServer, withMemberList } from '../../../src/shared/live/index.js';
 import { quorumOf } from '../../../src/shared/values/index.js';
-import { healthy, member, NAMES, snapshotOf } from './fixture.js';
+import { healthy, liveStateOf, member, NAMES } from './fixture.js';
 
 describe('quorum', () => {
   it.each([
@@ -36,7 +36,7 @@ describe('quorum', () => {
   });
 
   it('warns before the loss that stops writes', () => {
-    const three = snapshotOf(healthy());
+    const three = liveStateOf(healthy());
     expect(quorumAfterLosing(three, 'dc1', 1)).toMatchObject({
       voters: 3,
       aliveAfter: 2,
@@ -47,18 +47,18 @@ describe('quorum', () => {
     expect(quorumAfterLosing(three, 'dc1', ['node4'])).toMatchObject({ aliveAfter: 3, writes: 'safe' });
     let seen = healthy();
     for (const name of NAMES)
-      seen = inServer(seen, 'dc1', name, (view) =>
-        sawMembers(
+      seen = updateServer(seen, 'dc1', name, (view) =>
+        withMemberList(
           view,
           [member('node1'), member('node2'), member('node3', 'failed'), member('node4')],
           1500,
         ),
       );
     // Docker reports a stopped container before gossip reports a failed agent.
-    const early = snapshotOf({ ...healthy(), containers: { node3: 'exited' } });
+    const early = liveStateOf({ ...healthy(), containers: { node3: 'exited' } });
     expect(quorumAfterLosing(early, 'dc1', ['node2'])).toMatchObject({ aliveAfter: 1, stopsWrites: true });
     expect(quorumAfterLosing(early, 'dc1', ['node3'])).toMatchObject({ aliveAfter: 2, stopsWrites: false });
-    const two = snapshotOf(seen);
+    const two = liveStateOf(seen);
     expect(quorumAfterLosing(two, 'dc1', ['node2'])).toMatchObject({ aliveAfter: 1, stopsWrites: true });
     // Losing an already failed server changes nothing.
     expect(quorumAfterLosing(two, 'dc1', ['node3'])).toMatchObject({ aliveAfter: 2, stopsWrites: false });
@@ -66,13 +66,13 @@ describe('quorum', () => {
 
   it('counts servers where voters are not told, and says so', () => {
     let seen = healthy();
-    for (const name of NAMES) seen = inServer(seen, 'dc1', name, (view) => ({ ...view, raft: null }));
-    expect(quorumAfterLosing(snapshotOf(seen), 'dc1', 2)).toMatchObject({
+    for (const name of NAMES) seen = updateServer(seen, 'dc1', name, (view) => ({ ...view, raft: null }));
+    expect(quorumAfterLosing(liveStateOf(seen), 'dc1', 2)).toMatchObject({
       voters: 3,
       aliveAfter: 1,
       stopsWrites: true,
       exact: false,
     });
-    expect(quorumAfterLosing(snapshotOf(seen), 'dc9', 1)).toBeNull();
+    expect(quorumAfterLosing(liveStateOf(seen), 'dc9', 1)).toBeNull();
   });
 });

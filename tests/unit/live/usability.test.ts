@@ -3,29 +3,30 @@ import { describe, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../../src/main/cluster/secrets/index.js';
 import { formerServerProblems } from '../../../src/main/cluster/sessions/host-faults.js';
 import { nodeIdProblems, tokenProblems } from '../../../src/main/cluster/sessions/identities.js';
-import { placesOf } from '../../../src/main/cluster/sessions/servers.js';
+import { nodeLocations } from '../../../src/main/cluster/sessions/servers.js';
 import type { ConsulApi } from '../../../src/main/consul/client.js';
 import type { HostConnection, HttpRequest } from '../../../src/main/host/types.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../src/shared/desired/index.js';
 import {
-  type ClusterSeen,
-  inServer,
   type LiveProblem,
-  type MemberSeen,
-  sawLeader,
-  sawMembers,
+  type ObservedCluster,
+  type ObservedMember,
   statusOf,
+  updateServer,
+  withLeader,
+  withMemberList,
 } from '../../../src/shared/live/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
-import { healthy, leaderAt, member, NAMES, raft, snapshotOf } from './fixture.js';
+import { healthy, leaderAt, liveStateOf, member, NAMES, raft } from './fixture.js';
 
 const topology = newTopology({
   name: 'shop',
   hosts: [1, 2, 3].map((n) => ({ name: `docker0${n}`, address: `192.0.2.${n}` })),
 });
-const places = placesOf(topology);
-const said = (problems: readonly LiveProblem[]): string[] => problems.map(({ message }) => english(message));
+const places = nodeLocations(topology);
+const output = (problems: readonly LiveProblem[]): string[] =>
+  problems.map(({ message }) => english(message));
 const repairs = (problems: readonly LiveProblem[]) =>
   problems.map(({ node, hint = '' }) => [node, /raftyard ([\w-]+)/.exec(english(hint))?.[1]]);
 
@@ -53,7 +54,7 @@ describe('a cluster that applications cannot use', () => {
     if (node === undefined) throw new Error('no node');
     const secrets = {
       heldBy: async () => true,
-      proofOf: () => null,
+      serverIdentity: () => null,
       token: (name: string) => name,
     } as unknown as ClusterSecrets;
     const without = async (...unknown: string[]) => {
@@ -88,7 +89,7 @@ describe('a cluster that applications cannot use', () => {
         host: { name: 'docker09' },
         docker: async () => ({ listContainers: async () => [container] }),
       } as unknown as HostConnection;
-      return said(
+      return output(
         await formerServerProblems(topology, undefined, connection, { gone: [], isMember: () => isMember }),
       );
     };
@@ -102,11 +103,11 @@ describe('a cluster that applications cannot use', () => {
 });
 
 describe('the status', () => {
-  const withMembers = (...members: MemberSeen[]): ClusterSeen =>
+  const withMembers = (...members: ObservedMember[]): ObservedCluster =>
     NAMES.reduce(
       (seen, name) =>
-        inServer(seen, 'dc1', name, (view) =>
-          sawMembers(
+        updateServer(seen, 'dc1', name, (view) =>
+          withMemberList(
             view,
             [
               ...[...NAMES, 'node4']
@@ -121,18 +122,19 @@ describe('the status', () => {
     );
 
   it('names the leader, and blames only the server that knows none', () => {
-    const alone = inServer(healthy(), 'dc1', 'node2', (view) => sawLeader(view, '', 1500));
-    const status = statusOf(snapshotOf(alone));
+    const alone = updateServer(healthy(), 'dc1', 'node2', (view) => withLeader(view, '', 1500));
+    const status = statusOf(liveStateOf(alone));
     expect(status.datacenters[0]?.leader).toBe('node1');
-    expect(said(status.problems)).toEqual(['node2 reports no leader, although node1 is the leader']);
-    const moved = inServer(alone, 'dc1', 'node2', (view) => ({ ...view, datacenter: 'dc2' }));
-    expect(said(statusOf(snapshotOf(moved)).problems)).toEqual([
+    expect(output(status.problems)).toEqual(['node2 reports no leader, although node1 is the leader']);
+    const moved = updateServer(alone, 'dc1', 'node2', (view) => ({ ...view, datacenter: 'dc2' }));
+    expect(output(statusOf(liveStateOf(moved)).problems)).toEqual([
       'node2 runs in datacenter dc2, but the document has it in dc1',
     ]);
   });
 
   it('reports a role or an address that differs from the document, and no former node that has left', () => {
-    const problems = (changed: MemberSeen) => said(statusOf(snapshotOf(withMembers(changed))).problems);
+    const problems = (changed: ObservedMember) =>
+      output(statusOf(liveStateOf(withMembers(changed))).problems);
     expect(problems({ ...member('node3'), server: false })).toEqual([
       'node3 runs as a client, but is a server in the document',
     ]);
@@ -148,8 +150,8 @@ describe('the status', () => {
       one.address === leaderAt('node3') ? { ...one, node: 'node9' } : one,
     );
     const before = withMembers({ ...member('node9', 'left'), address: '10.0.0.3' });
-    const seen = inServer(before, 'dc1', 'node1', (view) => ({ ...view, raft: { index: 2, servers } }));
-    expect(snapshotOf(seen).datacenters[0]?.raft?.map(({ node }) => node)).toEqual(NAMES);
+    const seen = updateServer(before, 'dc1', 'node1', (view) => ({ ...view, raft: { index: 2, servers } }));
+    expect(liveStateOf(seen).datacenters[0]?.raft?.map(({ node }) => node)).toEqual(NAMES);
   });
 
   it('lists the services in maintenance of each datacenter', () => {
@@ -158,7 +160,7 @@ describe('the status', () => {
       { ...check, id: '_service_maintenance:web-1', serviceId: 'web-1' },
       { ...check, id: '_node_maintenance', serviceId: '' },
     ];
-    expect(statusOf(snapshotOf(healthy()), [{ name: 'dc1', checks }]).datacenters[0]?.maintenance).toEqual([
+    expect(statusOf(liveStateOf(healthy()), [{ name: 'dc1', checks }]).datacenters[0]?.maintenance).toEqual([
       { node: 'node4', service: 'web', id: 'web-1', reason: 'upgrade' },
     ]);
   });

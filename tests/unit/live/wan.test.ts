@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import {
-  buildSnapshot,
-  type ClusterSeen,
+  buildLiveState,
   diffLive,
+  emptyObservation,
   type LiveWanLink,
-  nothingSeen,
+  type ObservedCluster,
   type PlannedCluster,
   type WanView,
 } from '../../../src/shared/live/index.js';
@@ -24,8 +24,8 @@ const view = (from: string, alive: Readonly<Record<string, boolean>>): WanView =
 });
 
 /** Returns the observation when these datacenters respond with this data. */
-function seen(answering: readonly string[], wanViews: readonly WanView[]): ClusterSeen {
-  const nothing = nothingSeen(planned, 0);
+function seen(answering: readonly string[], wanViews: readonly WanView[]): ObservedCluster {
+  const nothing = emptyObservation(planned, 0);
   return {
     ...nothing,
     wanViews,
@@ -36,8 +36,8 @@ function seen(answering: readonly string[], wanViews: readonly WanView[]): Clust
   };
 }
 
-const linksOf = (state: ClusterSeen): [string, LiveWanLink['state']][] =>
-  buildSnapshot(planned, state, null, 0).wan.map(({ a, b, state: is }) => [`${a}-${b}`, is]);
+const linksOf = (state: ObservedCluster): [string, LiveWanLink['state']][] =>
+  buildLiveState(planned, state, null, 0).wan.map(({ a, b, state: is }) => [`${a}-${b}`, is]);
 
 const ALL = ['dc1', 'east', 'west'];
 const everybody = { dc1: true, east: true, west: true };
@@ -77,16 +77,16 @@ describe('links between datacenters', () => {
   });
 
   it('that are cut are a problem with both names, and an event when it happens and when it is over', () => {
-    const before = buildSnapshot(planned, seen(ALL, whole), null, 0);
+    const before = buildLiveState(planned, seen(ALL, whole), null, 0);
     const broken = seen(ALL, [view('dc1', { ...everybody, west: false })]);
-    const cut = buildSnapshot(planned, broken, before, 1000);
+    const cut = buildLiveState(planned, broken, before, 1000);
     expect(
       cut.problems.flatMap(({ code, message }) => (code === 'wan-cut' ? [english(message)] : [])),
     ).toEqual(['dc1 and west cannot reach each other over WAN gossip']);
     const at = cut.asOf;
     expect(diffLive(before, cut)).toContainEqual({ at, datacenter: 'dc1', kind: 'wan-cut', to: 'west' });
     expect(diffLive(cut, cut)).toEqual([]);
-    const after = buildSnapshot(planned, seen(ALL, whole), cut, 2000);
+    const after = buildLiveState(planned, seen(ALL, whole), cut, 2000);
     expect(diffLive(cut, after)).toContainEqual({
       at: after.asOf,
       datacenter: 'dc1',
@@ -94,7 +94,7 @@ describe('links between datacenters', () => {
       to: 'west',
     });
     // A link that was unknown before is not reported as recovered.
-    const unknown = buildSnapshot(planned, seen([], []), null, 0);
+    const unknown = buildLiveState(planned, seen([], []), null, 0);
     expect(diffLive(unknown, before).map(({ kind }) => kind)).not.toContain('wan-back');
   });
 });

@@ -105,7 +105,7 @@ describe('polling', () => {
 
   it('tells failures, but not those of its own end', async () => {
     const end = new AbortController();
-    const told: unknown[] = [];
+    const reported: unknown[] = [];
     let asked = 0;
     const poller: Poller = new Poller(
       () => {
@@ -117,10 +117,10 @@ describe('polling', () => {
         end.abort();
         return Promise.reject(new Error('cut off'));
       },
-      { longestBackoffMs: 60_000, onFailure: (error) => told.push(error) },
+      { longestBackoffMs: 60_000, onFailure: (error) => reported.push(error) },
     );
     await poller.run(end.signal);
-    expect(told).toEqual([new Error('first')]);
+    expect(reported).toEqual([new Error('first')]);
   });
 });
 
@@ -202,7 +202,7 @@ describe('the way to a host', () => {
     await expect(ask()).rejects.toMatchObject({ code: 'host-key-changed' });
     expect(dialled()).toBe(1);
     expect(problems).toEqual(['another key']);
-    made.forgive();
+    made.retryRefused();
     await expect(ask()).rejects.toMatchObject({ code: 'host-key-changed' });
     expect(dialled()).toBe(2);
   });
@@ -261,18 +261,18 @@ describe('what Docker and Consul write', () => {
         await ask(docker),
     } as unknown as HostLink;
     const end = new AbortController();
-    const told: (string | undefined)[] = [];
+    const reported: (string | undefined)[] = [];
     const poller = containerPoller(link, 'id', [node], {
       problem: () => undefined,
       states: (_host, _states, causes) => {
         const cause = causes?.node1?.message;
-        told.push(cause === undefined ? undefined : english(cause));
+        reported.push(cause === undefined ? undefined : english(cause));
         if (state.length === 0) end.abort();
         else setTimeout(() => poller.kick());
       },
     });
     await poller.run(end.signal);
-    expect(told).toEqual([
+    expect(reported).toEqual([
       expect.stringContaining(
         'node1 cannot start: its configuration file /consul/config/c.json is not valid',
       ),
@@ -289,15 +289,15 @@ describe('what Docker and Consul write', () => {
       docker: () => Promise.reject(new Error('no route')),
     } as unknown as HostLink;
     const end = new AbortController();
-    const told: unknown[] = [];
+    const reported: unknown[] = [];
     const poller = containerPoller(link, 'id', [{ name: 'node1', container: 'consul01' } as Node], {
       problem: () => undefined,
       states: (_host, ...known) => {
-        told.push(known);
+        reported.push(known);
         end.abort();
       },
     });
     await poller.run(end.signal);
-    expect(told).toStrictEqual([[{ node1: null }, { node1: undefined }]]);
+    expect(reported).toStrictEqual([[{ node1: null }, { node1: undefined }]]);
   });
 });

@@ -20,7 +20,7 @@ import { english } from '../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
-import { before, blockers, KNOWN, knowing, of } from './secured.js';
+import { before, blockers, KNOWN, knowing, stepsOfKind } from './secured.js';
 
 describe('ACLs', () => {
   const base = threeServers({ secure: { ...NOT_SECURED, acl: true } });
@@ -73,20 +73,20 @@ describe('ACLs', () => {
   it('begin with servers that deny, then tokens, then every agent with its own, and clients last', () => {
     const plan = planApply(acl, bareFacts(acl), { secrets: known });
     expect(blockers(plan)).toEqual([]);
-    const [bootstrap] = of(plan, 'acl-bootstrap');
-    const [tokens] = of(plan, 'acl-tokens');
+    const [bootstrap] = stepsOfKind(plan, 'acl-bootstrap');
+    const [tokens] = stepsOfKind(plan, 'acl-tokens');
     if (bootstrap === undefined || tokens === undefined) throw new Error('no tokens are made');
-    const runs = of(plan, 'container-run');
+    const runs = stepsOfKind(plan, 'container-run');
     const [one, two, client] = ['node1', 'node2', 'node3'].map((name) =>
       runs.find(({ node }) => node === name),
     );
     for (const server of [one, two]) expect(before(plan, bootstrap)).toContain(server?.id);
     if (client === undefined) throw new Error('the client is not started');
     expect(before(plan, client)).toContain(tokens.id);
-    const given = of(plan, 'agent-token');
+    const given = stepsOfKind(plan, 'agent-token');
     expect(given.map(({ node }) => node)).toEqual(['node1', 'node2']);
     for (const step of given) expect(before(plan, step)).toContain(tokens.id);
-    const file = (node: string) => of(plan, 'secret-file').filter((step) => step.node === node);
+    const file = (node: string) => stepsOfKind(plan, 'secret-file').filter((step) => step.node === node);
     expect(file('node1').map(settings)).toMatchObject([
       { default_policy: 'deny' },
       { default_policy: 'deny', tokens: { agent: '@@raftyard:acl-agent/node1@@' } },
@@ -112,22 +112,22 @@ describe('ACLs', () => {
       ),
     ).toBe(0);
     const rest = planApply(acl, facts(true, true, freshTemplateOf), { secrets: known });
-    expect(of(rest, 'acl-bootstrap')).toHaveLength(1);
-    expect(of(rest, 'agent-token').map(({ node }) => node)).toEqual(['node1', 'node2', 'node3']);
-    expect([...of(rest, 'container-restart'), ...of(rest, 'container-run')]).toEqual([]);
+    expect(stepsOfKind(rest, 'acl-bootstrap')).toHaveLength(1);
+    expect(stepsOfKind(rest, 'agent-token').map(({ node }) => node)).toEqual(['node1', 'node2', 'node3']);
+    expect([...stepsOfKind(rest, 'container-restart'), ...stepsOfKind(rest, 'container-run')]).toEqual([]);
   });
 
   it('are turned on in three rounds with the tokens made before the second', () => {
     const plan = planApply(acl, facts(false, false), { secrets: known });
     expect(blockers(plan)).toEqual([]);
-    const restarts = of(plan, 'container-restart');
+    const restarts = stepsOfKind(plan, 'container-restart');
     expect(restarts).toHaveLength(9);
-    const [tokens] = of(plan, 'acl-tokens');
+    const [tokens] = stepsOfKind(plan, 'acl-tokens');
     if (tokens === undefined) throw new Error('no tokens are made');
     const round = (n: number) => restarts.filter(({ title }) => english(title).includes(`round ${n}`));
     for (const step of round(1)) expect(before(plan, tokens)).toContain(step.id);
     for (const step of round(2)) expect(before(plan, step)).toContain(tokens.id);
-    const files = of(plan, 'secret-file').filter(({ node }) => node === 'node1');
+    const files = stepsOfKind(plan, 'secret-file').filter(({ node }) => node === 'node1');
     expect(
       files.map(settings).map(({ default_policy: policy, tokens: has }) => [policy, has !== undefined]),
     ).toEqual([
@@ -155,12 +155,14 @@ describe('ACLs', () => {
       );
     const plan = planApply(on('2.1.0'), running('2.0.3'), { secrets: known });
     expect(blockers(plan)).toEqual([]);
-    const [tokens] = of(plan, 'acl-tokens');
-    const client = of(plan, 'container-replace').find(({ node }) => node === 'node3');
+    const [tokens] = stepsOfKind(plan, 'acl-tokens');
+    const client = stepsOfKind(plan, 'container-replace').find(({ node }) => node === 'node3');
     if (tokens === undefined || client === undefined) throw new Error('no tokens, or no new client');
     expect(JSON.stringify(tokens.action)).toContain('operator = \\"read\\"');
     expect(before(plan, client)).toContain(tokens.id);
-    expect(of(planApply(on('2.0.3'), running('1.22.7'), { secrets: known }), 'acl-tokens')).toEqual([]);
+    expect(stepsOfKind(planApply(on('2.0.3'), running('1.22.7'), { secrets: known }), 'acl-tokens')).toEqual(
+      [],
+    );
   });
 
   it('are reset on demand, and refused where the store has no token of a cluster that has', () => {
@@ -170,10 +172,10 @@ describe('ACLs', () => {
     );
     const reset = planApply(acl, there, { secrets: { ...knowing({}), asked: 'reset-acl' } });
     expect(blockers(reset)).toEqual([]);
-    expect(of(reset, 'acl-bootstrap').map(({ action }) => action)).toEqual([
+    expect(stepsOfKind(reset, 'acl-bootstrap').map(({ action }) => action)).toEqual([
       { kind: 'acl-bootstrap', reset: true, container: 'consul01' },
     ]);
-    expect(of(reset, 'agent-token')).toHaveLength(3);
+    expect(stepsOfKind(reset, 'agent-token')).toHaveLength(3);
   });
 
   describe('that were compared with Consul', () => {
@@ -204,10 +206,10 @@ describe('ACLs', () => {
       expect(changeCount(planned(all))).toBe(0);
       const plan = planned({ ...all, tokens: { ...others, [agentToken('node9')]: own }, earlier: ['old'] });
       expect(changeCount(plan)).toBe(2);
-      expect(of(plan, 'acl-tokens')).toMatchObject([
+      expect(stepsOfKind(plan, 'acl-tokens')).toMatchObject([
         { action: { policies: [], tokens: [{ secret: name }] } },
       ]);
-      expect(of(plan, 'acl-token-remove')).toMatchObject([
+      expect(stepsOfKind(plan, 'acl-token-remove')).toMatchObject([
         { action: { tokens: [agentToken('node9')], accessors: ['old'] } },
       ]);
     });
@@ -217,15 +219,15 @@ describe('ACLs', () => {
       expect(blockers(planned('rejected'))).toEqual(['other-tokens']);
       expect(blockers(planned(other))).toEqual(['other-tokens']);
       const resumed = planned({ ...other, storeAhead: true });
-      expect([blockers(resumed), of(resumed, 'acl-tokens').length]).toEqual([[], 1]);
+      expect([blockers(resumed), stepsOfKind(resumed, 'acl-tokens').length]).toEqual([[], 1]);
     });
 
     it('are all replaced by a reset, before any file is written', () => {
       const plan = planned(all, { ...known, asked: 'reset-acl' });
-      const [tokens] = of(plan, 'acl-tokens');
+      const [tokens] = stepsOfKind(plan, 'acl-tokens');
       expect(tokens?.action).toMatchObject({ renew: wanted.tokens.map(({ secret }) => secret) });
-      expect(of(plan, 'secret-file')).toHaveLength(3);
-      for (const step of of(plan, 'secret-file')) expect(before(plan, step)).toContain(tokens?.id);
+      expect(stepsOfKind(plan, 'secret-file')).toHaveLength(3);
+      for (const step of stepsOfKind(plan, 'secret-file')) expect(before(plan, step)).toContain(tokens?.id);
     });
   });
 });
@@ -247,14 +249,14 @@ describe('an exposed API', () => {
   });
 
   it('opens more ports with it where no firewall of ours keeps them shut', () => {
-    const said = (change: Partial<Parameters<typeof threeServers>[0]>): string | undefined => {
+    const output = (change: Partial<Parameters<typeof threeServers>[0]>): string | undefined => {
       const exposed = threeServers({ api: 'exposed', firewall: 'leave', ...change });
       const { issues } = planApply(exposed, bareFacts(exposed), { secrets: KNOWN });
       const found = issues.find(({ code }) => code === 'api-exposed-ports');
       return found === undefined ? undefined : english(found.message);
     };
-    expect(said({ image: 'hashicorp/consul:1.21.4' })).toContain('8503 and 8600 are exposed');
-    expect(said({ image: 'hashicorp/consul:1.13.9' })).toContain('’ 8600 are exposed');
-    expect(said({ firewall: 'open' })).toBeUndefined();
+    expect(output({ image: 'hashicorp/consul:1.21.4' })).toContain('8503 and 8600 are exposed');
+    expect(output({ image: 'hashicorp/consul:1.13.9' })).toContain('’ 8600 are exposed');
+    expect(output({ firewall: 'open' })).toBeUndefined();
   });
 });

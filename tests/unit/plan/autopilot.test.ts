@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, type PlanOptions, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
-import { english, said } from '../../../src/shared/text/index.js';
+import { english, renderMessages } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
@@ -42,7 +42,7 @@ const asByAnOlderOne = (facts: Facts): Facts =>
     }),
   );
 
-function raised(topology: Topology, minQuorum: number): Facts {
+function deployed(topology: Topology, minQuorum: number): Facts {
   const bare = bareFacts(topology);
   return saying(appliedFacts(topology, bare, planApply(topology, bare)), minQuorum);
 }
@@ -52,7 +52,7 @@ describe('MinQuorum of a cluster that is raised', () => {
     const topology = servers(count);
     const plan = planApply(topology, bareFacts(topology));
     const step = stepOf(plan);
-    expect(said(step)).toMatchObject({
+    expect(renderMessages(step)).toMatchObject({
       action: { kind: 'autopilot', datacenter: 'dc1', minQuorum: count },
       before: 'MinQuorum 0, the default',
       commands: [
@@ -61,7 +61,7 @@ describe('MinQuorum of a cluster that is raised', () => {
     });
     const quorum = plan.steps.filter(({ action }) => action.kind === 'quorum').map(({ id }) => id);
     expect(step?.needs).toEqual(quorum);
-    const followed = raised(topology, count);
+    const followed = deployed(topology, count);
     expect(changeCount(planApply(topology, followed))).toBe(0);
     expect(offers(planApply(topology, followed))).toEqual([]);
   });
@@ -86,9 +86,9 @@ describe('MinQuorum of a cluster that is raised', () => {
 
   it('is set by the next apply where the first was cut short', () => {
     const topology = threeServers();
-    const plan = planApply(topology, raised(topology, 0));
+    const plan = planApply(topology, deployed(topology, 0));
     expect(changeCount(plan)).toBe(1);
-    expect(said(stepOf(plan))).toMatchObject({ before: 'MinQuorum 0', action: { minQuorum: 3 } });
+    expect(renderMessages(stepOf(plan))).toMatchObject({ before: 'MinQuorum 0', action: { minQuorum: 3 } });
   });
 
   it('is left alone where it cannot be read', () => {
@@ -120,11 +120,11 @@ describe('MinQuorum of a cluster that is raised', () => {
 
 describe('MinQuorum of a cluster whose servers become more or fewer', () => {
   it('is raised after the added ones are voters', () => {
-    const before = raised(servers(3), 3);
+    const before = deployed(servers(3), 3);
     const five = servers(5);
     const plan = planApply(five, { ...bareFacts(five), ...before });
     const step = stepOf(plan);
-    expect(said(step)).toMatchObject({ before: 'MinQuorum 3', action: { minQuorum: 5 } });
+    expect(renderMessages(step)).toMatchObject({ before: 'MinQuorum 3', action: { minQuorum: 5 } });
     const waits = plan.steps.filter(({ id }) => step?.needs.includes(id) === true);
     expect(waits.flatMap(({ action }) => (action.kind === 'quorum' ? [action.servers.length] : []))).toEqual([
       5,
@@ -139,14 +139,14 @@ describe('MinQuorum of a cluster whose servers become more or fewer', () => {
   });
 
   it('is lowered when the document has fewer', () => {
-    const plan = planApply(servers(3), raised(servers(5), 5));
-    expect(said(stepOf(plan))).toMatchObject({ before: 'MinQuorum 5', action: { minQuorum: 3 } });
+    const plan = planApply(servers(3), deployed(servers(5), 5));
+    expect(renderMessages(stepOf(plan))).toMatchObject({ before: 'MinQuorum 5', action: { minQuorum: 3 } });
   });
 });
 
 describe('MinQuorum of a cluster that was adopted, or raised by an older Raftyard', () => {
   const topology = threeServers();
-  const older = (minQuorum: number): Facts => asByAnOlderOne(raised(topology, minQuorum));
+  const older = (minQuorum: number): Facts => asByAnOlderOne(deployed(topology, minQuorum));
   const planned = (facts: Facts, options: PlanOptions = {}): Plan => planApply(topology, facts, options);
 
   it('is offered, and is no change', () => {
@@ -159,7 +159,7 @@ describe('MinQuorum of a cluster that was adopted, or raised by an older Raftyar
   it('is not offered where it is so, nor where it would change nothing', () => {
     expect(offers(planned(older(3)))).toEqual([]);
     const two = servers(2);
-    expect(offers(planApply(two, asByAnOlderOne(raised(two, 0))))).toEqual([]);
+    expect(offers(planApply(two, asByAnOlderOne(deployed(two, 0))))).toEqual([]);
   });
 
   it('is set and followed once a person asks for it', () => {
@@ -169,7 +169,7 @@ describe('MinQuorum of a cluster that was adopted, or raised by an older Raftyar
     const recorded = plan.steps.flatMap(({ action }) => (action.kind === 'record' ? [action.state] : []));
     expect(recorded.map(({ minQuorum }) => minQuorum)).toEqual([true, true, true]);
     // And again: the hosts remember.
-    expect(planned(raised(topology, 3), { minQuorum: true }).steps).toHaveLength(1);
+    expect(planned(deployed(topology, 3), { minQuorum: true }).steps).toHaveLength(1);
   });
 
   it('is not taken for one that is raised when its containers are gone', () => {
@@ -201,7 +201,7 @@ describe('the settings of autopilot in a document', () => {
   const planWith = (maxTrailingLogs: number) =>
     planApply(
       topology,
-      saying(raised(topology, 3), 3, {
+      saying(deployed(topology, 3), 3, {
         lastContactThreshold: '1m0s',
         maxTrailingLogs,
         cleanupDeadServers: false,
@@ -216,7 +216,7 @@ describe('the settings of autopilot in a document', () => {
       datacenter: 'dc1',
       maxTrailingLogs: 500,
     });
-    expect(said(stepOf(planWith(250)))?.before).toBe('MaxTrailingLogs 250');
+    expect(renderMessages(stepOf(planWith(250)))?.before).toBe('MaxTrailingLogs 250');
   });
 
   it('are set in a new cluster, and said to be unknown where no leader tells them', () => {

@@ -1,6 +1,11 @@
 /** Plans for expired and damaged certificates, for a client that becomes a server, and for checks that failed before. */
 import { describe, expect, it } from 'vitest';
-import { aclObjects, desiredNodes, placeOf, templateOf } from '../../../src/shared/desired/index.js';
+import {
+  aclObjects,
+  desiredNodes,
+  secretPlaceholder,
+  templateOf,
+} from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { failedCheckPath } from '../../../src/shared/plan/cluster/check-markers.js';
 import { driftOf } from '../../../src/shared/plan/drift.js';
@@ -9,9 +14,9 @@ import { changeCount, type PlanSecrets, planApply, planDestroy } from '../../../
 import { certificateValidity } from '../../../src/shared/plan/security/certificate-dates.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
-import { newTopology, WHOLLY_SECURED } from '../../../src/shared/topology/index.js';
+import { FULLY_SECURED, newTopology } from '../../../src/shared/topology/index.js';
 import { appliedFacts, bareFacts } from './fixture.js';
-import { before, blockers, knowing, of, STAGES, VALUES } from './secured.js';
+import { before, blockers, knowing, STAGES, stepsOfKind, VALUES } from './secured.js';
 
 const hosts = [1, 2, 3, 4].map((n) => ({ name: `docker0${n}`, address: `192.0.2.${n}` }));
 // The version that the fixture's agents report.
@@ -20,7 +25,7 @@ const topology = newTopology({
   hosts,
   servers: 3,
   image: 'hashicorp/consul:1.20.1',
-  secure: WHOLLY_SECURED,
+  secure: FULLY_SECURED,
 });
 const nodes = desiredNodes(topology);
 const names = [
@@ -46,7 +51,7 @@ function cluster(change: (host: ReachableFacts, server: boolean) => ReachableFac
         ({ path, template }) => ({ path, mode: secret.mode, sha256: secrets.digest(template) ?? '' }),
       );
       const certificate = {
-        sha256: secrets.digest(placeOf(`tls-cert/${node}`)) ?? '',
+        sha256: secrets.digest(secretPlaceholder(`tls-cert/${node}`)) ?? '',
         ends: ENDS,
         expired: false,
       };
@@ -88,24 +93,24 @@ describe('certificates in a plan', () => {
   it('are reloaded if the files are fresh and the servers present expired ones, before quorum and clients', () => {
     const facts = cluster(expired);
     const made = plan(facts);
-    const reloads = of(made, 'agent-reload');
+    const reloads = stepsOfKind(made, 'agent-reload');
     expect(blockers(made)).toEqual([]);
-    expect(of(made, 'secret-file')).toEqual([]);
+    expect(stepsOfKind(made, 'secret-file')).toEqual([]);
     expect(hostsOf(reloads)).toEqual(['docker01', 'docker02', 'docker03']);
-    const restarts = of(made, 'container-restart');
+    const restarts = stepsOfKind(made, 'container-restart');
     expect(restarts).toMatchObject([{ host: 'docker04', action: { unlessBack: true } }]);
-    for (const step of [...restarts, ...of(made, 'quorum')])
+    for (const step of [...restarts, ...stepsOfKind(made, 'quorum')])
       expect([...before(made, step)]).toEqual(expect.arrayContaining(reloads.map(({ id }) => id)));
-    const told = driftOf(topology, facts, made).groups.flatMap(({ differences }) => differences);
-    expect(told.map(({ what }) => english(what))).toContain(`node1: its certificate expired at ${ENDS}`);
+    const reported = driftOf(topology, facts, made).groups.flatMap(({ differences }) => differences);
+    expect(reported.map(({ what }) => english(what))).toContain(`node1: its certificate expired at ${ENDS}`);
   });
 
   it('are renewed even if the re-creation of their agents has to wait for a leader', () => {
     const facts = cluster((host, server) => withFiles(expired(host, server), '/agent.pem', 'old'));
     const made = planApply({ ...topology, agentOptions: ['-log-level=debug'] }, facts, { secrets });
-    expect(of(made, 'container-replace')).toEqual([]);
-    expect(of(made, 'secret-file')).toHaveLength(3);
-    expect(of(made, 'agent-reload')).toHaveLength(3);
+    expect(stepsOfKind(made, 'container-replace')).toEqual([]);
+    expect(stepsOfKind(made, 'secret-file')).toHaveLength(3);
+    expect(stepsOfKind(made, 'agent-reload')).toHaveLength(3);
   });
 
   it('are written again if their files are empty', () => {
@@ -113,8 +118,8 @@ describe('certificates in a plan', () => {
       cluster(({ agent: _agent, certificate: _certificate, ...host }) => withFiles(host, '.pem', EMPTY)),
     );
     expect(blockers(made)).toEqual([]);
-    expect(of(made, 'secret-file')).toHaveLength(10);
-    expect(hostsOf(of(made, 'container-restart'))).toEqual(['docker04']);
+    expect(stepsOfKind(made, 'secret-file')).toHaveLength(10);
+    expect(hostsOf(stepsOfKind(made, 'container-restart'))).toEqual(['docker04']);
   });
 
   it('cannot come from an expired CA', () => {
@@ -137,7 +142,7 @@ it('gives a client that becomes a server its new settings before it starts', () 
     nodes: datacenter.nodes.map((node) => ({ ...node, role: 'server' as const })),
   }));
   const made = planApply({ ...topology, datacenters }, cluster(), { secrets });
-  const earlier = of(made, 'container-replace')
+  const earlier = stepsOfKind(made, 'container-replace')
     .filter(({ host }) => host === 'docker04')
     .flatMap((step) => [...before(made, step)]);
   const settings = made.steps.flatMap(({ id, host, action }) =>
@@ -164,11 +169,13 @@ it.each(['network-check', 'members'] as const)('repeats a failed %s before it re
       : host,
   );
   const made = plan(facts);
-  const checks = of(made, kind).map(({ id }) => id);
+  const checks = stepsOfKind(made, kind).map(({ id }) => id);
   expect(checks).not.toEqual([]);
   expect(changeCount(made)).toBe(1);
-  expect(of(made, 'file-remove')).toMatchObject([{ host: 'docker02', action: { path }, needs: checks }]);
-  expect(of(planDestroy(topology, facts), 'file-remove').map(({ action }) => action)).toContainEqual(
+  expect(stepsOfKind(made, 'file-remove')).toMatchObject([
+    { host: 'docker02', action: { path }, needs: checks },
+  ]);
+  expect(stepsOfKind(planDestroy(topology, facts), 'file-remove').map(({ action }) => action)).toContainEqual(
     expect.objectContaining({ path }),
   );
 });

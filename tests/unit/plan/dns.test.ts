@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { checkHosts } from '../../../src/shared/plan/checks/index.js';
+import { discoveredSettings } from '../../../src/shared/plan/discovered.js';
 import type { DnsFacts } from '../../../src/shared/plan/dns/facts.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { foundOf } from '../../../src/shared/plan/found.js';
 import { changeCount, outlineOf, planApply, planDestroy } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
-import { said } from '../../../src/shared/text/index.js';
+import { renderMessages } from '../../../src/shared/text/index.js';
 import { newTopology } from '../../../src/shared/topology/index.js';
 import type { DnsOptions, Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
@@ -38,7 +38,7 @@ const seen = (topology: Topology, change: Partial<DnsFacts> = {}, more: Partial<
 
 /** The hosts after the plan went through, their engines and resolvers as its steps say. */
 function after(topology: Topology, before: Look, plan: Plan): Look {
-  const found = foundOf(topology, before);
+  const found = discoveredSettings(topology, before);
   const nodes = desiredNodes(topology, found);
   const facts = appliedFacts(topology, before, plan) as Look;
   return Object.fromEntries(
@@ -86,7 +86,7 @@ function after(topology: Topology, before: Look, plan: Plan): Look {
   );
 }
 
-const of = (plan: Plan, kind: Step['action']['kind']): Step[] =>
+const stepsOfKind = (plan: Plan, kind: Step['action']['kind']): Step[] =>
   plan.steps.filter(({ action }) => action.kind === kind);
 const codes = (plan: Plan): string[] => plan.issues.map(({ code }) => code);
 /** Returns the direct and transitive dependencies of a step. */
@@ -108,7 +108,7 @@ describe('DNS for containers', () => {
     const topology = named();
     const facts = seen(topology);
     const plan = planApply(topology, facts);
-    const engines = of(plan, 'engine-dns');
+    const engines = stepsOfKind(plan, 'engine-dns');
     expect(engines).toHaveLength(3);
     const action = engines[0]?.action;
     expect(action?.kind === 'engine-dns' && [action.dns, action.search, action.sha256]).toEqual([
@@ -119,10 +119,12 @@ describe('DNS for containers', () => {
     for (const [index, step] of engines.entries()) {
       const before = waitsFor(plan, step);
       for (const earlier of engines.slice(0, index)) expect(before).toContain(earlier.id);
-      expect(of(plan, 'quorum').filter(({ id }) => before.has(id)).length).toBe(1);
-      expect(of(plan, 'dns-check').some(({ id, host }) => host === step.host && before.has(id))).toBe(true);
+      expect(stepsOfKind(plan, 'quorum').filter(({ id }) => before.has(id)).length).toBe(1);
+      expect(
+        stepsOfKind(plan, 'dns-check').some(({ id, host }) => host === step.host && before.has(id)),
+      ).toBe(true);
     }
-    expect(of(plan, 'quorum').at(-1)?.needs).toEqual(engines.map(({ id }) => id));
+    expect(stepsOfKind(plan, 'quorum').at(-1)?.needs).toEqual(engines.map(({ id }) => id));
     expect(codes(plan).filter((code) => code === 'engine-restart')).toHaveLength(3);
     const then = after(topology, facts, plan);
     expect(changeCount(planApply(topology, then))).toBe(0);
@@ -145,17 +147,17 @@ describe('DNS for containers', () => {
     const facts = seen(plain);
     const { docker04: _away, ...others } = appliedFacts(plain, facts, planApply(plain, facts)) as Look;
     const plan = planApply({ ...plain, dns: DNS }, others);
-    const engines = of(plan, 'engine-dns');
+    const engines = stepsOfKind(plan, 'engine-dns');
     expect(engines.map(({ host }) => host).slice(3)).toEqual(['docker05', 'docker06']);
     const steps = (step: Step | undefined): string[] =>
       [...waitsFor(plan, step)].filter((id) => /\/(quorum|engine-dns)\//.test(id));
-    const [quorum] = of(plan, 'quorum');
+    const [quorum] = stepsOfKind(plan, 'quorum');
     expect(quorum?.action.kind === 'quorum' && quorum.action.members).toEqual(['node1', 'node2', 'node3']);
     const servers = engines.slice(0, 3).map(({ id }) => id);
     for (const [index, step] of engines.entries())
       expect(steps(step).sort(), step.id).toEqual([...servers.slice(0, index), quorum?.id].sort());
     // Hosts are still changed one at a time.
-    const check = of(plan, 'dns-check').find(({ host }) => host === 'docker06');
+    const check = stepsOfKind(plan, 'dns-check').find(({ host }) => host === 'docker06');
     expect(check?.startAfter).toEqual([engines[3]?.id]);
   });
 
@@ -165,8 +167,8 @@ describe('DNS for containers', () => {
     const facts = seen(topology);
     const raised = appliedFacts(plain, facts, planApply(plain, facts)) as Look;
     const plan = planApply(topology, raised);
-    expect(of(plan, 'engine-dns').at(-1)?.host).toBe('docker01');
-    expect(of(plan, 'container-replace')).toHaveLength(3);
+    expect(stepsOfKind(plan, 'engine-dns').at(-1)?.host).toBe('docker01');
+    expect(stepsOfKind(plan, 'container-replace')).toHaveLength(3);
   });
 
   it('goes back by the document, and by destroy', () => {
@@ -175,12 +177,12 @@ describe('DNS for containers', () => {
     const then = after(topology, facts, planApply(topology, facts));
     const { dns: _off, ...without } = topology;
     const off = planApply(without, then);
-    expect(of(off, 'engine-dns-undo')).toHaveLength(3);
-    const records = of(off, 'record').filter(({ host }) => host === 'docker01');
+    expect(stepsOfKind(off, 'engine-dns-undo')).toHaveLength(3);
+    const records = stepsOfKind(off, 'record').filter(({ host }) => host === 'docker01');
     const tells = records.map(({ action }) => action.kind === 'record' && action.state.dns !== undefined);
     expect([tells.at(0), tells.at(-1)]).toEqual([true, false]);
     const gone = planDestroy(topology, then);
-    expect(of(gone, 'engine-dns-undo')).toHaveLength(3);
+    expect(stepsOfKind(gone, 'engine-dns-undo')).toHaveLength(3);
     expect(codes(gone)).toContain('engine-restart');
   });
 
@@ -196,14 +198,14 @@ describe('DNS for containers', () => {
     } as const;
     const facts = seen(topology, { daemonJson });
     const plan = planApply(topology, facts);
-    const action = of(plan, 'engine-dns')[0]?.action;
+    const action = stepsOfKind(plan, 'engine-dns')[0]?.action;
     expect(action?.kind === 'engine-dns' && [action.dns, action.search, action.ours, action.sha256]).toEqual([
       ['172.17.0.1', '10.0.0.1'],
       ['a.example', 'service.consul'],
       { dns: ['172.17.0.1'], search: ['service.consul'] },
       'x',
     ]);
-    const config = of(plan, 'file').find(
+    const config = stepsOfKind(plan, 'file').find(
       ({ action: a }) => a.kind === 'file' && a.path.endsWith('raftyard.json'),
     )?.action;
     expect(config?.kind === 'file' && JSON.parse(config.content)).toMatchObject({
@@ -217,7 +219,7 @@ describe('DNS for containers', () => {
   it('uses DOCKER_OPTS only where the host does', () => {
     const opts = { ...absent, path: '/etc/default/docker', state: 'good' as const };
     const fileOf = (change: Partial<DnsFacts>) => {
-      const action = of(planApply(named(), seen(named(), change)), 'engine-dns')[0]?.action;
+      const action = stepsOfKind(planApply(named(), seen(named(), change)), 'engine-dns')[0]?.action;
       return action?.kind === 'engine-dns' ? action.file : undefined;
     };
     expect(fileOf({ dockerOpts: opts })).toBe('daemon-json');
@@ -244,16 +246,16 @@ describe('DNS for containers', () => {
         docker: { ...facts['docker01']?.docker, liveRestore: true },
       } as ReachableFacts,
     });
-    const config = of(plan, 'file').find(
+    const config = stepsOfKind(plan, 'file').find(
       ({ action }) => action.kind === 'file' && action.path.endsWith('raftyard.json'),
     )?.action;
     expect(config?.kind === 'file' && config.content).toContain('^br0[.]1$');
     const restart = plan.issues.find(({ code, host }) => code === 'engine-restart' && host === 'docker01');
-    expect(said(restart)).toMatchObject({
+    expect(renderMessages(restart)).toMatchObject({
       severity: 'note',
       message: expect.stringContaining('live-restore keeps'),
     });
-    expect(said(outlineOf(plan)).map(({ text }) => text)).toContain(
+    expect(renderMessages(outlineOf(plan)).map(({ text }) => text)).toContain(
       'Restarts Docker, with all its containers, on docker02, docker03.',
     );
   });
@@ -261,7 +263,7 @@ describe('DNS for containers', () => {
   it('opens port 53 to the containers’ networks where nothing else lets them in, and closes what is of no use', () => {
     const topology = named();
     const rules = (plan: Plan) =>
-      of(plan, 'firewall-open').flatMap(({ action }) =>
+      stepsOfKind(plan, 'firewall-open').flatMap(({ action }) =>
         action.kind === 'firewall-open' ? action.rules : [],
       );
     const firewall = {
@@ -288,11 +290,13 @@ describe('DNS for containers', () => {
         { ...value, dns: { ...LOOK, ...value.dns, bridgeTrusted: false, subnets: ['172.17.0.0/16'] } },
       ]),
     );
-    const closed = of(planApply(topology, fewer), 'firewall-close')[0]?.action;
+    const closed = stepsOfKind(planApply(topology, fewer), 'firewall-close')[0]?.action;
     expect(
       closed?.kind === 'firewall-close' && closed.rules.every((rule) => rule.includes('172.18.0.0/16')),
     ).toBe(true);
-    const gone = of(planDestroy(topology, then), 'firewall-close').filter(({ host }) => host === 'docker01');
+    const gone = stepsOfKind(planDestroy(topology, then), 'firewall-close').filter(
+      ({ host }) => host === 'docker01',
+    );
     expect(gone).toHaveLength(2);
     expect(rules(planApply(topology, seen(topology))).some((rule) => rule.includes('"53"'))).toBe(false);
   });
@@ -378,8 +382,8 @@ describe('what stops it', () => {
     const topology = named({ containers: false, hosts: true });
     const facts = seen(topology, { resolved: { active: true, version: 252, asked: true, global: [] } });
     const plan = planApply(topology, facts);
-    expect(of(plan, 'engine-dns')).toEqual([]);
-    const action = of(plan, 'host-resolver')[0]?.action;
+    expect(stepsOfKind(plan, 'engine-dns')).toEqual([]);
+    const action = stepsOfKind(plan, 'host-resolver')[0]?.action;
     expect(action?.kind === 'host-resolver' && action.content).toContain(
       'DNS=127.0.0.1:8600\nDomains=~consul',
     );

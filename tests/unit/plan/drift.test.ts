@@ -4,11 +4,11 @@ import type { ContainerFacts, Facts, ReachableFacts } from '../../../src/shared/
 import {
   type Drift,
   driftOf,
-  isAsWanted,
+  isConverged,
   type PlanSecrets,
   planApply,
 } from '../../../src/shared/plan/index.js';
-import { msg, said } from '../../../src/shared/text/index.js';
+import { msg, renderMessages } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 import { applied, at, KNOWN, secured } from './secured.js';
@@ -31,13 +31,16 @@ function driftIn(facts: Facts, wanted: Topology = topology): Drift {
   const plan = planApply(wanted, facts);
   const drift = driftOf(wanted, facts, plan);
   // The plan and its drift never disagree.
-  expect(drift.state === 'none').toBe(isAsWanted(plan) && drift.groups.length === 0);
+  expect(drift.state === 'none').toBe(isConverged(plan) && drift.groups.length === 0);
   return drift;
 }
 
-const told = (drift: Drift): Record<string, readonly string[]> =>
+const optionText = (drift: Drift): Record<string, readonly string[]> =>
   Object.fromEntries(
-    drift.groups.map(({ cause, differences }) => [cause, differences.map(({ what }) => said(what))]),
+    drift.groups.map(({ cause, differences }) => [
+      cause,
+      differences.map(({ what }) => renderMessages(what)),
+    ]),
   );
 
 describe('drift', () => {
@@ -46,10 +49,10 @@ describe('drift', () => {
   });
 
   it('names a missing and a stopped container', () => {
-    expect(told(driftIn(after(() => ({ containers: [], agent: undefined }) as never)))).toMatchObject({
+    expect(optionText(driftIn(after(() => ({ containers: [], agent: undefined }) as never)))).toMatchObject({
       missing: [expect.stringContaining('there is no container')],
     });
-    expect(told(driftIn(container({ running: false })))).toMatchObject({
+    expect(optionText(driftIn(container({ running: false })))).toMatchObject({
       missing: [expect.stringContaining('is stopped')],
     });
   });
@@ -58,32 +61,34 @@ describe('drift', () => {
     const had = there['docker02'];
     const command = had?.reachable === true ? (had.containers[0]?.command ?? []) : [];
     const drift = driftIn(container({ command: [...command, '-encrypt=a-secret', '-log-level', 'trace'] }));
-    const [line = ''] = told(drift)['container'] ?? [];
+    const [line = ''] = optionText(drift)['container'] ?? [];
     expect(line).toMatch(/-encrypt, -log-level/);
-    expect(JSON.stringify(said(drift))).not.toContain('a-secret');
+    expect(JSON.stringify(renderMessages(drift))).not.toContain('a-secret');
     expect(drift.groups.map(({ ways }) => ways.map(({ by }) => by))).toEqual([['apply', 'document']]);
   });
 
   it('names a container that someone else created, with the way to adopt it', () => {
     const drift = driftIn(container({ labels: {} }));
-    expect(told(drift)).toEqual({ foreign: [expect.stringContaining('was not created by Raftyard')] });
-    expect(said(drift.groups[0]?.differences[0]?.hint)).toContain('--adopt');
+    expect(optionText(drift)).toEqual({ foreign: [expect.stringContaining('was not created by Raftyard')] });
+    expect(renderMessages(drift.groups[0]?.differences[0]?.hint)).toContain('--adopt');
   });
 
   it('names edited files, closed ports and MinQuorum', () => {
     const edited = after(({ workdir }) => ({
       workdir: { ...workdir, files: workdir.files.map((file) => ({ ...file, sha256: 'another' })) },
     }));
-    expect(told(driftIn(edited))['file']?.[0]).toMatch(/: edited manually$/);
+    expect(optionText(driftIn(edited))['file']?.[0]).toMatch(/: edited manually$/);
     const closed = after(({ firewall }) => ({
       firewall: { ...firewall, runtime: firewall.runtime.slice(1) },
     }));
-    expect(told(driftIn(closed))).toEqual({ firewall: [expect.stringMatching(/^firewalld is missing: /)] });
+    expect(optionText(driftIn(closed))).toEqual({
+      firewall: [expect.stringMatching(/^firewalld is missing: /)],
+    });
     const lowered = after(
       ({ agent }) => ({ ...(agent && { agent: { ...agent, autopilot: { minQuorum: 0 } } }) }),
       'docker01',
     );
-    expect(told(driftIn(lowered))).toEqual({ autopilot: ['dc1: MinQuorum 0'] });
+    expect(optionText(driftIn(lowered))).toEqual({ autopilot: ['dc1: MinQuorum 0'] });
   });
 
   it('names a server that votes and is in no document', () => {
@@ -99,7 +104,7 @@ describe('drift', () => {
       }),
       'docker01',
     );
-    expect(told(driftIn(joined))).toEqual({ member: ['stray (192.0.2.99) is a voter in dc1'] });
+    expect(optionText(driftIn(joined))).toEqual({ member: ['stray (192.0.2.99) is a voter in dc1'] });
   });
 
   it('puts what a removed node left into one group', () => {
@@ -108,7 +113,7 @@ describe('drift', () => {
       ...topology,
       datacenters: datacenter === undefined ? [] : [{ ...datacenter, nodes: datacenter.nodes.slice(0, 2) }],
     };
-    const drift = told(driftIn(there, smaller));
+    const drift = optionText(driftIn(there, smaller));
     expect(drift['former']).toEqual(
       expect.arrayContaining([expect.stringContaining('a member'), expect.stringContaining('the container')]),
     );

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { LOOK_SCRIPT } from '../../../src/main/cluster/preflight/script.js';
+import { PREFLIGHT_SCRIPT } from '../../../src/main/cluster/preflight/script.js';
 import { sections } from '../../../src/main/host/firewall/sections.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
@@ -24,7 +24,7 @@ const scriptOf = (document: Topology): string => desiredNodes(document)[0]?.file
 function valuesOf(script: string): readonly string[] {
   writeFileSync(join(folder, 'consul-start.sh'), script);
   const { stdout } = spawnSync('/bin/sh', ['-s', '--', folder, '198.18.0.2', 'no', '/none', '0'], {
-    input: LOOK_SCRIPT,
+    input: PREFLIGHT_SCRIPT,
     encoding: 'utf8',
   });
   return sections(stdout).get('script-value') ?? [];

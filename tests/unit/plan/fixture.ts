@@ -62,7 +62,9 @@ export function afterLeaving(facts: Facts, node: string, address: string): Recor
     Object.entries(facts).flatMap(([host, found]): [string, ReachableFacts][] => {
       if (!found.reachable || found.agent === undefined) return [];
       const { members, peers, ...agent } = found.agent;
-      const told = members?.map((member) => (member.name === node ? { ...member, alive: false } : member));
+      const reported = members?.map((member) =>
+        member.name === node ? { ...member, alive: false } : member,
+      );
       return [
         [
           host,
@@ -71,7 +73,7 @@ export function afterLeaving(facts: Facts, node: string, address: string): Recor
             agent: {
               ...agent,
               peers: peers.filter((peer) => peer !== `${address}:8300`),
-              ...(told === undefined ? {} : { members: told }),
+              ...(reported === undefined ? {} : { members: reported }),
             },
           },
         ],

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step, StepKind } from '../../../src/shared/plan/types.js';
-import { said } from '../../../src/shared/text/index.js';
+import { renderMessages } from '../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { afterLeaving, appliedFacts, bareFacts, threeServers } from './fixture.js';
@@ -21,17 +21,17 @@ const without3 = (topology: Topology): Topology => ({
   })),
 });
 const topology = threeServers();
-const raised = appliedFacts(topology, bareFacts(topology), planApply(topology, bareFacts(topology)));
+const deployed = appliedFacts(topology, bareFacts(topology), planApply(topology, bareFacts(topology)));
 const seen = (facts: Facts): Facts =>
   Object.fromEntries(Object.entries(facts).filter(([host]) => host !== 'docker03'));
 const blockers = (plan: Plan): { code: string; message: string; hint: string | undefined }[] =>
-  said(plan.issues)
+  renderMessages(plan.issues)
     .filter(({ severity }) => severity === 'blocker')
     .map(({ code, message, hint }) => ({ code, message, hint }));
 const steps = (plan: Plan, kind: StepKind): Step[] => plan.steps.filter(({ action }) => action.kind === kind);
 
 /** Returns the facts with a change to the agent of every host. */
-const told = (facts: Facts, change: (agent: Agent) => Agent): Facts =>
+const withAgents = (facts: Facts, change: (agent: Agent) => Agent): Facts =>
   Object.fromEntries(
     Object.entries(facts).map(([host, found]) => [
       host,
@@ -43,7 +43,7 @@ describe('a node that has left the document', () => {
   const two = without3(topology);
 
   it('keeps everything while it is a member: the plan stops, and says how to make it leave', () => {
-    const plan = planApply(two, seen(raised));
+    const plan = planApply(two, seen(deployed));
     expect(blockers(plan)).toEqual([
       {
         code: 'node-still-member',
@@ -55,7 +55,7 @@ describe('a node that has left the document', () => {
   });
 
   it('is a member while Raft lists it, although it is dead', () => {
-    const dead = told(seen(raised), ({ members, ...agent }) =>
+    const dead = withAgents(seen(deployed), ({ members, ...agent }) =>
       members === undefined
         ? agent
         : { ...agent, members: members.map((member) => ({ ...member, alive: member.name !== 'node3' })) },
@@ -75,7 +75,7 @@ describe('a node that has left the document', () => {
 
   it('is known by the rules for it, where an older Raftyard recorded no nodes', () => {
     const older = Object.fromEntries(
-      Object.entries(seen(raised)).map(([host, found]) => {
+      Object.entries(seen(deployed)).map(([host, found]) => {
         if (!found.reachable || found.workdir.state === undefined) return [host, found];
         const { nodes: _nodes, ...state } = found.workdir.state;
         return [host, { ...found, workdir: { ...found.workdir, state } }];
@@ -85,7 +85,7 @@ describe('a node that has left the document', () => {
   });
 
   it('is none where Raftyard never managed it', () => {
-    const guest = told(raised, ({ members, peers, ...agent }) => ({
+    const guest = withAgents(deployed, ({ members, peers, ...agent }) => ({
       ...agent,
       peers: [...peers, '192.0.2.77:8300'],
       members: [...(members ?? []), { name: 'guest', address: '192.0.2.77', alive: true }],
@@ -94,8 +94,8 @@ describe('a node that has left the document', () => {
   });
 
   it('keeps what it has while nobody says who is there', () => {
-    const silent = told(
-      seen(afterLeaving(raised, 'node3', ADDRESS)),
+    const silent = withAgents(
+      seen(afterLeaving(deployed, 'node3', ADDRESS)),
       ({ members: _members, ...agent }) => agent,
     );
     expect(steps(planApply(two, silent), 'firewall-close')).toEqual([]);
@@ -105,7 +105,7 @@ describe('a node that has left the document', () => {
     const acl = threeServers({ secure: { ...NOT_SECURED, acl: true } });
     const bare = bareFacts(acl);
     const first = appliedFacts(acl, bare, planApply(acl, bare, { secrets: KNOWN }));
-    const locked = told(first, (agent) => ({ ...agent, acl: { enabled: true, deny: true } }));
+    const locked = withAgents(first, (agent) => ({ ...agent, acl: { enabled: true, deny: true } }));
     const gone = seen(afterLeaving(locked, 'node3', ADDRESS));
     const plan = planApply(without3(acl), gone, { secrets: KNOWN });
     const [removal, ...others] = steps(plan, 'acl-token-remove');

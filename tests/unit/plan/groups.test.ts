@@ -15,7 +15,7 @@ const topology: Topology = {
 };
 const bare = bareFacts(topology);
 const plan = planApply(topology, bare);
-const said = (lines: ReturnType<typeof outlineOf>): string[] => lines.map(({ text }) => english(text));
+const output = (lines: ReturnType<typeof outlineOf>): string[] => lines.map(({ text }) => english(text));
 
 it('has each step once, however many hosts do it, and loses none', () => {
   const groups = groupsOf(plan.steps);
@@ -62,12 +62,12 @@ it('says why one agent is re-created if that is not why the others are', () => {
 it('says first what is restarted, what cannot be undone, and how long it took last time', () => {
   const now = appliedFacts(topology, bare, plan);
   const next = planApply({ ...topology, image: 'hashicorp/consul:1.20.2' }, now);
-  expect(said(outlineOf(next, 72_000))).toEqual([
+  expect(output(outlineOf(next, 72_000))).toEqual([
     'Restarts 12 agents (node1 … node12).',
     'The Consul upgrade cannot be undone.',
     'The last run took 1 min 12 s.',
   ]);
-  expect(said(outlineOf(planDestroy(topology, now, {})))).toEqual([
+  expect(output(outlineOf(planDestroy(topology, now, {})))).toEqual([
     'First: Save a snapshot of dc1 on this computer.',
     'Stops 12 agents (node1 … node12).',
     'Deletes the data of 12 agents (node1 … node12): this cannot be undone.',

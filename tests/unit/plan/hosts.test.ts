@@ -7,7 +7,7 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 
 /** Facts after a first apply. */
-function raised(topology: Topology): Record<string, ReachableFacts> {
+function deployed(topology: Topology): Record<string, ReachableFacts> {
   const before = bareFacts(topology);
   return appliedFacts(topology, before, planApply(topology, before)) as Record<string, ReachableFacts>;
 }
@@ -89,7 +89,7 @@ describe('ports that another program has', () => {
   it('are those of the version that is to run, also beside a running agent', () => {
     const old = threeServers({ image: 'hashicorp/consul:1.13.9' });
     const own = [8300, 8301, 8302, 8500, 8600].map((port) => listener(port, { process: 'consul' }));
-    const facts = each(raised(old), ({ agent }) => ({
+    const facts = each(deployed(old), ({ agent }) => ({
       listeners: [...own, listener(8503)],
       ...(agent === undefined ? {} : { agent: { ...agent, version: '1.13.9' } }),
     }));
@@ -165,7 +165,7 @@ describe('a cluster on IPv6', () => {
   };
 
   it('knows its nodes by address, however it is written', () => {
-    const facts = raised(topology);
+    const facts = deployed(topology);
     const [first, ...others] = topology.datacenters[0]?.nodes ?? [];
     const renamed: Topology = {
       ...topology,
@@ -186,7 +186,7 @@ describe('a cluster on IPv6', () => {
   });
 
   it('says how to remove a lost server in the form that Consul takes', () => {
-    const facts = each(raised(topology), ({ agent }) =>
+    const facts = each(deployed(topology), ({ agent }) =>
       agent === undefined
         ? {}
         : {

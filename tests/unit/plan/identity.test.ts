@@ -6,7 +6,7 @@ import type { Facts } from '../../../src/shared/plan/facts.js';
 import { isStillValid, planApply, planDestroy } from '../../../src/shared/plan/index.js';
 import type { Plan, StepAction } from '../../../src/shared/plan/types.js';
 import { lastDuration } from '../../../src/shared/run/history.js';
-import { msg, type Said, said } from '../../../src/shared/text/index.js';
+import { msg, type Rendered, renderMessages } from '../../../src/shared/text/index.js';
 import { FIXTURES, type RecordedCluster, recordedCluster } from './recorded.js';
 
 const wording = vi.hoisted(() => {
@@ -34,7 +34,8 @@ const FORMS = readdirSync(join(FIXTURES, 'raised-by/d311c59')).map((file) => fil
 describe('rewording every message', () => {
   it.each(FORMS)('changes no plan ID of the %s cluster', (form) => {
     const clusters = (['unchanged', 'option', 'empty'] as const).map((one) => recordedCluster(form, one));
-    const plans = () => said(clusters.flatMap((one) => [planOf(one), planDestroy(one.topology, one.facts)]));
+    const plans = () =>
+      renderMessages(clusters.flatMap((one) => [planOf(one), planDestroy(one.topology, one.facts)]));
     const before = plans();
     wording.prefix = 'Reworded: ';
     const after = plans();
@@ -58,11 +59,11 @@ describe('rewording every message', () => {
   });
 
   it('cannot reach an action, whose type has no message', () => {
-    expectTypeOf<StepAction>().toExtend<Said<StepAction>>();
+    expectTypeOf<StepAction>().toExtend<Rendered<StepAction>>();
     const actions = FORMS.flatMap((form) =>
       planOf(recordedCluster(form, 'empty')).steps.map(({ action }) => action),
     );
-    expect(said(actions)).toEqual(actions);
+    expect(renderMessages(actions)).toEqual(actions);
   });
 
   it('keeps the duration of the last similar run', () => {
@@ -84,7 +85,7 @@ describe('rewording every message', () => {
   });
 });
 
-const savedBy = (commit: string, name: string): Said<Plan> =>
+const savedBy = (commit: string, name: string): Rendered<Plan> =>
   JSON.parse(readFileSync(join(FIXTURES, 'saved-plans', commit, `${name}.json`), 'utf8')).plan;
 
 describe('a plan that an earlier version saved', () => {
@@ -148,7 +149,7 @@ describe('a plan that an earlier version saved', () => {
 
 it('a plan that this version saved is valid only while the hosts are unchanged', () => {
   const cluster = recordedCluster('plain', 'option');
-  const saved = JSON.parse(toJson(planOf(cluster))) as Said<Plan>;
+  const saved = JSON.parse(toJson(planOf(cluster))) as Rendered<Plan>;
   const facts = Object.fromEntries(
     Object.entries(cluster.facts).map(([host, found]) => [host, { ...found, user: 'deploy' }]),
   );

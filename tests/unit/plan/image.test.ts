@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { hasImage } from '../../../src/shared/plan/host/image.js';
 import { planApply } from '../../../src/shared/plan/index.js';
-import { said } from '../../../src/shared/text/index.js';
+import { renderMessages } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 
@@ -33,7 +33,7 @@ describe('where an image comes from', () => {
       from: `mirror.example/hub/${IMAGE}`,
       user: 'me',
     });
-    expect(said(first)?.note).toContain('Logs in as me at mirror.example');
+    expect(renderMessages(first)?.note).toContain('Logs in as me at mirror.example');
     const run = plan.steps.find(({ action }) => action.kind === 'container-run')?.action;
     expect(run).toMatchObject({ container: { image: IMAGE } });
   });
@@ -59,7 +59,7 @@ describe('an option', () => {
     const command = run?.kind === 'container-run' ? run.container.command : [];
     expect(command).toContain('-log-level=debug');
     expect(command).not.toContain('-log-json');
-    expect(said(plan.issues)).toContainEqual({
+    expect(renderMessages(plan.issues)).toContainEqual({
       severity: 'warning',
       code: 'option-unknown',
       message: '-log-json is ignored: Consul 0.5.2 does not support it and would not start with it',
@@ -72,7 +72,7 @@ describe('an option', () => {
       return planApply(topology, bareFacts(topology));
     };
     expect(JSON.stringify(plan('hashicorp/consul:1.9.0').steps)).not.toContain('-raft-protocol');
-    expect(said(plan('hashicorp/consul:1.9.0').issues)).toContainEqual({
+    expect(renderMessages(plan('hashicorp/consul:1.9.0').issues)).toContainEqual({
       severity: 'warning',
       code: 'option-value',
       message: '-raft-protocol=2 is ignored: Consul 1.9.0 accepts only 3 and would not start with it',

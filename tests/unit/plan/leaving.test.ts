@@ -10,53 +10,53 @@ import { appliedFacts, bareFacts } from './fixture.js';
 import { KNOWN } from './secured.js';
 import {
   type Agent,
-  asked,
-  away,
-  dead,
-  follows,
-  having,
+  deployed,
+  issuesToResolve,
   nodesThatLeave,
-  of,
-  raised,
+  runsAfter,
   servers,
-  told,
+  stepsOfKind,
+  withAgents,
+  withDeadMembers,
+  withNodes,
+  withUnreachable,
 } from './six-hosts.js';
 
 const five = servers(5);
-const three = having(five, (nodes) => nodes.slice(0, 3));
-const shrink = (facts: Facts = raised(five), options: PlanOptions = {}): Plan =>
+const three = withNodes(five, (nodes) => nodes.slice(0, 3));
+const shrink = (facts: Facts = deployed(five), options: PlanOptions = {}): Plan =>
   planApply(three, facts, options);
 
 describe('servers that the document no longer has', () => {
   it('leave one after the other; then their hosts are cleared, and MinQuorum follows', () => {
     const plan = shrink();
-    expect(asked(plan)).toEqual(['confirm node-leaves', 'confirm tolerance-falls']);
-    const [first, second] = of(plan, 'leave');
+    expect(issuesToResolve(plan)).toEqual(['confirm node-leaves', 'confirm tolerance-falls']);
+    const [first, second] = stepsOfKind(plan, 'leave');
     expect(nodesThatLeave(plan)).toEqual(['node4', 'node5']);
     expect([first?.host, second?.host]).toEqual(['docker04', 'docker05']);
-    expect(follows(plan, first, of(plan, 'quorum')[0])).toBe(true);
-    expect(follows(plan, second, first)).toBe(true);
-    const removed = of(plan, 'container-remove');
+    expect(runsAfter(plan, first, stepsOfKind(plan, 'quorum')[0])).toBe(true);
+    expect(runsAfter(plan, second, first)).toBe(true);
+    const removed = stepsOfKind(plan, 'container-remove');
     expect(removed.map(({ host }) => host)).toEqual(['docker04', 'docker05']);
-    expect(follows(plan, removed[0], first)).toBe(true);
-    const [autopilot] = of(plan, 'autopilot');
+    expect(runsAfter(plan, removed[0], first)).toBe(true);
+    const [autopilot] = stepsOfKind(plan, 'autopilot');
     expect(autopilot?.action).toMatchObject({ minQuorum: 3 });
-    expect(follows(plan, autopilot, second)).toBe(true);
-    const closed = of(plan, 'firewall-close').filter(({ host }) => host === 'docker01');
+    expect(runsAfter(plan, autopilot, second)).toBe(true);
+    const closed = stepsOfKind(plan, 'firewall-close').filter(({ host }) => host === 'docker01');
     expect(closed).toHaveLength(1);
-    expect(follows(plan, closed[0], second)).toBe(true);
-    const record = of(plan, 'record').findLast(({ host }) => host === 'docker01');
+    expect(runsAfter(plan, closed[0], second)).toBe(true);
+    const record = stepsOfKind(plan, 'record').findLast(({ host }) => host === 'docker01');
     expect(record?.action).toMatchObject({
       state: { nodes: [{ name: 'node1' }, { name: 'node2' }, { name: 'node3' }] },
     });
   });
 
   it('are nothing to do any more once they are gone', () => {
-    expect(changeCount(planApply(three, raised(three)))).toBe(0);
+    expect(changeCount(planApply(three, deployed(three)))).toBe(0);
   });
 
   it('take no rule from a host without a node that an earlier version allowed', () => {
-    const facts = raised(three);
+    const facts = deployed(three);
     const found = facts['docker01'];
     if (found?.reachable !== true || found.workdir.state === undefined) throw new Error('no facts');
     const { state } = found.workdir;
@@ -69,44 +69,56 @@ describe('servers that the document no longer has', () => {
   });
 
   it('lose their data, unless a user keeps them', () => {
-    expect(of(shrink(), 'volume-remove').map(({ host }) => host)).toEqual(['docker04', 'docker05']);
-    expect(of(shrink(raised(five), { keepData: true }), 'volume-remove')).toEqual([]);
+    expect(stepsOfKind(shrink(), 'volume-remove').map(({ host }) => host)).toEqual(['docker04', 'docker05']);
+    expect(stepsOfKind(shrink(deployed(five), { keepData: true }), 'volume-remove')).toEqual([]);
   });
 
   it('leave in an order that costs the fewest elections: the dead, the followers, the leader', () => {
-    const led = told(dead(raised(five), 'node5'), (agent) => ({ ...agent, leader: '192.0.2.3:8300' }));
-    const two = having(five, (nodes) => nodes.slice(0, 2));
+    const led = withAgents(withDeadMembers(deployed(five), 'node5'), (agent) => ({
+      ...agent,
+      leader: '192.0.2.3:8300',
+    }));
+    const two = withNodes(five, (nodes) => nodes.slice(0, 2));
     expect(nodesThatLeave(planApply(two, led))).toEqual(['node5', 'node4', 'node3']);
   });
 
   it('are removed by the others where they are dead and their host is out of reach', () => {
-    const plan = shrink(away(dead(raised(five), 'node5'), 'docker05'));
-    expect(asked(plan)).toEqual(['confirm node-leaves', 'confirm node-dead', 'confirm tolerance-falls']);
-    const [first, second] = of(plan, 'leave');
+    const plan = shrink(withUnreachable(withDeadMembers(deployed(five), 'node5'), 'docker05'));
+    expect(issuesToResolve(plan)).toEqual([
+      'confirm node-leaves',
+      'confirm node-dead',
+      'confirm tolerance-falls',
+    ]);
+    const [first, second] = stepsOfKind(plan, 'leave');
     expect([first?.host, first?.action]).toMatchObject(['docker01', { member: 'node5' }]);
     expect(first?.action).not.toHaveProperty('container');
     expect(second?.host).toBe('docker04');
   });
 
   it('stay while they are alive where the plan cannot reach them', () => {
-    const plan = shrink(away(raised(five), 'docker05'));
-    expect(asked(plan)).toContain('blocker node-still-member');
+    const plan = shrink(withUnreachable(deployed(five), 'docker05'));
+    expect(issuesToResolve(plan)).toContain('blocker node-still-member');
     expect(nodesThatLeave(plan)).toEqual(['node4']);
   });
 
   it('stay where the others would have no quorum without them', () => {
-    const facts = away(away(dead(raised(five), 'node2', 'node3'), 'docker02'), 'docker03');
-    expect(asked(shrink(facts))).toContain('blocker quorum-at-risk');
+    const facts = withUnreachable(
+      withUnreachable(withDeadMembers(deployed(five), 'node2', 'node3'), 'docker02'),
+      'docker03',
+    );
+    expect(issuesToResolve(shrink(facts))).toContain('blocker quorum-at-risk');
   });
 
   it('stay where nobody leads, and this is said', () => {
-    const plan = shrink(told(raised(five), ({ members: _members, ...agent }) => ({ ...agent, leader: '' })));
-    expect(asked(plan)).toEqual(['warning leave-waits']);
-    expect(of(plan, 'leave', 'container-remove')).toEqual([]);
+    const plan = shrink(
+      withAgents(deployed(five), ({ members: _members, ...agent }) => ({ ...agent, leader: '' })),
+    );
+    expect(issuesToResolve(plan)).toEqual(['warning leave-waits']);
+    expect(stepsOfKind(plan, 'leave', 'container-remove')).toEqual([]);
   });
 
   it('are found by destroy, too', () => {
-    const removed = of(planDestroy(three, raised(five)), 'container-remove');
+    const removed = stepsOfKind(planDestroy(three, deployed(five)), 'container-remove');
     expect(removed.map(({ host }) => host)).toEqual([
       'docker01',
       'docker02',
@@ -119,29 +131,31 @@ describe('servers that the document no longer has', () => {
 
 describe('a server on another host than before', () => {
   const before = servers(3);
-  const moved = having(before, (nodes) =>
+  const moved = withNodes(before, (nodes) =>
     nodes.map((node) => (node.name === 'node3' ? { ...node, host: 'docker04' } : node)),
   );
 
   it('leaves the old one when everything is ready on the new one', () => {
-    const plan = planApply(moved, raised(before));
-    expect(asked(plan)).toEqual(['confirm node-leaves']);
-    const [leave, ...others] = of(plan, 'leave');
+    const plan = planApply(moved, deployed(before));
+    expect(issuesToResolve(plan)).toEqual(['confirm node-leaves']);
+    const [leave, ...others] = stepsOfKind(plan, 'leave');
     expect(others).toEqual([]);
     expect(leave).toMatchObject({ host: 'docker03', action: { member: 'node3', address: '192.0.2.3' } });
     expect(english(leave?.title ?? '')).toBe('Move node3: remove its agent on docker03 from the cluster');
-    const [run] = of(plan, 'container-run');
+    const [run] = stepsOfKind(plan, 'container-run');
     expect(run?.host).toBe('docker04');
-    expect(follows(plan, leave, of(plan, 'image-pull')[0])).toBe(true);
-    expect(follows(plan, run, leave)).toBe(true);
+    expect(runsAfter(plan, leave, stepsOfKind(plan, 'image-pull')[0])).toBe(true);
+    expect(runsAfter(plan, run, leave)).toBe(true);
     // The old data stay until the new server has a vote.
-    expect(follows(plan, of(plan, 'container-remove')[0], of(plan, 'quorum')[0])).toBe(true);
+    expect(runsAfter(plan, stepsOfKind(plan, 'container-remove')[0], stepsOfKind(plan, 'quorum')[0])).toBe(
+      true,
+    );
   });
 
   it('takes the place of a dead machine, which the others remove first', () => {
-    const plan = planApply(moved, away(dead(raised(before), 'node3'), 'docker03'));
-    expect(asked(plan)).toEqual(['confirm node-dead']);
-    const [leave] = of(plan, 'leave');
+    const plan = planApply(moved, withUnreachable(withDeadMembers(deployed(before), 'node3'), 'docker03'));
+    expect(issuesToResolve(plan)).toEqual(['confirm node-dead']);
+    const [leave] = stepsOfKind(plan, 'leave');
     expect(english(leave?.title ?? '')).toBe(
       'Replace node3: remove its failed agent (192.0.2.3) from the cluster',
     );
@@ -149,12 +163,12 @@ describe('a server on another host than before', () => {
       'docker01',
       { member: 'node3', address: '192.0.2.3' },
     ]);
-    expect(follows(plan, of(plan, 'container-run')[0], leave)).toBe(true);
+    expect(runsAfter(plan, stepsOfKind(plan, 'container-run')[0], leave)).toBe(true);
   });
 
   it('is refused while the old one is alive out of reach', () => {
-    const plan = planApply(moved, away(raised(before), 'docker03'));
-    expect(asked(plan)).toEqual(['blocker node-still-member']);
+    const plan = planApply(moved, withUnreachable(deployed(before), 'docker03'));
+    expect(issuesToResolve(plan)).toEqual(['blocker node-still-member']);
   });
 
   it('keeps its token, which the document still needs', () => {
@@ -162,10 +176,13 @@ describe('a server on another host than before', () => {
     const locked = { ...before, secure };
     const bare = bareFacts(locked);
     const first = appliedFacts(locked, bare, planApply(locked, bare, { secrets: KNOWN }));
-    const facts = { ...bare, ...told(first, (agent) => ({ ...agent, acl: { enabled: true, deny: true } })) };
+    const facts = {
+      ...bare,
+      ...withAgents(first, (agent) => ({ ...agent, acl: { enabled: true, deny: true } })),
+    };
     const plan = planApply({ ...moved, secure }, facts, { secrets: KNOWN });
     expect(nodesThatLeave(plan)).toEqual(['node3']);
-    expect(of(plan, 'acl-token-remove')).toEqual([]);
+    expect(stepsOfKind(plan, 'acl-token-remove')).toEqual([]);
   });
 
   it('is none where only the address of its host changed', () => {
@@ -175,33 +192,33 @@ describe('a server on another host than before', () => {
         host.name === 'docker03' ? { ...host, address: '192.0.2.33', advertise: '192.0.2.33' } : host,
       ),
     };
-    expect(of(planApply(readdressed, raised(before)), 'leave')).toEqual([]);
+    expect(stepsOfKind(planApply(readdressed, deployed(before)), 'leave')).toEqual([]);
   });
 });
 
 describe('a change of role', () => {
   const before = servers(3);
   const as = (role: Node['role'], ...names: string[]): Topology =>
-    having(before, (nodes) =>
+    withNodes(before, (nodes) =>
       nodes.map((node) => (names.includes(node.name) ? { ...node, role, bootstrap: false } : node)),
     );
 
   it('takes a server out of Raft before it is re-created as a client', () => {
-    const plan = planApply(as('client', 'node3'), raised(before));
-    expect(asked(plan)).toContain('confirm tolerance-falls');
-    const [leave] = of(plan, 'leave');
+    const plan = planApply(as('client', 'node3'), deployed(before));
+    expect(issuesToResolve(plan)).toContain('confirm tolerance-falls');
+    const [leave] = stepsOfKind(plan, 'leave');
     expect(leave).toMatchObject({ host: 'docker03', action: { member: 'node3', server: true } });
-    const replaced = of(plan, 'container-replace').find(({ host }) => host === 'docker03');
-    expect(follows(plan, replaced, leave)).toBe(true);
-    expect(of(plan, 'autopilot')[0]?.action).toMatchObject({ minQuorum: 2 });
+    const replaced = stepsOfKind(plan, 'container-replace').find(({ host }) => host === 'docker03');
+    expect(runsAfter(plan, replaced, leave)).toBe(true);
+    expect(stepsOfKind(plan, 'autopilot')[0]?.action).toMatchObject({ minQuorum: 2 });
   });
 
   it('makes servers of clients one by one, and does not expect the vote of the next one before', () => {
-    const plan = planApply(before, raised(as('client', 'node2', 'node3')));
-    const replaced = of(plan, 'container-replace').filter(({ host }) => host !== 'docker01');
+    const plan = planApply(before, deployed(as('client', 'node2', 'node3')));
+    const replaced = stepsOfKind(plan, 'container-replace').filter(({ host }) => host !== 'docker01');
     expect(replaced.map(({ action }) => action)).toMatchObject([{ promoted: true }, { promoted: true }]);
-    expect(follows(plan, replaced[1], replaced[0])).toBe(true);
-    expect(of(plan, 'leave')).toEqual([]);
+    expect(runsAfter(plan, replaced[1], replaced[0])).toBe(true);
+    expect(stepsOfKind(plan, 'leave')).toEqual([]);
   });
 });
 
@@ -222,7 +239,7 @@ describe('a datacenter that the document no longer has', () => {
   });
   const facts = (primary?: string): Facts =>
     Object.fromEntries(
-      Object.entries(raised(both)).map(([host, found]): [string, HostFacts] => {
+      Object.entries(deployed(both)).map(([host, found]): [string, HostFacts] => {
         if (!found.reachable || found.agent === undefined) return [host, found];
         const east = host === 'docker03';
         const numbers = east ? [3] : [1, 2];
@@ -241,13 +258,13 @@ describe('a datacenter that the document no longer has', () => {
 
   it('leaves as a whole, after a yes', () => {
     const plan = planApply(without('east'), facts());
-    expect(asked(plan)).toEqual(['confirm node-leaves', 'confirm datacenter-leaves']);
-    expect(of(plan, 'leave')).toMatchObject([
+    expect(issuesToResolve(plan)).toEqual(['confirm node-leaves', 'confirm datacenter-leaves']);
+    expect(stepsOfKind(plan, 'leave')).toMatchObject([
       { host: 'docker03', action: { datacenter: 'east', member: 'node3', server: true } },
     ]);
   });
 
   it('stays where the others have their ACLs from it', () => {
-    expect(asked(planApply(without('dc1'), facts('dc1')))).toContain('blocker primary-leaves');
+    expect(issuesToResolve(planApply(without('dc1'), facts('dc1')))).toContain('blocker primary-leaves');
   });
 });

@@ -2,12 +2,22 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../src/shared/plan/facts.js';
-import { planApply, stoppers } from '../../../src/shared/plan/index.js';
+import { blockingIssues, planApply } from '../../../src/shared/plan/index.js';
 import { traitsOf } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
 import { runs } from '../generated.js';
-import { asked, away, follows, having, nodesThatLeave, of, raised, servers, told } from './six-hosts.js';
+import {
+  deployed,
+  issuesToResolve,
+  nodesThatLeave,
+  runsAfter,
+  servers,
+  stepsOfKind,
+  withAgents,
+  withNodes,
+  withUnreachable,
+} from './six-hosts.js';
 
 const node = (name: string, host: number, role: Node['role'] = 'server'): Node => ({
   name,
@@ -17,7 +27,7 @@ const node = (name: string, host: number, role: Node['role'] = 'server'): Node =
   container: `consul-${name}`,
   agentOptions: [],
 });
-const cluster = (...nodes: Node[]): Topology => having(servers(1), () => nodes);
+const cluster = (...nodes: Node[]): Topology => withNodes(servers(1), () => nodes);
 const three = (prefix: string, first: number): Node[] =>
   [0, 1, 2].map((n) => node(`${prefix}${n + 1}`, first + n));
 
@@ -27,35 +37,37 @@ const on = (steps: readonly Step[], host: number): Step | undefined =>
   steps.find((step) => step.host === `docker0${host}`);
 const rulesOn = (plan: Plan, kind: 'firewall-open' | 'firewall-close', host: number): string =>
   JSON.stringify(
-    of(plan, kind)
+    stepsOfKind(plan, kind)
       .filter((step) => step.host === `docker0${host}`)
       .map(({ action }) => action),
   );
 const leaderless = (facts: Facts): Facts =>
-  told(facts, ({ members: _members, ...agent }) => ({ ...agent, leader: '' }));
+  withAgents(facts, ({ members: _members, ...agent }) => ({ ...agent, leader: '' }));
 
 describe('a migration of all servers', () => {
   const before = cluster(node('old', 1), node('client', 3, 'client'));
   const after = cluster(node('new', 2), node('client', 3, 'client'));
 
   it('joins the new server, points the client at it, and only then removes the old one', () => {
-    const plan = planApply(after, raised(before));
-    expect(asked(plan)).toEqual(['confirm node-leaves']);
-    const [run] = of(plan, 'container-run');
+    const plan = planApply(after, deployed(before));
+    expect(issuesToResolve(plan)).toEqual(['confirm node-leaves']);
+    const [run] = stepsOfKind(plan, 'container-run');
     expect(commandOf(run as Step).join(' ')).toContain('-retry-join 192.0.2.1');
     expect(commandOf(run as Step).join(' ')).not.toContain('-bootstrap');
-    const [client] = of(plan, 'container-replace');
+    const [client] = stepsOfKind(plan, 'container-replace');
     expect(commandOf(client as Step).join(' ')).toContain('-retry-join 192.0.2.2');
-    const [leave] = of(plan, 'leave');
-    expect(follows(plan, run, of(plan, 'snapshot')[0])).toBe(true);
-    expect(follows(plan, client, of(plan, 'quorum')[0])).toBe(true);
-    expect(follows(plan, leave, client)).toBe(true);
-    expect(follows(plan, of(plan, 'volume-remove')[0], leave)).toBe(true);
+    const [leave] = stepsOfKind(plan, 'leave');
+    expect(runsAfter(plan, run, stepsOfKind(plan, 'snapshot')[0])).toBe(true);
+    expect(runsAfter(plan, client, stepsOfKind(plan, 'quorum')[0])).toBe(true);
+    expect(runsAfter(plan, leave, client)).toBe(true);
+    expect(runsAfter(plan, stepsOfKind(plan, 'volume-remove')[0], leave)).toBe(true);
   });
 
   it('opens the firewalls between old and new hosts for the run', () => {
-    const plan = planApply(after, raised(before));
-    expect(follows(plan, of(plan, 'container-run')[0], on(of(plan, 'firewall-open'), 1))).toBe(true);
+    const plan = planApply(after, deployed(before));
+    expect(
+      runsAfter(plan, stepsOfKind(plan, 'container-run')[0], on(stepsOfKind(plan, 'firewall-open'), 1)),
+    ).toBe(true);
     for (const kind of ['firewall-open', 'firewall-close'] as const) {
       expect(rulesOn(plan, kind, 1)).toContain('192.0.2.2');
       expect(rulesOn(plan, kind, 2)).toContain('192.0.2.1');
@@ -63,22 +75,26 @@ describe('a migration of all servers', () => {
   });
 
   it('moves servers that keep their names one at a time', () => {
-    const plan = planApply(cluster(...three('node', 4)), raised(cluster(...three('node', 1))));
-    expect(asked(plan)).toEqual(['confirm node-leaves']);
+    const plan = planApply(cluster(...three('node', 4)), deployed(cluster(...three('node', 1))));
+    expect(issuesToResolve(plan)).toEqual(['confirm node-leaves']);
     expect(nodesThatLeave(plan)).toEqual(['node2', 'node3', 'node1']);
-    const [leaves, starts, votes] = [of(plan, 'leave'), of(plan, 'container-run'), of(plan, 'quorum')];
-    for (const n of [0, 1, 2]) expect(follows(plan, starts[n], leaves[n])).toBe(true);
+    const [leaves, starts, votes] = [
+      stepsOfKind(plan, 'leave'),
+      stepsOfKind(plan, 'container-run'),
+      stepsOfKind(plan, 'quorum'),
+    ];
+    for (const n of [0, 1, 2]) expect(runsAfter(plan, starts[n], leaves[n])).toBe(true);
     for (const n of [0, 1]) {
-      expect(follows(plan, votes[n], starts[n])).toBe(true);
-      expect(follows(plan, leaves[n + 1], votes[n])).toBe(true);
+      expect(runsAfter(plan, votes[n], starts[n])).toBe(true);
+      expect(runsAfter(plan, leaves[n + 1], votes[n])).toBe(true);
     }
     expect(leaves[0]?.action).toMatchObject({ peers: [{ name: 'node1' }, { name: 'node3' }] });
   });
 
   it('moves a sole server that keeps its name through a temporary name', () => {
-    const plan = planApply(cluster(node('old', 2), node('client', 3, 'client')), raised(before));
-    expect(asked(plan)).toEqual(['confirm node-leaves', 'confirm writes-stop']);
-    const order = of(plan, 'snapshot', 'server-rename', 'container-run', 'leave', 'volume-remove');
+    const plan = planApply(cluster(node('old', 2), node('client', 3, 'client')), deployed(before));
+    expect(issuesToResolve(plan)).toEqual(['confirm node-leaves', 'confirm writes-stop']);
+    const order = stepsOfKind(plan, 'snapshot', 'server-rename', 'container-run', 'leave', 'volume-remove');
     expect(order.map(({ action }) => action)).toMatchObject([
       { kind: 'snapshot' },
       { kind: 'server-rename', from: 'old', to: 'old-moving', join: ['192.0.2.3'] },
@@ -86,12 +102,12 @@ describe('a migration of all servers', () => {
       { kind: 'leave', member: 'old-moving', address: '192.0.2.1' },
       { kind: 'volume-remove' },
     ]);
-    for (const n of [1, 2, 3, 4]) expect(follows(plan, order[n], order[n - 1])).toBe(true);
-    expect(follows(plan, order[3], of(plan, 'quorum')[0])).toBe(true);
+    for (const n of [1, 2, 3, 4]) expect(runsAfter(plan, order[n], order[n - 1])).toBe(true);
+    expect(runsAfter(plan, order[3], stepsOfKind(plan, 'quorum')[0])).toBe(true);
   });
 
   it('continues a move that was interrupted after the temporary name', () => {
-    const interrupted = told(raised(before), (agent) => ({
+    const interrupted = withAgents(deployed(before), (agent) => ({
       ...agent,
       ...(agent.members === undefined
         ? {}
@@ -100,32 +116,34 @@ describe('a migration of all servers', () => {
           }),
     }));
     const plan = planApply(cluster(node('old', 2), node('client', 3, 'client')), interrupted);
-    expect(asked(plan)).toEqual(['confirm node-leaves']);
-    expect(of(plan, 'server-rename')).toEqual([]);
-    expect(of(plan, 'leave').map(({ action }) => action)).toMatchObject([
+    expect(issuesToResolve(plan)).toEqual(['confirm node-leaves']);
+    expect(stepsOfKind(plan, 'server-rename')).toEqual([]);
+    expect(stepsOfKind(plan, 'leave').map(({ action }) => action)).toMatchObject([
       { member: 'old-moving', container: { name: 'consul-old' } },
     ]);
   });
 
   it('is blocked for a sole server whose name goes to a client', () => {
     const next = cluster(node('new', 4), node('old', 2, 'client'));
-    expect(asked(planApply(next, raised(cluster(node('old', 1)))))).toContain('blocker sole-server');
+    expect(issuesToResolve(planApply(next, deployed(cluster(node('old', 1)))))).toContain(
+      'blocker sole-server',
+    );
   });
 
   it('is blocked if the old servers have no leader or cannot be reached', () => {
-    const alone = raised(cluster(node('old', 1)));
+    const alone = deployed(cluster(node('old', 1)));
     const blocked = [
-      planApply(after, leaderless(raised(before))),
-      planApply(after, away(raised(before), 'docker01')),
+      planApply(after, leaderless(deployed(before))),
+      planApply(after, withUnreachable(deployed(before), 'docker01')),
       planApply(cluster(node('new', 2)), leaderless(alone)),
-      planApply(cluster(node('new', 2)), away(alone, 'docker01'), { deployed: true }),
+      planApply(cluster(node('new', 2)), withUnreachable(alone, 'docker01'), { deployed: true }),
     ];
-    for (const plan of blocked) expect(asked(plan)).toContain('blocker old-servers-unavailable');
+    for (const plan of blocked) expect(issuesToResolve(plan)).toContain('blocker old-servers-unavailable');
   });
 
   it('is blocked together with a change of the image', () => {
-    const plan = planApply({ ...after, image: 'hashicorp/consul:1.21.4' }, raised(before));
-    expect(asked(plan)).toContain('blocker migration-with-change');
+    const plan = planApply({ ...after, image: 'hashicorp/consul:1.21.4' }, deployed(before));
+    expect(issuesToResolve(plan)).toContain('blocker migration-with-change');
   });
 });
 
@@ -134,13 +152,20 @@ describe('a new name', () => {
 
   it('of a datacenter is blocked', () => {
     const renamed = { ...before, datacenters: before.datacenters.map((one) => ({ ...one, name: 'dc2' })) };
-    expect(asked(planApply(renamed, raised(before)))).toContain('blocker datacenter-renamed');
+    expect(issuesToResolve(planApply(renamed, deployed(before)))).toContain('blocker datacenter-renamed');
   });
 
   it('of a server makes it leave and join again on its host', () => {
-    const plan = planApply(cluster(node('node1', 1), node('node2', 2), node('third', 3)), raised(before));
-    expect(asked(plan)).toEqual([]);
-    const order = of(plan, 'snapshot', 'leave', 'container-remove', 'volume-remove', 'container-run');
+    const plan = planApply(cluster(node('node1', 1), node('node2', 2), node('third', 3)), deployed(before));
+    expect(issuesToResolve(plan)).toEqual([]);
+    const order = stepsOfKind(
+      plan,
+      'snapshot',
+      'leave',
+      'container-remove',
+      'volume-remove',
+      'container-run',
+    );
     expect(order.map(({ action }) => action.kind)).toEqual([
       'snapshot',
       'leave',
@@ -148,27 +173,31 @@ describe('a new name', () => {
       'volume-remove',
       'container-run',
     ]);
-    for (const n of [1, 2, 3, 4]) expect(follows(plan, order[n], order[n - 1])).toBe(true);
+    for (const n of [1, 2, 3, 4]) expect(runsAfter(plan, order[n], order[n - 1])).toBe(true);
   });
 
   it('of a sole server keeps its data, and removes the old volume once the copy leads', () => {
-    const plan = planApply(cluster(node('new', 1)), raised(cluster(node('old', 1))));
-    expect(asked(plan)).toEqual(['confirm writes-stop']);
+    const plan = planApply(cluster(node('new', 1)), deployed(cluster(node('old', 1))));
+    expect(issuesToResolve(plan)).toEqual(['confirm writes-stop']);
     const kinds = ['snapshot', 'server-rename', 'data-copy', 'container-remove', 'container-run'] as const;
-    const order = [...of(plan, ...kinds), of(plan, 'quorum')[0], ...of(plan, 'volume-remove')];
+    const order = [
+      ...stepsOfKind(plan, ...kinds),
+      stepsOfKind(plan, 'quorum')[0],
+      ...stepsOfKind(plan, 'volume-remove'),
+    ];
     expect(order.map((step) => step?.action.kind)).toEqual([...kinds, 'quorum', 'volume-remove']);
-    for (const n of [1, 2, 3, 4, 5, 6]) expect(follows(plan, order[n], order[n - 1])).toBe(true);
-    expect(of(plan, 'leave')).toEqual([]);
+    for (const n of [1, 2, 3, 4, 5, 6]) expect(runsAfter(plan, order[n], order[n - 1])).toBe(true);
+    expect(stepsOfKind(plan, 'leave')).toEqual([]);
   });
 
   it('on a cloned host reports the copied agent', () => {
-    const facts = raised(before);
+    const facts = deployed(before);
     const [original, clone] = [facts['docker02'], facts['docker04']];
     if (original?.reachable !== true || clone?.reachable !== true) throw new Error('no facts');
     const cloned = { ...facts, docker04: { ...clone, containers: original.containers } };
-    expect(asked(planApply(cluster(...three('node', 1), node('node4', 4, 'client')), cloned))).toEqual([
-      'conflict other-node',
-    ]);
+    expect(
+      issuesToResolve(planApply(cluster(...three('node', 1), node('node4', 4, 'client')), cloned)),
+    ).toEqual(['conflict other-node']);
   });
 });
 
@@ -189,8 +218,8 @@ describe('any edit of the document', () => {
     const property = fc.property(nodes, nodes, (drawn, next) => {
       // The fixture's leader is on the first host.
       const first = [node('a', 1), ...drawn.filter(({ name, host }) => name !== 'a' && host !== 'docker01')];
-      const plan = planApply(cluster(...next), raised(cluster(...first)), { snapshot: false });
-      if (stoppers(plan).length > 0) return;
+      const plan = planApply(cluster(...next), deployed(cluster(...first)), { snapshot: false });
+      if (blockingIssues(plan).length > 0) return;
       const holders = first.filter(({ role }) => role === 'server');
       const stays = holders.some((old) =>
         next.some(({ name, host, role }) => name === old.name && host === old.host && role === 'server'),
@@ -207,14 +236,15 @@ describe('any edit of the document', () => {
       destructive += 1;
       // Every old server is removed. At least one removal, with all data on its host, must wait until a new server votes.
       const afterVote = (loss: Step): boolean =>
-        of(plan, 'quorum').some(
-          (vote) => follows(plan, loss, vote) && created.some((start) => follows(plan, vote, start)),
-        ) || created.some((start) => start.action.kind === 'container-replace' && follows(plan, loss, start));
+        stepsOfKind(plan, 'quorum').some(
+          (vote) => runsAfter(plan, loss, vote) && created.some((start) => runsAfter(plan, vote, start)),
+        ) ||
+        created.some((start) => start.action.kind === 'container-replace' && runsAfter(plan, loss, start));
       // A sole server that is renamed takes a copy of its data along.
-      const [copy] = of(plan, 'data-copy');
+      const [copy] = stepsOfKind(plan, 'data-copy');
       if (copy !== undefined) {
-        const deleted = of(plan, 'volume-remove').filter(({ host }) => host === copy.host);
-        expect(deleted.filter((loss) => !afterVote(loss) || !follows(plan, loss, copy))).toEqual([]);
+        const deleted = stepsOfKind(plan, 'volume-remove').filter(({ host }) => host === copy.host);
+        expect(deleted.filter((loss) => !afterVote(loss) || !runsAfter(plan, loss, copy))).toEqual([]);
         return;
       }
       const kept = holders.filter(({ host }) => losses.filter((loss) => loss.host === host).every(afterVote));

@@ -13,7 +13,7 @@ import {
 } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
-import { before, of } from './secured.js';
+import { before, stepsOfKind } from './secured.js';
 
 const secrets: PlanSecrets = { rotate: false, digest: (template) => sha256Hex(template) };
 const IMAGE = 'hashicorp/consul:1.20.2';
@@ -58,7 +58,7 @@ function documentOf(sizes: readonly (readonly [number, number])[], change: Parti
 }
 
 /** The cluster as it runs: each agent with the files that it should have. */
-function raised(topology: Topology): Record<string, ReachableFacts> {
+function deployed(topology: Topology): Record<string, ReachableFacts> {
   const bare = bareFacts(topology);
   const applied = appliedFacts(topology, bare, planApply(topology, bare, { secrets }));
   const nodes = desiredNodes(topology);
@@ -81,10 +81,10 @@ const change = (found: ReachableFacts | undefined, how: (one: ReachableFacts) =>
   if (found === undefined) throw new Error('no such host');
   return { ...found, ...how(found) };
 };
-const replaced = (plan: Plan): Step[] => of(plan, 'container-replace');
+const replaced = (plan: Plan): Step[] => stepsOfKind(plan, 'container-replace');
 const names = (steps: readonly Step[]): (string | undefined)[] => steps.map(({ node }) => node);
 const stepOf = (plan: Plan, node: string, kind: Step['action']['kind']): Step => {
-  const found = of(plan, kind).find((step) => step.node === node);
+  const found = stepsOfKind(plan, kind).find((step) => step.node === node);
   if (found === undefined) throw new Error(`no ${kind} of ${node}`);
   return found;
 };
@@ -96,7 +96,7 @@ const gone = (host: string): Facts[string] => ({
 
 describe('the server that is ill goes first', () => {
   const topology = documentOf([[5, 0]], { image: IMAGE });
-  const facts = raised(documentOf([[5, 0]]));
+  const facts = deployed(documentOf([[5, 0]]));
   const without = ({ agent: _agent, ...rest }: ReachableFacts): ReachableFacts => rest;
 
   it.each<[string, (found: ReachableFacts) => ReachableFacts]>([
@@ -128,7 +128,7 @@ describe('the server that is ill goes first', () => {
       const made = documentOf([[3, 0]], { image });
       return { ...made, hosts: made.hosts.map((host, n) => ({ ...host, advertise: `FD00:0::1${n + 1}` })) };
     };
-    const running = Object.entries(raised(six('hashicorp/consul:1.20.1'))).map(([host, found]) => [
+    const running = Object.entries(deployed(six('hashicorp/consul:1.20.1'))).map(([host, found]) => [
       host,
       change(found, ({ agent }) => ({ agent: { ...agent, leader: '[fd00::11]:8300' } })),
     ]);
@@ -147,7 +147,7 @@ describe('the server that is ill goes first', () => {
 describe('clients', () => {
   const clients = (change: Partial<Topology>, size = 7): Plan => {
     const was = documentOf([[3, size]]);
-    return planApply({ ...was, image: IMAGE, ...change }, raised(was));
+    return planApply({ ...was, image: IMAGE, ...change }, deployed(was));
   };
   /** Returns the number of client re-creations that precede each one, in batches. */
   const waits = (plan: Plan): number[] => {
@@ -178,7 +178,7 @@ describe('clients', () => {
     ['with ACLs', { secure: { ...NOT_SECURED, acl: true } }],
   ])('that are added with another image start after the servers have it, %s', (_name, change) => {
     const was = documentOf([[3, 1]], change);
-    const { c12: _new, ...there } = raised(documentOf([[3, 2]], change));
+    const { c12: _new, ...there } = deployed(documentOf([[3, 2]], change));
     const now = documentOf([[3, 2]], { ...change, image: IMAGE });
     const facts = { ...there, c12: bareFacts(now)['c12'] as ReachableFacts };
     expect(was.hosts).toHaveLength(4);
@@ -197,7 +197,7 @@ describe('clients', () => {
       [3, 3],
       [3, 0],
     ]);
-    const facts = raised(was);
+    const facts = deployed(was);
     const dead = change(facts['c11'], ({ containers }) => ({
       agent: undefined,
       containers: containers.map((one) => ({ ...one, running: false })),
@@ -206,21 +206,21 @@ describe('clients', () => {
     const still = planApply(was, seen);
     expect(changeCount(still)).toBe(1);
     const start = stepOf(still, 'c11', 'container-start');
-    for (const step of of(still, 'quorum')) {
+    for (const step of stepsOfKind(still, 'quorum')) {
       expect(before(still, step)).not.toContain(start.id);
       expect(step.action).toMatchObject({
         members: [expect.stringMatching(/^s/), expect.any(String), expect.any(String)],
       });
     }
     // Only started agents are awaited, and no other step depends on that.
-    expect(of(still, 'members').map(({ action }) => action)).toEqual([
+    expect(stepsOfKind(still, 'members').map(({ action }) => action)).toEqual([
       { kind: 'members', datacenter: 'dc1', members: ['c11'] },
     ]);
     const plan = planApply({ ...was, image: IMAGE }, seen);
     expect(plan.issues).toContainEqual(expect.objectContaining({ code: 'host-unreachable', host: 'c12' }));
     for (const other of ['c13', 's21']) {
       const needs = before(plan, stepOf(plan, other, 'container-replace'));
-      for (const { id } of [...of(plan, 'members'), ...of(plan, 'container-start')])
+      for (const { id } of [...stepsOfKind(plan, 'members'), ...stepsOfKind(plan, 'container-start')])
         expect(needs).not.toContain(id);
     }
   });
@@ -239,8 +239,8 @@ describe('several datacenters', () => {
     ['with ACLs', { ...NOT_SECURED, acl: true }],
   ])('are changed one after the other, each with its clients, %s', (_name, secure) => {
     const was = documentOf(sizes, { secure });
-    expect(changeCount(planApply(was, raised(was), { secrets }))).toBe(0);
-    const plan = planApply({ ...was, image: IMAGE }, raised(was), { secrets });
+    expect(changeCount(planApply(was, deployed(was), { secrets }))).toBe(0);
+    const plan = planApply({ ...was, image: IMAGE }, deployed(was), { secrets });
     const steps = replaced(plan);
     const count = (step: Step): number => steps.filter(({ id }) => before(plan, step).has(id)).length;
     const inOrder = [...steps].sort((a, b) => count(a) - count(b));
@@ -251,7 +251,7 @@ describe('several datacenters', () => {
   it('are raised at the same time', () => {
     const topology = documentOf(sizes);
     const plan = planApply(topology, bareFacts(topology));
-    const starts = of(plan, 'container-run');
+    const starts = stepsOfKind(plan, 'container-run');
     const ids = new Set(starts.map(({ id }) => id));
     expect(starts).toHaveLength(12);
     for (const step of starts) expect([...before(plan, step)].filter((id) => ids.has(id))).toEqual([]);
@@ -259,7 +259,7 @@ describe('several datacenters', () => {
 
   it('whose first raise goes on re-create a client after the tokens', () => {
     const topology = documentOf([[1, 1]], { secure: { ...NOT_SECURED, acl: true } });
-    const facts = raised(topology);
+    const facts = deployed(topology);
     const waiting = ({ agent }: ReachableFacts) => ({ agent: { ...agent, leader: '', peers: [] } });
     const found = Object.fromEntries(
       Object.entries(facts).map(([host, one]) => [host, change(one, waiting)]),
@@ -267,21 +267,21 @@ describe('several datacenters', () => {
     const plan = planApply({ ...topology, agentOptions: ['-log-level=debug'] }, found, {
       secrets: { rotate: false, digest: () => undefined },
     });
-    const [tokens] = of(plan, 'acl-tokens');
+    const [tokens] = stepsOfKind(plan, 'acl-tokens');
     expect(before(plan, stepOf(plan, 'c11', 'container-replace'))).toContain(tokens?.id);
   });
 
   it('have clients of 2.1 only after the policies that these need', () => {
     const was = documentOf(sizes, { secure: { ...NOT_SECURED, acl: true }, image: 'hashicorp/consul:2.0.3' });
     const facts = Object.fromEntries(
-      Object.entries(raised(was)).map(([host, found]) => [
+      Object.entries(deployed(was)).map(([host, found]) => [
         host,
         change(found, ({ agent }) => ({ agent: { ...agent, version: '2.0.3' } })),
       ]),
     );
     const now = { ...was, image: 'hashicorp/consul:2.1.0' };
     const plan = planApply(now, facts, { secrets });
-    const [tokens, ...more] = of(plan, 'acl-tokens');
+    const [tokens, ...more] = stepsOfKind(plan, 'acl-tokens');
     expect(more).toEqual([]);
     expect(aclObjects(now).policies.length).toBeGreaterThan(0);
     for (const client of ['c11', 'c21', 'c31'])
@@ -292,7 +292,7 @@ describe('several datacenters', () => {
 describe('writes that stop meanwhile', () => {
   const confirms = (servers: number, changed: boolean): string[] => {
     const was = documentOf([[servers, 1]]);
-    const plan = planApply(changed ? { ...was, image: IMAGE } : was, raised(was));
+    const plan = planApply(changed ? { ...was, image: IMAGE } : was, deployed(was));
     return plan.issues.flatMap(({ severity, code, message }) =>
       code === 'writes-stop' ? [`${severity}: ${message}`] : [],
     );
@@ -313,13 +313,13 @@ describe('writes that stop meanwhile', () => {
     const was = documentOf([[1, 0]]);
     const codes = (liveRestore: boolean): string[] => {
       const facts = Object.fromEntries(
-        Object.entries(raised(was)).map(([host, found]) => [
+        Object.entries(deployed(was)).map(([host, found]) => [
           host,
           change(found, ({ docker }) => ({ docker: { ...docker, liveRestore } })),
         ]),
       );
       const plan = planApply({ ...was, firewall: 'disable' }, facts);
-      expect(of(plan, 'docker-chains')).toHaveLength(1);
+      expect(stepsOfKind(plan, 'docker-chains')).toHaveLength(1);
       return plan.issues.map(({ code }) => code);
     };
     expect(codes(false)).toContain('writes-stop');

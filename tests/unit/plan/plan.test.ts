@@ -5,14 +5,14 @@ import { sha256Hex } from '../../../src/shared/digest.js';
 import type { ContainerFacts, Facts } from '../../../src/shared/plan/facts.js';
 import {
   changeCount,
-  isAsWanted,
+  isConverged,
   nothingPlanned,
   planApply,
   planDestroy,
 } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan, StepKind } from '../../../src/shared/plan/types.js';
-import { said } from '../../../src/shared/text/index.js';
+import { renderMessages } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
@@ -75,12 +75,14 @@ describe('planApply on bare hosts', () => {
             },
       ]),
     );
-    const told = planApply(topology, facts);
-    const [issue, ...others] = told.issues.filter(({ code }) => code === 'image-unavailable');
+    const reported = planApply(topology, facts);
+    const [issue, ...others] = reported.issues.filter(({ code }) => code === 'image-unavailable');
     expect(others).toEqual([]);
     expect(issue).toMatchObject({ severity: 'warning' });
-    expect(said(issue)?.message).toMatch(/^docker01, docker02: .*hashicorp\/consul:1.20.1.*no such host$/);
-    expect(kinds(told, 'docker01')).toContain('image-pull');
+    expect(renderMessages(issue)?.message).toMatch(
+      /^docker01, docker02: .*hashicorp\/consul:1.20.1.*no such host$/,
+    );
+    expect(kinds(reported, 'docker01')).toContain('image-pull');
     expect(codes(planApply(topology, facts, { archive: true }), 'warning')).toEqual([]);
   });
 
@@ -165,7 +167,7 @@ describe('a second apply', () => {
       retryable: false,
     };
     const plan = planApply(topology, { ...after, [found.host]: { ...rest, agentProblem } });
-    expect(said(plan.issues)).toContainEqual({
+    expect(renderMessages(plan.issues)).toContainEqual({
       severity: 'blocker',
       code: 'agent-unreadable',
       host: found.host,
@@ -226,7 +228,7 @@ describe('a second apply', () => {
     const plan = planApply(changed, written);
     const replaced = plan.steps.filter((step) => step.action.kind === 'container-replace');
     expect(replaced).toHaveLength(3);
-    expect(said(replaced[0])?.after).toContain('configuration file');
+    expect(renderMessages(replaced[0])?.after).toContain('configuration file');
   });
 
   it('goes on with a re-creation that was cut short', () => {
@@ -344,8 +346,8 @@ describe('what is not ours', () => {
   it('does not match the document while an adopted container runs another image', () => {
     const adopted = planApply(topology, at({ containers: [foreign] }), { adopt: true });
     expect(codes(adopted, 'warning')).toContain('adopted-stays');
-    expect(isAsWanted({ ...adopted, steps: [] })).toBe(false);
-    expect(said(nothingPlanned(adopted))).toContain('do not match the document');
+    expect(isConverged({ ...adopted, steps: [] })).toBe(false);
+    expect(renderMessages(nothingPlanned(adopted))).toContain('do not match the document');
   });
 
   it('can be adopted as it is', () => {
@@ -375,7 +377,9 @@ describe('what is not ours', () => {
       topology,
       at({ listeners: [{ protocol: 'tcp', address: '0.0.0.0', port: 8500, process: 'nginx' }] }),
     );
-    expect(said(plan.issues.find((issue) => issue.code === 'port-taken'))?.message).toContain('nginx');
+    expect(renderMessages(plan.issues.find((issue) => issue.code === 'port-taken'))?.message).toContain(
+      'nginx',
+    );
   });
 
   it('refuses a start script that someone else wrote', () => {

@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { changeCount, isAsWanted, planApply, stoppers } from '../../../src/shared/plan/index.js';
+import { blockingIssues, changeCount, isConverged, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, PlanIssue } from '../../../src/shared/plan/types.js';
-import { said } from '../../../src/shared/text/index.js';
+import { renderMessages } from '../../../src/shared/text/index.js';
 import { readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
@@ -60,7 +60,7 @@ describe('a cluster that was off for ten days', () => {
   const plan = planApply(topology, facts(topology, off(10 * DAY, 10 * DAY + 900, 10 * DAY + HOUR)));
 
   it('is said, and asked about, before anything is started', () => {
-    expect(said(about(plan))).toEqual([
+    expect(renderMessages(about(plan))).toEqual([
       {
         severity: 'confirm',
         code: 'off-too-long',
@@ -69,8 +69,8 @@ describe('a cluster that was off for ten days', () => {
         ),
       },
     ]);
-    expect(stoppers(plan)).toEqual([]);
-    expect(isAsWanted(plan)).toBe(false);
+    expect(blockingIssues(plan)).toEqual([]);
+    expect(isConverged(plan)).toBe(false);
   });
 
   it('has one step for each server, before it is started', () => {
@@ -177,7 +177,7 @@ describe('a server that was off while others were not', () => {
     expect(blockers.map(({ severity }) => severity)).toEqual(
       was.filter((one) => one.off === 10 * DAY).map(() => 'blocker'),
     );
-    const last = said(blockers.at(-1));
+    const last = renderMessages(blockers.at(-1));
     expect(last?.message).toMatch(/^node3 was stopped for 10 days while /);
     expect(last?.hint).toContain('docker volume rm raftyard-11111111-node3');
     expect(plan.steps.some(({ host }) => host === 'docker03')).toBe(false);
@@ -216,6 +216,8 @@ describe('the setting in the document', () => {
     const unsent = planApply(topology, bareFacts(topology)).issues.filter(
       ({ code }) => code === 'option-unknown',
     );
-    expect(said(unsent)).toEqual([expect.objectContaining({ message: expect.stringMatching(reason) })]);
+    expect(renderMessages(unsent)).toEqual([
+      expect.objectContaining({ message: expect.stringMatching(reason) }),
+    ]);
   });
 });

@@ -2,21 +2,21 @@
 import { describe, expect, it } from 'vitest';
 import type { AgentFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import {
+  blockingIssues,
   driftOf,
   outlineOf,
   planApply,
   planDestroy,
   planRecover,
-  stoppers,
 } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { withSavedSnapshots } from '../../../src/shared/run/snapshots.js';
-import { english, said } from '../../../src/shared/text/index.js';
+import { english, renderMessages } from '../../../src/shared/text/index.js';
 import { NOT_SECURED, newTopology } from '../../../src/shared/topology/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 import { afterLoss, idOf } from './outage.js';
-import { before, of } from './secured.js';
+import { before, stepsOfKind } from './secured.js';
 
 const AT = '2026-12-23T01:02:03.456Z';
 const hosts = [1, 2, 3, 4, 5].map((n) => ({ name: `docker0${n}`, address: `192.0.2.${n}` }));
@@ -31,7 +31,7 @@ const having = (topology: Topology, change: (nodes: readonly Node[]) => readonly
 const without = (name: string): Topology =>
   having(five, (nodes) => nodes.filter((node) => node.name !== name));
 
-function raised(topology: Topology): Facts {
+function deployed(topology: Topology): Facts {
   const bare = bareFacts(topology);
   return { ...bare, ...appliedFacts(topology, bare, planApply(topology, bare)) };
 }
@@ -46,11 +46,11 @@ const saying = (facts: Facts, host: string, change: Partial<AgentFacts>): Facts 
 const outline = (plan: Plan): string[] => outlineOf(plan).map(({ text }) => english(text));
 const sources = (plan: Plan) =>
   plan.steps.flatMap(({ action }) => (action.kind === 'snapshot' ? [action.source] : []));
-const facts = raised(five);
+const facts = deployed(five);
 
 describe('the snapshot before a deletion', () => {
   const anonymous = { ...five, data: 'anonymous' as const };
-  const onAnonymous = on(raised(anonymous), 'docker02', (found) => ({
+  const onAnonymous = on(deployed(anonymous), 'docker02', (found) => ({
     ...found,
     containers: found.containers.map((one) => ({
       ...one,
@@ -77,7 +77,7 @@ describe('the snapshot before a deletion', () => {
   ])('precedes every step of a %s, unless it is declined', (_what, make) => {
     const plan = make({});
     const [first, ...rest] = plan.steps;
-    expect(of(plan, 'snapshot')).toEqual([first]);
+    expect(stepsOfKind(plan, 'snapshot')).toEqual([first]);
     for (const step of rest) expect(before(plan, step)).toContain(first?.id);
     expect(make({ snapshot: false }).steps.map(({ id }) => id)).toEqual(rest.map(({ id }) => id));
   });
@@ -94,7 +94,7 @@ describe('the snapshot before a deletion', () => {
     expect(sources(planApply(without('node3'), facts, { keepData: true }))).toEqual([]);
     const plan = planApply(without('node5'), facts);
     expect(sources(plan)).toEqual([]);
-    expect(said(of(plan, 'volume-remove'))).toMatchObject([
+    expect(renderMessages(stepsOfKind(plan, 'volume-remove'))).toMatchObject([
       { risk: 'low', before: expect.not.stringContaining('Raft') },
     ]);
   });
@@ -103,7 +103,7 @@ describe('the snapshot before a deletion', () => {
     const moved = having(five, (nodes) =>
       nodes.slice(0, 1).map((node) => ({ ...node, name: 'new1', host: 'docker05' })),
     );
-    const old = raised(having(five, (nodes) => nodes.slice(0, 1)));
+    const old = deployed(having(five, (nodes) => nodes.slice(0, 1)));
     expect(sources(planDestroy(moved, old))).toMatchObject([{ server: { node: 'node1', host: 'docker01' } }]);
   });
 
@@ -126,7 +126,7 @@ describe('the snapshot before a deletion', () => {
     ],
   ])('is replaced by a question in the first line if %s', (why, plan) => {
     expect(sources(plan)).toEqual([]);
-    expect(stoppers(plan)).toEqual([]);
+    expect(blockingIssues(plan)).toEqual([]);
     expect(plan.issues[0]).toMatchObject({ severity: 'confirm', code: 'no-snapshot' });
     expect(outline(plan)[0]).toBe(`Cannot save a snapshot of dc1 first: ${why}.`);
   });
@@ -135,7 +135,7 @@ describe('the snapshot before a deletion', () => {
     const plan = planDestroy(five, facts);
     const done = { result: 'done', changed: 1, skipped: 0, failed: [], hosts: {} } as const;
     const paths = new Map([[plan.steps[0]?.id ?? '', '/x.snap']]);
-    expect(said(withSavedSnapshots(done, plan, paths, five.datacenters))).toMatchObject({
+    expect(renderMessages(withSavedSnapshots(done, plan, paths, five.datacenters))).toMatchObject({
       snapshots: [{ datacenter: 'dc1', path: '/x.snap' }],
       notes: [
         expect.stringMatching(/\(raftyard apply\), then .*\(raftyard snapshot restore FILE \/x\.snap\)\.$/),
@@ -152,7 +152,7 @@ describe('servers that return after they were given up and replaced', () => {
     nodes.map((node) => ({ ...node, host: places[node.name] ?? node.host })),
   );
   const gone = [2, 3].map((n) => ({ node: `node${n}`, id: idOf(n), since: AT }));
-  const recorded = on(raised(replaced), 'docker01', ({ workdir, ...found }) => ({
+  const recorded = on(deployed(replaced), 'docker01', ({ workdir, ...found }) => ({
     ...found,
     workdir: workdir.state === undefined ? workdir : { ...workdir, state: { ...workdir.state, gone } },
   }));
@@ -162,7 +162,7 @@ describe('servers that return after they were given up and replaced', () => {
     ...Object.fromEntries(
       [2, 3].flatMap((n) =>
         Object.entries(
-          saying(raised(three), `docker0${n}`, { nodeId: idOf(n), leader: '192.0.2.2:8300' }),
+          saying(deployed(three), `docker0${n}`, { nodeId: idOf(n), leader: '192.0.2.2:8300' }),
         ).filter(([host]) => host === `docker0${n}`),
       ),
     ),
@@ -172,10 +172,10 @@ describe('servers that return after they were given up and replaced', () => {
     ['apply', planApply(replaced, back)],
     ['recover', planRecover(replaced, back, { gone: [], at: AT })],
   ])('are removed by %s, after a snapshot of their own data, and without leaving', (_what, plan) => {
-    expect(stoppers(plan)).toEqual([]);
+    expect(blockingIssues(plan)).toEqual([]);
     expect(sources(plan)).toMatchObject([{ server: { host: 'docker02' }, diverged: true, stale: false }]);
-    expect(of(plan, 'leave')).toEqual([]);
-    expect(of(plan, 'volume-remove').map(({ host }) => host)).toEqual(['docker02', 'docker03']);
+    expect(stepsOfKind(plan, 'leave')).toEqual([]);
+    expect(stepsOfKind(plan, 'volume-remove').map(({ host }) => host)).toEqual(['docker02', 'docker03']);
     expect(outline(plan)).toEqual([
       'First: Save a snapshot of the diverged data of node2, node3 on this computer.',
       'Cleans up docker02, the old host of node2, and deletes the data there: this cannot be undone.',
@@ -184,8 +184,8 @@ describe('servers that return after they were given up and replaced', () => {
   });
 
   it('are named by drift', () => {
-    const { groups } = said(driftOf(replaced, back, planApply(replaced, back)));
-    const told = groups.flatMap(({ differences }) => differences.map(({ what }) => what));
-    expect(told.filter((what) => what.includes('was declared permanently lost'))).toHaveLength(2);
+    const { groups } = renderMessages(driftOf(replaced, back, planApply(replaced, back)));
+    const reported = groups.flatMap(({ differences }) => differences.map(({ what }) => what));
+    expect(reported.filter((what) => what.includes('was declared permanently lost'))).toHaveLength(2);
   });
 });

@@ -16,9 +16,9 @@ import {
   KNOWN,
   kinds,
   knowing,
-  of,
   plain,
   secured,
+  stepsOfKind,
   VALUES,
 } from './secured.js';
 
@@ -31,7 +31,7 @@ describe('a new cluster with encrypted gossip', () => {
       expect(lane.indexOf('secret-file')).toBeGreaterThan(lane.indexOf('record'));
       expect(lane.indexOf('secret-file')).toBeLessThan(lane.indexOf('container-run'));
     }
-    for (const { action } of of(plan, 'secret-file'))
+    for (const { action } of stepsOfKind(plan, 'secret-file'))
       if (action.kind === 'secret-file')
         expect(JSON.parse(renderSecrets(action.template, VALUES))).toEqual({
           encrypt: 'b2xk',
@@ -39,7 +39,7 @@ describe('a new cluster with encrypted gossip', () => {
           encrypt_verify_incoming: true,
         });
     expect(JSON.stringify(plan)).not.toContain('b2xk');
-    expect(of(plan, 'container-restart')).toEqual([]);
+    expect(stepsOfKind(plan, 'container-restart')).toEqual([]);
   });
 
   it('is the same plan before the key is made and after', () => {
@@ -66,7 +66,7 @@ describe('a new cluster with encrypted gossip', () => {
 
   it('takes its files and directories away with it, and nothing when nothing was recorded', () => {
     const done = at([3, 3, 3], applied(secured));
-    const removed = of(planDestroy(secured, done), 'file-remove').flatMap(({ action, host }) =>
+    const removed = stepsOfKind(planDestroy(secured, done), 'file-remove').flatMap(({ action, host }) =>
       action.kind === 'file-remove' && host === 'docker01' ? [action.path] : [],
     );
     const order = [
@@ -87,8 +87,8 @@ describe('turning encryption on for a cluster that lives', () => {
   it('makes every agent anew, then restarts each twice, one server at a time and the leader last', () => {
     const plan = planApply(secured, lived, { secrets: KNOWN });
     expect(blockers(plan)).toEqual([]);
-    expect(of(plan, 'container-replace')).toHaveLength(3);
-    const restarts = of(plan, 'container-restart');
+    expect(stepsOfKind(plan, 'container-replace')).toHaveLength(3);
+    const restarts = stepsOfKind(plan, 'container-restart');
     // The fixture's leader is docker01.
     expect(restarts.map(({ host }) => host)).toEqual([
       'docker02',
@@ -98,12 +98,12 @@ describe('turning encryption on for a cluster that lives', () => {
       'docker03',
       'docker01',
     ]);
-    const replaced = of(plan, 'container-replace').map(({ id }) => id);
+    const replaced = stepsOfKind(plan, 'container-replace').map(({ id }) => id);
     for (const id of replaced) expect(before(plan, restarts[0] as Step)).toContain(id);
     for (const [index, step] of restarts.entries())
       for (const earlier of restarts.slice(0, index)) expect(before(plan, step)).toContain(earlier.id);
     // No file of a later round is written before all agents have finished the previous one.
-    const last = of(plan, 'secret-file').filter(({ after }) =>
+    const last = stepsOfKind(plan, 'secret-file').filter(({ after }) =>
       english(after).includes('encrypted traffic only'),
     );
     expect(last).toHaveLength(3);
@@ -125,7 +125,7 @@ describe('turning encryption on for a cluster that lives', () => {
     for (const [stages, restarts] of expected) {
       const plan = planApply(secured, at(stages, ready), { secrets: KNOWN });
       expect(blockers(plan)).toEqual([]);
-      expect(of(plan, 'container-restart'), stages.join()).toHaveLength(restarts);
+      expect(stepsOfKind(plan, 'container-restart'), stages.join()).toHaveLength(restarts);
     }
   });
 
@@ -141,7 +141,7 @@ describe('turning encryption on for a cluster that lives', () => {
       return { ...facts, [host]: { ...found, containers, workdir: { ...found.workdir, restartDue } } };
     };
     const planned = (facts: Facts) => planApply(secured, facts, { secrets: KNOWN });
-    const restarted = (plan: Plan) => of(plan, 'container-restart').map(({ host }) => host);
+    const restarted = (plan: Plan) => stepsOfKind(plan, 'container-restart').map(({ host }) => host);
     const notes = (plan: Plan) => plan.issues.filter(({ code }) => code === 'restart-due');
 
     it('the round is gone through again', () => {
@@ -181,7 +181,7 @@ describe('turning encryption on for a cluster that lives', () => {
     });
 
     it('and the note goes with destroy', () => {
-      const removed = of(planDestroy(secured, noted([3, 3, 3], 'docker03', 2)), 'file-remove')
+      const removed = stepsOfKind(planDestroy(secured, noted([3, 3, 3], 'docker03', 2)), 'file-remove')
         .filter(({ action }) => action.kind === 'file-remove' && action.path.endsWith('/restart-due.json'))
         .map(({ host }) => host);
       expect(removed).toEqual(['docker03']);
@@ -190,7 +190,7 @@ describe('turning encryption on for a cluster that lives', () => {
 
   it('notes what is in force before each file that waits for a restart, and before no other', () => {
     const inForce = (stages: readonly number[]) =>
-      of(planApply(secured, at(stages, applied(secured)), { secrets: KNOWN }), 'secret-file').map(
+      stepsOfKind(planApply(secured, at(stages, applied(secured)), { secrets: KNOWN }), 'secret-file').map(
         ({ action }) => (action.kind === 'secret-file' ? action.due?.inForce : undefined),
       );
     expect(inForce([1, 1, 1])).toEqual([1, 1, 1, 2, 2, 2].map((gossip) => ({ gossip })));
@@ -198,11 +198,13 @@ describe('turning encryption on for a cluster that lives', () => {
     // Re-created with the first stage's file.
     const first = planApply(secured, lived, { secrets: KNOWN });
     expect(
-      of(first, 'secret-file').map(({ action }) => action.kind === 'secret-file' && action.due?.inForce),
+      stepsOfKind(first, 'secret-file').map(
+        ({ action }) => action.kind === 'secret-file' && action.due?.inForce,
+      ),
     ).toEqual([undefined, undefined, undefined, ...[1, 1, 1, 2, 2, 2].map((gossip) => ({ gossip }))]);
     const fresh = planApply(secured, bareFacts(secured), { secrets: KNOWN });
-    for (const { action } of of(fresh, 'secret-file')) expect(action).not.toHaveProperty('due');
-    expect(of(first, 'secret-file').at(-1)?.action).toMatchObject({
+    for (const { action } of stepsOfKind(fresh, 'secret-file')) expect(action).not.toHaveProperty('due');
+    expect(stepsOfKind(first, 'secret-file').at(-1)?.action).toMatchObject({
       due: { container: 'consul01', path: '/opt/consul/.raftyard/restart-due.json' },
     });
   });
@@ -233,7 +235,7 @@ describe('changing the key', () => {
   it('gives, uses, writes and takes out, each after the one before, and restarts nothing', () => {
     const plan = planApply(secured, done, { secrets: knowing(VALUES, true) });
     expect(kinds(plan).filter((kind) => kind.startsWith('container-'))).toEqual([]);
-    const ops = of(plan, 'keyring').map(({ action, host }) =>
+    const ops = stepsOfKind(plan, 'keyring').map(({ action, host }) =>
       action.kind === 'keyring' ? `${action.op} ${action.key} ${host}` : '',
     );
     expect(ops).toEqual([
@@ -241,12 +243,12 @@ describe('changing the key', () => {
       ...secured.hosts.map(({ name }) => `use gossip-key-next ${name}`),
       ...secured.hosts.map(({ name }) => `remove gossip-key ${name}`),
     ]);
-    const promote = of(plan, 'secret-promote')[0] as Step;
-    for (const step of [...of(plan, 'keyring'), ...of(plan, 'secret-file')])
+    const promote = stepsOfKind(plan, 'secret-promote')[0] as Step;
+    for (const step of [...stepsOfKind(plan, 'keyring'), ...stepsOfKind(plan, 'secret-file')])
       expect(before(plan, promote)).toContain(step.id);
-    const taken = of(plan, 'keyring').at(-3) as Step;
-    for (const step of of(plan, 'secret-file')) expect(before(plan, taken)).toContain(step.id);
-    expect(of(plan, 'secret-file')).toHaveLength(3);
+    const taken = stepsOfKind(plan, 'keyring').at(-3) as Step;
+    for (const step of stepsOfKind(plan, 'secret-file')) expect(before(plan, taken)).toContain(step.id);
+    expect(stepsOfKind(plan, 'secret-file')).toHaveLength(3);
   });
 
   it('writes no file twice that holds the new key already', () => {
@@ -264,12 +266,12 @@ describe('changing the key', () => {
       },
     };
     const plan = planApply(secured, half, { secrets: knowing(VALUES, true) });
-    expect(of(plan, 'secret-file').map(({ host }) => host)).toEqual(['docker02', 'docker03']);
+    expect(stepsOfKind(plan, 'secret-file').map(({ host }) => host)).toEqual(['docker02', 'docker03']);
   });
 
   it('is put off until encryption is on everywhere', () => {
     const plan = planApply(secured, at([3, 2, 3], applied(secured)), { secrets: knowing(VALUES, true) });
-    expect(of(plan, 'keyring')).toEqual([]);
+    expect(stepsOfKind(plan, 'keyring')).toEqual([]);
   });
 });
 

@@ -66,7 +66,7 @@ export function applied(topology: Topology): Facts {
 }
 
 export const kinds = (plan: Plan): string[] => plan.steps.map(({ action }) => action.kind);
-export const of = (plan: Plan, kind: Step['action']['kind']): Step[] =>
+export const stepsOfKind = (plan: Plan, kind: Step['action']['kind']): Step[] =>
   plan.steps.filter(({ action }) => action.kind === kind);
 export const blockers = (plan: Plan): string[] =>
   plan.issues.filter(({ severity }) => severity === 'blocker').map(({ code }) => code);

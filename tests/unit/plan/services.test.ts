@@ -6,10 +6,10 @@ import {
   CONFIG_LABEL,
   desiredNodes,
   FILES_LABEL,
+  mismatchedServices,
   READ_TOKEN,
   type RegisteredService,
   renderSecrets,
-  servicesAmiss,
   templateOf,
 } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
@@ -55,8 +55,8 @@ function applied(topology: Topology, found?: readonly RegisteredService[]): Fact
     desiredNodes(topology).map(({ host, services }) => {
       const host_ = facts[host];
       if (host_?.reachable !== true || host_.agent === undefined) throw new Error('no facts');
-      const told = found !== undefined && host === HOST ? found : (services?.registered ?? []);
-      return [host, { ...host_, agent: { ...host_.agent, services: told } }];
+      const reported = found !== undefined && host === HOST ? found : (services?.registered ?? []);
+      return [host, { ...host_, agent: { ...host_.agent, services: reported } }];
     }),
   );
 }
@@ -295,7 +295,7 @@ describe('what is amiss', () => {
       meta: { x: '1' },
       checks: ['n'],
     };
-    expect(servicesAmiss([web], [], [web])).toEqual({ missing: [], left: [] });
+    expect(mismatchedServices([web], [], [web])).toEqual({ missing: [], left: [] });
     for (const change of [
       { port: 2 },
       { tags: [] },
@@ -304,7 +304,7 @@ describe('what is amiss', () => {
       { address: 'a' },
       { name: 'n' },
     ])
-      expect(servicesAmiss([web], [], [{ ...web, ...change }]).missing).toEqual(['w']);
-    expect(servicesAmiss([], ['w', 'v'], [web])).toEqual({ missing: [], left: ['w'] });
+      expect(mismatchedServices([web], [], [{ ...web, ...change }]).missing).toEqual(['w']);
+    expect(mismatchedServices([], ['w', 'v'], [web])).toEqual({ missing: [], left: ['w'] });
   });
 });

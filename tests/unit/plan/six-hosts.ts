@@ -13,9 +13,9 @@ const hosts = Array.from({ length: 6 }, (_, index) => ({
 /** A document with six hosts, and servers on the first ones. */
 export function servers(count: number): Topology {
   const made = newTopology({ name: 'shop', hosts, servers: count, image: 'hashicorp/consul:1.20.1' });
-  return having({ ...made, id: '11111111-2222-4333-8444-555555555555' }, (nodes) => nodes.slice(0, count));
+  return withNodes({ ...made, id: '11111111-2222-4333-8444-555555555555' }, (nodes) => nodes.slice(0, count));
 }
-export const having = (
+export const withNodes = (
   topology: Topology,
   change: (nodes: readonly Node[]) => readonly Node[],
 ): Topology => ({
@@ -27,14 +27,14 @@ export const having = (
 });
 
 export type Agent = NonNullable<ReachableFacts['agent']>;
-export const told = (facts: Facts, change: (agent: Agent) => Agent): Facts =>
+export const withAgents = (facts: Facts, change: (agent: Agent) => Agent): Facts =>
   Object.fromEntries(
     Object.entries(facts).map(([host, found]): [string, HostFacts] => [
       host,
       found.reachable && found.agent !== undefined ? { ...found, agent: change(found.agent) } : found,
     ]),
   );
-export const away = (facts: Facts, host: string): Facts => ({
+export const withUnreachable = (facts: Facts, host: string): Facts => ({
   ...facts,
   [host]: {
     host,
@@ -43,8 +43,8 @@ export const away = (facts: Facts, host: string): Facts => ({
   },
 });
 /** Returns the facts with these members reported as failed by the leader. */
-export const dead = (facts: Facts, ...names: string[]): Facts =>
-  told(facts, (agent) =>
+export const withDeadMembers = (facts: Facts, ...names: string[]): Facts =>
+  withAgents(facts, (agent) =>
     agent.members === undefined
       ? agent
       : {
@@ -56,14 +56,14 @@ export const dead = (facts: Facts, ...names: string[]): Facts =>
   );
 
 /** Six hosts, on which a document was applied; its Raft peers are its servers. */
-export function raised(topology: Topology): Facts {
+export function deployed(topology: Topology): Facts {
   const bare = bareFacts(topology);
   const applied = appliedFacts(topology, bare, planApply(topology, bare));
   const [datacenter] = topology.datacenters;
   const peers = (datacenter?.nodes ?? []).flatMap(({ role, host }) =>
     role === 'server' ? [`${topology.hosts.find(({ name }) => name === host)?.advertise}:8300`] : [],
   );
-  const facts = told(applied, (agent) => ({
+  const facts = withAgents(applied, (agent) => ({
     ...agent,
     peers,
     ...(agent.members === undefined ? {} : { autopilot: { minQuorum: peers.length } }),
@@ -71,15 +71,15 @@ export function raised(topology: Topology): Facts {
   return { ...bare, ...facts };
 }
 
-export const of = (plan: Plan, ...kinds: StepKind[]): Step[] =>
+export const stepsOfKind = (plan: Plan, ...kinds: StepKind[]): Step[] =>
   plan.steps.filter(({ action }) => kinds.includes(action.kind));
-export const asked = (plan: Plan): string[] =>
+export const issuesToResolve = (plan: Plan): string[] =>
   plan.issues.flatMap(({ severity, code }) => (severity === 'note' ? [] : [`${severity} ${code}`]));
 export const nodesThatLeave = (plan: Plan): string[] =>
-  of(plan, 'leave').map(({ action }) => (action.kind === 'leave' ? action.member : ''));
+  stepsOfKind(plan, 'leave').map(({ action }) => (action.kind === 'leave' ? action.member : ''));
 
 /** Whether a step runs only after another one. */
-export function follows(plan: Plan, later: Step | undefined, earlier: Step | undefined): boolean {
+export function runsAfter(plan: Plan, later: Step | undefined, earlier: Step | undefined): boolean {
   const seen = new Set<string>();
   const visit = (id: string): void => {
     if (seen.has(id)) return;

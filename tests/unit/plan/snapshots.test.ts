@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { desiredNodes, snapshotPlaces } from '../../../src/shared/desired/index.js';
+import { desiredNodes, snapshotPaths } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, outlineOf, planApply, planDestroy } from '../../../src/shared/plan/index.js';
@@ -26,17 +26,17 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { REAL } from '../store/real-snapshot.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
-import { KNOWN, of as stepsOf } from './secured.js';
+import { KNOWN, stepsOfKind as stepsOf } from './secured.js';
 
 const daily = threeServers({ dailySnapshots: 7 });
 const timers = ({ steps }: Plan) =>
   steps.flatMap(({ host, action }) => (action.kind === 'snapshot-timer' ? [{ host, ...action }] : []));
 
 /** As preflight finds the hosts after an apply: with the timer's files, and systemd's link to it. */
-function raised(topology: Topology): Facts {
+function deployed(topology: Topology): Facts {
   const bare = bareFacts(topology);
   const facts = appliedFacts(topology, bare, planApply(topology, bare));
-  const { link } = snapshotPlaces(topology.id, topology.workdir);
+  const { link } = snapshotPaths(topology.id, topology.workdir);
   return Object.fromEntries(
     desiredNodes(topology).map(({ host, snapshots }) => {
       const found = facts[host] as ReachableFacts;
@@ -58,7 +58,7 @@ describe('the timer for daily snapshots', () => {
     expect(timers(plan)).toHaveLength(3);
     const times = desiredNodes(daily).map(({ snapshots }) => snapshots?.at);
     expect(new Set(times).size).toBe(3);
-    expect(changeCount(planApply(daily, raised(daily)))).toBe(0);
+    expect(changeCount(planApply(daily, deployed(daily)))).toBe(0);
     expect(readTopology(serialiseTopology(daily)).topology).toEqual(daily);
   });
 
@@ -81,19 +81,19 @@ describe('the timer for daily snapshots', () => {
 
   it('is added to a running cluster, and stopped there, only by its own steps', () => {
     const plain = threeServers();
-    expect(changeCount(planApply(plain, raised(plain)))).toBe(0);
-    const added = planApply(daily, raised(plain));
+    expect(changeCount(planApply(plain, deployed(plain)))).toBe(0);
+    const added = planApply(daily, deployed(plain));
     const changing = added.steps
       .map(({ action }) => action.kind)
       .filter((kind) => STEP_KINDS[kind].changesHost);
     expect(new Set(changing)).toEqual(new Set(['file', 'snapshot-timer']));
-    const removed = planApply(plain, raised(daily));
+    const removed = planApply(plain, deployed(daily));
     expect(timers(removed).map(({ on, folder }) => ({ on, folder }))).toEqual(
       Array(3).fill({ on: false, folder: undefined }),
     );
     expect(removed.steps.filter(({ action }) => action.kind === 'file-remove')).toHaveLength(9);
-    const { script } = snapshotPlaces(plain.id, plain.workdir);
-    const interrupted = Object.entries(raised(daily)).map(([host, facts]) => {
+    const { script } = snapshotPaths(plain.id, plain.workdir);
+    const interrupted = Object.entries(deployed(daily)).map(([host, facts]) => {
       const { workdir } = facts as ReachableFacts;
       const files = workdir.files.filter(({ path }) => path === script || !path.includes('snapshot'));
       return [host, { ...facts, workdir: { ...workdir, files } }];
@@ -140,7 +140,7 @@ describe('the timer for daily snapshots', () => {
   });
 
   it('replaces those files only with another change on their host', () => {
-    const facts = raised(daily);
+    const facts = deployed(daily);
     const { workdir, containers } = facts['docker01'] as ReachableFacts;
     const files = workdir.files.map((file) => {
       const content = released[0]?.files.find(({ path }) => path === file.path)?.content;
@@ -149,7 +149,7 @@ describe('the timer for daily snapshots', () => {
     const old = { ...(facts['docker01'] as ReachableFacts), workdir: { ...workdir, files } };
     expect(changeCount(planApply(daily, { ...facts, docker01: old }))).toBe(0);
     const stopped = { ...old, containers: containers.map((container) => ({ ...container, running: false })) };
-    const { script, service } = snapshotPlaces(daily.id, daily.workdir);
+    const { script, service } = snapshotPaths(daily.id, daily.workdir);
     const { steps } = planApply(daily, { ...facts, docker01: stopped });
     expect(steps.flatMap(({ action }) => (action.kind === 'file' ? action.path : []))).toEqual([
       script,
@@ -175,24 +175,24 @@ describe('the timer for daily snapshots', () => {
 
   it('is removed with the cluster; its snapshots too, unless the data is kept', () => {
     const folders = (keepData: boolean) =>
-      timers(planDestroy(daily, raised(daily), { keepData })).map(({ folder }) => folder);
+      timers(planDestroy(daily, deployed(daily), { keepData })).map(({ folder }) => folder);
     expect(folders(false)).toEqual(Array(3).fill('/opt/consul/snapshots'));
     expect(folders(true)).toEqual(Array(3).fill(undefined));
     const losses = (keepData: boolean) =>
-      outlineOf(planDestroy(daily, raised(daily), { keepData })).filter(({ lasting }) => lasting);
+      outlineOf(planDestroy(daily, deployed(daily), { keepData })).filter(({ lasting }) => lasting);
     expect(losses(false).map(({ text }) => english(text))).toContain(
       'Deletes the daily snapshots on docker01, docker02, docker03: this cannot be undone.',
     );
     expect(losses(true)).toEqual([]);
     const plain = threeServers();
-    expect(timers(planDestroy(plain, raised(plain)))).toEqual([]);
+    expect(timers(planDestroy(plain, deployed(plain)))).toEqual([]);
   });
 
   it('leaves a record of its snapshots when it is stopped, so that destroy removes them', () => {
     const plain = threeServers();
     const run = (facts: Facts) =>
       appliedFacts(plain, facts as Record<string, ReachableFacts>, planApply(plain, facts));
-    const stopped = run(raised(daily));
+    const stopped = run(deployed(daily));
     // Starting a container writes the record again.
     const without = Object.entries(stopped).map(([host, facts]) => [host, { ...facts, containers: [] }]);
     const later = run(Object.fromEntries(without));
@@ -205,7 +205,7 @@ describe('the timer for daily snapshots', () => {
   it('overwrites no file of others', () => {
     const bare = bareFacts(daily);
     const docker01 = bare['docker01'] as ReachableFacts;
-    const { script } = snapshotPlaces(daily.id, daily.workdir);
+    const { script } = snapshotPaths(daily.id, daily.workdir);
     const files = [{ path: script, mode: 0o755, sha256: sha256Hex('theirs') }];
     const plan = planApply(daily, {
       ...bare,

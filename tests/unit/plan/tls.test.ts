@@ -11,7 +11,7 @@ import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, type PlanSecrets, planApply } from '../../../src/shared/plan/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
-import { blockers, kinds, knowing, of, STAGES, VALUES } from './secured.js';
+import { blockers, kinds, knowing, STAGES, stepsOfKind, VALUES } from './secured.js';
 
 describe('TLS', () => {
   const tls = threeServers({ secure: { ...NOT_SECURED, gossip: true, tls: true } });
@@ -74,7 +74,7 @@ describe('TLS', () => {
       action.kind === 'secret-file' && host === 'docker01' ? [action.path.split('/').at(-1)] : [],
     );
     expect(paths).toEqual(['ca.pem', 'agent.pem', 'agent-key.pem', 'secret.json']);
-    expect(of(plan, 'container-restart')).toEqual([]);
+    expect(stepsOfKind(plan, 'container-restart')).toEqual([]);
     for (const value of Object.values(values)) expect(JSON.stringify(plan)).not.toContain(value);
     expect(planApply(tls, bareFacts(tls), { secrets: { rotate: false, digest: () => undefined } }).id).toBe(
       plan.id,
@@ -98,13 +98,13 @@ describe('TLS', () => {
       false,
       true,
     ]);
-    expect(of(plan, 'container-restart')).toHaveLength(9);
+    expect(stepsOfKind(plan, 'container-restart')).toHaveLength(9);
   });
 
   it('goes on from where it stopped', () => {
     const plan = planApply(tls, facts(3, 2), { secrets: known });
-    expect(of(plan, 'container-restart')).toHaveLength(3);
-    expect(of(plan, 'secret-file')).toHaveLength(3);
+    expect(stepsOfKind(plan, 'container-restart')).toHaveLength(3);
+    expect(stepsOfKind(plan, 'secret-file')).toHaveLength(3);
   });
 
   it('renews a certificate by a reload, and nothing is restarted', () => {
@@ -114,8 +114,10 @@ describe('TLS', () => {
     };
     const plan = planApply(tls, facts(3, 3), { secrets: late });
     expect(kinds(plan).filter((kind) => kind === 'secret-file')).toHaveLength(2);
-    expect(of(plan, 'agent-reload').map(({ node }) => node)).toEqual(['node2']);
-    expect([...of(plan, 'container-restart'), ...of(plan, 'container-replace')]).toEqual([]);
+    expect(stepsOfKind(plan, 'agent-reload').map(({ node }) => node)).toEqual(['node2']);
+    expect([...stepsOfKind(plan, 'container-restart'), ...stepsOfKind(plan, 'container-replace')]).toEqual(
+      [],
+    );
   });
 
   it('refuses a CA that the hosts do not trust, one that is lost here, and being turned off', () => {

@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../src/shared/plan/facts.js';
-import { planImages, type UpgradeWay, upgradeWay } from '../../../src/shared/plan/index.js';
+import { planImages, planUpgradePath, type UpgradePath } from '../../../src/shared/plan/index.js';
 import { imageAt } from '../../../src/shared/plan/upgrade.js';
-import { said } from '../../../src/shared/text/index.js';
+import { renderMessages } from '../../../src/shared/text/index.js';
 import { bareFacts, threeServers } from './fixture.js';
 
 const FULL = { gossip: true, tls: true, acl: true };
 
 const running = (...versions: readonly string[]): readonly string[] => versions;
 
-const stopsOf = ({ stops }: UpgradeWay): readonly string[] => stops.map(({ version }) => version);
+const stopsOf = ({ stops }: UpgradePath): readonly string[] => stops.map(({ version }) => version);
 
 describe('the way of an upgrade', () => {
   it('has every stop that Consul asks for, each with the document’s repository', () => {
     const topology = threeServers({ image: 'registry.example:5000/hashicorp/consul:1.8.7' });
-    const way = upgradeWay(topology, running('1.8.7'), '1.14.11');
-    expect(stopsOf(way)).toEqual(['1.10.12', '1.12.9', '1.14.11']);
-    expect(way.stops[1]?.image).toBe('registry.example:5000/hashicorp/consul:1.12.9');
+    const upgradePath = planUpgradePath(topology, running('1.8.7'), '1.14.11');
+    expect(stopsOf(upgradePath)).toEqual(['1.10.12', '1.12.9', '1.14.11']);
+    expect(upgradePath.stops[1]?.image).toBe('registry.example:5000/hashicorp/consul:1.12.9');
   });
 
   it('says what changes for this cluster, at the stop that crosses it', () => {
@@ -25,33 +25,35 @@ describe('the way of an upgrade', () => {
       agentOptions: ['-join=192.0.2.1', '-log-level=debug'],
       secure: FULL,
     });
-    const { stops } = upgradeWay(topology, running('1.8.7'), '1.16.6', { tokens: ['old app'] });
-    const told = Object.fromEntries(stops.map(({ version, changes }) => [version, said(changes).join('\n')]));
-    expect(told['1.12.9']).toContain('stop working with 1.11: old app');
-    expect(told['1.14.11']).toContain('port 8503');
-    expect(told['1.16.6']).toContain('-join is deprecated: use -retry-join');
-    expect(JSON.stringify(told)).not.toContain('log-level');
+    const { stops } = planUpgradePath(topology, running('1.8.7'), '1.16.6', { tokens: ['old app'] });
+    const reportedVersions = Object.fromEntries(
+      stops.map(({ version, changes }) => [version, renderMessages(changes).join('\n')]),
+    );
+    expect(reportedVersions['1.12.9']).toContain('stop working with 1.11: old app');
+    expect(reportedVersions['1.14.11']).toContain('port 8503');
+    expect(reportedVersions['1.16.6']).toContain('-join is deprecated: use -retry-join');
+    expect(JSON.stringify(reportedVersions)).not.toContain('log-level');
     for (const legacy of [undefined, { tokens: [] }]) {
-      const without = upgradeWay(topology, running('1.8.7'), '1.12.9', legacy);
-      expect(JSON.stringify(said(without))).not.toContain('stop working');
+      const without = planUpgradePath(topology, running('1.8.7'), '1.12.9', legacy);
+      expect(JSON.stringify(renderMessages(without))).not.toContain('stop working');
     }
   });
 
   it('continues an interrupted one, and has no stop where all is done', () => {
     const between = threeServers({ image: 'hashicorp/consul:1.10.12' });
-    expect(stopsOf(upgradeWay(between, running('1.10.12', '1.8.7', '1.8.7'), '1.12.9'))).toEqual([
+    expect(stopsOf(planUpgradePath(between, running('1.10.12', '1.8.7', '1.8.7'), '1.12.9'))).toEqual([
       '1.10.12',
       '1.12.9',
     ]);
-    expect(stopsOf(upgradeWay(between, running('1.10.12'), '1.10.12'))).toEqual([]);
+    expect(stopsOf(planUpgradePath(between, running('1.10.12'), '1.10.12'))).toEqual([]);
     // No agent has reached the intermediate version that the document names.
     const mirrored = threeServers({ image: 'registry.example/library/consul:1.10.12' });
-    expect(upgradeWay(mirrored, running('1.8.7'), '1.12.9').stops).toMatchObject([
+    expect(planUpgradePath(mirrored, running('1.8.7'), '1.12.9').stops).toMatchObject([
       { image: 'registry.example/library/consul:1.10.12' },
       { image: 'registry.example/library/consul:1.12.9' },
     ]);
     // Only the document is behind.
-    expect(stopsOf(upgradeWay(between, running('1.12.9'), '1.12.9'))).toEqual(['1.12.9']);
+    expect(stopsOf(planUpgradePath(between, running('1.12.9'), '1.12.9'))).toEqual(['1.12.9']);
   });
 
   it.each([
@@ -60,12 +62,12 @@ describe('the way of an upgrade', () => {
     ['latest', 'hashicorp/consul:1.20.1', 'not a full Consul version'],
     ['1.22.7', 'registry.example/tools:7', 'is not its Consul version'],
   ])('refuses %s from %s', (to, image, why) => {
-    expect(() => upgradeWay(threeServers({ image }), running('1.20.1'), to)).toThrow(why);
+    expect(() => planUpgradePath(threeServers({ image }), running('1.20.1'), to)).toThrow(why);
   });
 
   it('refuses a Consul whose data no later one reads', () => {
     const old = threeServers({ image: 'progrium/consul' });
-    expect(() => upgradeWay(old, running('0.5.2'), '1.8.19')).toThrow('create a new cluster');
+    expect(() => planUpgradePath(old, running('0.5.2'), '1.8.19')).toThrow('create a new cluster');
   });
 
   it('keeps what the tag says beside the version', () => {

@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { desiredNodes, templateOf } from '../../../src/shared/desired/index.js';
 import { checkHosts } from '../../../src/shared/plan/checks/index.js';
+import { discoveredSettings } from '../../../src/shared/plan/discovered.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { foundOf } from '../../../src/shared/plan/found.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
-import { said } from '../../../src/shared/text/index.js';
+import { renderMessages } from '../../../src/shared/text/index.js';
 import { NOT_SECURED, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
@@ -25,7 +25,7 @@ const having = (topology: Topology, image: Partial<NonNullable<ReachableFacts['i
   );
 const codes = (plan: Plan): string[] => plan.issues.map(({ code }) => code);
 const template = (topology: Topology, facts: Facts): string => {
-  const secret = desiredNodes(topology, foundOf(topology, facts))[0]?.secret;
+  const secret = desiredNodes(topology, discoveredSettings(topology, facts))[0]?.secret;
   return secret === undefined ? '' : templateOf(secret);
 };
 
@@ -45,9 +45,9 @@ describe('a tag without a version', () => {
     expect(blockers(plan)).toEqual(expect.arrayContaining(Array(3).fill('version-unknown')));
     expect(kinds(plan)).not.toContain('container-run');
     const open = threeServers({ image: PROD });
-    const told = planApply(open, bareFacts(open));
-    expect(blockers(told)).toEqual([]);
-    expect(said(told.issues.find(({ code }) => code === 'version-unknown'))).toMatchObject({
+    const reported = planApply(open, bareFacts(open));
+    expect(blockers(reported)).toEqual([]);
+    expect(renderMessages(reported.issues.find(({ code }) => code === 'version-unknown'))).toMatchObject({
       severity: 'warning',
       message: expect.stringContaining('docker01, docker02, docker03'),
     });
@@ -59,7 +59,7 @@ describe('a tag without a version', () => {
   it('is that of the other hosts, where one has not got the image yet', () => {
     const facts = { ...bareFacts(topology) };
     const [first] = Object.values(having(topology, { consulVersion: '1.11.11' }));
-    const found = foundOf(topology, { ...facts, docker01: first } as Facts);
+    const found = discoveredSettings(topology, { ...facts, docker01: first } as Facts);
     expect([...found.values()].map(({ version }) => version)).toEqual(Array(3).fill('1.11.11'));
   });
 
@@ -67,9 +67,9 @@ describe('a tag without a version', () => {
     const open = threeServers({ image: PROD });
     const bare = bareFacts(open);
     const done = appliedFacts(open, bare, planApply(open, bare));
-    expect(foundOf(open, done).get('docker01')?.version).toBe('1.20.1');
+    expect(discoveredSettings(open, done).get('docker01')?.version).toBe('1.20.1');
     const next = { ...open, image: 'registry.example/consul:next' };
-    expect(foundOf(next, done).get('docker01')?.version).toBeUndefined();
+    expect(discoveredSettings(next, done).get('docker01')?.version).toBeUndefined();
   });
 });
 
@@ -79,7 +79,7 @@ describe('a cluster whose image has no version in its tag', () => {
     const bare = having(topology, { consulVersion: '1.11.11' });
     const plan = planApply(topology, bare);
     expect(JSON.stringify(plan.steps)).not.toContain('-auto-reload-config');
-    expect(said(plan.issues)).toContainEqual(
+    expect(renderMessages(plan.issues)).toContainEqual(
       expect.objectContaining({
         code: 'option-unknown',
         message:
@@ -102,7 +102,7 @@ describe('an upgrade', () => {
 
   it('has no way back, which is said once; no other change says so', () => {
     const notes = (plan: Plan) =>
-      plan.issues.filter(({ code }) => code === 'upgrade').map((issue) => said(issue));
+      plan.issues.filter(({ code }) => code === 'upgrade').map((issue) => renderMessages(issue));
     expect(notes(upgraded('hashicorp/consul:1.21.4'))).toEqual([
       expect.objectContaining({
         severity: 'note',
@@ -211,7 +211,7 @@ describe('an upgrade', () => {
       ]),
     );
     expect(
-      said(upgraded('hashicorp/consul:1.22.7', old).issues).map(({ message }) => message),
+      renderMessages(upgraded('hashicorp/consul:1.22.7', old).issues).map(({ message }) => message),
     ).toContainEqual(
       expect.stringContaining(
         'upgrade through 1.10.12, then 1.12.9, then 1.14.11, then 1.16.6, then 1.18.2, then 1.20.6, then 1.22.7',
@@ -291,7 +291,7 @@ describe('a tag that moves', () => {
     'registry.example:5000/consul',
     'hashicorp/consul-enterprise:1.21-ent',
   ])('%s is noted once, with what to do', (image) => {
-    expect(said(noted(image))).toEqual([
+    expect(renderMessages(noted(image))).toEqual([
       expect.objectContaining({
         severity: 'note',
         message: expect.stringContaining(`${image} is not a full version`),
@@ -341,7 +341,7 @@ describe('a tag of someone’s own numbering', () => {
     const refused = planApply(topology, bareFacts(topology)).issues.find(
       ({ code }) => code === 'secure-version',
     );
-    expect(said(refused?.hint)).toContain('load the image on the hosts');
+    expect(renderMessages(refused?.hint)).toContain('load the image on the hosts');
     const [known, ...others] = Object.entries(bareFacts(topology));
     const image = { reference: topology.image, present: true, consulVersion: '1.21.4' };
     const facts = Object.fromEntries([[known?.[0], { ...known?.[1], image }], ...others]) as Facts;
@@ -354,7 +354,7 @@ describe('DNS on port 53 of an image under a mirror’s path', () => {
   const dns = { containers: true, hosts: false, search: [], upstream: ['192.0.2.53'] };
   const topology = threeServers({ image: 'registry.example/mirror/consul:1.21.4', dns });
   const env = (facts: Facts): readonly string[] =>
-    desiredNodes(topology, foundOf(topology, facts))[0]?.container.env ?? [];
+    desiredNodes(topology, discoveredSettings(topology, facts))[0]?.container.env ?? [];
 
   it.each([{ official: true as const }, {}])(
     'is allowed from the first apply on, which pulls the image; nothing is left to do then: %j',

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { checkHosts } from '../../../src/shared/plan/checks/index.js';
 import type { ContainerFacts, HostFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
-import { planApply, stoppers } from '../../../src/shared/plan/index.js';
-import { said } from '../../../src/shared/text/index.js';
+import { blockingIssues, planApply } from '../../../src/shared/plan/index.js';
+import { renderMessages } from '../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 
@@ -188,7 +188,7 @@ describe('checkHosts', () => {
     expect(findings(change, topology)).toEqual(expected);
     // What the check calls a blocker stops the plan.
     const plan = planApply({ ...TOPOLOGY, ...topology }, { h1: { ...GOOD, ...change } });
-    if (expected.some((finding) => finding.endsWith('blocker'))) expect(stoppers(plan)).not.toEqual([]);
+    if (expected.some((finding) => finding.endsWith('blocker'))) expect(blockingIssues(plan)).not.toEqual([]);
   });
 
   it('takes an adopted container, and its data, for what they are', () => {
@@ -228,7 +228,7 @@ describe('checkHosts', () => {
   it('shows why Docker cannot be used, with what to do', () => {
     const problem = { code: 'docker-denied', message: 'denied', hint: 'usermod', retryable: false } as const;
     const rows = checkHosts(TOPOLOGY, { h1: { ...WITHOUT_DOCKER, dockerProblem: problem } });
-    expect(said(rows).find((row) => row.check === 'docker')).toEqual({
+    expect(renderMessages(rows).find((row) => row.check === 'docker')).toEqual({
       host: 'h1',
       check: 'docker',
       severity: 'blocker',
@@ -247,7 +247,7 @@ describe('checkHosts', () => {
       jump: { ...WITHOUT_DOCKER, host: 'jump', root: 'none' },
     });
     expect(
-      said(rows.filter((row) => row.severity === 'blocker')).map((row) => [row.host, row.message]),
+      renderMessages(rows.filter((row) => row.severity === 'blocker')).map((row) => [row.host, row.message]),
     ).toEqual([['h1', 'no answer']]);
     expect(rows.some((row) => row.host === 'jump' && row.check === 'docker')).toBe(false);
   });

@@ -18,14 +18,14 @@ describe('the clock of a host', () => {
     vi.advanceTimersByTime(300);
     watch.asked();
     // The first response arrives after the second request was sent, but still took 300 ms.
-    watch.came(line(START + 250 + 2000));
+    watch.receive(line(START + 250 + 2000));
     expect(watch.best).toEqual({ latencyMs: 300, clockOffsetMs: 2100 });
     vi.advanceTimersByTime(20);
-    watch.came(line(START + 310 + 2000).slice(0, 9));
+    watch.receive(line(START + 310 + 2000).slice(0, 9));
     vi.advanceTimersByTime(0);
-    watch.came(`${line(START + 310 + 2000).slice(9)}kernel=6.1\n`);
+    watch.receive(`${line(START + 310 + 2000).slice(9)}kernel=6.1\n`);
     expect(watch.best).toEqual({ latencyMs: 20, clockOffsetMs: 2000 });
-    watch.came(line(START));
+    watch.receive(line(START));
     expect(watch.best.clockOffsetMs).toBe(2000);
   });
 
@@ -33,15 +33,15 @@ describe('the clock of a host', () => {
     const watch = new ClockWatch();
     watch.begin();
     vi.advanceTimersByTime(10);
-    watch.came(line(START + 5));
+    watch.receive(line(START + 5));
     watch.asked();
     vi.advanceTimersByTime(100);
-    watch.came(line(START + 110));
+    watch.receive(line(START + 110));
     expect(watch.best).toEqual({ latencyMs: 10, clockOffsetMs: 0 });
     vi.advanceTimersByTime(60_000);
     watch.begin();
     vi.advanceTimersByTime(4);
-    watch.came(line(START + 60_112));
+    watch.receive(line(START + 60_112));
     expect(watch.best).toEqual({ latencyMs: 4, clockOffsetMs: 0 });
   });
 
@@ -50,15 +50,15 @@ describe('the clock of a host', () => {
     expect(watch.best).toEqual({ latencyMs: 0, clockOffsetMs: 0 });
     watch.begin();
     vi.advanceTimersByTime(7);
-    watch.came('date: not found\n');
+    watch.receive('date: not found\n');
     expect(watch.best).toEqual({ latencyMs: 7, clockOffsetMs: 0 });
   });
   it('is not searched for in endless output', () => {
     const watch = new ClockWatch();
     watch.begin();
     vi.advanceTimersByTime(7);
-    watch.came('x'.repeat(5000));
-    watch.came(`\n${line(START)}`);
+    watch.receive('x'.repeat(5000));
+    watch.receive(`\n${line(START)}`);
     expect(watch.best).toEqual({ latencyMs: 0, clockOffsetMs: 0 });
   });
 });

@@ -4,7 +4,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseFiles } from '../../../src/main/cluster/preflight/parse.js';
-import { LOOK_SCRIPT } from '../../../src/main/cluster/preflight/script.js';
+import { PREFLIGHT_SCRIPT } from '../../../src/main/cluster/preflight/script.js';
 import { sections } from '../../../src/main/host/firewall/sections.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { temporaryFolder } from '../../temporary.js';
@@ -27,7 +27,7 @@ describe('a look at files with secrets', () => {
     const { stdout } = spawnSync(
       '/bin/sh',
       ['-s', '--', folder, '198.18.0.2', 'no', '/none', '2', secret, plain],
-      { input: LOOK_SCRIPT, encoding: 'utf8', env: { PATH: join(folder, 'bin') } },
+      { input: PREFLIGHT_SCRIPT, encoding: 'utf8', env: { PATH: join(folder, 'bin') } },
     );
     expect(stdout).not.toContain(key);
     expect(parseFiles(sections(stdout), [secret, plain])).toEqual([

@@ -1,7 +1,7 @@
 /** What a container was started with, and what of it comes from the engine or the image. */
 import type Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
-import { beyondDocument, dataPlace } from '../../../src/main/cluster/preflight/run-options.js';
+import { dataLocation, unsupportedOptions } from '../../../src/main/cluster/preflight/run-options.js';
 import { IMAGE, inspected } from '../cluster/made-by-hand.js';
 
 type Info = Docker.ContainerInspectInfo;
@@ -21,7 +21,7 @@ function beyond({ host = {}, config = {}, image = {}, engine = ENGINE }: Given):
     Config: { ...info.Config, ...config },
     HostConfig: { ...info.HostConfig, ...host },
   } as Info;
-  return beyondDocument(changed, { Config: { ...IMAGE.Config, ...image } }, engine);
+  return unsupportedOptions(changed, { Config: { ...IMAGE.Config, ...image } }, engine);
 }
 
 /** HostConfig after `docker run -d --net=host --restart always`: what the engines fill in where nothing is asked for. */
@@ -143,7 +143,7 @@ it('data in memory is lost with its container', () => {
     RW: true,
     Propagation: '',
   };
-  expect(dataPlace({ Mounts: [mount] as Info['Mounts'] }, '/consul/data')).toBeUndefined();
+  expect(dataLocation({ Mounts: [mount] as Info['Mounts'] }, '/consul/data')).toBeUndefined();
 });
 
 describe('variables and mounts', () => {
@@ -151,6 +151,6 @@ describe('variables and mounts', () => {
     const info = inspected({ name: 'consul', command: ['agent', '-server'], agent: null }, 1);
     const Mounts = ['/b', '/a'].map((path) => ({ Type: 'bind', Source: path, Destination: path, RW: true }));
     const shuffled = { ...info, Mounts, Config: { ...info.Config, Env: ['B=1', 'A=1'] } } as Info;
-    expect(beyondDocument(shuffled, IMAGE, ENGINE)).toEqual(['-e A', '-e B', '-v /a:/a', '-v /b:/b']);
+    expect(unsupportedOptions(shuffled, IMAGE, ENGINE)).toEqual(['-e A', '-e B', '-v /a:/a', '-v /b:/b']);
   });
 });

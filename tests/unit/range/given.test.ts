@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { writeImageArchive } from '../../../src/main/range/archive.js';
-import { tagOf, versionedName, versionSaid } from '../../../src/main/range/consul-version.js';
+import { parseConsulVersion, tagOf, versionedName } from '../../../src/main/range/consul-version.js';
 import { ARCHITECTURE, elfProblem, readGiven } from '../../../src/main/range/given-files.js';
 import { english } from '../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../temporary.js';
@@ -109,13 +109,13 @@ describe('readGiven', () => {
   });
 });
 
-describe('versionSaid', () => {
+describe('parseConsulVersion', () => {
   it('reads what every Consul prints, and nothing else', () => {
-    expect(versionSaid('Consul v0.5.2\nConsul Protocol: 2 (Understands back to: 1)')).toBe('0.5.2');
-    expect(versionSaid('Consul v1.8.7+dfsg1\nRevision x')).toBe('1.8.7+dfsg1');
-    expect(versionSaid('==> warning\nConsul v1.22.0-dev\nRevision 3a\n')).toBe('1.22.0-dev');
-    expect(versionSaid('true (GNU coreutils) 9.1')).toBeNull();
-    expect(versionSaid('Consul Template v0.30.0')).toBeNull();
+    expect(parseConsulVersion('Consul v0.5.2\nConsul Protocol: 2 (Understands back to: 1)')).toBe('0.5.2');
+    expect(parseConsulVersion('Consul v1.8.7+dfsg1\nRevision x')).toBe('1.8.7+dfsg1');
+    expect(parseConsulVersion('==> warning\nConsul v1.22.0-dev\nRevision 3a\n')).toBe('1.22.0-dev');
+    expect(parseConsulVersion('true (GNU coreutils) 9.1')).toBeNull();
+    expect(parseConsulVersion('Consul Template v0.30.0')).toBeNull();
     expect(tagOf('1.8.7+ent')).toBe('1.8.7-ent');
   });
 });

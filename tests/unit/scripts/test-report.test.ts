@@ -2,12 +2,12 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Stop } from '../../../scripts/lib/run.mjs';
 import { TestReport } from '../../../scripts/lib/test-report.mjs';
 
-let said: string[];
+let output: string[];
 let complained: unknown[];
 beforeEach(() => {
-  said = [];
+  output = [];
   complained = [];
-  vi.spyOn(console, 'log').mockImplementation((line: string) => void said.push(line));
+  vi.spyOn(console, 'log').mockImplementation((line: string) => void output.push(line));
   vi.spyOn(console, 'error').mockImplementation((line: unknown) => void complained.push(line));
 });
 afterEach(() => {
@@ -24,13 +24,13 @@ describe('the account of a test run', () => {
   it('ends with the counts where all is well', async () => {
     const report = new TestReport();
     expect(await report.run('all', () => report.part('one', good))).toBe(0);
-    expect(said.at(-1)).toBe('0 passed, 0 failed');
+    expect(output.at(-1)).toBe('0 passed, 0 failed');
   });
 
   it.each([
     ['a part cannot do what it is for', new Stop('no Docker'), '\nno Docker'],
     ['a part throws', new TypeError('x is no function'), expect.any(TypeError)],
-  ])('ends with them where %s, and with what it said', async (_name, error, told) => {
+  ])('ends with them where %s, and with what it said', async (_name, error, reported) => {
     const report = new TestReport();
     const after = vi.fn(good);
     const code = await report.run('all', async () => {
@@ -39,17 +39,17 @@ describe('the account of a test run', () => {
     });
     expect(code).toBe(1);
     expect(after).not.toHaveBeenCalled();
-    expect(complained).toEqual([told]);
-    expect(said).toContain(`one: ${error.message}`);
-    expect(said.at(-1)).toBe('0 passed, 1 failed');
+    expect(complained).toEqual([reported]);
+    expect(output).toContain(`one: ${error.message}`);
+    expect(output.at(-1)).toBe('0 passed, 1 failed');
   });
 
   it('ends with them where something fails between the parts, or the times cannot be kept', async () => {
     vi.stubEnv('RAFTYARD_TEST_TIMES', '/nowhere/at/all');
     const report = new TestReport();
     expect(await report.run('all', fails(new Error('out of order')))).toBe(1);
-    expect(said).toContain('Outside of all parts: out of order');
-    expect(said.at(-1)).toBe('0 passed, 1 failed');
+    expect(output).toContain('Outside of all parts: out of order');
+    expect(output.at(-1)).toBe('0 passed, 1 failed');
   });
 
   it('counts a clean-up that fails beside what failed before it', async () => {
@@ -62,7 +62,7 @@ describe('the account of a test run', () => {
       }
     });
     expect(code).toBe(1);
-    expect(said).toEqual(expect.arrayContaining(['tests', 'clean-up: it is still there']));
-    expect(said.at(-1)).toBe('0 passed, 2 failed');
+    expect(output).toEqual(expect.arrayContaining(['tests', 'clean-up: it is still there']));
+    expect(output.at(-1)).toBe('0 passed, 2 failed');
   });
 });

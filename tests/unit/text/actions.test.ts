@@ -4,9 +4,9 @@ import {
   english,
   format,
   loadLanguage,
+  mergeTexts,
   msg,
   suggest,
-  together,
   withoutCommands,
 } from '../../../src/shared/text/index.js';
 
@@ -30,7 +30,7 @@ describe('a hint with actions', () => {
   it('keeps its actions inside another message, through IPC, and when findings are merged', () => {
     const outer = structuredClone(msg`${'docker01'}: ${[hint, hint]}`);
     expect(actionsOf(outer)).toEqual(['restore-kit', 'acl-reset']);
-    expect(actionsOf(together([{ text: outer, own: ['docker01'] }]))).toEqual(['restore-kit', 'acl-reset']);
+    expect(actionsOf(mergeTexts([{ text: outer, own: ['docker01'] }]))).toEqual(['restore-kit', 'acl-reset']);
   });
 
   it('is a complete sentence without the commands that the window replaces', () => {

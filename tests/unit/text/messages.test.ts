@@ -3,7 +3,15 @@ import { join } from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { hasWords, messagesIn, valuesOf } from '../../../scripts/lib/messages.mjs';
-import { english, format, msg, plural, said, strong, together } from '../../../src/shared/text/index.js';
+import {
+  english,
+  format,
+  mergeTexts,
+  msg,
+  plural,
+  renderMessages,
+  strong,
+} from '../../../src/shared/text/index.js';
 import { zh } from '../../../src/shared/text/zh/index.js';
 
 const source = join(import.meta.dirname, '../../../src');
@@ -44,14 +52,17 @@ describe('messages', () => {
   });
 
   it('name everything that they speak of once they are one', () => {
-    const told = ['node1', 'node2'].map((own) => ({ text: msg`this restarts ${[own, 'web']}`, own: [own] }));
-    expect(english(together(told))).toBe('this restarts node1, node2, web');
+    const reported = ['node1', 'node2'].map((own) => ({
+      text: msg`this restarts ${[own, 'web']}`,
+      own: [own],
+    }));
+    expect(english(mergeTexts(reported))).toBe('this restarts node1, node2, web');
   });
 
   it('stay messages on their way to another process', () => {
     const message = structuredClone(msg`${2} of ${3}`);
     expect(english(message)).toBe('2 of 3');
-    expect(said({ hosts: [{ message }], at: 1, none: null })).toEqual({
+    expect(renderMessages({ hosts: [{ message }], at: 1, none: null })).toEqual({
       hosts: [{ message: '2 of 3' }],
       at: 1,
       none: null,
@@ -68,7 +79,7 @@ describe('messages', () => {
       ['Plan', '计划'],
       ['Plan{#verb}', '生成计划'],
     ]);
-    expect(said([msg`Plan`, msg`Plan{#verb}`], catalogue)).toEqual(['计划', '生成计划']);
+    expect(renderMessages([msg`Plan`, msg`Plan{#verb}`], catalogue)).toEqual(['计划', '生成计划']);
     expect(english(msg`Plan{#verb}`)).toBe('Plan');
     expect(english(msg`Plan ${'{#verb}'}`)).toBe('Plan {#verb}');
   });

@@ -1,6 +1,6 @@
 /** A valid document for tests to break, and compact views of the findings. */
 import { parseDocument } from 'yaml';
-import { type Said, said } from '../../../src/shared/text/index.js';
+import { type Rendered, renderMessages } from '../../../src/shared/text/index.js';
 import { type Finding, readTopology } from '../../../src/shared/topology/index.js';
 
 export const GOOD = `raftyard: 1
@@ -36,13 +36,13 @@ export function spoil(path: readonly (string | number)[], value: unknown): strin
 export const codes = (text: string): string[] => readTopology(text).findings.map((f) => f.code);
 
 /** The one finding of a code, its message in English; fails where there are none or several. */
-export function only(text: string, code: string): Said<Finding> {
+export function only(text: string, code: string): Rendered<Finding> {
   const found = readTopology(text).findings.filter((f) => f.code === code);
   const [first] = found;
   if (first === undefined || found.length !== 1) {
     throw new Error(`${found.length} × ${code} in ${JSON.stringify(codes(text))}`);
   }
-  return said(first);
+  return renderMessages(first);
 }
 
 /** Returns the text at a finding's position. */

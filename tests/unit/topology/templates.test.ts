@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import {
   canBeSecure,
+  FULLY_SECURED,
   fromTemplate,
   hostsOf,
   NOT_SECURED,
   readTopology,
   TEMPLATE_SHAPES,
   TEMPLATES,
-  WHOLLY_SECURED,
 } from '../../../src/shared/topology/index.js';
 
 const addresses = (count: number) => Array.from({ length: count }, (_, i) => `192.0.2.${i + 1}`);
@@ -45,7 +45,7 @@ describe.each(TEMPLATES)('template %s', (template) => {
     const secure = (text: string) => readTopology(text).topology?.secure;
     const possible = canBeSecure(template);
     expect(possible).toBe(template !== 'tutorial');
-    expect(secure(fromTemplate(template, addressed))).toEqual(possible ? WHOLLY_SECURED : NOT_SECURED);
+    expect(secure(fromTemplate(template, addressed))).toEqual(possible ? FULLY_SECURED : NOT_SECURED);
     expect(secure(fromTemplate(template, { ...addressed, secure: false }))).toEqual(NOT_SECURED);
   });
 

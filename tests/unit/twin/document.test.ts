@@ -2,10 +2,10 @@
 import { expect, it } from 'vitest';
 import { serversIn, twinOf } from '../../../src/main/twin/twin.js';
 import {
+  FULLY_SECURED,
   newTopology,
   readTopology,
   serialiseTopology,
-  WHOLLY_SECURED,
 } from '../../../src/shared/topology/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
 import { threeServers } from '../plan/fixture.js';
@@ -25,7 +25,7 @@ const nodes = (name: string, role: Node['role']): readonly Node[] =>
 /** Two datacenters with every setting that refers to other machines. */
 const cluster: Topology = {
   ...plain,
-  secure: { ...WHOLLY_SECURED, gossip: false },
+  secure: { ...FULLY_SECURED, gossip: false },
   pull: { mirror: 'registry.example:5000' },
   agentOptions: ['-retry-join-wan=192.0.2.50'],
   datacenters: [

@@ -1,6 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import { addressOf, compareVersions, durationMs, endpoint, isImageReference, isPort, isSecretReference, isSshAddress, isUserName, measuredMs, parseEndpoint, parseImage, parseLogin, parseSecretReference, parseVersion, versionNamed } from '../../../src/shared/values/index.js';
 import { durationText } from '../../../src/shared/text/index.js';
+import {
+  addressOf,
+  compareVersions,
+  durationMs,
+  endpoint,
+  isImageReference,
+  isPort,
+  isSecretReference,
+  isSshAddress,
+  isUserName,
+  measuredMs,
+  parseEndpoint,
+  parseImage,
+  parseLogin,
+  parseSecretReference,
+  parseVersion,
+  versionNamed,
+} from '../../../src/shared/values/index.js';
 
 describe('an endpoint', () => {
   it('gives back its address, of whichever family', () => {

@@ -6,12 +6,12 @@ import {
   DEFAULT_IMAGE,
   FAULTS,
   faultsOf,
+  intermediateVersions,
   isOutOfSupport,
   isUntried,
   offeredImages,
   RECOMMENDED,
   RELEASES,
-  stopsBetween,
   upgradeProblem,
 } from '../../../src/shared/versions/index.js';
 
@@ -90,8 +90,8 @@ describe('the way between two versions', () => {
     ['0.7.5', '1.2.4', undefined],
     ['0.5.2', '1.22', undefined],
     ['1.22', '9.0', undefined],
-  ])('%s → %s', (from, to, stops) => {
-    expect(stopsBetween(from, to)).toEqual(stops);
+  ])('%s → %s', (from, to, versions) => {
+    expect(intermediateVersions(from, to)).toEqual(versions);
   });
 
   it.each([
@@ -101,19 +101,22 @@ describe('the way between two versions', () => {
     for (const { patch: from } of RELEASES)
       for (const { patch: to } of RELEASES) {
         if (compareVersions(parseVersion(from) ?? never(), parseVersion(to) ?? never()) >= 0) continue;
-        const way = [from, ...(stopsBetween(from, to, enterprise) ?? never()), to];
-        for (const [index, stop] of way.slice(1).entries())
-          expect(upgradeProblem(way[index] ?? '', stop, enterprise), `${from} → ${to} at ${stop}`).toBeNull();
+        const pathText = [from, ...(intermediateVersions(from, to, enterprise) ?? never()), to];
+        for (const [index, stop] of pathText.slice(1).entries())
+          expect(
+            upgradeProblem(pathText[index] ?? '', stop, enterprise),
+            `${from} → ${to} at ${stop}`,
+          ).toBeNull();
       }
   });
 
   it('is another one for Enterprise', () => {
-    expect(stopsBetween('1.15.11', '2.0.3', true)).toEqual(['1.18.2', '1.21.7']);
+    expect(intermediateVersions('1.15.11', '2.0.3', true)).toEqual(['1.18.2', '1.21.7']);
     expect(upgradeProblem('1.15.4', '1.18.2', true)).toBeNull();
-    const way = (from: string, to: string): string => english(upgradeProblem(from, to, true) ?? '');
+    const pathText = (from: string, to: string): string => english(upgradeProblem(from, to, true) ?? '');
     expect(english(upgradeProblem('1.15.4', '1.18.2') ?? '')).toContain('at most two releases');
-    expect(way('1.21.4', '2.0.3')).toContain('upgrade through 1.21.7, then 2.0.3');
-    expect(way('1.21.4', '2.1.0')).toContain('upgrade through 1.21.7, then 2.0.3, then 2.1.0');
+    expect(pathText('1.21.4', '2.0.3')).toContain('upgrade through 1.21.7, then 2.0.3');
+    expect(pathText('1.21.4', '2.1.0')).toContain('upgrade through 1.21.7, then 2.0.3, then 2.1.0');
     expect(upgradeProblem('1.21.7', '2.0.3', true)).toBeNull();
   });
 });

@@ -8,16 +8,16 @@ import type { Bounds, ConsulUiState } from '../../../shared/ipc/index.js';
 import { format, type Language, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations, ClusterSecrets } from '../../cluster/index.js';
-import { forHolders } from '../../cluster/secrets/tokens.js';
+import { tokenSourceForHolders } from '../../cluster/secrets/tokens.js';
+import { topologyOf } from '../../cluster/topology-of.js';
 import { authorised } from '../../consul/authorised.js';
 import { Changes } from '../../ipc/changes.js';
 import type { Outbox, SomeHandlers } from '../../ipc/gateway.js';
-import { topologyOf } from '../../ipc/topology-of.js';
 import { write } from '../log.js';
 import { CONSUL_SCHEME } from '../page.js';
 import { denyPermissions } from '../security.js';
 import { errorPage } from './error-page.js';
-import { answerHeaders, hasBody, judge, pageHost } from './request.js';
+import { answerHeaders, checkRequest, hasBody, pageHost } from './request.js';
 import { type Server, ServerPool, serversOf } from './servers.js';
 import { Tunnel } from './tunnel.js';
 
@@ -53,12 +53,14 @@ export class ConsulUi {
   readonly #deps: ConsulUiDeps;
   #cluster: Cluster | null = null;
   #node: string | null = null;
-  readonly #changes = new Changes(() => this.#tell());
+  readonly #changes = new Changes(() => this.#sendState());
   readonly #sessions = new Set<string>();
 
   constructor(deps: ConsulUiDeps) {
     this.#deps = deps;
-    deps.cluster.secrets.onNews(() => void this.#learn((topology) => deps.cluster.secrets.readily(topology)));
+    deps.cluster.secrets.onChange(
+      () => void this.#learn((topology) => deps.cluster.secrets.ifUnlocked(topology)),
+    );
   }
 
   /** Shows the UI of a cluster at a position in the window; a hidden page keeps its state. */
@@ -121,7 +123,7 @@ export class ConsulUi {
   changes(allow: boolean): void {
     if (allow && this.#cluster !== null) this.#changes.allow();
     else this.#changes.forbid();
-    this.#tell();
+    this.#sendState();
   }
 
   /** Closes the view and its tunnel, when the document or the window is closed. */
@@ -150,7 +152,7 @@ export class ConsulUi {
     const token = () => (this.#changes.until === null ? tokens.read : tokens.write);
     const asking = authorised(
       connector,
-      forHolders(() => tokens.of, token),
+      tokenSourceForHolders(() => tokens.of, token),
     );
     const pool = new ServerPool(asking, serversOf(topology, wanted), (server) => this.#answeredBy(server));
     const view = new WebContentsView({
@@ -183,7 +185,7 @@ export class ConsulUi {
 
   /** Loads the page once its token is known; the page itself never receives it. */
   async #unlock(topology: Topology): Promise<void> {
-    await this.#learn((of) => this.#deps.cluster.secrets.forAsking(of));
+    await this.#learn((of) => this.#deps.cluster.secrets.forQueries(of));
     const { view, id } = this.#cluster ?? {};
     if (id === topology.id && view !== undefined && !view.webContents.isDestroyed())
       await view.webContents.loadURL(this.#home()).catch(() => undefined);
@@ -209,7 +211,7 @@ export class ConsulUi {
   async #handle(request: Request): Promise<Response> {
     const cluster = this.#cluster;
     if (cluster === null) return new Response('closed', { status: 410 });
-    const verdict = judge(request, cluster.host, this.#changes.until !== null);
+    const verdict = checkRequest(request, cluster.host, this.#changes.until !== null);
     if ('refuse' in verdict) return new Response(this.#say(verdict.why), { status: verdict.refuse });
     try {
       const body = verdict.pass.method === 'GET' ? undefined : await request.text();
@@ -240,7 +242,7 @@ export class ConsulUi {
   #answeredBy(server: Server): void {
     if (server.node.name === this.#node) return;
     this.#node = server.node.name;
-    this.#tell();
+    this.#sendState();
   }
 
   /** Restricts navigation to the cluster; documentation links open in the system's browser. */
@@ -255,12 +257,12 @@ export class ConsulUi {
       if (DOCUMENTATION.test(url)) void shell.openExternal(url);
       return { action: 'deny' };
     });
-    const tell = (): void => this.#tell();
-    contents.on('did-navigate', tell);
-    contents.on('did-navigate-in-page', tell);
-    contents.on('did-start-loading', tell);
-    contents.on('did-stop-loading', tell);
-    contents.on('page-title-updated', tell);
+    const sendState = (): void => this.#sendState();
+    contents.on('did-navigate', sendState);
+    contents.on('did-navigate-in-page', sendState);
+    contents.on('did-start-loading', sendState);
+    contents.on('did-stop-loading', sendState);
+    contents.on('page-title-updated', sendState);
   }
 
   #state(): ConsulUiState {
@@ -287,7 +289,7 @@ export class ConsulUi {
     };
   }
 
-  #tell(): void {
+  #sendState(): void {
     if (this.#cluster !== null) this.#deps.outbox.send('consul-ui:state', this.#state());
   }
 }

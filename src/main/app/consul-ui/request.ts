@@ -47,7 +47,7 @@ export const pageHost = (clusterId: string): string => `c-${clusterId}`;
  * @param host the only host allowed in the page's URLs
  * @param changes whether requests that change something are forwarded
  */
-export function judge(
+export function checkRequest(
   request: {
     readonly url: string;
     readonly method: string;

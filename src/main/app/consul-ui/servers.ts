@@ -4,7 +4,7 @@ import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { apiPlace } from '../../consul/client.js';
+import { apiEndpoint } from '../../consul/client.js';
 import type { HostConnector, HostLease } from '../../host/types.js';
 import type { Upstream } from './request.js';
 
@@ -61,7 +61,7 @@ export class ServerPool {
         const { connection } = await this.#hold(server);
         const answer = await connection.httpStream({
           ...request,
-          ...apiPlace(server.host),
+          ...apiEndpoint(server.host),
           signal,
           timeoutMs: LONGEST_MS,
         });

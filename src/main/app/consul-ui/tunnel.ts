@@ -13,7 +13,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { toEnvelope } from '../../../shared/errors.js';
 import { english, type Text } from '../../../shared/text/index.js';
-import { answerHeaders, hasBody, judge, type Upstream } from './request.js';
+import { answerHeaders, checkRequest, hasBody, type Upstream } from './request.js';
 
 /**
  * Returns whether the program at the other end of a loopback connection runs as the current user. Linux lists the owner of each socket
@@ -189,7 +189,7 @@ export class Tunnel {
       typeof value === 'string' ? [[name, value]] : [],
     );
     const url = `http://${host}${request.url ?? '/'}`;
-    const verdict = judge({ url, method: request.method ?? 'GET', headers }, host, false);
+    const verdict = checkRequest({ url, method: request.method ?? 'GET', headers }, host, false);
     if ('refuse' in verdict) {
       response
         .writeHead(verdict.refuse, { 'content-type': 'text/plain; charset=utf-8' })

@@ -2,51 +2,51 @@
 
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import {
+  blockingIssues,
   changeCount,
   changesOn,
   checksByHosts,
   groupsOf,
   hostsOf,
-  isAsWanted,
-  MOST_CASES,
+  isConverged,
+  MAX_CASES,
   nothingPlanned,
   outlineOf,
   type StepCase,
   type StepGroup,
-  stoppers,
 } from '../../../shared/plan/index.js';
 import { STEP_KINDS } from '../../../shared/plan/step-kinds.js';
 import type { Plan, PlanIssue, Risk, Step } from '../../../shared/plan/types.js';
 import {
   causeOf,
-  folded,
+  type FindingLike,
+  groupSimilar,
   hostsIn,
   type Message,
-  moreAlike,
+  moreSimilar,
   msg,
-  type Noted,
   subjectOf,
   type Text,
 } from '../../../shared/text/index.js';
-import { cut, type Look, pad, type Style, width } from './style.js';
+import { type ColouredWord, cut, pad, type Style, width } from './style.js';
 
 const COMMAND_LINES = 6;
 /** Indentation of commands, in columns. */
 const INDENT = 8;
 
-const ISSUE: Record<PlanIssue['severity'], Look> = {
+const ISSUE: Record<PlanIssue['severity'], ColouredWord> = {
   blocker: ['red', msg`blocker`],
   conflict: ['red', msg`conflict`],
   confirm: ['yellow', msg`confirm`],
   warning: ['yellow', msg`warning`],
   note: ['dim', msg`note`],
 };
-const RISK: Record<Exclude<Risk, 'none'>, Look> = {
+const RISK: Record<Exclude<Risk, 'none'>, ColouredWord> = {
   low: ['dim', msg`risk: low`],
   medium: ['yellow', msg`risk: medium`],
   high: ['red', msg`risk: high`],
 };
-const CHECK: Record<HostCheck['severity'], Look> = {
+const CHECK: Record<HostCheck['severity'], ColouredWord> = {
   ok: ['green', msg`ok`],
   note: ['dim', msg`note`],
   warning: ['yellow', msg`warning`],
@@ -86,13 +86,13 @@ function titleLine(
   style: Style,
   where = '',
 ): string {
-  const words = STEP_KINDS[action.kind].changesHost ? style('bold', title) : style.say(title);
+  const text = STEP_KINDS[action.kind].changesHost ? style('bold', title) : style.say(title);
   const marks = [
     where,
     risk === 'none' ? '' : style(...RISK[risk]),
     needsRoot ? style('dim', msg`as root`) : '',
   ].filter((mark) => mark !== '');
-  return [`  ${String(number).padStart(2)}. ${words}`, ...marks].join('  ');
+  return [`  ${String(number).padStart(2)}. ${text}`, ...marks].join('  ');
 }
 
 function stepLines(number: number, raw: Step, style: Style, detail: Detail): string[] {
@@ -109,18 +109,20 @@ function stepLines(number: number, raw: Step, style: Style, detail: Detail): str
 }
 
 /** Returns the line that lists the other hosts with the same finding; none if there are none. */
-export const alikeLines = (others: readonly Noted[], style: Style): string[] =>
-  others.length === 0 ? [] : [`    ${style.say(msg`${moreAlike(others.length)}: ${others.map(subjectOf)}`)}`];
+export const similarLines = (others: readonly FindingLike[], style: Style): string[] =>
+  others.length === 0
+    ? []
+    : [`    ${style.say(msg`${moreSimilar(others.length)}: ${others.map(subjectOf)}`)}`];
 
 /** Returns the lines for issues and their hints. Issues that many hosts share are shown once, unless `verbose`. */
 export function issueLines(issues: readonly PlanIssue[], style: Style, verbose = false): string[] {
-  const groups = verbose ? issues.map((issue) => [issue] as const) : folded(issues, causeOf);
+  const groups = verbose ? issues.map((issue) => [issue] as const) : groupSimilar(issues, causeOf);
   return groups.flatMap(([first, ...others]) => {
     const issue = style.say(first);
     return [
       `${style(...ISSUE[issue.severity])} ${issue.code}: ${issue.message}`,
       ...(issue.hint === undefined ? [] : [`    ${issue.hint}`]),
-      ...alikeLines(others, style),
+      ...similarLines(others, style),
     ];
   });
 }
@@ -129,13 +131,13 @@ const ONCE = msg`Steps shared by several hosts are shown once; use --verbose to 
 
 /** Returns the change for each group of hosts in the same state, one line per group. */
 function caseLines(cases: readonly StepCase[], style: Style): string[] {
-  const shown = cases.slice(0, MOST_CASES).flatMap((one) => {
+  const shown = cases.slice(0, MAX_CASES).flatMap((one) => {
     if (one.change === null) return [];
     const { before, after } = style.say(one.change);
     const line = `${summed(before, style, false)} → ${summed(after, style, false)}`;
     return [`      ${cases.length === 1 ? '' : `${style.say(hostsOf(one))}: `}${line}`];
   });
-  const more = cases.slice(MOST_CASES).reduce((sum, { hosts }) => sum + hosts.length, 0);
+  const more = cases.slice(MAX_CASES).reduce((sum, { hosts }) => sum + hosts.length, 0);
   return more === 0 ? shown : [...shown, `      ${style.say(msg`${hostsIn(more)} in other states`)}`];
 }
 
@@ -180,7 +182,7 @@ export function planLines(plan: Plan, style: Style, detail: Detail, lastMs?: num
   const outline = outlineOf(plan, lastMs).map(({ text, lasting }) =>
     lasting ? style('yellow', text) : style.say(text),
   );
-  const told = issueLines(plan.issues, style, detail.verbose);
+  const issueText = issueLines(plan.issues, style, detail.verbose);
   const groups = groupsOf(plan.steps);
   const steps =
     detail.verbose || detail.host !== undefined
@@ -189,22 +191,23 @@ export function planLines(plan: Plan, style: Style, detail: Detail, lastMs?: num
           groups.flatMap((group, index) => groupLines(index + 1, group, style, detail)),
           groups.length === plan.steps.length ? [] : [style('dim', ONCE)],
         ];
-  const parts = [outline, ...steps, told].filter((part) => part.length > 0);
+  const parts = [outline, ...steps, issueText].filter((part) => part.length > 0);
   return [...parts.flatMap((part) => [...part, '']), style.say(planSummary(plan))];
 }
 
 /** Returns the summary line: the number of changes, why the plan cannot be applied, or “up to date” if all hosts were inspected. */
 export function planSummary(plan: Plan): Message {
-  const inTheWay = stoppers(plan).length;
-  if (inTheWay === 1) return msg`This plan cannot be applied: resolve the issue above first.`;
-  if (inTheWay > 1) return msg`This plan cannot be applied: resolve the ${inTheWay} issues above first.`;
-  if (isAsWanted(plan)) return msg`0 changes: the hosts match the document.`;
+  const blockerCount = blockingIssues(plan).length;
+  if (blockerCount === 1) return msg`This plan cannot be applied: resolve the issue above first.`;
+  if (blockerCount > 1)
+    return msg`This plan cannot be applied: resolve the ${blockerCount} issues above first.`;
+  if (isConverged(plan)) return msg`0 changes: the hosts match the document.`;
   return changeCount(plan) === 0 ? nothingPlanned(plan) : msg`${changesOn(plan)}.`;
 }
 
 /** Returns the lines for preflight findings: all with `verbose`, otherwise passed checks are summarized in one line. */
 export function checkLines(checks: readonly HostCheck[], style: Style, verbose: boolean): string[] {
-  const label = ([colour, word]: Look): string => style(colour, pad(style.say(word), 8));
+  const label = ([colour, word]: ColouredWord): string => style(colour, pad(style.say(word), 8));
   return checksByHosts(checks, verbose).flatMap(([own, ...others]) => {
     const mine = own.map((check) => style.say(check));
     const shown = verbose ? mine : mine.filter((row) => row.severity !== 'ok' || row.check === 'reachable');
@@ -218,7 +221,7 @@ export function checkLines(checks: readonly HostCheck[], style: Style, verbose: 
         ...(row.hint === undefined ? [] : [`           ${row.hint}`]),
       ]),
       ...rest,
-      ...alikeLines(
+      ...similarLines(
         others.map(([check]) => check),
         style,
       ),

@@ -1,13 +1,13 @@
 /** Shows the progress of an apply: a line for every finished step and, on a terminal, a progress bar for every host below. */
 
 import type { Plan } from '../../../shared/plan/types.js';
-import { causesOf, GOES_ON, hostStates, NOT_BEGUN } from '../../../shared/run/causes.js';
-import { changesIn, hostsIn, msg, named, type Text, durationText } from '../../../shared/text/index.js';
+import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
+import { changesIn, durationText, hostsIn, msg, nameList, type Text } from '../../../shared/text/index.js';
 import type { ApplySummary, ProgressEvent, StepState } from '../../cluster/types.js';
 import type { App } from '../app.js';
 import { clean } from './clean.js';
 import type { Screen } from './screen.js';
-import { type Colour, cut, type Look, pad, type Style, table, width } from './style.js';
+import { type Colour, type ColouredWord, cut, pad, type Style, table, width } from './style.js';
 
 type StepEvent = Extract<ProgressEvent, { type: 'step' }>;
 
@@ -16,9 +16,9 @@ const REDRAW_MS = 100;
 const REMIND_MS = 10_000;
 const BAR = 12;
 /** Maximum number of hosts shown below the log. Beyond that, active and failed hosts are shown. */
-const MOST_LANES = 12;
+const MAX_LANES = 12;
 
-const STATE: Record<StepState, Look> = {
+const STATE: Record<StepState, ColouredWord> = {
   waiting: ['dim', msg`waiting`],
   running: ['blue', msg`running`],
   done: ['green', msg`done`],
@@ -35,13 +35,13 @@ interface Lane {
   readonly running: Map<string, StepEvent>;
 }
 
-const oneLine = (words: string): string => words.replaceAll(/\s+/g, ' ').trim();
+const oneLine = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
 
 export class ApplyProgress {
   readonly #lanes = new Map<string, Lane>();
   readonly #reminded = new Map<string, number>();
   /** Errors already shown, so that each cause is reported once instead of per host. */
-  readonly #told = new Set<string>();
+  readonly #printed = new Set<string>();
   readonly #hostWidth: number;
   #drawnAt = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -72,7 +72,7 @@ export class ApplyProgress {
     return oneLine(this.style.say(text));
   }
 
-  #state([colour, word]: Look): string {
+  #state([colour, word]: ColouredWord): string {
     return this.style(colour, pad(this.style.say(word), 9));
   }
 
@@ -111,8 +111,8 @@ export class ApplyProgress {
       `${state} ${this.#host(event.host)}  ${this.#line(event.title)}${this.style('dim', took)}`,
     );
     const why = event.error === undefined ? '' : this.#line(event.error.message);
-    if (why === '' || event.state !== 'failed' || this.#told.has(why)) return;
-    this.#told.add(why);
+    if (why === '' || event.state !== 'failed' || this.#printed.has(why)) return;
+    this.#printed.add(why);
     this.screen.line(`          ${why}`);
   }
 
@@ -149,9 +149,9 @@ export class ApplyProgress {
     this.#drawnAt = this.now();
     const columns = Math.max(20, this.screen.output.columns - 1);
     const all = [...this.#lanes.values()];
-    const busy = all.filter((lane) => lane.running.size > 0 || lane.failed).slice(0, MOST_LANES);
+    const busy = all.filter((lane) => lane.running.size > 0 || lane.failed).slice(0, MAX_LANES);
     const ended = all.filter((lane) => lane.ended === lane.total).length;
-    const many = all.length > MOST_LANES;
+    const many = all.length > MAX_LANES;
     const lines = (many ? busy : all).map((lane) => {
       const running = [...lane.running.values()].reduce((sum, event) => sum + (event.progress ?? 0), 0);
       const filled = Math.min(BAR, Math.floor((BAR * (lane.ended + running)) / Math.max(1, lane.total)));
@@ -166,7 +166,7 @@ export class ApplyProgress {
   }
 }
 
-const RESULT: Record<ApplySummary['result'], Look> = {
+const RESULT: Record<ApplySummary['result'], ColouredWord> = {
   done: ['green', msg`done`],
   partial: ['yellow', msg`partly done`],
   failed: ['red', msg`failed`],
@@ -179,15 +179,15 @@ export function summaryLines(raw: ApplySummary, steps: Plan['steps'], style: Sty
   const summary = say(raw);
   const lines = ['', `${style(...RESULT[summary.result])}: ${say(changesIn(summary.changed))}`];
   const states = hostStates(steps, raw.hosts);
-  lines.push(...table(states.map(({ hosts, text }) => [`  ${say(msg`${named(hosts)}`)}`, say(text)])));
+  lines.push(...table(states.map(({ hosts, text }) => [`  ${say(msg`${nameList(hosts)}`)}`, say(text)])));
   const causes = causesOf(steps, raw.failed);
   for (const { error, hosts, notBegun } of causes) {
     const hint = error.hint === undefined ? '' : ` — ${say(error.hint)}`;
-    const where = hosts.length === 0 ? '' : ` (${say(msg`${named(hosts)}`)})`;
+    const where = hosts.length === 0 ? '' : ` (${say(msg`${nameList(hosts)}`)})`;
     lines.push(`${style('red', msg`error:`)} ${say(error.message)}${where}${hint}`);
-    if (notBegun.length > 0) lines.push(`  ${say(NOT_BEGUN)} ${say(notBegun).join('; ')}`);
+    if (notBegun.length > 0) lines.push(`  ${say(NOT_STARTED)} ${say(notBegun).join('; ')}`);
   }
-  if (causes.length > 0) lines.push(say(GOES_ON));
+  if (causes.length > 0) lines.push(say(RETRY_HINT));
   for (const note of summary.notes ?? []) lines.push(`${style('yellow', msg`note:`)} ${note}`);
   for (const [datacenter, leader] of Object.entries(summary.leader ?? {})) {
     const ms = summary.quorumMs?.[datacenter];

@@ -1,30 +1,36 @@
 /** Language, colors and columns of the command line's output. */
 
 import stringWidth from 'string-width';
-import { formatAll, type Language, type Message, type Said, type Text } from '../../../shared/text/index.js';
+import {
+  formatAll,
+  type Language,
+  type Message,
+  type Rendered,
+  type Text,
+} from '../../../shared/text/index.js';
 import type { Io, Output } from '../io.js';
 import { cleaned } from './clean.js';
 
 const CODES = { bold: '1', dim: '2', red: '31', green: '32', yellow: '33', blue: '34', cyan: '36' } as const;
 export type Colour = keyof typeof CODES;
 /** A word with its color. */
-export type Look = readonly [Colour, Message];
+export type ColouredWord = readonly [Colour, Message];
 
 /** Formats all output: translates messages, and leaves strings as they are. */
 export interface Style {
   /** Returns a text in a color, if colors are enabled. */
   (colour: Colour, text: Text): string;
   /** Returns any data with its messages translated, and without characters that a terminal would interpret. */
-  readonly say: <T>(value: T) => Said<T>;
+  readonly say: <T>(value: T) => Rendered<T>;
   readonly language: Language;
 }
 
 /** Returns the style for a language, with or without colors. */
 export function styleIn(language: Language, colours: boolean): Style {
-  const say = <T>(value: T): Said<T> => cleaned(formatAll(value, language));
+  const say = <T>(value: T): Rendered<T> => cleaned(formatAll(value, language));
   const paint = (colour: Colour, text: Text): string => {
-    const words = typeof text === 'string' ? text : say(text);
-    return colours && words !== '' ? `\x1b[${CODES[colour]}m${words}\x1b[0m` : words;
+    const message = typeof text === 'string' ? text : say(text);
+    return colours && message !== '' ? `\x1b[${CODES[colour]}m${message}\x1b[0m` : message;
   };
   return Object.assign(paint, { say, language });
 }

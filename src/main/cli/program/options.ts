@@ -54,7 +54,7 @@ export const CONSUL_IMAGE = [
 export const FORCE = ['--force', msg`Overwrite existing files`.template] as const;
 
 /** Returns a parser for an integer option within bounds, for commander. @throws RaftyardError usage */
-export function whole(option: string, min: number, max: number): (text: string) => number {
+export function integerOption(option: string, min: number, max: number): (text: string) => number {
   return (text) => {
     const number = /^\d{1,6}$/.test(text) ? Number(text) : Number.NaN;
     if (!(number >= min && number <= max))
@@ -80,7 +80,7 @@ export const vaultOptions = (command: Command): Command =>
     .option(
       '--vault-passphrase-fd <n>',
       msg`File descriptor to read the vault passphrase from`.template,
-      whole('--vault-passphrase-fd', 0, 9999),
+      integerOption('--vault-passphrase-fd', 0, 9999),
     );
 
 /** Adds the options for the passphrase of a recovery kit. */
@@ -93,5 +93,5 @@ export const kitOptions = (command: Command): Command =>
     .option(
       '--kit-passphrase-fd <n>',
       msg`File descriptor to read the recovery kit passphrase from`.template,
-      whole('--kit-passphrase-fd', 0, 9999),
+      integerOption('--kit-passphrase-fd', 0, 9999),
     );

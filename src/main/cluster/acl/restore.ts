@@ -17,7 +17,7 @@ import { OUTDATED_STORE } from '../../../shared/plan/security/token-state.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
-import { allowBootstrap, persistently, type Reach } from '../apply/steps/acl.js';
+import { type AgentAccess, allowBootstrap, retryUntilReady } from '../apply/steps/acl.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { isDerivedAccessor } from '../secrets/tokens.js';
 import { earlierManagement, type ListedToken, listTokens, readInventory } from './inventory.js';
@@ -25,7 +25,7 @@ import { acceptedManagement } from './outdated.js';
 import { putPolicies, putToken, scrapeToken, type WantedToken } from './write.js';
 
 /** The tokens and policies that must exist after a restore. */
-export interface Carried {
+export interface PreservedAcls {
   readonly policies: readonly AclPolicy[];
   readonly tokens: readonly WantedToken[];
 }
@@ -35,11 +35,11 @@ export interface Carried {
  * that are not applied yet.
  * @throws RaftyardError secrets-needed if the store is older than the cluster's tokens; consul-api, and connection errors
  */
-export async function tokensToCarry(
+export async function tokensToPreserve(
   api: ConsulApi,
   topology: Topology,
   secrets: ClusterSecrets,
-): Promise<Carried> {
+): Promise<PreservedAcls> {
   const live = await readInventory(api, secrets, await acceptedManagement(api));
   const wanted = aclObjects(topology);
   const unknown = wanted.tokens
@@ -74,10 +74,10 @@ export type ApiWith = (token: () => string) => ConsulApi;
  * Makes the stored management token valid in a state that does not have it, by an ACL reset. The token keeps its secret, so that recovery
  * kits stay current. Before 1.15 Consul chooses the secret: that token then creates ours, and is revoked with the earlier ones.
  */
-async function regainManagement(reach: Reach, apiWith: ApiWith, secret: string): Promise<void> {
+async function regainManagement(reach: AgentAccess, apiWith: ApiWith, secret: string): Promise<void> {
   const api = apiWith(() => secret);
   let chosen: string | undefined;
-  await persistently(reach, async () => {
+  await retryUntilReady(reach, async () => {
     if ((await api.aclSelf()) === null && chosen === undefined) {
       let answer = await api.aclBootstrap(secret);
       if ('resetIndex' in answer) {
@@ -107,10 +107,10 @@ async function regainManagement(reach: Reach, apiWith: ApiWith, secret: string):
  * @throws RaftyardError consul-api, command-failed, and connection errors
  */
 export async function restoreTokens(
-  reach: Reach,
+  reach: AgentAccess,
   apiWith: ApiWith,
   secrets: ClusterSecrets,
-  carried: Carried,
+  carried: PreservedAcls,
   otherCluster: boolean,
 ): Promise<boolean> {
   const management = secrets.value(MANAGEMENT_TOKEN);
@@ -118,7 +118,7 @@ export async function restoreTokens(
   // If this is interrupted, the next apply must not mistake the snapshot's tokens for newer ones.
   await secrets.setTokensAhead(true);
   let known = false;
-  await persistently(reach, async () => {
+  await retryUntilReady(reach, async () => {
     known = (await api.aclSelf()) !== null;
   });
   if (!known) await regainManagement(reach, apiWith, management);
@@ -129,7 +129,7 @@ export async function restoreTokens(
         isTemporary({ description }) ||
         (otherCluster && description.startsWith('Raftyard: ') && isDerivedAccessor(accessor))
       : !tokens.has(name) && name !== PROMETHEUS_POLICY.name;
-  await persistently(reach, async () => {
+  await retryUntilReady(reach, async () => {
     const all = await listTokens(api, secrets);
     await putPolicies(api, carried.policies);
     for (const token of [...earlierManagement(all, await acceptedManagement(api)), ...all.filter(unwanted)]) {

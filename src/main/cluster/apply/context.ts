@@ -12,8 +12,8 @@ import type { ConnectionOf } from '../../host/with-host.js';
 import { type Polling, pollUntil, stopIfAborted } from '../../lib/wait.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import type { Registry } from '../secrets/registry-login.js';
-import { provenAgent } from '../sessions/proven-agent.js';
-import { agentApi, type NodePlace } from '../sessions/servers.js';
+import { agentApi, type NodeLocation } from '../sessions/servers.js';
+import { verifiedAgent } from '../sessions/verified-agent.js';
 import type { ArchiveSource } from './archive-source.js';
 import type { StepResult } from './scheduler.js';
 
@@ -24,7 +24,7 @@ export type Action<K extends StepKind> = Extract<StepAction, { kind: K }>;
 const SETTLE_MS = 15_000;
 
 /** Returns a signal that aborts {@link SETTLE_MS} after `signal`. */
-export function laterThan(signal: AbortSignal): AbortSignal {
+export function abortAfterGrace(signal: AbortSignal): AbortSignal {
   const later = new AbortController();
   setMaxListeners(0, later.signal);
   signal.addEventListener('abort', () => void setTimeout(() => later.abort(), SETTLE_MS).unref(), {
@@ -59,7 +59,7 @@ export interface StepContext {
   readonly output: (text: string) => void;
   readonly apply: ApplyClock;
   /** Nodes of the document by name. */
-  readonly nodes: ReadonlyMap<string, NodePlace>;
+  readonly nodes: ReadonlyMap<string, NodeLocation>;
 }
 
 /** Dependencies of the checks before an agent is stopped and after it is restarted. */
@@ -67,7 +67,7 @@ export interface GateContext
   extends Pick<StepContext, 'connection' | 'connectionOf' | 'signal' | 'progress' | 'nodes'> {
   /** Undefined: leadership is transferred only where that needs no token. */
   readonly secrets?: ClusterSecrets | undefined;
-  readonly apply: Pick<ApplyClock, 'away' | 'turns' | 'clients'>;
+  readonly apply: Pick<ApplyClock, 'away' | 'restartQueues' | 'clients'>;
 }
 
 /** Throws if the run is cancelled. @throws RaftyardError cancelled, with the host */
@@ -93,13 +93,13 @@ export const agentOf = ({
 }: Pick<StepContext, 'connection' | 'nodes' | 'step'>): ConsulApi =>
   agentApi(connection, nodes.get(step.node ?? '')?.container);
 
-/** Returns the API client for the step's agent with a token that grants more than read access; see {@link provenAgent}. */
+/** Returns the API client for the step's agent with a token that grants more than read access; see {@link verifiedAgent}. */
 export function agentWith(
   { connection, nodes, step, secrets }: Pick<StepContext, 'connection' | 'nodes' | 'step' | 'secrets'>,
   token: string,
 ): ConsulApi {
   const place = nodes.get(step.node ?? '');
-  return place === undefined ? agentApi(connection) : provenAgent(connection, place, secrets, token);
+  return place === undefined ? agentApi(connection) : verifiedAgent(connection, place, secrets, token);
 }
 
 /** Previous content and mode of a file; null if it did not exist. */
@@ -119,7 +119,7 @@ export interface ApplyClock {
   /** Previous versions of the files that an agent restart replaces, by node and path. */
   readonly former: Map<string, Map<string, FormerFile>>;
   /** Queues of server restarts by datacenter, each running one at a time. */
-  readonly turns: Map<string, PQueue>;
+  readonly restartQueues: Map<string, PQueue>;
   /** Paths of the snapshots that were saved, by step ID. */
   readonly snapshots?: Map<string, string>;
   /** Interval of an agent's retry-join, in milliseconds. */

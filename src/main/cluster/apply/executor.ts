@@ -12,16 +12,16 @@ import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
 import type { Handler, StepContext } from './context.js';
 import { recordFailure } from './failed-checks.js';
-import { untilSparable } from './gate.js';
+import { waitUntilSafeToStop } from './gate.js';
 import type { StepResult } from './scheduler.js';
 import { bootstrapAcl, giveAgentToken, makeTokens, removeTokens } from './steps/acl.js';
 import { setAutopilot } from './steps/autopilot.js';
 import { removeContainer, restartContainer, runContainer, startContainer } from './steps/containers.js';
-import { checkDnsAnswer, setHostResolver, tellEngine, untellEngine } from './steps/dns.js';
+import { checkDnsAnswer, configureDockerDns, restoreDockerDns, setHostResolver } from './steps/dns.js';
 import { restoreChains } from './steps/engine.js';
 import { federate } from './steps/federation.js';
 import { removeFile, writeDirectory, writeFileStep, writeRecord } from './steps/files.js';
-import { remember } from './steps/former-files.js';
+import { backUpFile } from './steps/former-files.js';
 import { loadImage, pullImage } from './steps/images.js';
 import { joinAgents } from './steps/join.js';
 import { makeLeave } from './steps/leave.js';
@@ -29,7 +29,7 @@ import { waitForMembers } from './steps/members.js';
 import { checkNetwork } from './steps/network-check.js';
 import { waitForQuorum } from './steps/quorum.js';
 import { registerNodes } from './steps/register.js';
-import { letRejoin } from './steps/rejoin.js';
+import { allowRejoin } from './steps/rejoin.js';
 import { replaceContainer } from './steps/replace.js';
 import { changeKeyring, promoteSecret, reloadAgent, writeSecretFile } from './steps/secrets.js';
 import { waitForServices } from './steps/services.js';
@@ -92,7 +92,7 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   'registrar-run': runRegistrar,
   'registrar-remove': removeRegistrar,
   autopilot: setAutopilot,
-  rejoin: letRejoin,
+  rejoin: allowRejoin,
   keyring: changeKeyring,
   'secret-promote': promoteSecret,
   'container-restart': restartContainer,
@@ -110,8 +110,8 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   members: waitForMembers,
   federation: federate,
   'network-check': checkNetwork,
-  'engine-dns': tellEngine,
-  'engine-dns-undo': untellEngine,
+  'engine-dns': configureDockerDns,
+  'engine-dns-undo': restoreDockerDns,
   'host-resolver': setHostResolver,
   snapshot: saveRunSnapshot,
   'snapshot-timer': setSnapshotTimer,
@@ -124,8 +124,8 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
 export async function executeStep(context: StepContext): Promise<StepResult> {
   const { action, node, turn } = context.step;
   // Do not write files that the container reads at its next start until it can be stopped safely.
-  if (turn === 'begins' && node !== undefined) await untilSparable(context, node);
-  await remember(context);
+  if (turn === 'begins' && node !== undefined) await waitUntilSafeToStop(context, node);
+  await backUpFile(context);
   const handler = HANDLERS[action.kind] as Handler<StepKind>;
   return await handler(action, context).catch((error: unknown) => recordFailure(context, error));
 }

@@ -7,20 +7,28 @@ import { msg, type Text } from '../../../shared/text/index.js';
 import { addressOf, compareVersions, parseVersion } from '../../../shared/values/index.js';
 import type { ConsulApi, Self } from '../../consul/client.js';
 import { Absent } from '../../consul/refusals.js';
-import { provenAgent } from '../sessions/proven-agent.js';
-import { agentApi, inWords, type NodePlace } from '../sessions/servers.js';
+import { agentApi, errorText, type NodeLocation } from '../sessions/servers.js';
+import { verifiedAgent } from '../sessions/verified-agent.js';
 import { type GateContext, pollInStep } from './context.js';
-import { amiss, needed, neededToStay, raftOf, serversOf, statesNow, TRAILING } from './server-states.js';
+import {
+  MAX_TRAILING_LOGS,
+  raftOf,
+  serversOf,
+  statesNow,
+  whyUnhealthy,
+  whyUnsafeToLeave,
+  whyUnsafeToStop,
+} from './server-states.js';
 
 /** How long to wait until quorum holds without a server, in milliseconds. */
-const SPARE_MS = 60_000;
+const SAFE_TO_STOP_MS = 60_000;
 /** How long to wait until all servers are healthy after a restart, in milliseconds. */
-const WHOLE_MS = 90_000;
+const SERVERS_HEALTHY_MS = 90_000;
 /** How long to wait until a restarted agent is healthy, in milliseconds: it may have to restore a large snapshot. */
-const BACK_MS = 180_000;
+const AGENT_HEALTHY_MS = 180_000;
 /** How long to wait for the services of a recreated agent: its first checks come within their intervals. */
 const SERVING_MS = 30_000;
-const HAND_OVER_MS = 10_000;
+const TRANSFER_MS = 10_000;
 const PAUSE_MS = 250;
 
 /** Polls `lacking`, and reports each reason as the step's progress. @returns the last reason on timeout, else null */
@@ -40,7 +48,7 @@ async function reportedWait(
  * Returns the agent's `/agent/self`; null if denied: during the ACL rollout, an agent with ACLs enabled accepts no token until the leader
  * has ACLs too.
  */
-async function ownWord(api: ConsulApi): Promise<Self | null> {
+async function readAgentSelf(api: ConsulApi): Promise<Self | null> {
   try {
     return await api.self();
   } catch (error) {
@@ -50,19 +58,19 @@ async function ownWord(api: ConsulApi): Promise<Self | null> {
 }
 
 /** Transfers leadership to another server before the leader stops, where Consul supports it (1.15), to avoid a time without a leader. */
-async function handOver(context: GateContext, api: ConsulApi, place: NodePlace): Promise<void> {
+async function transferLeadership(context: GateContext, api: ConsulApi, place: NodeLocation): Promise<void> {
   const leads = async (): Promise<boolean> => addressOf(await api.leader().catch(() => '')) === place.address;
   if (!(await leads())) return;
   // A failed transfer may drop the connection, so the leader is checked in any case.
-  const known = await provenAgent(context.connection, place, context.secrets, WRITE_TOKEN)
+  const known = await verifiedAgent(context.connection, place, context.secrets, WRITE_TOKEN)
     .transferLeader()
     .catch(() => true);
   if (!known) return;
-  await pollInStep(context, { everyMs: PAUSE_MS, withinMs: HAND_OVER_MS }, leads, (still) => !still);
+  await pollInStep(context, { everyMs: PAUSE_MS, withinMs: TRANSFER_MS }, leads, (still) => !still);
 }
 
 /** State of an agent before it is stopped, to verify its recovery. */
-export interface Spared {
+export interface StateBeforeStop {
   /** Index of the last entry in its Raft log; null for clients and if unknown. */
   readonly index: number | null;
 }
@@ -72,12 +80,19 @@ export interface Spared {
  * client.
  * @throws RaftyardError quorum-not-reached, also if the state of the servers is unknown
  */
-export async function untilSparable(context: GateContext, node: string, withinMs = SPARE_MS): Promise<void> {
+export async function waitUntilSafeToStop(
+  context: GateContext,
+  node: string,
+  withinMs = SAFE_TO_STOP_MS,
+): Promise<void> {
   const place = context.nodes.get(node);
   if (place?.role !== 'server') return;
   const places = serversOf(context, node);
   const reason = await reportedWait(context, withinMs, () =>
-    statesNow(context, places).then((states) => needed(states, place.address, places.length), inWords),
+    statesNow(context, places).then(
+      (states) => whyUnsafeToStop(states, place.address, places.length),
+      errorText,
+    ),
   );
   if (reason === null) return;
   throw new RaftyardError(
@@ -96,14 +111,14 @@ export async function untilSparable(context: GateContext, node: string, withinMs
  * @param remaining the datacenter's servers in the document
  * @throws RaftyardError quorum-not-reached, also if the state of the servers is unknown
  */
-export async function untilFreeToLeave(
+export async function waitUntilSafeToLeave(
   context: GateContext,
   {
     member,
     address,
     container,
   }: { readonly member: string; readonly address: string; readonly container?: { readonly name: string } },
-  remaining: readonly NodePlace[],
+  remaining: readonly NodeLocation[],
 ): Promise<void> {
   const lacking = async (): Promise<Text | null> => {
     const states = await statesNow(context, remaining);
@@ -116,9 +131,9 @@ export async function untilFreeToLeave(
     const together = states.some((state) => state.address === address || state.address === addressOf(leader));
     if (leader !== '' && !together)
       return msg`the remaining servers are not in its Raft cluster and do not have its data`;
-    return neededToStay(states, address);
+    return whyUnsafeToLeave(states, address);
   };
-  const reason = await reportedWait(context, SPARE_MS, () => lacking().catch(inWords));
+  const reason = await reportedWait(context, SAFE_TO_STOP_MS, () => lacking().catch(errorText));
   if (reason === null) return;
   throw new RaftyardError(
     'quorum-not-reached',
@@ -132,13 +147,17 @@ export async function untilFreeToLeave(
 }
 
 /**
- * Waits as {@link untilSparable} does, then transfers leadership if this server is the leader.
+ * Waits as {@link waitUntilSafeToStop} does, then transfers leadership if this server is the leader.
  * @throws RaftyardError quorum-not-reached
  */
-export async function spare(context: GateContext, node: string, withinMs?: number): Promise<Spared> {
+export async function prepareToStop(
+  context: GateContext,
+  node: string,
+  withinMs?: number,
+): Promise<StateBeforeStop> {
   const place = context.nodes.get(node);
   if (place?.role !== 'server') return { index: null };
-  await untilSparable(context, node, withinMs);
+  await waitUntilSafeToStop(context, node, withinMs);
   const api = agentApi(context.connection, place.container);
   const [index] = await Promise.all([
     api
@@ -149,25 +168,25 @@ export async function spare(context: GateContext, node: string, withinMs?: numbe
         // The server may be down, which is why it is recreated.
         () => null,
       ),
-    serversOf(context, node).length > 1 ? handOver(context, api, place) : undefined,
+    serversOf(context, node).length > 1 ? transferLeadership(context, api, place) : undefined,
   ]);
   return { index };
 }
 
 /** Expected state of an agent after its restart. */
-export interface Expected extends Spared {
+export interface Expected extends StateBeforeStop {
   /** Consul version; undefined if unknown. */
   readonly version?: string | undefined;
 }
 
 /** Returns whether both are versions and differ; a floating tag such as 1.22 matches all of its patch releases. */
-function differ(said: string, wanted: string): boolean {
-  const [a, b] = [parseVersion(said), parseVersion(wanted)];
+function differ(reported: string, wanted: string): boolean {
+  const [a, b] = [parseVersion(reported), parseVersion(wanted)];
   return a !== undefined && b !== undefined && compareVersions(a, b) !== 0;
 }
 
 /** Returns why an agent has not recovered yet; null if it has. @throws RaftyardError conflict if it runs another Consul version */
-async function lacking(
+async function unhealthyReason(
   context: GateContext,
   node: string,
   { index, version }: Expected,
@@ -176,7 +195,7 @@ async function lacking(
   if (place === undefined) return null;
   const api = agentApi(context.connection, place.container);
   if ((await api.leader()) === '') return msg`${node} reports no leader`;
-  const own = place.role === 'server' || version !== undefined ? await ownWord(api) : null;
+  const own = place.role === 'server' || version !== undefined ? await readAgentSelf(api) : null;
   if (own !== null && version !== undefined && differ(own.version, version))
     throw new RaftyardError(
       'conflict',
@@ -189,7 +208,7 @@ async function lacking(
   if (place.role !== 'server') return null;
   const raft = own === null ? null : await raftOf(context.connection, place.container, own);
   const applied = raft?.appliedIndex ?? null;
-  if (index !== null && applied !== null && applied < index - TRAILING)
+  if (index !== null && applied !== null && applied < index - MAX_TRAILING_LOGS)
     return msg`${node} is at Raft index ${applied}, but was at ${index} before`;
   const states = (await statesNow(context, serversOf(context, node))).filter(
     ({ address }) => address === place.address,
@@ -198,9 +217,9 @@ async function lacking(
   return states.some(({ voter, healthy }) => voter && healthy) ? null : msg`${node} is not healthy yet`;
 }
 
-/** Returns whether an agent currently meets the conditions of {@link proveBack}. */
-export const isBack = async (context: GateContext, node: string): Promise<boolean> =>
-  (await lacking(context, node, { index: null }).catch(inWords)) === null;
+/** Returns whether an agent currently meets the conditions of {@link waitForAgentHealthy}. */
+export const isAgentHealthy = async (context: GateContext, node: string): Promise<boolean> =>
+  (await unhealthyReason(context, node, { index: null }).catch(errorText)) === null;
 
 /**
  * Waits until a restarted agent has recovered: it knows a leader and runs the Consul version of the plan; a server is also a healthy voter,
@@ -208,17 +227,17 @@ export const isBack = async (context: GateContext, node: string): Promise<boolea
  * @param alive called after each failed check; throws if the container has exited
  * @throws RaftyardError quorum-not-reached; conflict if it runs another version; or what `alive` throws
  */
-export async function proveBack(
+export async function waitForAgentHealthy(
   context: GateContext,
   node: string,
   expected: Expected,
   alive: () => Promise<void>,
-  withinMs = BACK_MS,
+  withinMs = AGENT_HEALTHY_MS,
 ): Promise<void> {
   const reason = await reportedWait(context, withinMs, async () => {
-    const found = await lacking(context, node, expected).catch((error: unknown) => {
+    const found = await unhealthyReason(context, node, expected).catch((error: unknown) => {
       if (error instanceof RaftyardError && error.code === 'conflict') throw error;
-      return inWords(error);
+      return errorText(error);
     });
     if (found !== null) await alive();
     return found;
@@ -232,7 +251,7 @@ export async function proveBack(
 }
 
 /** Returns the IDs of a node's services that are in the catalog and have no critical check. */
-async function serving(api: ConsulApi, node: string): Promise<readonly string[]> {
+async function passingServices(api: ConsulApi, node: string): Promise<readonly string[]> {
   const services = await api.registeredServices(node);
   const critical =
     services.length === 0 ? [] : (await api.health(node)).filter(({ status }) => status === 'critical');
@@ -245,20 +264,23 @@ async function serving(api: ConsulApi, node: string): Promise<readonly string[]>
  * Records the services of an agent that is about to be stopped, so that the next agent is not stopped while they are missing.
  * @returns a function that waits until those that the new agent has are healthy again; it returns the missing ones on timeout, else null
  */
-export async function noteServices(context: GateContext, node: string): Promise<() => Promise<Text | null>> {
+export async function recordServices(
+  context: GateContext,
+  node: string,
+): Promise<() => Promise<Text | null>> {
   const api = agentApi(context.connection, context.nodes.get(node)?.container ?? '');
   // The agent may be down, which is why it is recreated.
-  const before = await serving(api, node).catch((): readonly string[] => []);
+  const before = await passingServices(api, node).catch((): readonly string[] => []);
   const missing = async (): Promise<Text | null> => {
     if (before.length === 0) return null;
-    const [own, now] = await Promise.all([api.agentServices(), serving(api, node)]);
+    const [own, now] = await Promise.all([api.agentServices(), passingServices(api, node)]);
     const late = own.map(({ id }) => id).filter((id) => before.includes(id) && !now.includes(id));
     return late.length === 0 ? null : msg`services on ${node} have not recovered yet: ${late}`;
   };
-  // Refused while ACLs are being enabled: see ownWord.
+  // Refused while ACLs are being enabled: see readAgentSelf.
   return () =>
     reportedWait(context, SERVING_MS, () =>
-      missing().catch((error: unknown) => (error instanceof Absent ? null : inWords(error))),
+      missing().catch((error: unknown) => (error instanceof Absent ? null : errorText(error))),
     );
 }
 
@@ -267,13 +289,13 @@ export async function noteServices(context: GateContext, node: string): Promise<
  * servers later, and servers on unreachable hosts.
  * @throws RaftyardError quorum-not-reached
  */
-export async function proveWhole(context: GateContext, node: string): Promise<void> {
+export async function waitForServersHealthy(context: GateContext, node: string): Promise<void> {
   if (context.nodes.get(node)?.role !== 'server') return;
   const places = serversOf(context, node);
   const { away, clients } = context.apply;
   const wanted = places.filter(({ host, name }) => !away.has(host) && clients?.has(name) !== true);
-  const reason = await reportedWait(context, WHOLE_MS, () =>
-    statesNow(context, places).then((states) => amiss(states, wanted), inWords),
+  const reason = await reportedWait(context, SERVERS_HEALTHY_MS, () =>
+    statesNow(context, places).then((states) => whyUnhealthy(states, wanted), errorText),
   );
   if (reason === null) return;
   throw new RaftyardError(
@@ -296,13 +318,13 @@ export async function oneServerAtATime<T>(
   datacenter: string,
   work: () => Promise<T>,
 ): Promise<T> {
-  const queue = apply.turns.get(datacenter) ?? new PQueue({ concurrency: 1 });
-  apply.turns.set(datacenter, queue);
+  const queue = apply.restartQueues.get(datacenter) ?? new PQueue({ concurrency: 1 });
+  apply.restartQueues.set(datacenter, queue);
   return await queue.add(work);
 }
 
 /** {@link oneServerAtATime} for a node of the document; clients do not wait for each other. */
-export async function inTurn<T>(
+export async function withRollingGate<T>(
   context: Pick<GateContext, 'nodes' | 'apply'>,
   node: string,
   work: () => Promise<T>,
@@ -317,17 +339,17 @@ export async function inTurn<T>(
  * @param alive throws if its container does not run
  * @throws RaftyardError quorum-not-reached; or what `restart` and `alive` throw
  */
-export async function restartInTurn(
+export async function rollingRestart(
   context: GateContext,
   node: string,
   restart: () => Promise<void>,
   alive: () => Promise<void>,
 ): Promise<void> {
-  await inTurn(context, node, async () => {
-    const spared = await spare(context, node);
+  await withRollingGate(context, node, async () => {
+    const beforeStop = await prepareToStop(context, node);
     await restart();
     await alive();
-    await proveBack(context, node, spared, alive);
-    await proveWhole(context, node);
+    await waitForAgentHealthy(context, node, beforeStop, alive);
+    await waitForServersHealthy(context, node);
   });
 }

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { RETRY_INTERVAL_SECONDS } from '../../../shared/consul/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import { leftOut, statePath, stoppers } from '../../../shared/plan/index.js';
+import { blockingIssues, isOmission, statePath } from '../../../shared/plan/index.js';
 import { changesHost, STEP_KINDS, traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { withSavedSnapshots } from '../../../shared/run/snapshots.js';
@@ -11,12 +11,12 @@ import { describeSnapshots } from '../../features/snapshots/companion-files.js';
 import { withHosts } from '../../host/with-host.js';
 import { inTime } from '../../lib/wait.js';
 import { registryFor } from '../secrets/registry-login.js';
-import { applying } from '../secrets/tokens.js';
-import { placesOf } from '../sessions/servers.js';
+import { withApplyToken } from '../secrets/tokens.js';
+import { nodeLocations } from '../sessions/servers.js';
 import { recordRun } from '../state-file.js';
 import type { ApplyOptions, ApplySummary, ProgressEvent, UseCaseContext } from '../types.js';
 import { ArchiveSource } from './archive-source.js';
-import { type ApplyClock, laterThan } from './context.js';
+import { type ApplyClock, abortAfterGrace } from './context.js';
 import { executeStep } from './executor.js';
 import { Journal } from './journal.js';
 import { currentLeader, leadersAfter } from './leaders.js';
@@ -26,7 +26,7 @@ import { runSteps, type StepOutcome } from './scheduler.js';
 
 /** Refuses a plan with blockers or conflicts. @throws RaftyardError blocked, conflict */
 function refuseBlocked(plan: Plan): void {
-  const stopping = stoppers(plan);
+  const stopping = blockingIssues(plan);
   const first = stopping[0];
   if (first === undefined) return;
   const more = stopping.length - 1;
@@ -76,7 +76,7 @@ function summarise(
     }));
   const changed = outcomes.filter((outcome) => outcome.state === 'done' && changesHost(outcome.step)).length;
   const unreachable = plan.issues.filter((issue) => issue.code === 'host-unreachable');
-  const bad = failed.length > 0 || locked.size > 0 || plan.issues.some(leftOut);
+  const bad = failed.length > 0 || locked.size > 0 || plan.issues.some(isOmission);
   const extra = new Map<string, Message>();
   for (const issue of unreachable)
     if (issue.host !== undefined) extra.set(issue.host, msg`unreachable; nothing was changed there`);
@@ -96,13 +96,13 @@ function summarise(
 const NOT_UP: ReadonlySet<string> = new Set(['failed', 'cancelled']);
 
 /** Wraps `emit` to drop progress events that repeat the previous event of the same step. */
-export function onlyNews(emit: (event: ProgressEvent) => void): (event: ProgressEvent) => void {
+export function dropRepeatedProgress(emit: (event: ProgressEvent) => void): (event: ProgressEvent) => void {
   const last = new Map<string, string>();
   return (event) => {
     if (event.type === 'step') {
-      const said = JSON.stringify(event);
-      if (event.state === 'running' && last.get(event.step) === said) return;
-      last.set(event.step, said);
+      const serialised = JSON.stringify(event);
+      if (event.state === 'running' && last.get(event.step) === serialised) return;
+      last.set(event.step, serialised);
     }
     emit(event);
   };
@@ -138,9 +138,9 @@ export async function applyPlan(
   const signal = context.signal ?? new AbortController().signal;
   // Every running command on every host adds a listener.
   setMaxListeners(0, signal);
-  const cutOff = laterThan(signal);
+  const cutOff = abortAfterGrace(signal);
   const journal = new Journal(context.journalDir, plan.clusterId);
-  const emit = onlyNews((event) => {
+  const emit = dropRepeatedProgress((event) => {
     journal.write(event);
     try {
       context.onEvent?.(event);
@@ -148,7 +148,7 @@ export async function applyPlan(
       // A failing listener must not stop the run.
     }
   });
-  const places = placesOf(topology);
+  const places = nodeLocations(topology);
   const snapshots = new Map<string, string>();
   const clock: ApplyClock = {
     snapshots,
@@ -166,7 +166,7 @@ export async function applyPlan(
     firstCreate: new Map(),
     quorum: new Map(),
     former: new Map(),
-    turns: new Map(),
+    restartQueues: new Map(),
     retryIntervalMs: RETRY_INTERVAL_SECONDS[topology.bootstrap] * 1_000,
   };
   const nodes = new Map(places.map((place) => [place.name, place]));
@@ -195,7 +195,7 @@ export async function applyPlan(
     }
     const summary = await withHosts(
       topology.hosts,
-      applying(context, options.secrets),
+      withApplyToken(context, options.secrets),
       async (connectionOf) => {
         const outcomes = await runSteps(dropMissing(steps), {
           signal,

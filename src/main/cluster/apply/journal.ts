@@ -6,16 +6,16 @@ import { z } from 'zod';
 import type { RaftyardError } from '../../../shared/errors.js';
 import type { RecordedRun } from '../../../shared/run/history.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
-import { msg, said } from '../../../shared/text/index.js';
+import { msg, renderMessages } from '../../../shared/text/index.js';
 import { fileError } from '../../store/file-error.js';
 import { messageSchema } from '../../store/message-schema.js';
 import { parseRuns } from '../state-file.js';
 import type { Interrupted, ProgressEvent } from '../types.js';
 
 /** About 2 MB: the events of some hundred applies. */
-const MOST_LINES = 10_000;
+const MAX_LINES = 10_000;
 /** Number of run start and end events to keep when older events are dropped. */
-const MOST_RUNS = 1_000;
+const MAX_RUNS = 1_000;
 
 const rehearsalSchema = z.object({
   at: z.string(),
@@ -66,7 +66,7 @@ export class Journal {
   write(event: ProgressEvent): void {
     if (event.type === 'output') return;
     if (event.type === 'step' && event.progress !== undefined) return;
-    this.#append(said(event));
+    this.#append(renderMessages(event));
   }
 
   #append(entry: object): void {
@@ -142,10 +142,10 @@ export class Journal {
   /** Removes the older half of a journal that is too long, except for rehearsals, and the starts and ends of runs. */
   #shorten(): void {
     const lines = this.#lines();
-    if (lines.length < MOST_LINES) return;
+    if (lines.length < MAX_LINES) return;
     const half = lines.length / 2;
     const older = lines.slice(0, half).filter((line) => /"type":"(run|rehearsal)"/.test(line));
-    const kept = [...older.slice(-MOST_RUNS), ...lines.slice(half)];
+    const kept = [...older.slice(-MAX_RUNS), ...lines.slice(half)];
     try {
       writeFileSync(`${this.#path}.new`, `${kept.join('\n')}\n`, { mode: 0o600 });
       renameSync(`${this.#path}.new`, this.#path);

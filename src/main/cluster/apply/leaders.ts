@@ -4,7 +4,7 @@ import type { Step } from '../../../shared/plan/types.js';
 import { addressOf } from '../../../shared/values/index.js';
 import type { ConnectionOf } from '../../host/with-host.js';
 import { inTime } from '../../lib/wait.js';
-import { type NodePlace, viewOf } from '../sessions/servers.js';
+import { type NodeLocation, viewOf } from '../sessions/servers.js';
 import type { ApplySummary } from '../types.js';
 import type { ApplyClock } from './context.js';
 
@@ -12,7 +12,7 @@ const ANSWER_MS = 3_000;
 
 /** Returns the server that reports itself as the leader; undefined if none does in time, or more than one. */
 export async function currentLeader(
-  servers: readonly NodePlace[],
+  servers: readonly NodeLocation[],
   connectionOf: ConnectionOf,
 ): Promise<string | undefined> {
   const views = await Promise.all(servers.map((server) => inTime(ANSWER_MS, viewOf(server, connectionOf))));
@@ -24,7 +24,7 @@ export async function currentLeader(
 }
 
 /** Returns whether these steps created all servers of a datacenter, and not as successors of others. */
-function bootstraps(steps: readonly Step[], datacenter: string, servers: readonly NodePlace[]): boolean {
+function bootstraps(steps: readonly Step[], datacenter: string, servers: readonly NodeLocation[]): boolean {
   const created = new Set(steps.filter((step) => traitsOf(step).agent === 'create').map(({ node }) => node));
   return (
     servers.every(({ name }) => created.has(name)) &&
@@ -38,9 +38,9 @@ function bootstraps(steps: readonly Step[], datacenter: string, servers: readonl
  */
 export async function leadersAfter(
   steps: readonly Step[],
-  places: readonly NodePlace[],
+  places: readonly NodeLocation[],
   { quorum, firstCreate, away }: Pick<ApplyClock, 'quorum' | 'firstCreate' | 'away'>,
-  ask: (servers: readonly NodePlace[]) => Promise<string | undefined>,
+  ask: (servers: readonly NodeLocation[]) => Promise<string | undefined>,
 ): Promise<Pick<ApplySummary, 'leader' | 'quorumMs'>> {
   const undisturbed = steps.every((step) => ['none', 'create', 'start'].includes(traitsOf(step).agent));
   const quorumMs: Record<string, number> = {};

@@ -41,7 +41,7 @@ export async function runSteps(steps: readonly Step[], options: SchedulerOptions
   const outcomes = new Map<string, StepOutcome>();
   const running = new Map<string, Promise<void>>();
 
-  const tell = (event: ProgressEvent): void => {
+  const emit = (event: ProgressEvent): void => {
     try {
       options.emit(event);
     } catch {
@@ -52,7 +52,7 @@ export async function runSteps(steps: readonly Step[], options: SchedulerOptions
   const end = (step: Step, state: StepState, ms: number, error?: RaftyardError): void => {
     states.set(step.id, state);
     outcomes.set(step.id, { step, state, ...(error === undefined ? {} : { error }) });
-    tell({
+    emit({
       type: 'step',
       step: step.id,
       host: step.host,
@@ -65,7 +65,7 @@ export async function runSteps(steps: readonly Step[], options: SchedulerOptions
 
   const start = async (step: Step): Promise<void> => {
     const began = performance.now();
-    tell({ type: 'step', step: step.id, host: step.host, title: step.title, state: 'running' });
+    emit({ type: 'step', step: step.id, host: step.host, title: step.title, state: 'running' });
     try {
       const result = await options.run(step);
       end(step, result, Math.round(performance.now() - began));

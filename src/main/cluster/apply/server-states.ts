@@ -8,17 +8,17 @@ import type { HostConnection } from '../../host/types.js';
 import {
   agentApi,
   agreedLeader,
-  inWords,
-  type NodePlace,
+  errorText,
+  joinReasons,
+  type NodeLocation,
   type ServerView,
-  together,
   viewOf,
   voterAddresses,
 } from '../sessions/servers.js';
 import type { GateContext } from './context.js';
 
 /** Number of log entries that a caught-up server may lag behind: autopilot's default for MaxTrailingLogs. */
-export const TRAILING = 250;
+export const MAX_TRAILING_LOGS = 250;
 
 export interface ServerState {
   /** IP address. */
@@ -33,42 +33,46 @@ export interface ServerState {
  * Returns why quorum would not hold without a server; null if it would. Pure.
  * @param wanted number of servers in the document
  */
-export function needed(servers: readonly ServerState[], address: string, wanted: number): Text | null {
+export function whyUnsafeToStop(
+  servers: readonly ServerState[],
+  address: string,
+  wanted: number,
+): Text | null {
   // With an anonymous volume an agent returns with a new node ID; the old ID stays in the list for a while, and counts.
   const own = servers.filter((server) => server.address === address);
   const voters = servers.filter(({ voter }) => voter);
   if (voters.length === 0) return msg`no known voters`;
   const others = voters.filter((server) => !own.includes(server));
-  const sick = others.filter(({ healthy }) => !healthy).map(({ name }) => name);
-  const well = others.length - sick.length;
+  const unhealthy = others.filter(({ healthy }) => !healthy).map(({ name }) => name);
+  const healthy = others.length - unhealthy.length;
   // With one or two voters, stopping any of them stops writes; the plan reports this and requires confirmation.
   const quorum = wanted <= 2 ? others.length : quorumOf(voters.length).needed;
-  if (well < quorum)
-    return sick.length === 0
-      ? msg`${well} of ${voters.length} voters would remain healthy, and quorum needs ${quorum}`
-      : msg`${well} of ${voters.length} voters would remain healthy, and quorum needs ${quorum}; unhealthy: ${sick}`;
+  if (healthy < quorum)
+    return unhealthy.length === 0
+      ? msg`${healthy} of ${voters.length} voters would remain healthy, and quorum needs ${quorum}`
+      : msg`${healthy} of ${voters.length} voters would remain healthy, and quorum needs ${quorum}; unhealthy: ${unhealthy}`;
   // Recreating an unhealthy server may repair it, but not while a second one is unhealthy.
-  if (!own.some(({ healthy }) => healthy) && sick.length > 0) return msg`unhealthy: ${sick}`;
+  if (!own.some(({ healthy }) => healthy) && unhealthy.length > 0) return msg`unhealthy: ${unhealthy}`;
   return null;
 }
 
 /** Returns why a cluster would have no quorum after a server has left; null if it would have one. Pure. */
-export function neededToStay(servers: readonly ServerState[], address: string): Text | null {
+export function whyUnsafeToLeave(servers: readonly ServerState[], address: string): Text | null {
   const others = servers.filter((server) => server.voter && server.address !== address);
-  const sick = others.filter(({ healthy }) => !healthy).map(({ name }) => name);
-  const well = others.length - sick.length;
+  const unhealthy = others.filter(({ healthy }) => !healthy).map(({ name }) => name);
+  const healthy = others.length - unhealthy.length;
   const quorum = quorumOf(others.length).needed;
-  if (well >= quorum) return null;
-  return sick.length === 0
+  if (healthy >= quorum) return null;
+  return unhealthy.length === 0
     ? msg`no other server is a voter`
-    : msg`${well} of the ${others.length} remaining voters are healthy, and quorum needs ${quorum}; unhealthy: ${sick}`;
+    : msg`${healthy} of the ${others.length} remaining voters are healthy, and quorum needs ${quorum}; unhealthy: ${unhealthy}`;
 }
 
 /**
  * Returns why not all of these servers are healthy; null if each one has contact with the same leader in its term, is caught up, alive in
  * gossip, and a voter. Pure.
  */
-export function amiss(servers: readonly ServerState[], wanted: readonly NodePlace[]): Text | null {
+export function whyUnhealthy(servers: readonly ServerState[], wanted: readonly NodeLocation[]): Text | null {
   const found = wanted.map(({ name, address }) => ({
     name,
     // With an anonymous volume the old node ID stays in the list for a while.
@@ -76,12 +80,12 @@ export function amiss(servers: readonly ServerState[], wanted: readonly NodePlac
   }));
   const voteless = found.find(({ known }) => !known.some(({ voter }) => voter));
   if (voteless !== undefined) return msg`${voteless.name} is not a voter`;
-  const sick = found.filter(({ known }) => !known.some(({ voter, healthy }) => voter && healthy));
-  return sick.length === 0 ? null : msg`unhealthy: ${sick.map(({ name }) => name)}`;
+  const unhealthy = found.filter(({ known }) => !known.some(({ voter, healthy }) => voter && healthy));
+  return unhealthy.length === 0 ? null : msg`unhealthy: ${unhealthy.map(({ name }) => name)}`;
 }
 
 /** Returns the servers of the node's datacenter, the node itself last. */
-export function serversOf(context: GateContext, node: string): NodePlace[] {
+export function serversOf(context: GateContext, node: string): NodeLocation[] {
   const datacenter = context.nodes.get(node)?.datacenter;
   return [...context.nodes.values()]
     .filter((place) => place.role === 'server' && place.datacenter === datacenter)
@@ -100,7 +104,7 @@ export async function raftOf(
 /** Queries each server directly for the leader, skipping those on unreachable hosts. */
 async function viewsOf(
   { connectionOf }: GateContext,
-  places: readonly NodePlace[],
+  places: readonly NodeLocation[],
 ): Promise<readonly ServerView[]> {
   const views = await Promise.all(
     places.map(async (place) => {
@@ -117,7 +121,7 @@ async function viewsOf(
  */
 async function healthNow(
   { connectionOf }: GateContext,
-  places: readonly NodePlace[],
+  places: readonly NodeLocation[],
 ): Promise<AutopilotHealth | null> {
   const problems: Text[] = [];
   let without = false;
@@ -128,11 +132,11 @@ async function healthNow(
       // During the ACL rollout, one server may not accept any token yet while the next one needs none.
       without = true;
     } catch (error) {
-      problems.push(msg`${place.name}: ${inWords(error)}`);
+      problems.push(msg`${place.name}: ${errorText(error)}`);
     }
   }
   if (without) return null;
-  throw new RaftyardError('consul-api', together(problems));
+  throw new RaftyardError('consul-api', joinReasons(problems));
 }
 
 /**
@@ -143,7 +147,7 @@ async function healthNow(
  */
 async function statesByRaft(
   context: GateContext,
-  places: readonly NodePlace[],
+  places: readonly NodeLocation[],
   views: readonly ServerView[],
 ): Promise<ServerState[]> {
   const answering = views.flatMap(({ api, ...view }) => (api === undefined ? [] : [{ ...view, api }]));
@@ -166,7 +170,7 @@ async function statesByRaft(
     name,
     address,
     voter: voters.addresses.includes(address),
-    healthy: raft.has(name) && top - (raft.get(name)?.appliedIndex ?? top) <= TRAILING,
+    healthy: raft.has(name) && top - (raft.get(name)?.appliedIndex ?? top) <= MAX_TRAILING_LOGS,
   }));
 }
 
@@ -176,7 +180,10 @@ async function statesByRaft(
  * https://developer.hashicorp.com/consul/api-docs/operator/autopilot
  * @throws RaftyardError consul-api if no server reports it
  */
-export async function statesNow(context: GateContext, places: readonly NodePlace[]): Promise<ServerState[]> {
+export async function statesNow(
+  context: GateContext,
+  places: readonly NodeLocation[],
+): Promise<ServerState[]> {
   const reached = places.filter(({ host }) => !context.apply.away.has(host));
   const [health, views] = await Promise.all([healthNow(context, reached), viewsOf(context, reached)]);
   if (health === null) return await statesByRaft(context, places, views);

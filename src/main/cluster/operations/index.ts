@@ -13,12 +13,19 @@ import { Journal } from '../apply/journal.js';
 import { applyUnderLock } from '../apply/under-lock.js';
 import { SecretAccess } from '../secrets/access.js';
 import type { Change, KeptSecrets } from '../secrets/change.js';
-import { reading } from '../secrets/tokens.js';
+import { withReadToken } from '../secrets/tokens.js';
 import { Connections } from '../sessions/connections.js';
 import type { ApplySummary, Interrupted, UseCaseContext } from '../types.js';
-import { ASKED, effectsOf } from './naming.js';
+import { effectsOf, OPERATION_OF_CHANGE } from './naming.js';
 import { Planner } from './planner.js';
-import type { AskOptions, Caller, ChangeOptions, Looked, PlannedChange, RunOptions } from './types.js';
+import type {
+  AskOptions,
+  Caller,
+  ChangeOptions,
+  PlannedChange,
+  PreflightResult,
+  RunOptions,
+} from './types.js';
 
 /** Operations on clusters for one caller; they share its connections and secret store. */
 export class ClusterOperations {
@@ -35,9 +42,9 @@ export class ClusterOperations {
   }
 
   /** Runs the preflight on the hosts of a topology. @throws RaftyardError cancelled */
-  async look(topology: Topology, signal: AbortSignal): Promise<Looked> {
+  async preflight(topology: Topology, signal: AbortSignal): Promise<PreflightResult> {
     // Without a token, a cluster with ACLs reveals little about its agents; the hosts provide the rest.
-    const secrets = await this.secrets.forAsking(topology).catch(() => null);
+    const secrets = await this.secrets.forQueries(topology).catch(() => null);
     signal.throwIfAborted();
     const facts = await this.facts(topology, secrets, signal);
     return { facts, checks: checkHosts(topology, facts) };
@@ -84,12 +91,14 @@ export class ClusterOperations {
     const { topology, change, imageArchive } = agreed;
     await this.#confirmPlan(agreed);
     // This secrets object has recorded the hosts inspected during planning.
-    const secrets = agreed.toAgree ? await this.#planner.secretsFor(topology, change, true) : agreed.secrets;
+    const secrets = agreed.needsConfirmation
+      ? await this.#planner.secretsFor(topology, change, true)
+      : agreed.secrets;
     signal.throwIfAborted();
     const given = {
       breakLock,
       why: change.kind,
-      operation: ASKED[change.kind],
+      operation: OPERATION_OF_CHANGE[change.kind],
       imageArchive,
       secrets: secrets ?? undefined,
     };
@@ -99,12 +108,12 @@ export class ClusterOperations {
       return true;
     };
     return await this.connections.use(topology, signal, async (context) => {
-      const telling = { ...context, onEvent };
-      if (!agreed.toAgree) {
+      const reporting = { ...context, onEvent };
+      if (!agreed.needsConfirmation) {
         await begin(agreed.plan);
-        return await applyPlan(topology, agreed.plan, telling, given);
+        return await applyPlan(topology, agreed.plan, reporting, given);
       }
-      return await applyUnderLock(topology, telling, {
+      return await applyUnderLock(topology, reporting, {
         ...given,
         plan: async (locked) =>
           (await this.#planner.planned(topology, change, locked, secrets, imageArchive)).plan,
@@ -141,7 +150,7 @@ export class ClusterOperations {
         {
           breakLock,
           why: change.kind,
-          operation: ASKED[change.kind],
+          operation: OPERATION_OF_CHANGE[change.kind],
           imageArchive,
           secrets: secrets ?? undefined,
           plan: async (locked) => {
@@ -171,8 +180,8 @@ export class ClusterOperations {
   }
 
   async #confirmPlan(planned: PlannedChange): Promise<void> {
-    const { topology, plan, toAgree } = planned;
-    if (toAgree && needsName(plan)) await this.confirmProduction(topology, effectsOf(planned));
+    const { topology, plan, needsConfirmation } = planned;
+    if (needsConfirmation && needsName(plan)) await this.confirmProduction(topology, effectsOf(planned));
   }
 
   /** Returns the last run for this cluster from this computer if it was interrupted; else null. */
@@ -186,7 +195,9 @@ export class ClusterOperations {
     question: (context: UseCaseContext) => Promise<T>,
     { signal, unlock = true }: AskOptions,
   ): Promise<T> {
-    const secrets = await (unlock ? this.secrets.forAsking(topology) : this.secrets.readily(topology));
-    return await this.connections.use(topology, signal, (context) => question(reading(context, secrets)));
+    const secrets = await (unlock ? this.secrets.forQueries(topology) : this.secrets.ifUnlocked(topology));
+    return await this.connections.use(topology, signal, (context) =>
+      question(withReadToken(context, secrets)),
+    );
   }
 }

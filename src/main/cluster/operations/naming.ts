@@ -8,7 +8,7 @@ import type { Change } from '../secrets/change.js';
 import type { PlannedChange } from './types.js';
 
 /** The requested operation for each kind of change. */
-export const ASKED: Readonly<Record<Change['kind'], PlannedOperation>> = {
+export const OPERATION_OF_CHANGE: Readonly<Record<Change['kind'], PlannedOperation>> = {
   apply: 'apply',
   images: 'images',
   rotate: 'key-rotation',
@@ -21,7 +21,7 @@ type Planned = Pick<PlannedChange, 'change' | 'plan'>;
 
 /** Returns the operation that a planned change performs. */
 export const plannedOperation = ({ change, plan }: Planned): PlannedOperation =>
-  operationOfPlan(plan, ASKED[change.kind]);
+  operationOfPlan(plan, OPERATION_OF_CHANGE[change.kind]);
 
 const PURPOSES: Readonly<Record<PlannedOperation, (cluster: string) => Message>> = {
   apply: (cluster) => msg`This applies changes to ${cluster}.`,

@@ -4,21 +4,21 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { registrarImage } from '../../../shared/features/registrar/image.js';
 import { checkHosts } from '../../../shared/plan/checks/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
-import { changeCount, NEW_HOLDER, stoppers } from '../../../shared/plan/index.js';
+import { blockingIssues, changeCount, NEW_HOLDER } from '../../../shared/plan/index.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { isDeployed, lastDuration, mergedRuns } from '../../../shared/run/history.js';
 import { isMessage, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { snapshotRefusals } from '../../features/snapshots/access.js';
-import { legacyTokens, tokensEnding } from '../../features/upgrade/run.js';
+import { legacyTokens, unsupportedTokens } from '../../features/upgrade/run.js';
 import { NoPassphrase } from '../../store/secrets/no-passphrase.js';
 import { ArchiveSource } from '../apply/archive-source.js';
 import { Journal } from '../apply/journal.js';
 import { preflight } from '../preflight/index.js';
 import type { SecretAccess } from '../secrets/access.js';
 import { type Change, type KeptSecrets, planChange, refuseChange } from '../secrets/change.js';
-import { reading } from '../secrets/tokens.js';
+import { withReadToken } from '../secrets/tokens.js';
 import type { UseCaseContext } from '../types.js';
 import type { Caller, PlannedChange } from './types.js';
 
@@ -34,7 +34,7 @@ async function withWorkingSnapshots(
   refused: Refused = {},
 ): Promise<Plan> {
   const plan = make(refused);
-  const found = stoppers(plan).length === 0 ? await check(plan) : {};
+  const found = blockingIssues(plan).length === 0 ? await check(plan) : {};
   if (Object.keys(found).every((host) => host in refused)) return plan;
   return await withWorkingSnapshots(make, check, { ...refused, ...found });
 }
@@ -42,15 +42,15 @@ async function withWorkingSnapshots(
 /** Plans changes for one caller. */
 export class Planner {
   constructor(
-    private readonly caller: Pick<Caller, 'onLook' | 'prepareHosts'>,
+    private readonly caller: Pick<Caller, 'onPreflight' | 'prepareHosts'>,
     private readonly secrets: SecretAccess,
   ) {}
 
   /** Runs the preflight. @throws RaftyardError cancelled */
   async facts(topology: Topology, context: UseCaseContext, secrets: KeptSecrets): Promise<Facts> {
     if (topology.registerContainers !== undefined) await this.caller.prepareHosts?.(topology, context.signal);
-    const done = this.caller.onLook?.(topology.hosts.length);
-    const facts = await preflight(topology, reading(context, secrets), secrets).finally(done);
+    const done = this.caller.onPreflight?.(topology.hosts.length);
+    const facts = await preflight(topology, withReadToken(context, secrets), secrets).finally(done);
     // After an interruption hosts appear unreachable: draw no conclusions from that.
     context.signal?.throwIfAborted();
     return facts;
@@ -65,7 +65,7 @@ export class Planner {
     imageArchive: string | undefined,
   ): Promise<PlannedChange> {
     const facts = await this.facts(topology, context, secrets);
-    const legacy = await tokensEnding(topology, facts, () => legacyTokens(topology, context, secrets));
+    const legacy = await unsupportedTokens(topology, facts, () => legacyTokens(topology, context, secrets));
     const journal = new Journal(context.journalDir, topology.id);
     const runs = mergedRuns([journal.runs()]);
     const known =
@@ -77,7 +77,7 @@ export class Planner {
       (made) => snapshotRefusals(topology, made, context, secrets),
     );
     const changes = changeCount(plan);
-    const applicable = stoppers(plan).length === 0;
+    const applicable = blockingIssues(plan).length === 0;
     const lastMs = lastDuration(runs, plan);
     const rehearsal = changes === 0 ? undefined : journal.rehearsals().find((one) => one.plan === plan.id);
     return {
@@ -94,7 +94,7 @@ export class Planner {
       applicable,
       ...(lastMs === undefined ? {} : { lastMs }),
       ...(rehearsal === undefined ? {} : { rehearsal }),
-      toAgree: applicable && (changes > 0 || plan.issues.some(({ code }) => code === NEW_HOLDER)),
+      needsConfirmation: applicable && (changes > 0 || plan.issues.some(({ code }) => code === NEW_HOLDER)),
       imageArchive,
       secrets,
     };
@@ -118,7 +118,7 @@ export class Planner {
     if (change.kind === 'images') return undefined;
     if (change.kind === 'destroy') return await this.#secretsToDestroy(topology, change);
     // A recovery only queries the agents, so it needs no secrets without ACLs.
-    if (change.kind === 'recover') return await this.secrets.forAsking(topology);
+    if (change.kind === 'recover') return await this.secrets.forQueries(topology);
     refuseChange(topology, change);
     const secrets = await this.secrets.of(topology, { create: create && CREATES.has(change.kind) });
     if (change.kind === 'rotate' && secrets === null)
@@ -138,7 +138,7 @@ export class Planner {
   ): Promise<KeptSecrets> {
     if (snapshot === false || (keepData && topology.data !== 'anonymous')) return undefined;
     try {
-      return await this.secrets.forAsking(topology);
+      return await this.secrets.forQueries(topology);
     } catch (error) {
       if (error instanceof NoPassphrase) return null;
       if (!(error instanceof RaftyardError) || error.code === 'cancelled') throw error;
@@ -151,6 +151,6 @@ export class Planner {
 
   /** Creates the secrets unless the plan is blocked; applyPlan reports that before it changes anything. */
   async complete(change: Change, plan: Plan, secrets: KeptSecrets): Promise<void> {
-    if (stoppers(plan).length === 0) await this.secrets.complete(change, secrets);
+    if (blockingIssues(plan).length === 0) await this.secrets.complete(change, secrets);
   }
 }

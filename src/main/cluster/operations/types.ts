@@ -21,16 +21,16 @@ export interface Caller extends ConnectionCaller {
   /** Called before the preflight of a document that registers containers: practice hosts then get the registrar's image. */
   readonly prepareHosts?: (topology: Topology, signal?: AbortSignal) => Promise<void>;
   /** Called when the preflight starts; returns a callback for its end. */
-  readonly onLook?: (hosts: number) => () => void;
+  readonly onPreflight?: (hosts: number) => () => void;
 }
 
-export interface Looked {
+export interface PreflightResult {
   readonly facts: Facts;
   readonly checks: readonly HostCheck[];
 }
 
 /** A planned change with everything needed to apply it. */
-export interface PlannedChange extends Looked {
+export interface PlannedChange extends PreflightResult {
   readonly topology: Topology;
   readonly change: Change;
   readonly plan: Plan;
@@ -43,7 +43,7 @@ export interface PlannedChange extends Looked {
   /** The last rehearsal of this exact plan. */
   readonly rehearsal?: Rehearsal;
   /** Whether the plan needs confirmation: it changes hosts, or gives a host the cluster's keys for the first time. */
-  readonly toAgree: boolean;
+  readonly needsConfirmation: boolean;
   readonly imageArchive: string | undefined;
   readonly secrets: KeptSecrets;
 }

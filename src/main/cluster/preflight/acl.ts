@@ -11,8 +11,8 @@ import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import { readInventory } from '../acl/inventory.js';
 import type { ClusterSecrets } from '../secrets/index.js';
-import { provenAgent } from '../sessions/proven-agent.js';
-import { agentApi, placesOf } from '../sessions/servers.js';
+import { agentApi, nodeLocations } from '../sessions/servers.js';
+import { verifiedAgent } from '../sessions/verified-agent.js';
 
 interface Server {
   readonly found: ReachableFacts;
@@ -23,7 +23,7 @@ interface Server {
 /** Returns the running servers of the primary datacenter: those of the document, then those that are about to be replaced. */
 function serversOf(topology: Topology, facts: Facts): readonly Server[] {
   const primary = primaryDatacenter(topology);
-  const places = placesOf(topology);
+  const places = nodeLocations(topology);
   const running = Object.values(facts).flatMap((found) => {
     if (!found.reachable) return [];
     const own = found.containers.find((one) => one.running && one.labels[CLUSTER_LABEL] === topology.id);
@@ -76,7 +76,7 @@ export async function withAclFacts(
         if (!(await secrets.heldBy(connection))) return undefined;
         const server = { name, container, role: 'server' } as const;
         const apiWith = (token: string | (() => string)): ConsulApi =>
-          provenAgent(connection, server, secrets, token, context.signal);
+          verifiedAgent(connection, server, secrets, token, context.signal);
         const tokens = await compareTokens(apiWith(MANAGEMENT_TOKEN), secrets);
         if (typeof tokens !== 'object') return { found: tokens };
         const accepts = async (token: string): Promise<boolean> =>

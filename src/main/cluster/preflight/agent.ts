@@ -14,7 +14,7 @@ const ELECTION_MS = 10_000;
 const PAUSE_MS = 250;
 
 /** Returns an error handler that returns `otherwise`, but rethrows unreadable answers: no plan may be based on them. */
-const silent =
+const fallBackTo =
   <T>(otherwise: T) =>
   (error: unknown): T => {
     if (error instanceof Unreadable) throw error;
@@ -41,7 +41,7 @@ async function membersOf(
   leader: Promise<string>,
 ): Promise<Pick<AgentFacts, 'members' | 'reserved'>> {
   if (!sameAddress(addressOf(await leader), advertise)) return {};
-  const [members, catalog] = await Promise.all([api.members(), api.catalogNodes().catch(silent([]))]);
+  const [members, catalog] = await Promise.all([api.members(), api.catalogNodes().catch(fallBackTo([]))]);
   // Without a token that can read them, Consul omits members.
   if (!members.some(({ address }) => sameAddress(address, advertise))) return {};
   const ids = new Map(catalog.map(({ name, id }) => [name, id]));
@@ -69,8 +69,8 @@ async function raftOf(
 ): Promise<AgentFacts['raft']> {
   const [{ server, raft }, address] = await Promise.all([self, leader]);
   if (!server || address !== '') return undefined;
-  const told = await api.raftConfiguration().catch(silent(null));
-  const voters = (told?.servers ?? []).filter(({ voter }) => voter);
+  const raftConfig = await api.raftConfiguration().catch(fallBackTo(null));
+  const voters = (raftConfig?.servers ?? []).filter(({ voter }) => voter);
   return {
     ...(raft === null ? {} : { lastIndex: raft.lastIndex }),
     voters: voters.map(({ id, address: at }) => ({ id, address: at })),
@@ -85,14 +85,14 @@ async function raftOf(
 export async function agentFacts(api: ConsulApi, advertise: string): Promise<AgentFacts> {
   const asked = api.self();
   // All requests but the first fail while there is no leader, which is a fact and not an error.
-  const led = api.leader().catch(silent(''));
+  const led = api.leader().catch(fallBackTo(''));
   const [self, leader, peers, services, members, autopilot, raft] = await Promise.all([
     asked,
     led,
-    api.peers().catch(silent([])),
-    asked.then(({ nodeName }) => api.registeredServices(nodeName)).catch(silent(undefined)),
-    membersOf(api, advertise, led).catch(silent({})),
-    autopilotOf(api, advertise, asked, led).catch(silent(undefined)),
+    api.peers().catch(fallBackTo([])),
+    asked.then(({ nodeName }) => api.registeredServices(nodeName)).catch(fallBackTo(undefined)),
+    membersOf(api, advertise, led).catch(fallBackTo({})),
+    autopilotOf(api, advertise, asked, led).catch(fallBackTo(undefined)),
     raftOf(api, asked, led),
   ]);
   return {

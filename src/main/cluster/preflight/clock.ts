@@ -41,7 +41,7 @@ export class ClockWatch {
   }
 
   /** Processes output as it arrives; ignores everything after the clock lines. */
-  came(text: string): void {
+  receive(text: string): void {
     if (this.#left === 0) return;
     const now = performance.now();
     const read = text.slice(0, this.#left);

@@ -160,8 +160,8 @@ export async function pullable(
   } catch (error) {
     // No response from the engine is inconclusive: the registry may only be slow.
     if (dockerStatus(error) === undefined) return {};
-    const told = error instanceof Error ? error.message : String(error);
-    const message = clean(told, 300);
+    const rawMessage = error instanceof Error ? error.message : String(error);
+    const message = clean(rawMessage, 300);
     if (registry.user !== undefined && wantsLogin(message)) return {};
     if (/schema 1|manifest\.v1\+|unsupported manifest/i.test(message)) {
       return { pullable: false, schema1: true, pullProblem: message };
@@ -295,8 +295,9 @@ async function ask(
 
 /** Converts an unexpected error to docker-failed: Docker refused the request, or its answer does not match the Engine API. */
 function unusable(error: unknown, problem: ErrorEnvelope): ErrorEnvelope {
-  const said = clean(english(problem.message), 300);
-  const message = error instanceof TypeError ? msg`unexpected response from the Docker API: ${said}` : said;
+  const problemText = clean(english(problem.message), 300);
+  const message =
+    error instanceof TypeError ? msg`unexpected response from the Docker API: ${problemText}` : problemText;
   return { ...problem, code: 'docker-failed', message };
 }
 

@@ -4,7 +4,7 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 
 const AT_ONCE = 8;
-const MOST = 1000;
+const MAX = 1000;
 
 /**
  * Queries the engine about each container, a few at a time. Returns the answers in the same order.
@@ -14,10 +14,10 @@ export async function eachContainer<C, T>(
   containers: readonly C[],
   ask: (container: C) => Promise<T>,
 ): Promise<T[]> {
-  if (containers.length > MOST)
+  if (containers.length > MAX)
     throw new RaftyardError(
       'docker-failed',
-      msg`Docker lists ${containers.length} containers to inspect; Raftyard inspects at most ${MOST}`,
+      msg`Docker lists ${containers.length} containers to inspect; Raftyard inspects at most ${MAX}`,
     );
   return await new PQueue({ concurrency: AT_ONCE }).addAll(containers.map((one) => () => ask(one)));
 }

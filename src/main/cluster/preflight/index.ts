@@ -7,7 +7,7 @@ import type { DesiredNode } from '../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { reloadDuePath, settingsPath } from '../../../shared/features/agent-config/settings.js';
 import { guardPaths } from '../../../shared/features/container-api/guard.js';
-import { registrarFiles } from '../../../shared/features/registrar/places.js';
+import { registrarFiles } from '../../../shared/features/registrar/paths.js';
 import { failedCheckPaths } from '../../../shared/plan/cluster/check-markers.js';
 import type { Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { timerFiles, uploadPath } from '../../../shared/plan/index.js';
@@ -34,11 +34,11 @@ import { dnsFacts } from './dns.js';
 import { dockerFacts, Engine } from './docker.js';
 import { withLastSeen } from './last-seen.js';
 import * as parse from './parse.js';
-import { CLOCK_SCRIPT, DISK_SCRIPT, FIREWALL, LOOK_SCRIPT, NAMES } from './script.js';
+import { CLOCK_SCRIPT, DISK_SCRIPT, FIREWALL, NAMES, PREFLIGHT_SCRIPT } from './script.js';
 import { withVotes } from './voted.js';
 
 /** Long, because firewalld's commands are slow on small machines where D-Bus is not available. */
-const LOOK_MS = 90_000;
+const PREFLIGHT_MS = 90_000;
 /** Hundreds of logins at once time out where hosts share processors. */
 const HOSTS_AT_ONCE = 64;
 
@@ -65,14 +65,14 @@ async function askHost(connection: HostConnection, args: readonly string[], sign
   const answer = await connection.script(CLOCK_SCRIPT, args, {
     ...signal,
     root: 'if-possible',
-    timeoutMs: LOOK_MS,
+    timeoutMs: PREFLIGHT_MS,
     onSend: () => watch.begin(),
     stdinRest: () => {
       watch.asked();
-      return LOOK_SCRIPT;
+      return PREFLIGHT_SCRIPT;
     },
     onOutput: (text, stream) => {
-      if (stream === 'stdout') watch.came(text);
+      if (stream === 'stdout') watch.receive(text);
     },
   });
   if (answer.code !== 0) throw cannotAnswer(connection, answer);
@@ -95,7 +95,7 @@ function enabledAtBoot(all: Sections, kind: string): boolean | null {
 const SELINUX: Readonly<Record<string, ReachableFacts['selinux']>> = { '1': 'enforcing', '0': 'permissive' };
 
 /** Adds facts from the data directories of servers that do not answer. */
-async function ofSilent(...[connection, docker, found, now]: Parameters<typeof withLastSeen>) {
+async function addOfflineServerFacts(...[connection, docker, found, now]: Parameters<typeof withLastSeen>) {
   const containers = await withVotes(docker, found.containers);
   return await withLastSeen(connection, docker, { ...found, containers }, now);
 }
@@ -152,7 +152,7 @@ async function hostFacts(
   const elsewhere = answer.rootDirectory !== undefined && answer.rootDirectory !== '/var/lib/docker';
   const { state, runs } = parseStateFile(all.get('state')?.[0]);
   const scriptValues = all.get('script-value');
-  const proven = parse.parseProven(first(all, 'proven'));
+  const proven = parse.parseVerifiedImage(first(all, 'proven'));
   const restartDue = parse.parseRestartDue(all.get('restart-due')?.[0]);
   const addresses = parse.parseAddresses(all);
   const sources = parse.parseSources(all.get('route'));
@@ -169,7 +169,7 @@ async function hostFacts(
     elsewhere ? diskElsewhere(connection, answer.rootDirectory ?? '/', signal) : all,
     dnsFacts(answer.docker === undefined ? undefined : await engine, nodes[0], { names, addresses, state }),
     silent && servers
-      ? ofSilent(connection, (await engine).docker, answer, Date.now() + time.clockOffsetMs)
+      ? addOfflineServerFacts(connection, (await engine).docker, answer, Date.now() + time.clockOffsetMs)
       : answer,
   ]);
   const facts: ReachableFacts = {

@@ -3,9 +3,9 @@ import { z } from 'zod';
 import type {
   FileFacts,
   ListenerFacts,
-  ProvenImage,
   ReachableFacts,
   RestartDue,
+  VerifiedImage,
 } from '../../../shared/plan/facts.js';
 import { SECURE_PARTS } from '../../../shared/topology/index.js';
 import { canonicalAddress, isLinkLocal, isLoopback, isPrivateAddress } from '../../../shared/values/index.js';
@@ -179,7 +179,7 @@ export function parseOs(all: Sections): ReachableFacts['os'] {
 }
 
 /** Parses `DIGEST ID`, as the image-load step writes it; undefined for other text. */
-export function parseProven(line: string): ProvenImage | undefined {
+export function parseVerifiedImage(line: string): VerifiedImage | undefined {
   const match = /^(\S+:[0-9a-f]{32,128}) (sha256:[0-9a-f]{64})$/.exec(line);
   const [, digest, id] = match ?? [];
   return digest === undefined || id === undefined ? undefined : { digest, id };

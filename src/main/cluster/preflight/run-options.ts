@@ -106,7 +106,7 @@ export const usualDataDir = (info: Info): string =>
   imageFamily(info.Config.Image).dataDir;
 
 /** Returns the named volume or directory of the host that keeps an agent's data; undefined if the data is lost with the container. */
-export function dataPlace({ Mounts }: Pick<Info, 'Mounts'>, dataDir: string): string | undefined {
+export function dataLocation({ Mounts }: Pick<Info, 'Mounts'>, dataDir: string): string | undefined {
   const [mount] = (Mounts ?? [])
     .filter(
       ({ Destination }) =>
@@ -137,7 +137,7 @@ export async function imageOfContainer(
  * @param image see {@link imageOfContainer}
  * @param engine the response to `docker info`
  */
-export function beyondDocument(
+export function unsupportedOptions(
   info: Info,
   image: Image | null,
   engine: EngineDefaults,
@@ -160,7 +160,7 @@ export function adoptionFacts(
   image: Image | null,
   engine: EngineDefaults,
 ): Pick<ContainerFacts, 'beyond' | 'dataIn'> {
-  const beyond = beyondDocument(info, image, engine);
-  const dataIn = dataPlace(info, usualDataDir(info));
+  const beyond = unsupportedOptions(info, image, engine);
+  const dataIn = dataLocation(info, usualDataDir(info));
   return { ...(beyond.length === 0 ? {} : { beyond }), ...(dataIn === undefined ? {} : { dataIn }) };
 }

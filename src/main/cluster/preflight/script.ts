@@ -75,7 +75,7 @@ const PRINT_DISK = "df -Pk /var/lib/docker /var/lib /var / 2>/dev/null | sed -n 
  * result and time of the last daily snapshot, and listening sockets. Arguments: the state file, the snapshot unit, and the snapshot
  * directory.
  */
-export const SIGNS_SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
+export const HOST_HEALTH_SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
 state=$1
 [ ! -r "$state" ] || ${PRINT_STATE}
 ${PRINT_DISK}
@@ -101,7 +101,7 @@ exit 0
  * files, then the other hosts' advertise addresses (IP addresses only, because they become commands of `ip -batch`). Files are reported by
  * index; their names are never printed.
  */
-export const LOOK_SCRIPT = `${CLOCK_SCRIPT}LC_ALL=C; export LC_ALL
+export const PREFLIGHT_SCRIPT = `${CLOCK_SCRIPT}LC_ALL=C; export LC_ALL
 ${SEARCH_PATH}
 ${SECTION}
 have() { command -v "$1" >/dev/null 2>&1; }

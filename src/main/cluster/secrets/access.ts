@@ -55,7 +55,7 @@ export class SecretAccess {
   }
 
   /** Registers a listener for an opened vault or new secrets: ACL tokens may be available from then on. */
-  onNews(listener: () => void): void {
+  onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
 
@@ -70,12 +70,12 @@ export class SecretAccess {
   }
 
   /** Returns the secrets for querying a running cluster; undefined without ACLs, so that no vault is unlocked needlessly. */
-  async forAsking(topology: Topology): Promise<KeptSecrets> {
+  async forQueries(topology: Topology): Promise<KeptSecrets> {
     return topology.secure.acl ? await this.of(topology, { create: false }) : undefined;
   }
 
-  /** Like {@link forAsking}, but only from a store that is already open: never prompts for a passphrase. */
-  async readily(topology: Topology): Promise<KeptSecrets> {
+  /** Like {@link forQueries}, but only from a store that is already open: never prompts for a passphrase. */
+  async ifUnlocked(topology: Topology): Promise<KeptSecrets> {
     return topology.secure.acl
       ? await this.#from(this.#options.keyring ?? this.#opened, topology)
       : undefined;

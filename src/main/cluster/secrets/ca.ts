@@ -80,7 +80,7 @@ async function signingKey(key: KeyObject) {
  * Creates an agent's key and its certificate, signed by the CA. It expires no later than the CA.
  * @throws RaftyardError usage
  */
-export async function makeCertificate(wish: CertificateOrder, ca: KeyPair): Promise<KeyPair> {
+export async function makeCertificate(spec: CertificateOrder, ca: KeyPair): Promise<KeyPair> {
   const issuer = new x509.X509Certificate(ca.certificate);
   const signing = await signingKey(createPrivateKey(ca.key));
   const keys = await makeKeys();
@@ -88,10 +88,10 @@ export async function makeCertificate(wish: CertificateOrder, ca: KeyPair): Prom
   const made = await x509.X509CertificateGenerator.create(
     {
       serialNumber: serialNumber(),
-      subject: commonName(wish.name),
+      subject: commonName(spec.name),
       issuer: issuer.subjectName,
       notBefore: new Date(now - BACKDATED_MS),
-      notAfter: new Date(Math.min(now + wish.lifetimeMs, issuer.notAfter.getTime())),
+      notAfter: new Date(Math.min(now + spec.lifetimeMs, issuer.notAfter.getTime())),
       signingKey: signing.key,
       signingAlgorithm: signing.algorithm,
       publicKey: keys.publicKey,
@@ -107,8 +107,8 @@ export async function makeCertificate(wish: CertificateOrder, ca: KeyPair): Prom
           x509.ExtendedKeyUsage.clientAuth,
         ]),
         new x509.SubjectAlternativeNameExtension([
-          ...wish.names.map((value) => ({ type: 'dns' as const, value })),
-          ...wish.addresses.map((value) => ({ type: 'ip' as const, value })),
+          ...spec.names.map((value) => ({ type: 'dns' as const, value })),
+          ...spec.addresses.map((value) => ({ type: 'ip' as const, value })),
         ]),
         await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey, false, webcrypto as never),
       ],

@@ -11,7 +11,13 @@ import { CERTIFICATE_PREFIX } from '../../../shared/desired/tls.js';
 import type { CertificateDates } from '../../../shared/plan/security/certificate-dates.js';
 import { certificateLifetimeMs } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { type CertificateOrder, endOf, type KeyPair, RENEW_MS, whyRenew } from '../../consul/certificates.js';
+import {
+  type CertificateOrder,
+  expiryOf,
+  type KeyPair,
+  RENEW_MS,
+  renewalReason,
+} from '../../consul/certificates.js';
 
 /** Returns the stored CA with its key; null if there is none. */
 export function caOf({ [CA_CERTIFICATE]: certificate, [CA_KEY]: key }: SecretValues): KeyPair | null {
@@ -23,7 +29,7 @@ export function certificatesFor(topology: Topology): readonly CertificateOrder[]
   if (!topology.secure.tls) return [];
   const agents = tlsAgents(topology, () => imageFamily(topology.image));
   const lifetimeMs = certificateLifetimeMs(topology);
-  return agents.flatMap((agent) => certificateOf(agent) ?? []).map((wish) => ({ ...wish, lifetimeMs }));
+  return agents.flatMap((agent) => certificateOf(agent) ?? []).map((spec) => ({ ...spec, lifetimeMs }));
 }
 
 /**
@@ -35,9 +41,9 @@ export const certificatesToMake = (
   values: SecretValues,
   ca: string,
 ): readonly CertificateOrder[] =>
-  certificatesFor(topology).filter((wish) => {
-    const pair = { certificate: values[wish.certificate] ?? '', key: values[wish.key] ?? '' };
-    return whyRenew(pair, wish, ca, Date.now()) !== null;
+  certificatesFor(topology).filter((spec) => {
+    const pair = { certificate: values[spec.certificate] ?? '', key: values[spec.key] ?? '' };
+    return renewalReason(pair, spec, ca, Date.now()) !== null;
   });
 
 /** Returns when the CA (`node` is null) and the agents' certificates expire (ISO 8601); empty if there are none. */
@@ -50,24 +56,24 @@ export function expiriesOf(
     ...certificatesFor(topology).map(({ node, certificate }) => ({ node, certificate })),
   ];
   return named.flatMap(({ node, certificate }) => {
-    const ends = endOf(values[certificate] ?? '');
+    const ends = expiryOf(values[certificate] ?? '');
     return ends === undefined ? [] : [{ node, ends }];
   });
 }
 
 /** Returns whether a CA may be replaced: it has expired, or will within the longest renewal window. */
 export const replacesCa = ({ certificate }: KeyPair): boolean =>
-  Date.parse(endOf(certificate) ?? '') - Date.now() < RENEW_MS;
+  Date.parse(expiryOf(certificate) ?? '') - Date.now() < RENEW_MS;
 
 /** Returns the expiry dates for a plan. */
 export function certificatesForPlan(values: SecretValues): CertificateDates {
   const nodes = new Map(
     Object.entries(values).flatMap(([name, value]) => {
-      const ends = name.startsWith(CERTIFICATE_PREFIX) ? endOf(value) : undefined;
+      const ends = name.startsWith(CERTIFICATE_PREFIX) ? expiryOf(value) : undefined;
       return ends === undefined ? [] : [[name.slice(CERTIFICATE_PREFIX.length), ends] as const];
     }),
   );
   const ca = caOf(values);
-  const ends = ca !== null && replacesCa(ca) ? endOf(ca.certificate) : undefined;
+  const ends = ca !== null && replacesCa(ca) ? expiryOf(ca.certificate) : undefined;
   return ends === undefined ? { nodes } : { nodes, ca: { ends, expired: Date.parse(ends) < Date.now() } };
 }

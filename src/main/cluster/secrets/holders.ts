@@ -16,10 +16,10 @@ type Values = Readonly<Record<string, string>>;
 /** Matches keys, tokens, and the lines of PEM keys. */
 const SECRET = /[A-Za-z0-9+/=-]{32,}/g;
 /** An agent's files have fewer secrets. */
-const MOST = 40;
+const MAX = 40;
 
 /** Prints the digest of each cluster secret on the host, hashed with a nonce: no secret leaves either side. */
-const PROOF = `cat "$1/secret.json" "$1/agent-key.pem" 2>/dev/null | grep -oE '[A-Za-z0-9+/=-]{32,}' | head -n ${MOST} |
+const PROOF = `cat "$1/secret.json" "$1/agent-key.pem" 2>/dev/null | grep -oE '[A-Za-z0-9+/=-]{32,}' | head -n ${MAX} |
 while read -r one; do printf '%s%s' "$2" "$one" | sha256sum; done`;
 
 const nameOf = (cluster: string): string => `hosts/${cluster}`;
@@ -82,7 +82,7 @@ export class Holders {
   }
 
   /** Notes a host inspected for a plan. Hosts without a node, such as jump hosts, must not get secrets. */
-  async meet(connection: HostConnection, values: Values): Promise<void> {
+  async noteHost(connection: HostConnection, values: Values): Promise<void> {
     if (!allNodes(this.#topology).some(({ host }) => host.name === connection.host.name)) return;
     this.#met.set(connection.host.name, connection);
     await this.holds(connection, values);

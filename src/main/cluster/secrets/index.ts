@@ -82,8 +82,8 @@ export class ClusterSecrets {
   }
 
   /** Notes a host inspected for a plan, so that the plan can show whether it gets the cluster's secrets for the first time. */
-  async meet(connection: HostConnection): Promise<void> {
-    await this.#holders.meet(connection, this.#values);
+  async noteHost(connection: HostConnection): Promise<void> {
+    await this.#holders.noteHost(connection, this.#values);
   }
 
   /** Allows the hosts inspected for a confirmed plan to receive the secrets. */
@@ -111,9 +111,9 @@ export class ClusterSecrets {
       const there = caOf(this.#values);
       const ca = there ?? (await makeCa(name));
       if (there === null) Object.assign(made, { [CA_CERTIFICATE]: ca.certificate, [CA_KEY]: ca.key });
-      for (const wish of certificatesToMake(this.#topology, this.#values, ca.certificate)) {
-        const { certificate, key } = await makeCertificate(wish, ca);
-        Object.assign(made, { [wish.certificate]: certificate, [wish.key]: key });
+      for (const spec of certificatesToMake(this.#topology, this.#values, ca.certificate)) {
+        const { certificate, key } = await makeCertificate(spec, ca);
+        Object.assign(made, { [spec.certificate]: certificate, [spec.key]: key });
       }
     }
     if (secure.acl)
@@ -191,10 +191,10 @@ export class ClusterSecrets {
   }
 
   /** Returns the CA and certificate name that authenticate a server; null if the document does not use TLS. */
-  proofOf(node: string): { readonly ca: string; readonly name: string } | null {
-    const wish = certificatesFor(this.#topology).find((one) => one.node === node);
+  serverIdentity(node: string): { readonly ca: string; readonly name: string } | null {
+    const spec = certificatesFor(this.#topology).find((one) => one.node === node);
     const ca = this.#values[CA_CERTIFICATE];
-    return wish === undefined || ca === undefined ? null : { ca, name: wish.name };
+    return spec === undefined || ca === undefined ? null : { ca, name: spec.name };
   }
 
   /** Expiry dates (ISO 8601) of the CA (`node` is null) and the agents' certificates; empty if there are none. */
@@ -254,7 +254,7 @@ export class ClusterSecrets {
     const ca = this.#values[CA_CERTIFICATE] ?? '';
     // Certificates that the next apply renews count as missing in the plan.
     const ending = certificatesToMake(this.#topology, this.#values, ca);
-    const gone = new Set(ending.flatMap((wish) => [wish.certificate, wish.key]));
+    const gone = new Set(ending.flatMap((spec) => [spec.certificate, spec.key]));
     const values = Object.fromEntries(Object.entries(this.#values).filter(([name]) => !gone.has(name)));
     return {
       rotate: this.rotating,

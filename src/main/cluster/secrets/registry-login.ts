@@ -11,7 +11,7 @@ import type { ConnectorOptions, HostConnector, RegistryAccount } from '../../hos
 const REFUSED = /unauthorized|authentication required|denied|no basic auth credentials/i;
 
 /** Returns whether a Docker message means that the registry refused access. */
-export const wantsLogin = (words: string): boolean => REFUSED.test(words);
+export const wantsLogin = (text: string): boolean => REFUSED.test(text);
 
 export interface Registry {
   /** `docker.io`, `registry.example:5000`. */
@@ -25,7 +25,7 @@ export interface Registry {
    */
   login(through: Host | null, options?: { readonly ask: boolean }): Promise<RegistryLogin | undefined>;
   /** Returns whether a Docker message means that access was refused; the next login then prompts again. */
-  refused(words: string): boolean;
+  refused(text: string): boolean;
 }
 
 /** Returns the registry account for a document's image; undefined for anonymous pulls. */
@@ -75,8 +75,8 @@ export function registryFor(
         hint: msg`Enter it when prompted, or set pull.password in the document to env:NAME or file:PATH.`,
       });
     },
-    refused: (words) => {
-      const refused = wantsLogin(words);
+    refused: (text) => {
+      const refused = wantsLogin(text);
       if (refused && user !== undefined) registries?.forget(name);
       return refused;
     },

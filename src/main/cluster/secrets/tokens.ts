@@ -8,7 +8,7 @@ import type { ClusterSecrets } from './index.js';
 type Known = ClusterSecrets | undefined | null;
 
 /** Returns a token source for hosts that have the cluster's secrets. All others get no token, regardless of the document. */
-export const forHolders =
+export const tokenSourceForHolders =
   (secrets: () => Known, token: (secrets: ClusterSecrets) => string | null): TokenSource =>
   async (connection) => {
     const now = secrets();
@@ -17,10 +17,10 @@ export const forHolders =
   };
 
 /** Wraps a connector to note every host for the plan. */
-const meeting = (connector: HostConnector, secrets: () => Known): HostConnector => ({
+const trackingHosts = (connector: HostConnector, secrets: () => Known): HostConnector => ({
   connect: async (host, signal) => {
     const lease = await connector.connect(host, signal);
-    await secrets()?.meet(lease.connection);
+    await secrets()?.noteHost(lease.connection);
     return lease;
   },
   ...(connector.registries === undefined ? {} : { registries: connector.registries }),
@@ -31,27 +31,27 @@ const meeting = (connector: HostConnector, secrets: () => Known): HostConnector 
  * Returns a context whose connector uses the read-only token, if the cluster has one.
  * @param secrets a function if they may become available during use
  */
-export function reading<C extends { readonly connector: HostConnector }>(
+export function withReadToken<C extends { readonly connector: HostConnector }>(
   context: C,
   secrets: Known | (() => Known),
 ): C {
   if (secrets == null) return context;
   const now = typeof secrets === 'function' ? secrets : (): Known => secrets;
-  const token = forHolders(now, (known) => known.token(READ_TOKEN));
+  const token = tokenSourceForHolders(now, (known) => known.token(READ_TOKEN));
   // `secrets` lets status and watch check whether Consul accepts the other tokens.
-  return { ...context, secrets: now, connector: authorised(meeting(context.connector, now), token) };
+  return { ...context, secrets: now, connector: authorised(trackingHosts(context.connector, now), token) };
 }
 
 /**
- * Like {@link reading}, for an apply: starts only when the tokens exist, because an agent of another datacenter caches for half a minute
+ * Like {@link withReadToken}, for an apply: starts only when the tokens exist, because an agent of another datacenter caches for half a minute
  * that a token is unknown.
  */
-export function applying<C extends { readonly connector: HostConnector }>(
+export function withApplyToken<C extends { readonly connector: HostConnector }>(
   context: C,
   secrets: ClusterSecrets | undefined,
 ): C {
   if (secrets === undefined) return context;
-  const token = forHolders(
+  const token = tokenSourceForHolders(
     () => secrets,
     (known) => (known.token(MANAGEMENT_TOKEN) === null ? null : known.token(READ_TOKEN)),
   );

@@ -2,11 +2,11 @@
 
 import PQueue from 'p-queue';
 import {
-  type CheckSeen,
   type CheckStatus,
   isMaintenanceCheck,
-  type MemberSeen,
-  type RaftSeen,
+  type ObservedCheck,
+  type ObservedMember,
+  type ObservedRaft,
   type WanView,
 } from '../../../shared/live/index.js';
 import type { SnapshotRecord } from '../../../shared/snapshots/index.js';
@@ -18,20 +18,20 @@ import type {
   ServiceInstance,
 } from '../../consul/client.js';
 
-const MOST_OUTPUT = 400;
+const MAX_OUTPUT = 400;
 
 const STATES: ReadonlySet<string> = new Set(['passing', 'warning', 'critical']);
 
 /** Converts a health check; any other status (`unknown` in early versions) becomes critical. */
-export function toCheck(check: HealthCheck): CheckSeen {
+export function toCheck(check: HealthCheck): ObservedCheck {
   const status = STATES.has(check.status) ? (check.status as CheckStatus) : 'critical';
   const { node, check: id, name, serviceId, service } = check;
   const output = isMaintenanceCheck(id) ? check.notes : check.output;
-  return { node, id, name, status, output: output.slice(0, MOST_OUTPUT), serviceId, service };
+  return { node, id, name, status, output: output.slice(0, MAX_OUTPUT), serviceId, service };
 }
 
 /** Converts a member of the LAN pool. */
-export const toMember = ({ name, address, status, server, version }: Member): MemberSeen => ({
+export const toMember = ({ name, address, status, server, version }: Member): ObservedMember => ({
   name,
   address,
   status,
@@ -51,12 +51,12 @@ export const agentsOf = async (api: ConsulApi): Promise<Pick<SnapshotRecord, 'co
 });
 
 /** Converts the Raft configuration; null if this Consul does not provide it. */
-export const toRaft = (told: RaftConfiguration | null): RaftSeen | null =>
-  told === null
+export const toRaft = (raftConfig: RaftConfiguration | null): ObservedRaft | null =>
+  raftConfig === null
     ? null
     : {
-        index: told.index,
-        servers: told.servers.map((server) => ({ ...server, protocol: server.protocol ?? '' })),
+        index: raftConfig.index,
+        servers: raftConfig.servers.map((server) => ({ ...server, protocol: server.protocol ?? '' })),
       };
 
 /** Converts the WAN members as seen by a server of one datacenter. */
@@ -66,7 +66,7 @@ export const toWan = (from: string, members: readonly Member[]): WanView => ({
 });
 
 /** The catalog answers for one service at a time. */
-const MOST_SERVICES = 500;
+const MAX_SERVICES = 500;
 const AT_ONCE = 4;
 
 /**
@@ -82,8 +82,8 @@ export async function readServices(
   const found = await Promise.all(
     names
       .toSorted()
-      .slice(0, MOST_SERVICES)
+      .slice(0, MAX_SERVICES)
       .map((name) => queue.add(() => instancesOf(name))),
   );
-  return { instances: found.flatMap((entry) => entry ?? []), truncated: names.length > MOST_SERVICES };
+  return { instances: found.flatMap((entry) => entry ?? []), truncated: names.length > MAX_SERVICES };
 }

@@ -8,21 +8,23 @@ import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
 
 /** The first result, or the errors of all hosts. */
-export type FromAny<T> = { readonly found: T; readonly host: string } | { readonly said: readonly Text[] };
+export type FirstResult<T> =
+  | { readonly found: T; readonly host: string }
+  | { readonly reasons: readonly Text[] };
 
 /**
  * Queries the hosts that have a node, one after another, until one succeeds.
  * @param onRefused called with each host's error message
  * @throws RaftyardError cancelled
  */
-export async function askAnyHost<T>(
+export async function queryAnyHost<T>(
   topology: Topology,
   context: HostContext,
   question: (connection: HostConnection) => Promise<T>,
-  onRefused: (words: string) => void = () => undefined,
-): Promise<FromAny<T>> {
+  onRefused: (text: string) => void = () => undefined,
+): Promise<FirstResult<T>> {
   const used = new Set(topology.datacenters.flatMap(({ nodes }) => nodes.map(({ host }) => host)));
-  const said: Text[] = [];
+  const reasons: Text[] = [];
   for (const host of topology.hosts.filter(({ name }: Host) => used.has(name))) {
     try {
       return { found: await withHost(host, context, question), host: host.name };
@@ -30,8 +32,8 @@ export async function askAnyHost<T>(
       stopIfAborted(context);
       const { message } = toEnvelope(error, host.name);
       onRefused(english(message));
-      said.push(msg`${host.name}: ${message}`);
+      reasons.push(msg`${host.name}: ${message}`);
     }
   }
-  return { said };
+  return { reasons };
 }

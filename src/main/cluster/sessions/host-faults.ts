@@ -7,12 +7,12 @@ import { hasReturned, WIPE_HINT } from '../../../shared/plan/cluster/returned.js
 import type { GoneServer } from '../../../shared/plan/facts.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { endOf } from '../../consul/certificates.js';
+import { expiryOf } from '../../consul/certificates.js';
 import { presentedCertificate } from '../../consul/security.js';
 import type { HostConnection } from '../../host/types.js';
 import { fileIn } from '../preflight/file-in.js';
 import { nodeIdIn } from '../preflight/voted.js';
-import type { NodePlace } from './servers.js';
+import type { NodeLocation } from './servers.js';
 
 const TIMEOUT_MS = 10_000;
 const PEM_BYTES = 64 * 1024;
@@ -26,7 +26,7 @@ export async function containersOn(connection: HostConnection): Promise<readonly
 /** Returns a problem if a node's CA or certificate has expired, in its files or on its HTTPS port. */
 export async function certificateProblems(
   { workdir }: Topology,
-  { name, datacenter, container, role }: NodePlace,
+  { name, datacenter, container, role }: NodeLocation,
   connection: HostConnection,
 ): Promise<readonly LiveProblem[]> {
   const paths = tlsPaths(secretDirectory(workdir));
@@ -36,14 +36,14 @@ export async function certificateProblems(
       .docker()
       .then((docker) => fileIn(docker, { id: container, path, limit: PEM_BYTES, timeoutMs: TIMEOUT_MS }))
       .catch(() => null);
-    return file instanceof Buffer ? endOf(file.toString('utf8')) : undefined;
+    return file instanceof Buffer ? expiryOf(file.toString('utf8')) : undefined;
   };
   const [ca, stored, presented] = await Promise.all([
     endOfFile(paths.ca),
     endOfFile(paths.certificate),
     role === 'server' ? presentedCertificate(connection) : null,
   ]);
-  const served = presented === null ? undefined : endOf(presented.toString());
+  const served = presented === null ? undefined : expiryOf(presented.toString());
   const isPast = (end: string | undefined): end is string =>
     end !== undefined && Date.parse(end) <= Date.now();
   const place = { datacenter, node: name };
@@ -81,7 +81,7 @@ export async function certificateProblems(
  */
 export async function formerServerProblems(
   topology: Topology,
-  own: NodePlace | undefined,
+  own: NodeLocation | undefined,
   connection: HostConnection,
   known: { readonly gone: readonly GoneServer[]; readonly isMember: (node: string) => boolean },
 ): Promise<readonly LiveProblem[]> {

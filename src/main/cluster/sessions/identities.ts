@@ -14,8 +14,8 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ClusterSecrets } from '../secrets/index.js';
-import { provenAgent } from './proven-agent.js';
-import { inWords, type NodePlace } from './servers.js';
+import { errorText, type NodeLocation } from './servers.js';
+import { verifiedAgent } from './verified-agent.js';
 
 /** Gives a status check access to the cluster's secrets; absent if the vault is missing or locked. */
 export interface WithSecrets {
@@ -66,8 +66,8 @@ export const withoutVault = (topology: Topology): LiveProblem =>
 export async function tokenProblems(
   topology: Topology,
   secrets: ClusterSecrets,
-  server: { readonly node: NodePlace; readonly connection: HostConnection },
-  running: readonly Pick<NodePlace, 'name' | 'datacenter'>[],
+  server: { readonly node: NodeLocation; readonly connection: HostConnection },
+  running: readonly Pick<NodeLocation, 'name' | 'datacenter'>[],
   signal?: AbortSignal,
 ): Promise<readonly LiveProblem[]> {
   const { node, connection } = server;
@@ -75,7 +75,7 @@ export async function tokenProblems(
     return [tokensUnchecked(topology, msg`cannot confirm that ${node.host} has the cluster's secrets`)];
   const rejects = async (name: string): Promise<boolean> =>
     secrets.token(name) !== null &&
-    (await provenAgent(connection, node, secrets, name, signal).aclSelf()) === null;
+    (await verifiedAgent(connection, node, secrets, name, signal).aclSelf()) === null;
   const place = { datacenter: node.datacenter };
   // Without it, apply cannot repair the others.
   if (await rejects(MANAGEMENT_TOKEN))
@@ -112,4 +112,8 @@ export async function tokenProblems(
 
 /** Returns the note that the node IDs of a datacenter were not checked. */
 export const nodeIdsUnchecked = (datacenter: string, error: unknown): LiveProblem =>
-  problem('unchecked', { datacenter }, msg`the node IDs in the catalog of ${datacenter}: ${inWords(error)}`);
+  problem(
+    'unchecked',
+    { datacenter },
+    msg`the node IDs in the catalog of ${datacenter}: ${errorText(error)}`,
+  );

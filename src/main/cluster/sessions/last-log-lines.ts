@@ -3,16 +3,16 @@ import type Docker from 'dockerode';
 import { type LogCause, whyNotJoined, whyNotStarted } from '../../../shared/consul/index.js';
 import { FrameSplitter } from '../../host/docker/stream.js';
 import type { ConnectionOf } from '../../host/with-host.js';
-import type { NodePlace } from './servers.js';
+import type { NodeLocation } from './servers.js';
 
 /** Enough lines to find a cause that Consul does not repeat at the end of its log. */
 const TAIL = 60;
 /** Host output is untrusted; truncate it to keep the search fast. */
-const MOST_BYTES = 64 * 1024;
+const MAX_BYTES = 64 * 1024;
 const LONGEST_LINE = 1000;
 /** Number of lines to show in an error. */
-const MOST_LINES = 8;
-const MOST_CHARACTERS = 600;
+const MAX_LINES = 8;
+const MAX_CHARACTERS = 600;
 
 /** Returns a container's last log lines; empty if they cannot be read. */
 export async function logOf(container: Docker.Container): Promise<string> {
@@ -21,7 +21,7 @@ export async function logOf(container: Docker.Container): Promise<string> {
     const payloads: Buffer[] = [];
     new FrameSplitter((_stream, bytes) => payloads.push(bytes)).take(logs);
     return Buffer.concat(payloads)
-      .subarray(-MOST_BYTES)
+      .subarray(-MAX_BYTES)
       .toString('utf8')
       .replace(/[^\x20-\x7e\n\u00a0-\uffff]/g, '')
       .trim()
@@ -36,7 +36,7 @@ export async function logOf(container: Docker.Container): Promise<string> {
 /**
  * Returns why a container's agent exited.
  * @param name the node's or the container's name, for the message
- * @returns `words`: the end of its log, for a cause that is not known; may be empty
+ * @returns `text`: the end of its log, for a cause that is not known; may be empty
  */
 export async function whyExited(
   container: Docker.Container,
@@ -44,25 +44,25 @@ export async function whyExited(
 ): Promise<{ readonly cause?: LogCause; readonly words: string }> {
   const log = await logOf(container);
   const cause = whyNotStarted(log, name);
-  const words = log
+  const text = log
     .split('\n')
-    .slice(-MOST_LINES)
+    .slice(-MAX_LINES)
     .join('\n')
-    .slice(-MOST_CHARACTERS)
+    .slice(-MAX_CHARACTERS)
     // Callers continue the sentence.
     .replace(/\.$/, '');
-  return cause === undefined ? { words } : { cause, words };
+  return cause === undefined ? { words: text } : { cause, words: text };
 }
 
 /** A node, and whether its agent answers. */
-export interface Asked {
-  readonly node: NodePlace;
+export interface NodeReachability {
+  readonly node: NodeLocation;
   readonly answers: boolean;
 }
 
 /** Returns, for each node, why its agent fails to start, or fails to join if it responds; undefined if the log shows no known cause. */
 export async function causesOf(
-  asked: readonly Asked[],
+  asked: readonly NodeReachability[],
   connect: ConnectionOf,
 ): Promise<readonly (LogCause | undefined)[]> {
   return await Promise.all(

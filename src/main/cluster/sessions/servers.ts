@@ -11,7 +11,7 @@ import type { HostConnection } from '../../host/types.js';
 import type { ConnectionOf } from '../../host/with-host.js';
 
 /** A node of the document and its location. */
-export interface NodePlace {
+export interface NodeLocation {
   readonly name: string;
   readonly datacenter: string;
   /** Its host's name. */
@@ -23,7 +23,7 @@ export interface NodePlace {
 }
 
 /** Returns every node of a document with its location. */
-export const placesOf = (topology: Topology): readonly NodePlace[] =>
+export const nodeLocations = (topology: Topology): readonly NodeLocation[] =>
   allNodes(topology).map(({ datacenter, node, host }) => ({
     datacenter: datacenter.name,
     name: node.name,
@@ -34,8 +34,8 @@ export const placesOf = (topology: Topology): readonly NodePlace[] =>
   }));
 
 /** Returns the document in the form that the live view and the status compare with the actual state. */
-export function plannedOf(topology: Topology): PlannedCluster {
-  const places = placesOf(topology);
+export function plannedCluster(topology: Topology): PlannedCluster {
+  const places = nodeLocations(topology);
   return {
     name: topology.name,
     datacenters: topology.datacenters.map(({ name, nodes }) => ({
@@ -52,7 +52,7 @@ export function plannedOf(topology: Topology): PlannedCluster {
 
 /** One server's own view of the cluster. */
 export interface ServerView {
-  readonly node: NodePlace;
+  readonly node: NodeLocation;
   /** Why it did not answer; absent if it did. */
   readonly problem?: Text;
   /** `address:port`; empty if it knows no leader. */
@@ -66,23 +66,23 @@ export function agentApi(connection: HostConnection, container?: string): Consul
 }
 
 /** Returns an error's message, with its hint if there is one. */
-export function inWords(error: unknown): Text {
+export function errorText(error: unknown): Text {
   const { message, hint } = toEnvelope(error);
   return hint === undefined ? message : msg`${message}. ${hint}`;
 }
 
 /** Joins several reasons as `a; b`; empty if there are none. */
-export function together([first = '', ...others]: readonly Text[]): Text {
+export function joinReasons([first = '', ...others]: readonly Text[]): Text {
   return others.reduce<Text>((all, one) => msg`${all}; ${one}`, first);
 }
 
 /** Queries a server for the leader; never throws. */
-export async function viewOf(node: NodePlace, connect: ConnectionOf): Promise<ServerView> {
+export async function viewOf(node: NodeLocation, connect: ConnectionOf): Promise<ServerView> {
   try {
     const api = agentApi(await connect(node.host), node.container);
     return { node, leader: await api.leader(), api };
   } catch (error) {
-    return { node, leader: '', problem: inWords(error) };
+    return { node, leader: '', problem: errorText(error) };
   }
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { MANAGEMENT_TOKEN, primaryDatacenter, READ_TOKEN } from '../../../shared/desired/index.js';
-import { type DatacenterSeen, type LiveProblem, mergedMembers } from '../../../shared/live/index.js';
+import { type LiveProblem, mergedMembers, type ObservedDatacenter } from '../../../shared/live/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { canonicalAddress } from '../../../shared/values/index.js';
 import { consulApi } from '../../consul/client.js';
@@ -19,28 +19,31 @@ import {
   type WithSecrets,
   withoutVault,
 } from './identities.js';
-import { inWords, type NodePlace, placesOf } from './servers.js';
-import type { HostSigns } from './warnings.js';
+import { errorText, type NodeLocation, nodeLocations } from './servers.js';
+import type { HostHealth } from './warnings.js';
 
 /** The cluster's known state, and the means to query more. */
-export interface Survey extends WithSecrets {
-  readonly datacenters: readonly DatacenterSeen[];
+export interface UsabilityContext extends WithSecrets {
+  readonly datacenters: readonly ObservedDatacenter[];
   /** Health data of the reachable hosts. */
-  readonly signs: readonly Pick<HostSigns, 'host' | 'gone'>[];
+  readonly hostHealth: readonly Pick<HostHealth, 'host' | 'gone'>[];
   /** Runs `work` with the connection to a host. */
   on<T>(host: string, work: (connection: HostConnection, signal?: AbortSignal) => Promise<T>): Promise<T>;
 }
 
 /** Returns the servers of a datacenter that answer and know a leader. */
-const ledServers = (places: readonly NodePlace[], { servers }: DatacenterSeen): readonly NodePlace[] =>
+const ledServers = (
+  places: readonly NodeLocation[],
+  { servers }: ObservedDatacenter,
+): readonly NodeLocation[] =>
   places.filter(({ name }) =>
     servers.some(({ node, answering, leader }) => node === name && answering === true && leader !== ''),
   );
 
 /** Returns the result of the first server that gives one; nothing without servers, because the missing leader is the problem then. */
 async function fromAny(
-  servers: readonly NodePlace[],
-  ask: (server: NodePlace) => Promise<readonly LiveProblem[]>,
+  servers: readonly NodeLocation[],
+  ask: (server: NodeLocation) => Promise<readonly LiveProblem[]>,
   failed: (error: unknown) => LiveProblem,
 ): Promise<readonly LiveProblem[]> {
   let failure: readonly LiveProblem[] = [];
@@ -53,13 +56,13 @@ async function fromAny(
   return failure;
 }
 
-const aliveIn = (seen: DatacenterSeen) =>
+const aliveIn = (seen: ObservedDatacenter) =>
   (mergedMembers(seen) ?? []).filter(({ status }) => status === 'alive');
 
 async function aboutTokens(
   topology: Topology,
-  places: readonly NodePlace[],
-  survey: Survey,
+  places: readonly NodeLocation[],
+  survey: UsabilityContext,
 ): Promise<readonly LiveProblem[]> {
   const primary = survey.datacenters.find(({ name }) => name === primaryDatacenter(topology));
   if (!topology.secure.acl || primary === undefined) return [];
@@ -77,7 +80,7 @@ async function aboutTokens(
       survey.on(node.host, (connection, signal) =>
         tokenProblems(topology, secrets, { node, connection }, running, signal),
       ),
-    (error) => tokensUnchecked(topology, inWords(error)),
+    (error) => tokensUnchecked(topology, errorText(error)),
   );
 }
 
@@ -85,11 +88,14 @@ async function aboutTokens(
  * Returns expired certificates, running former servers, failed registrars, outdated node IDs and rejected tokens, and notes on skipped
  * checks.
  */
-export async function usabilityProblems(topology: Topology, survey: Survey): Promise<readonly LiveProblem[]> {
-  const places = placesOf(topology);
-  const gone = survey.signs.flatMap((one) => one.gone);
+export async function usabilityProblems(
+  topology: Topology,
+  survey: UsabilityContext,
+): Promise<readonly LiveProblem[]> {
+  const places = nodeLocations(topology);
+  const gone = survey.hostHealth.flatMap((one) => one.gone);
   const alive = survey.datacenters.flatMap(aliveIn);
-  const ofHosts = survey.signs.flatMap(({ host }) => {
+  const ofHosts = survey.hostHealth.flatMap(({ host }) => {
     const own = places.find((place) => place.host === host);
     const former = survey.on(host, (connection) => {
       const here = canonicalAddress(connection.host.advertise);

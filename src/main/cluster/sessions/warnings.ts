@@ -1,9 +1,14 @@
 /** Early warnings from hosts and agents, and servers that must not run. Checked once by `status`, and periodically by the live view. */
 
 import { API_PORT, isEnterprise } from '../../../shared/consul/index.js';
-import { dailyKept, snapshotPlaces } from '../../../shared/desired/index.js';
-import { type DatacenterSeen, type LiveProblem, mergedMembers, problem } from '../../../shared/live/index.js';
-import { clockOf, diskOf, type Vitals } from '../../../shared/plan/checks/vitals.js';
+import { dailyKept, snapshotPaths } from '../../../shared/desired/index.js';
+import {
+  type LiveProblem,
+  mergedMembers,
+  type ObservedDatacenter,
+  problem,
+} from '../../../shared/live/index.js';
+import { clockOf, diskOf, type HostVitals } from '../../../shared/plan/checks/vitals.js';
 import { hasReturned, WIPE_HINT } from '../../../shared/plan/cluster/returned.js';
 import type { GoneServer, ListenerFacts } from '../../../shared/plan/facts.js';
 import { statePath } from '../../../shared/plan/host/steps.js';
@@ -16,21 +21,21 @@ import type { AutopilotHealth } from '../../consul/client.js';
 import { sections } from '../../host/firewall/sections.js';
 import type { HostConnection } from '../../host/types.js';
 import { clockOffset, parseDisk, parseListeners } from '../preflight/parse.js';
-import { SIGNS_SCRIPT } from '../preflight/script.js';
+import { HOST_HEALTH_SCRIPT } from '../preflight/script.js';
 import { parseState } from '../state-file.js';
 
 const TIMEOUT_MS = 10_000;
 /** Our record has at most 256 KiB. */
-const MOST_BYTES = 512 * 1024;
+const MAX_BYTES = 512 * 1024;
 
 /** Docker's API without TLS. https://docs.docker.com/engine/daemon/remote-access/ */
 const DOCKER_PORT = 2375;
 
 /** Health conditions that a host reports about itself. */
-export interface HostSigns {
+export interface HostHealth {
   readonly host: string;
   /** null if its answer cannot be read. */
-  readonly vitals: Vitals | null;
+  readonly vitals: HostVitals | null;
   /** Servers declared lost in a recovery, as recorded on this host. */
   readonly gone: readonly GoneServer[];
   /** The last run of the timer that saves daily snapshots; absent if there was none. */
@@ -45,18 +50,18 @@ export interface HostSigns {
 type SavedAt = Pick<StoredSnapshot, 'datacenter' | 'takenAt'>;
 
 /** Reads a host's health data with one script, as the login user. @throws RaftyardError of the connection */
-export async function signsOf(
+export async function readHostHealth(
   host: string,
   connection: HostConnection,
   topology: Topology,
   signal?: AbortSignal,
-): Promise<HostSigns> {
+): Promise<HostHealth> {
   const { id, workdir } = topology;
-  const { unit, folder } = snapshotPlaces(id, workdir);
+  const { unit, folder } = snapshotPaths(id, workdir);
   const sent = Date.now();
-  const { stdout } = await connection.script(SIGNS_SCRIPT, [statePath(workdir), unit, folder], {
+  const { stdout } = await connection.script(HOST_HEALTH_SCRIPT, [statePath(workdir), unit, folder], {
     timeoutMs: TIMEOUT_MS,
-    maxBytes: MOST_BYTES,
+    maxBytes: MAX_BYTES,
     ...(signal === undefined ? {} : { signal }),
   });
   const received = Date.now();
@@ -106,7 +111,7 @@ export async function signsOf(
 
 function hostProblems(
   datacenter: string,
-  { host, vitals, snapshot, open = [] }: HostSigns,
+  { host, vitals, snapshot, open = [] }: HostHealth,
 ): readonly LiveProblem[] {
   const place = { datacenter, host };
   const clock = vitals === null ? undefined : clockOf(vitals);
@@ -142,9 +147,9 @@ function hostProblems(
 }
 
 /** Returns the time of the last good snapshot, ISO 8601. */
-export const lastSaved = (signs: readonly HostSigns[], saved: readonly SavedAt[]): string | undefined =>
+export const lastSaved = (hostHealth: readonly HostHealth[], saved: readonly SavedAt[]): string | undefined =>
   [
-    ...signs.flatMap(({ snapshot }) => (snapshot?.failed === false ? [snapshot.at] : [])),
+    ...hostHealth.flatMap(({ snapshot }) => (snapshot?.failed === false ? [snapshot.at] : [])),
     ...saved.map(({ takenAt }) => takenAt),
   ]
     .sort()
@@ -153,14 +158,14 @@ export const lastSaved = (signs: readonly HostSigns[], saved: readonly SavedAt[]
 /** Returns a warning for each datacenter whose last good snapshot, on any host or on this computer, is older than its schedule allows. */
 function snapshotProblems(
   topology: Topology,
-  signs: readonly HostSigns[],
+  hostHealth: readonly HostHealth[],
   saved: readonly SavedAt[],
 ): readonly LiveProblem[] {
   return topology.datacenters.flatMap(({ name, nodes }) => {
     const daily = new Set(
       nodes.flatMap((node) => (dailyKept(topology, node) === undefined ? [] : [node.host])),
     );
-    const own = signs.filter(({ host }) => daily.has(host));
+    const own = hostHealth.filter(({ host }) => daily.has(host));
     // Unreachable hosts may have newer snapshots than this computer.
     if (own.length === 0) return [];
     const last = lastSaved(
@@ -192,16 +197,20 @@ function snapshotProblems(
 
 /** Returns a warning if autopilot reports the datacenter as unhealthy: a server may run and respond, yet add no failure tolerance. */
 function autopilotProblems(datacenter: string, health: AutopilotHealth | null): readonly LiveProblem[] {
-  const ill = (health?.servers ?? []).filter(({ healthy }) => !healthy).map(({ name }) => name);
+  const unhealthy = (health?.servers ?? []).filter(({ healthy }) => !healthy).map(({ name }) => name);
   // A new leader reports the datacenter as unhealthy until it has checked the servers.
-  if (health === null || health.healthy || ill.length === 0) return [];
+  if (health === null || health.healthy || unhealthy.length === 0) return [];
   return [
-    problem('autopilot-unhealthy', { datacenter }, msg`autopilot reports ${datacenter} as unhealthy: ${ill}`),
+    problem(
+      'autopilot-unhealthy',
+      { datacenter },
+      msg`autopilot reports ${datacenter} as unhealthy: ${unhealthy}`,
+    ),
   ];
 }
 
 /** Returns a warning for each version that runs and receives no fixes. Some Enterprise releases are supported for longer. */
-function versionProblems(image: string, seen: DatacenterSeen): readonly LiveProblem[] {
+function versionProblems(image: string, seen: ObservedDatacenter): readonly LiveProblem[] {
   // Members are not queried again from every server, so one server's list can predate an upgrade.
   const members = mergedMembers(seen) ?? [];
   const versions = new Set(members.flatMap(({ status, version }) => (status === 'alive' ? [version] : [])));
@@ -221,13 +230,13 @@ function versionProblems(image: string, seen: DatacenterSeen): readonly LiveProb
  * @param datacenters with the health that autopilot reports; null if it is not known
  * @param saved the snapshots on this computer
  */
-export function foundBy(
+export function hostAndAgentProblems(
   topology: Topology,
-  signs: readonly HostSigns[],
-  datacenters: readonly { readonly seen: DatacenterSeen; readonly health: AutopilotHealth | null }[],
+  hostHealth: readonly HostHealth[],
+  datacenters: readonly { readonly seen: ObservedDatacenter; readonly health: AutopilotHealth | null }[],
   saved: readonly SavedAt[],
 ): readonly LiveProblem[] {
-  const gone = new Map(signs.flatMap((one) => one.gone.map((server) => [server.id, server])));
+  const gone = new Map(hostHealth.flatMap((one) => one.gone.map((server) => [server.id, server])));
   const datacenterOf = (host: string): string =>
     topology.datacenters.find(({ nodes }) => nodes.some((node) => node.host === host))?.name ?? '';
   return [
@@ -243,7 +252,7 @@ export function foundBy(
       ...autopilotProblems(seen.name, health),
       ...versionProblems(topology.image, seen),
     ]),
-    ...signs.flatMap((one) => hostProblems(datacenterOf(one.host), one)),
-    ...snapshotProblems(topology, signs, saved),
+    ...hostHealth.flatMap((one) => hostProblems(datacenterOf(one.host), one)),
+    ...snapshotProblems(topology, hostHealth, saved),
   ];
 }

@@ -12,7 +12,7 @@ import { dockerStatus } from '../../host/docker/errors.js';
 import type { AgentContainer } from '../import/containers.js';
 
 /** Docker sends a folder with everything below it, which may be a data directory. */
-const MOST_BYTES = 16 * 1024 * 1024;
+const MAX_BYTES = 16 * 1024 * 1024;
 const TIMEOUT_MS = 20_000;
 /** Files whose settings are derived from other document keys. */
 const RAFTYARDS = /\/(raftyard|secret|services)\.json$/;
@@ -42,7 +42,7 @@ async function sourcesAt(docker: Docker, id: string, path: string): Promise<Sour
     for await (const entry of reader) {
       const { name, type, size = 0 } = entry.header;
       bytes += size + 512;
-      if (bytes > MOST_BYTES) return [{ name: path }];
+      if (bytes > MAX_BYTES) return [{ name: path }];
       const parts: Buffer[] = [];
       for await (const part of entry) parts.push(part as Buffer);
       if (type === 'directory' || !/^[^/]+$|^[^/]+\/[^/]+\.(json|hcl)$/.test(name)) continue;

@@ -18,7 +18,7 @@ const ROOT = '/raftyard-validate';
 /** In the order in which an agent reads them. */
 const DIRECTORIES = ['config', 'secret', 'options'] as const;
 const ENDED = { everyMs: 100, withinMs: 120_000 };
-const MOST_CHARACTERS = 1500;
+const MAX_CHARACTERS = 1500;
 
 /** Consul checks only the form of secrets, so no real one is needed. This one is a valid gossip key. */
 const STAND_IN = Buffer.alloc(32).toString('base64');
@@ -130,15 +130,15 @@ export async function validateConfig(action: ValidateAction, context: StepContex
     ['options/options.json', optionsFile(action)],
   ];
   const { code, output } = await run(action, files, context);
-  const said = output.replaceAll(`${ROOT}/`, '');
+  const detail = output.replaceAll(`${ROOT}/`, '');
   if (code === 0) {
-    context.output(`${said}\n`);
+    context.output(`${detail}\n`);
     return 'done';
   }
-  const reason = said
+  const reason = detail
     .replace(/^Config validation failed: /m, '')
     .replace(/\s+/g, ' ')
-    .slice(0, MOST_CHARACTERS);
+    .slice(0, MAX_CHARACTERS);
   throw new RaftyardError(
     'invalid-topology',
     msg`${action.image} rejects the configuration of ${action.hostname}: ${reason || msg`exit code ${code}`}`,

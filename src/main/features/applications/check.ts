@@ -6,10 +6,10 @@ import { msg } from '../../../shared/text/index.js';
 import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
-import { placesOf } from '../../cluster/sessions/servers.js';
+import { nodeLocations } from '../../cluster/sessions/servers.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
-import { type ApplicationOptions, envOn, lookFor, reached, type Subject } from './env.js';
+import { type ApplicationOptions, envOn, inspectApplication, reachableFacts, type Subject } from './env.js';
 import { withProbe } from './probe.js';
 import { tryAccess } from './trials.js';
 
@@ -30,8 +30,8 @@ async function checkOn(
   signal: AbortSignal,
 ): Promise<readonly AccessResult[]> {
   const { topology, application, secrets } = subject;
-  const facts = reached(subject, host);
-  const agent = placesOf(topology).find((place) => place.host === host)?.container;
+  const facts = reachableFacts(subject, host);
+  const agent = nodeLocations(topology).find((place) => place.host === host)?.container;
   const image = facts.containers.find(({ name }) => name === agent)?.imageId;
   if (image === undefined)
     throw new RaftyardError('blocked', msg`this host has no agent yet`, { hint: msg`Apply the document.` });
@@ -61,7 +61,7 @@ export async function checkApplication(
   options: ApplicationOptions,
 ): Promise<AccessCheck> {
   const { signal } = options;
-  const subject = await lookFor(cluster, topology, name, options);
+  const subject = await inspectApplication(cluster, topology, name, options);
   const failure = (error: unknown): readonly AccessResult[] => {
     const { message, hint } = toEnvelope(error);
     const problem = hint === undefined ? message : msg`${message} — ${hint}`;

@@ -56,7 +56,7 @@ export async function rotateToken(
   name: string,
   options: RotateOptions,
 ): Promise<number> {
-  app.needAnswer(options.yes, 'app rotate');
+  app.requireConfirmable(options.yes, 'app rotate');
   const finish = options.finish === true;
   return await changeCluster(app, await loadTopology(file), options, {
     change: {

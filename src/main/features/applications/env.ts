@@ -11,7 +11,7 @@ import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
 import type { KeptSecrets } from '../../cluster/secrets/change.js';
-import { placesOf } from '../../cluster/sessions/servers.js';
+import { nodeLocations } from '../../cluster/sessions/servers.js';
 
 export interface ApplicationOptions {
   /** A host with a node; default: those of the application, else that of the first node. */
@@ -29,7 +29,7 @@ export interface Subject {
 }
 
 function hostsFor(topology: Topology, { hosts }: Application, wanted: string | undefined): readonly string[] {
-  const placed = placesOf(topology).map(({ host }) => host);
+  const placed = nodeLocations(topology).map(({ host }) => host);
   if (wanted === undefined) return hosts.length > 0 ? hosts : placed.slice(0, 1);
   if (placed.includes(wanted)) return [wanted];
   throw new RaftyardError('usage', msg`no node in the document runs on ${wanted}`);
@@ -39,7 +39,7 @@ function hostsFor(topology: Topology, { hosts }: Application, wanted: string | u
  * Inspects the hosts for an application of the document.
  * @throws RaftyardError usage; secrets-needed if this computer has no token for it, or an outdated one; cancelled
  */
-export async function lookFor(
+export async function inspectApplication(
   cluster: ClusterOperations,
   topology: Topology,
   name: string,
@@ -47,13 +47,13 @@ export async function lookFor(
 ): Promise<Subject> {
   const application = applicationNamed(topology, name);
   const hosts = hostsFor(topology, application, host);
-  const secrets = await cluster.secrets.forAsking(topology);
+  const secrets = await cluster.secrets.forQueries(topology);
   const token = applicationToken(name);
   const missing = new RaftyardError('secrets-needed', msg`${name} has no token yet`, {
     hint: msg`Apply the document first, or restore its recovery kit.`,
   });
   if (topology.secure.acl && secrets?.has(token) !== true) throw missing;
-  const { facts } = await cluster.look(topology, signal);
+  const { facts } = await cluster.preflight(topology, signal);
   // Unknown without a leader; fall back to the stored token.
   const found = tokensSeen(facts);
   if (found !== undefined && found.tokens[token]?.stored !== true)
@@ -64,7 +64,7 @@ export async function lookFor(
 }
 
 /** Returns the facts of a host. @throws RaftyardError with the reason why it cannot be reached */
-export function reached({ facts }: Subject, host: string): ReachableFacts {
+export function reachableFacts({ facts }: Subject, host: string): ReachableFacts {
   const found = facts[host];
   if (found?.reachable === true) return found;
   const { code = 'host-unreachable', message = msg`no host information`, hint } = found?.error ?? {};
@@ -94,8 +94,8 @@ export async function applicationEnv(
   name: string,
   options: ApplicationOptions,
 ): Promise<ApplicationEnv> {
-  const subject = await lookFor(cluster, topology, name, options);
+  const subject = await inspectApplication(cluster, topology, name, options);
   const [first = ''] = subject.hosts;
   const host = subject.hosts.find((one) => subject.facts[one]?.reachable === true) ?? first;
-  return envOn(subject, reached(subject, host));
+  return envOn(subject, reachableFacts(subject, host));
 }

@@ -14,7 +14,7 @@ import type { Facts, TokenFacts } from '../../../shared/plan/facts.js';
 import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import { type NodePlace, placesOf } from '../../cluster/sessions/servers.js';
+import { type NodeLocation, nodeLocations } from '../../cluster/sessions/servers.js';
 import { runInContainer } from '../../consul/exec-http.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
@@ -43,7 +43,7 @@ function parseLine(line: string): readonly Saved[] {
 async function savedOn(
   topology: Topology,
   facts: Facts,
-  { host }: NodePlace,
+  { host }: NodeLocation,
   context: HostContext,
 ): Promise<readonly Saved[] | null> {
   const found = facts[host];
@@ -84,7 +84,7 @@ export async function findRegistrations(
       watched.set(name, [...(watched.get(name) ?? []), ...services]);
   if (watched.size === 0) return undefined;
   const answers = await new PQueue({ concurrency: AT_ONCE }).addAll(
-    placesOf(topology).map((place) => async () => ({
+    nodeLocations(topology).map((place) => async () => ({
       node: place.name,
       all: await savedOn(topology, facts, place, context),
     })),

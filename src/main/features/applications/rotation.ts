@@ -8,7 +8,7 @@ export async function applicationsInOverlap(
   cluster: ClusterOperations,
   topology: Topology,
 ): Promise<string[]> {
-  const secrets = await cluster.secrets.readily(topology);
+  const secrets = await cluster.secrets.ifUnlocked(topology);
   return (topology.applications ?? []).flatMap(({ name }) =>
     secrets?.has(previousToken(name)) === true ? [name] : [],
   );

@@ -4,12 +4,12 @@ import { MANAGEMENT_TOKEN, parent } from '../../../shared/desired/index.js';
 import { applicationOfToken, applicationPolicy } from '../../../shared/features/applications/acl.js';
 import type { Action, StepContext } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { persistently } from '../../cluster/apply/steps/acl.js';
-import { createDirectories, must } from '../../cluster/apply/steps/files.js';
+import { retryUntilReady } from '../../cluster/apply/steps/acl.js';
+import { createDirectories, runAsRoot } from '../../cluster/apply/steps/files.js';
 import { secretsOf } from '../../cluster/apply/steps/secrets.js';
 import { accessorOf } from '../../cluster/secrets/tokens.js';
-import { provenAgent } from '../../cluster/sessions/proven-agent.js';
-import type { NodePlace } from '../../cluster/sessions/servers.js';
+import type { NodeLocation } from '../../cluster/sessions/servers.js';
+import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { nameByDescription, tokensOfApplication } from './tokens.js';
 
@@ -23,13 +23,13 @@ export async function writeEnvFile(
   await createDirectories(connection, parent(path));
   await connection.writeFile(path, content, 0o600, { signal: cutOff });
   if (gid !== undefined)
-    await must(connection, ['sh', '-c', 'chgrp "$1" "$2" && chmod 640 "$2"', 'sh', String(gid), path]);
+    await runAsRoot(connection, ['sh', '-c', 'chgrp "$1" "$2" && chmod 640 "$2"', 'sh', String(gid), path]);
   return 'done';
 }
 
 /** Returns the API of the step's server with the management token. */
 const manager = (context: StepContext, container: string): ConsulApi =>
-  provenAgent(
+  verifiedAgent(
     context.connection,
     { name: context.step.node ?? '', role: 'server', container },
     secretsOf(context),
@@ -39,13 +39,13 @@ const manager = (context: StepContext, container: string): ConsulApi =>
 /** Deregisters instances at their agent, then in the catalog: an agent before 1.15 cannot do that if their token is invalid. */
 async function deregisterOn(
   context: StepContext,
-  place: NodePlace,
+  place: NodeLocation,
   ids: readonly string[],
   token: string,
 ): Promise<void> {
   const connection = await context.connectionOf(place.host);
-  const api = provenAgent(connection, place, context.secrets, () => token);
-  await persistently({ connection, signal: context.signal }, async () => {
+  const api = verifiedAgent(connection, place, context.secrets, () => token);
+  await retryUntilReady({ connection, signal: context.signal }, async () => {
     for (const id of ids) {
       await api.deregisterAtAgent(id);
       await api.deregisterInCatalog(place.name, id);
@@ -69,7 +69,7 @@ export async function deregisterServices(
     if ((await api.aclToken(accessor)) !== null) await api.aclDeleteToken(accessor);
   };
   try {
-    await persistently(context, async () => {
+    await retryUntilReady(context, async () => {
       await revoke();
       const description = `Raftyard: deregistration for ${application}`;
       // Use a global token: Consul creates a local token in the queried server's datacenter, regardless of `?dc=`.
@@ -95,13 +95,13 @@ export async function revokeAccess(
 ): Promise<StepResult> {
   const secrets = secretsOf(context);
   const api = manager(context, container);
-  await persistently(context, async () => {
+  await retryUntilReady(context, async () => {
     for (const application of new Set(tokens.flatMap((name) => applicationOfToken(name) ?? [])))
       for (const { accessor, description } of await tokensOfApplication(api, secrets.clusterId, application))
         if (tokens.includes(nameByDescription(application, description))) await api.aclDeleteToken(accessor);
   });
   await secrets.forget(tokens);
-  await persistently(context, async () => {
+  await retryUntilReady(context, async () => {
     for (const [name, id] of Object.entries(await api.aclPolicies()))
       if (policies.includes(name)) await api.aclDeletePolicy(id);
   });

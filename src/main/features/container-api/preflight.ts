@@ -1,6 +1,6 @@
 /** Reads what `api: containers` depends on: Docker's default bridge, its zone in firewalld, and the guard. */
 import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';
-import { GUARD_FUNCTIONS, guardPaths, guardPlaces } from '../../../shared/features/container-api/guard.js';
+import { GUARD_FUNCTIONS, guardLayout, guardPaths } from '../../../shared/features/container-api/guard.js';
 import type { ReachableFacts } from '../../../shared/plan/facts.js';
 import { BUS_FUNCTIONS } from '../../../shared/shell/firewalld-bus.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
@@ -35,7 +35,7 @@ export async function withContainerApi(
   if (!wanted || facts.docker === undefined) return facts;
   const docker = await connection.docker();
   const name = defaultBridge(await docker.listNetworks({ filters: { driver: ['bridge'] } }));
-  const places = guardPlaces(id, workdir);
+  const places = guardLayout(id, workdir);
   const { kind, active } = facts.firewall;
   const { stdout } = await connection.script(
     SCRIPT,

@@ -7,7 +7,7 @@ import { msg, type Text } from '../../../shared/text/index.js';
 import { endpoint } from '../../../shared/values/index.js';
 import { pollInStep, type StepContext } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { must } from '../../cluster/apply/steps/files.js';
+import { runAsRoot } from '../../cluster/apply/steps/files.js';
 
 const ANSWER_MS = 30_000;
 const PAUSE_MS = 250;
@@ -22,8 +22,8 @@ export async function setApiGuard(
 ): Promise<StepResult> {
   if (!on) {
     if (unit !== undefined && (await connection.exec(['systemctl', 'cat', unit], { root: true })).code === 0)
-      await must(connection, ['systemctl', 'disable', '--now', unit]);
-    await must(connection, ['sh', '-c', REMOVE, 'sh', guard]);
+      await runAsRoot(connection, ['systemctl', 'disable', '--now', unit]);
+    await runAsRoot(connection, ['sh', '-c', REMOVE, 'sh', guard]);
     return 'done';
   }
   // Run directly first: systemd would keep the reason for a failure in its journal.
@@ -39,8 +39,8 @@ export async function setApiGuard(
     );
   if (unit === undefined) return 'done';
   // `enable` also makes systemd read the unit's file again.
-  await must(connection, ['systemctl', 'enable', unit]);
-  await must(connection, ['systemctl', 'restart', unit]);
+  await runAsRoot(connection, ['systemctl', 'enable', unit]);
+  await runAsRoot(connection, ['systemctl', 'restart', unit]);
   return 'done';
 }
 

@@ -70,7 +70,7 @@ export async function token(app: App, file: string, { ttl, yes }: TokenOptions):
   const topology = await loadTopology(file);
   const ttlMs = durationMs(ttl) ?? Number.NaN;
   checkTokenRequest(topology, ttlMs);
-  app.needAnswer(yes, 'token');
+  app.requireConfirmable(yes, 'token');
   if (yes !== true) {
     app.err.line(tokenWarning(topology.name));
     if (!(await app.confirm(msg`Create and print it?`))) throw declined();
@@ -78,7 +78,7 @@ export async function token(app: App, file: string, { ttl, yes }: TokenOptions):
   const created = await issueManagementToken(await app.cluster(), topology, { ttlMs, signal: app.signal });
   if (app.json) app.result<'token'>(created);
   else app.out.line(created.token);
-  app.tell(msg`The token expires at ${created.expiresAt}. Its accessor ID is ${created.accessor}.`);
+  app.notify(msg`The token expires at ${created.expiresAt}. Its accessor ID is ${created.accessor}.`);
   return EXIT.good;
 }
 
@@ -131,7 +131,7 @@ export async function restart(
     anyway,
     onWait: (reason) => {
       const line = app.errStyle.say(reason);
-      if (!reported.has(line)) app.tell(line);
+      if (!reported.has(line)) app.notify(line);
       reported.add(line);
     },
   });

@@ -1,7 +1,14 @@
 /** Definitions of the commands for daily work on a running cluster. */
 import type { Command } from 'commander';
 import { msg } from '../../../shared/text/index.js';
-import { type Act, JSON_LINES, JSON_OPTION, vaultOptions, whole, YES } from '../../cli/program/options.js';
+import {
+  type Act,
+  integerOption,
+  JSON_LINES,
+  JSON_OPTION,
+  vaultOptions,
+  YES,
+} from '../../cli/program/options.js';
 import type { ConsulOptions, LogsOptions, RestartOptions, TokenOptions } from './cli-commands.js';
 
 const commands = () => import('./cli-commands.js');
@@ -45,7 +52,7 @@ export function addDailyCommands(program: Command, act: Act): void {
     .option(
       '-n, --tail <lines>',
       msg`Number of recent lines to show per node`.template,
-      whole('--tail', 0, 100_000),
+      integerOption('--tail', 0, 100_000),
       100,
     )
     .option(...JSON_LINES)

@@ -10,20 +10,20 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import { askAgent, type Whom } from '../../cluster/sessions/chosen-agent.js';
-import { askManager, needManagement } from '../../cluster/sessions/manager.js';
-import { provenAgent } from '../../cluster/sessions/proven-agent.js';
-import type { NodePlace } from '../../cluster/sessions/servers.js';
+import { queryWithManagementToken, requireManagementToken } from '../../cluster/sessions/management.js';
+import { type AgentSelector, queryAgent } from '../../cluster/sessions/query-agent.js';
+import type { NodeLocation } from '../../cluster/sessions/servers.js';
+import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { UseCaseContext } from '../../cluster/types.js';
-import { apiPlace } from '../../consul/client.js';
+import { apiEndpoint } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { pollUntil } from '../../lib/wait.js';
-import { ownContainer, placeOf } from '../nodes/container.js';
+import { locateNode, ownContainer } from '../nodes/container.js';
 import { execConsul, type Streams } from './exec.js';
 import { createTemporaryToken, GLOBAL_MANAGEMENT, revokeTemporaryToken } from './token.js';
 
-export interface ConsulRequest extends Whom {
+export interface ConsulRequest extends AgentSelector {
   /** The arguments after `consul`. */
   readonly args: readonly string[];
   readonly write: boolean;
@@ -39,7 +39,7 @@ const WRITE_TTL_MS = 15 * 60_000;
 const TOKEN_KNOWN = { everyMs: 200, withinMs: 40_000 };
 
 interface Agent {
-  readonly place: NodePlace;
+  readonly place: NodeLocation;
   readonly connection: HostConnection;
   readonly container: Docker.Container;
   /** Of the HTTP API, as seen from the container. */
@@ -49,12 +49,12 @@ interface Agent {
 /** Connects to the selected agent, or to a running server, while `use` runs. `use` is never repeated on another server. */
 async function withAgent<T>(
   topology: Topology,
-  whom: Whom,
+  selector: AgentSelector,
   context: UseCaseContext,
   use: (agent: Agent) => Promise<T>,
 ): Promise<T> {
-  const { place, id, hostNetwork } = await askAgent(topology, whom, context, async (asked) => {
-    const { info } = await ownContainer(asked.connection, topology, placeOf(topology, asked.name).node);
+  const { place, id, hostNetwork } = await queryAgent(topology, selector, context, async (asked) => {
+    const { info } = await ownContainer(asked.connection, topology, locateNode(topology, asked.name).node);
     if (!info.State.Running)
       throw new RaftyardError('conflict', msg`agent ${asked.name} is not running`, {
         host: asked.host,
@@ -62,8 +62,8 @@ async function withAgent<T>(
       });
     return { place: asked, id: info.Id, hostNetwork: info.HostConfig.NetworkMode === 'host' };
   });
-  const { host } = placeOf(topology, place.name);
-  const { address, port } = hostNetwork ? apiPlace(host) : { address: '127.0.0.1', port: API_PORT };
+  const { host } = locateNode(topology, place.name);
+  const { address, port } = hostNetwork ? apiEndpoint(host) : { address: '127.0.0.1', port: API_PORT };
   return await withHost(host, context, async (connection) =>
     use({
       place,
@@ -75,7 +75,7 @@ async function withAgent<T>(
 }
 
 /** Checks that the host holds the cluster's secrets, and that the agent itself listens on its port. @throws RaftyardError */
-async function prove(
+async function verifyAgent(
   { connection, place }: Agent,
   secrets: ClusterSecrets,
   signal: AbortSignal,
@@ -85,11 +85,11 @@ async function prove(
       host: place.host,
       hint: msg`Apply the document first.`,
     });
-  await provenAgent(connection, place, secrets, () => null, signal).leader();
+  await verifiedAgent(connection, place, secrets, () => null, signal).leader();
 }
 
 /** Waits until an agent accepts a new token. @throws RaftyardError consul-api */
-async function untilAccepted(
+async function waitUntilAccepted(
   topology: Topology,
   { connection, place }: Agent,
   context: UseCaseContext,
@@ -99,10 +99,10 @@ async function untilAccepted(
   const { signal } = context;
   const polling = { ...TOKEN_KNOWN, signal };
   if (place.datacenter !== primaryDatacenter(topology))
-    await askManager(topology, { datacenter: place.datacenter }, context, secrets, (manager) =>
+    await queryWithManagementToken(topology, { datacenter: place.datacenter }, context, secrets, (manager) =>
       pollUntil(polling, () => manager.api.aclToken(accessor, manager.place), Boolean),
     );
-  const api = provenAgent(connection, place, secrets, () => token, signal);
+  const api = verifiedAgent(connection, place, secrets, () => token, signal);
   if ((await pollUntil(polling, () => api.aclSelf(), Boolean)) === null)
     throw new RaftyardError('consul-api', msg`${place.name} does not accept the new token`, {
       host: place.host,
@@ -111,7 +111,7 @@ async function untilAccepted(
 }
 
 /** Only servers of the primary datacenter get management permissions; other agents get those of the write token, which exclude ACLs. */
-function policiesFor(topology: Topology, { role, datacenter }: NodePlace): readonly string[] {
+function policiesFor(topology: Topology, { role, datacenter }: NodeLocation): readonly string[] {
   if (role === 'server' && datacenter === primaryDatacenter(topology)) return [GLOBAL_MANAGEMENT];
   return aclObjects(topology).tokens.find(({ secret }) => secret === WRITE_TOKEN)?.policies ?? [];
 }
@@ -123,8 +123,8 @@ async function secretsFor(
   write: boolean,
 ): Promise<ClusterSecrets | null> {
   if (!topology.secure.acl) return null;
-  const secrets = await cluster.secrets.forAsking(topology);
-  return !write && secrets?.has(READ_TOKEN) === true ? secrets : needManagement(topology, secrets);
+  const secrets = await cluster.secrets.forQueries(topology);
+  return !write && secrets?.has(READ_TOKEN) === true ? secrets : requireManagementToken(topology, secrets);
 }
 
 /**
@@ -172,12 +172,12 @@ export async function runConsul(
       };
       // An adopted agent may have ACLs of its own, with a token that the document refers to.
       if (secrets === null) return await (write ? recorded : run)((await connection.token?.()) ?? null);
-      await prove(agent, secrets, signal);
+      await verifyAgent(agent, secrets, signal);
       if (!write) return await run(secrets.token(READ_TOKEN));
-      const wish = { policies: policiesFor(topology, place), ttlMs: WRITE_TTL_MS };
-      const { created } = await createTemporaryToken(topology, context, secrets, wish);
+      const params = { policies: policiesFor(topology, place), ttlMs: WRITE_TTL_MS };
+      const { created } = await createTemporaryToken(topology, context, secrets, params);
       try {
-        await untilAccepted(topology, agent, context, secrets, created);
+        await waitUntilAccepted(topology, agent, context, secrets, created);
         return await recorded(created.token);
       } finally {
         if (!(await revokeTemporaryToken(topology, context, secrets, created)))

@@ -3,7 +3,7 @@ import type { LogLine } from '../../../shared/ipc/types.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
-import { placeOf } from '../nodes/container.js';
+import { locateNode } from '../nodes/container.js';
 import { agentLogs } from '../nodes/logs.js';
 
 export interface NodeLogLine extends LogLine {
@@ -36,7 +36,7 @@ export async function readLogs(
   topology: Topology,
   { node: only, tail, follow, signal, onLine, onFailure }: LogsRequest,
 ): Promise<boolean> {
-  const nodes = (only === undefined ? allNodes(topology) : [placeOf(topology, only)]).map(
+  const nodes = (only === undefined ? allNodes(topology) : [locateNode(topology, only)]).map(
     ({ node }) => node.name,
   );
   const past: NodeLogLine[] = [];

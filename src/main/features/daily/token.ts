@@ -13,7 +13,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import { askManager, needManagement } from '../../cluster/sessions/manager.js';
+import { queryWithManagementToken, requireManagementToken } from '../../cluster/sessions/management.js';
 import type { UseCaseContext } from '../../cluster/types.js';
 
 /** Consul's built-in policy that allows everything. */
@@ -33,7 +33,7 @@ export function createTemporaryToken(
   { policies, ttlMs }: { readonly policies: readonly string[]; readonly ttlMs: number },
 ): Promise<{ readonly created: TemporaryToken; readonly host: string }> {
   const datacenter = primaryDatacenter(topology);
-  return askManager(topology, { datacenter }, context, secrets, async ({ api, asked }) => {
+  return queryWithManagementToken(topology, { datacenter }, context, secrets, async ({ api, asked }) => {
     const [accessor, token] = [randomUUID(), randomUUID()];
     const description = temporaryDescription(context.holder);
     const expiresAt = await api.aclCreateExpiring({ accessor, secret: token, description, policies }, ttlMs);
@@ -53,7 +53,7 @@ export function revokeTemporaryToken(
   { accessor }: TemporaryToken,
 ): Promise<boolean> {
   const context = { connector, signal: AbortSignal.timeout(REVOKE_MS) };
-  return askManager(
+  return queryWithManagementToken(
     topology,
     { datacenter: primaryDatacenter(topology) },
     context,
@@ -92,7 +92,7 @@ export async function issueManagementToken(
 ): Promise<TemporaryToken> {
   checkTokenRequest(topology, ttlMs);
   await cluster.confirmProduction(topology, [tokenWarning(topology.name)]);
-  const secrets = needManagement(topology, await cluster.secrets.forAsking(topology));
+  const secrets = requireManagementToken(topology, await cluster.secrets.forQueries(topology));
   return await cluster.connections.use(topology, signal, async (context) => {
     const policies = [GLOBAL_MANAGEMENT];
     const { created, host } = await createTemporaryToken(topology, context, secrets, { policies, ttlMs });

@@ -21,7 +21,7 @@ export interface ApplyCommandOptions extends ExecuteOptions, VaultOptions {
 
 /** `raftyard apply FILE|PLAN`: a saved plan is never executed directly, but computed again and compared. */
 export async function apply(app: App, file: string, options: ApplyCommandOptions): Promise<number> {
-  app.needAnswer(options.yes, 'apply');
+  app.requireConfirmable(options.yes, 'apply');
   const input = await loadApplyInput(file);
   const { topology } = input;
   const { withoutLeader } = options;

@@ -12,11 +12,11 @@ export interface DestroyCommandOptions extends ExecuteOptions, VaultOptions {
 
 /** `raftyard destroy FILE` */
 export async function destroy(app: App, file: string, options: DestroyCommandOptions): Promise<number> {
-  app.needAnswer(options.yes, 'destroy');
+  app.requireConfirmable(options.yes, 'destroy');
   return await changeCluster(app, await loadTopology(file), options, {
     change: { kind: 'destroy', keepData: options.keepData === true, snapshot: options.snapshot },
     question: msg`Remove all of this from the hosts?`,
-    comesToNothing: ({ plan, changes, applicable }) => {
+    hasNothingToDo: ({ plan, changes, applicable }) => {
       const unreachable = plan.issues.some((issue) => issue.code === 'host-unreachable');
       if (changes > 0 || unreachable || !applicable || app.json) return false;
       app.out.line(msg`The hosts have nothing that belongs to this cluster.`);

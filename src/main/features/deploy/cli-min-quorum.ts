@@ -10,7 +10,7 @@ export async function minQuorum(
   file: string,
   options: ExecuteOptions & VaultOptions,
 ): Promise<number> {
-  app.needAnswer(options.yes, 'min-quorum');
+  app.requireConfirmable(options.yes, 'min-quorum');
   return await changeCluster(app, await loadTopology(file), options, {
     change: { kind: 'apply', options: { minQuorum: true } },
     question: msg`Set autopilot’s MinQuorum to the number of servers?`,

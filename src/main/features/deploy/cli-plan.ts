@@ -1,5 +1,5 @@
 import { RaftyardError } from '../../../shared/errors.js';
-import { leftOut } from '../../../shared/plan/index.js';
+import { isOmission } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
 import { parseTopology, readText, savedPlan } from '../../cli/documents.js';
@@ -59,11 +59,11 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
   }
   if (options.out !== undefined) {
     await writeFileAtomic(options.out, `${toJson(savedPlan(file, text, chosen, made.plan), 2)}\n`, 0o600);
-    app.tell(msg`Saved the plan to ${options.out}. Apply it with: raftyard apply ${options.out}`);
+    app.notify(msg`Saved the plan to ${options.out}. Apply it with: raftyard apply ${options.out}`);
   }
   if (!applicable) return EXIT.failed;
   if (options.detailedExitcode !== true) return EXIT.good;
   if (changes > 0) return EXIT.changes;
   // A plan that leaves something out, such as an unreachable host, does not show that the hosts match the document.
-  return made.plan.issues.some(leftOut) ? EXIT.failed : EXIT.good;
+  return made.plan.issues.some(isOmission) ? EXIT.failed : EXIT.good;
 }

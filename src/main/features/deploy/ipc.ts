@@ -4,7 +4,7 @@ import type { PlanOptionsInput, PlanView } from '../../../shared/ipc/index.js';
 import { presenceOn } from '../../../shared/plan/index.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { type Change, type PlannedChange, plannedOperation } from '../../cluster/index.js';
-import { topologyOf } from '../../ipc/topology-of.js';
+import { topologyOf } from '../../cluster/topology-of.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { HeldPlans } from '../../ipc/held-plans.js';
 import type { Tasks } from '../../ipc/tasks.js';
@@ -26,7 +26,7 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
     });
   return {
     'cluster:preflight': ({ task, text }) =>
-      tasks.run(task, (signal) => cluster.look(topologyOf(text), signal)),
+      tasks.run(task, (signal) => cluster.preflight(topologyOf(text), signal)),
     'cluster:plan': ({ task, text, options }) => plan(task, text, changeOf(options), options),
     'cluster:plan-destroy': ({ task, text, keepData, snapshot }) =>
       plan(task, text, { kind: 'destroy', keepData, snapshot }),
@@ -77,5 +77,5 @@ const viewOf = ({
   ...(rehearsal === undefined ? {} : { rehearsal }),
   // A twin cluster has only containers that Raftyard starts.
   rehearsable: change.kind === 'apply' && plan.steps.every(({ action }) => action.kind !== 'adopt'),
-  looked: presenceOn(facts, topology.id),
+  hostPresence: presenceOn(facts, topology.id),
 });

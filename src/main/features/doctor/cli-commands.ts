@@ -3,10 +3,10 @@ import { execFile } from 'node:child_process';
 import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { type Message, msg, type Text, sizeText } from '../../../shared/text/index.js';
+import { type Message, msg, sizeText, type Text } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
 import { EXIT } from '../../cli/exit.js';
-import type { Look } from '../../cli/print/style.js';
+import type { ColouredWord } from '../../cli/print/style.js';
 import { localDocker } from '../../host/index.js';
 import { raftyardHome } from '../../store/paths.js';
 
@@ -17,7 +17,7 @@ interface Finding {
   readonly hint?: Message;
 }
 
-const STATES: Readonly<Record<Finding['state'], Look>> = {
+const STATES: Readonly<Record<Finding['state'], ColouredWord>> = {
   ok: ['green', msg`ok:`],
   warning: ['yellow', msg`warning:`],
   problem: ['red', msg`problem:`],

@@ -1,9 +1,9 @@
 /** Formats drift as text: a section for each cause, with its remedies. */
 import type { Difference, Drift } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
-import type { Look, Style } from '../../cli/print/style.js';
+import type { ColouredWord, Style } from '../../cli/print/style.js';
 
-const STATE: Readonly<Record<Drift['state'], Look>> = {
+const STATE: Readonly<Record<Drift['state'], ColouredWord>> = {
   none: ['green', msg`No drift: the hosts and the cluster match the document.`],
   drift: ['yellow', msg`Configuration drift detected.`],
   unknown: ['yellow', msg`No drift found, but some items could not be checked.`],

@@ -33,6 +33,6 @@ export async function exportFiles(app: App, file: string, options: ExportCommand
   }
   for (const { path } of files) app.out.line(clean(`${options.out}/${path}`));
   if (written.zip !== undefined) app.out.line(clean(written.zip));
-  app.tell(msg`${filesIn(files.length)}. Start with ${options.out}/README.md.`);
+  app.notify(msg`${filesIn(files.length)}. Start with ${options.out}/README.md.`);
   return EXIT.good;
 }

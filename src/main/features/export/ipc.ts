@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { exportTopology } from '../../../shared/export/index.js';
 import { msg } from '../../../shared/text/index.js';
-import { topologyOf } from '../../ipc/topology-of.js';
+import { topologyOf } from '../../cluster/topology-of.js';
 import type { Dialogs } from '../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import { writeFileAtomic } from '../../store/atomic.js';

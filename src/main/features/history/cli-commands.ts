@@ -13,7 +13,7 @@ export async function history(app: App, file: string): Promise<number> {
   const { runs, unread, rehearsals } = await readHistory(await app.cluster(), topology, app.signal);
   const { say } = app.style;
   if (app.json) app.result<'history'>({ runs, unread, rehearsals });
-  else if (runs.length === 0) app.tell(msg`No history for ${topology.name}.`);
+  else if (runs.length === 0) app.notify(msg`No history for ${topology.name}.`);
   else {
     const rows = runs.map((run) => {
       const { at, who, plan, image, what, titles = what, end } = run;

@@ -44,9 +44,10 @@ export async function fetchImageFile(
       path: out,
     });
   else
-    app.tell(
+    app.notify(
       msg`Saved ${image} to ${out}. Load it on the hosts with: raftyard apply ${file} --image-archive ${out}`,
     );
-  if (!app.json && registrar !== undefined) app.tell(msg`It also contains the registrar image ${registrar}.`);
+  if (!app.json && registrar !== undefined)
+    app.notify(msg`It also contains the registrar image ${registrar}.`);
   return EXIT.good;
 }

@@ -35,8 +35,8 @@ export async function pin(app: App, file: string, { remove }: PinOptions): Promi
     if (app.json)
       app.result<'pin'>({ image: plain, ...(registrar === undefined ? {} : { registrar }), changed });
     else {
-      app.tell(plain !== image ? msg`${plain} is no longer pinned.` : msg`${image} is not pinned.`);
-      if (registrar !== undefined && registrar !== before) app.tell(msg`${registrar} is no longer pinned.`);
+      app.notify(plain !== image ? msg`${plain} is no longer pinned.` : msg`${image} is not pinned.`);
+      if (registrar !== undefined && registrar !== before) app.notify(msg`${registrar} is no longer pinned.`);
     }
     return EXIT.good;
   }
@@ -45,8 +45,8 @@ export async function pin(app: App, file: string, { remove }: PinOptions): Promi
   if (app.json)
     app.result<'pin'>({ ...pinned, ...(second === undefined ? {} : { registrar: second.image }), changed });
   else {
-    app.tell(outcome(file, image, pinned));
-    if (second !== undefined) app.tell(outcome(file, before, second));
+    app.notify(outcome(file, image, pinned));
+    if (second !== undefined) app.notify(outcome(file, before, second));
   }
   return EXIT.good;
 }

@@ -8,7 +8,7 @@ import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import { msg, type Text, sizeText } from '../../../shared/text/index.js';
+import { msg, sizeText, type Text } from '../../../shared/text/index.js';
 import { localDocker, pull, type RegistryLogin } from '../../host/index.js';
 
 /** Archives unused for this long are deleted. */

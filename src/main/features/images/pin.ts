@@ -6,8 +6,8 @@ import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { runReference, withoutDigest } from '../../../shared/values/index.js';
 import { type Registry, registryFor } from '../../cluster/secrets/registry-login.js';
-import { askAnyHost } from '../../cluster/sessions/any-host.js';
-import { together } from '../../cluster/sessions/servers.js';
+import { queryAnyHost } from '../../cluster/sessions/any-host.js';
+import { joinReasons } from '../../cluster/sessions/servers.js';
 import type { UseCaseContext } from '../../cluster/types.js';
 import { manifestDigests } from '../../host/index.js';
 import type { HostConnection } from '../../host/types.js';
@@ -61,11 +61,11 @@ async function digestAt(
 export async function pinImage(topology: Topology, context: UseCaseContext): Promise<Pinned> {
   const unpinned = { ...topology, image: withoutDigest(topology.image) };
   const registry = registryFor(unpinned, context.connector);
-  const answer = await askAnyHost(
+  const answer = await queryAnyHost(
     topology,
     context,
     (connection) => digestAt(connection, unpinned, registry),
-    (words) => registry.refused(words),
+    (text) => registry.refused(text),
   );
   if ('found' in answer) {
     const { found, host } = answer;
@@ -73,7 +73,7 @@ export async function pinImage(topology: Topology, context: UseCaseContext): Pro
   }
   throw new RaftyardError(
     'image-unavailable',
-    msg`no host can determine the digest of ${unpinned.image}: ${together(answer.said)}`,
+    msg`no host can determine the digest of ${unpinned.image}: ${joinReasons(answer.reasons)}`,
     {
       hint: msg`Check the name and whether the hosts can reach the registry, or write the digest into the document as name:tag@sha256:….`,
     },

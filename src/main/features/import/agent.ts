@@ -4,7 +4,7 @@ import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { endpoint, isLoopback, isPort, isUnspecified, sameAddress } from '../../../shared/values/index.js';
 import {
-  type ApiPlace,
+  type ApiEndpoint,
   type ConsulApi,
   consulApi,
   type Member,
@@ -23,13 +23,13 @@ export interface AgentAnswers {
   readonly members: readonly Member[];
   /** WAN gossip pool; empty for clients. */
   readonly wan: readonly Member[];
-  readonly place: Required<ApiPlace>;
+  readonly place: Required<ApiEndpoint>;
   /** Addresses on which its container listens for the API, also through a proxy in it; empty if the login user may not see them. */
   readonly listens: readonly string[];
 }
 
 /** Why an agent could not be queried, and the data that it returns without a token. */
-export interface Silent {
+export interface NoAnswer {
   readonly problem: Text;
   /** It responded, but requires an ACL token. */
   readonly denied: boolean;
@@ -48,7 +48,7 @@ const OTHER_PORTS: ReadonlySet<number> = new Set([RPC_PORT, 8301, 8302, 8400, 85
 const DENIED = 403;
 
 /** Returns where the host publishes the container's TCP ports; those for other protocols than HTTP are left out. */
-function publishedPorts({ info }: AgentContainer): ApiPlace[] {
+function publishedPorts({ info }: AgentContainer): ApiEndpoint[] {
   const bindings = (info.HostConfig.PortBindings ?? {}) as Readonly<
     Record<string, readonly { readonly HostIp?: string; readonly HostPort?: string }[] | null>
   >;
@@ -64,12 +64,12 @@ function publishedPorts({ info }: AgentContainer): ApiPlace[] {
 }
 
 /** Returns the candidate API addresses, most likely first. */
-function placesOf(container: AgentContainer, listeners: readonly Listening[]): readonly ApiPlace[] {
+function apiCandidates(container: AgentContainer, listeners: readonly Listening[]): readonly ApiEndpoint[] {
   const own = container.address;
-  const first = (places: readonly ApiPlace[]): readonly ApiPlace[] =>
+  const first = (places: readonly ApiEndpoint[]): readonly ApiEndpoint[] =>
     [...places].sort((a, b) => Number(b.port === API_PORT) - Number(a.port === API_PORT));
   const loopback = own ?? LOOPBACK;
-  const seen = listeners.flatMap(({ address, port }): ApiPlace[] => {
+  const seen = listeners.flatMap(({ address, port }): ApiEndpoint[] => {
     if (OTHER_PORTS.has(port)) return [];
     if (isUnspecified(address)) return [{ address: loopback, port }];
     // The loopback of another network namespace.
@@ -89,7 +89,7 @@ const wantsToken = (error: unknown): boolean =>
  * Returns whether status and the live view can query this address.
  * @param own the host's addresses; a document must not direct requests elsewhere
  */
-const canBeAsked = (place: ApiPlace, own: readonly string[]): place is Required<ApiPlace> => {
+const canBeAsked = (place: ApiEndpoint, own: readonly string[]): place is Required<ApiEndpoint> => {
   const { address } = place;
   return address !== undefined && (isLoopback(address) || own.some((text) => sameAddress(text, address)));
 };
@@ -98,7 +98,7 @@ const canBeAsked = (place: ApiPlace, own: readonly string[]): place is Required<
 const outOfReach = (
   { host }: HostConnection,
   { name }: AgentContainer,
-  { address, port }: ApiPlace,
+  { address, port }: ApiEndpoint,
 ): RaftyardError =>
   new RaftyardError(
     'conflict',
@@ -118,7 +118,7 @@ const outOfReach = (
 async function onlyHttps(
   connection: HostConnection,
   { name }: AgentContainer,
-  { address, port }: ApiPlace,
+  { address, port }: ApiEndpoint,
 ): Promise<RaftyardError | undefined> {
   if (address === undefined) return undefined;
   const request = { method: 'GET', address, port, path: '/v1/status/leader', timeoutMs: TIMEOUT_MS } as const;
@@ -145,10 +145,10 @@ export async function askContainer(
   connection: HostConnection,
   container: AgentContainer,
   signal: AbortSignal | undefined,
-): Promise<AgentAnswers | Silent> {
+): Promise<AgentAnswers | NoAnswer> {
   await connection.token?.();
   const listeners = await listening(connection, container.pid);
-  const apiAt = (at: ApiPlace): ConsulApi =>
+  const apiAt = (at: ApiEndpoint): ConsulApi =>
     consulApi(connection, {
       container: container.id,
       at,
@@ -156,9 +156,9 @@ export async function askContainer(
       ...(signal === undefined ? {} : { signal }),
     });
   const serves = listeners.some(({ port }) => port === RPC_PORT);
-  const places = placesOf(container, listeners);
+  const places = apiCandidates(container, listeners);
   let problem: unknown;
-  let elsewhere: ApiPlace | undefined;
+  let elsewhere: ApiEndpoint | undefined;
   for (const place of places) {
     const api = apiAt(place);
     try {

@@ -9,17 +9,17 @@ import {
   isUnspecified,
   sameAddress,
 } from '../../../shared/values/index.js';
-import { dataPlace, usualDataDir } from '../../cluster/preflight/run-options.js';
-import type { ApiPlace } from '../../consul/client.js';
+import { dataLocation, usualDataDir } from '../../cluster/preflight/run-options.js';
+import type { ApiEndpoint } from '../../consul/client.js';
 import type { ImportedConfig } from '../agent-config/import.js';
-import type { AgentAnswers, Silent } from './agent.js';
+import type { AgentAnswers, NoAnswer } from './agent.js';
 import type { AgentContainer } from './containers.js';
 
 /** A host with its only agent. */
 export interface Found {
   readonly host: Host;
   readonly container: AgentContainer;
-  readonly agent: AgentAnswers | Silent;
+  readonly agent: AgentAnswers | NoAnswer;
   /** Settings from its configuration files. */
   readonly settings: ImportedConfig;
   /** `docker run` options that the document cannot represent. */
@@ -29,7 +29,7 @@ export interface Found {
 }
 
 /** Returns whether an agent answered. */
-export const answers = (agent: AgentAnswers | Silent): agent is AgentAnswers => 'self' in agent;
+export const answers = (agent: AgentAnswers | NoAnswer): agent is AgentAnswers => 'self' in agent;
 
 export interface Described {
   readonly found: Found;
@@ -52,15 +52,15 @@ export interface Described {
 }
 
 const keptIn = ({ container: { info } }: Found, dataDir: string): Pick<Described, 'dataIn'> => {
-  const dataIn = dataPlace(info, dataDir);
+  const dataIn = dataLocation(info, dataDir);
   return dataIn === undefined ? {} : { dataIn };
 };
 
-const httpApiOf = ({ address, port }: Required<ApiPlace>): Pick<Described, 'httpApi'> =>
+const httpApiOf = ({ address, port }: Required<ApiEndpoint>): Pick<Described, 'httpApi'> =>
   address === '127.0.0.1' && port === API_PORT ? {} : { httpApi: endpoint(address, port) };
 
 /** Describes a responding agent from its API. */
-function told(found: Found, { self, setup, place, listens }: AgentAnswers): Described {
+function fromAgent(found: Found, { self, setup, place, listens }: AgentAnswers): Described {
   const { advertise, advertiseWan, http, dataDir, expect } = setup;
   const published = Object.values(found.container.info.HostConfig.PortBindings ?? {}) as (
     | { HostIp?: string }[]
@@ -87,7 +87,7 @@ function told(found: Found, { self, setup, place, listens }: AgentAnswers): Desc
 }
 
 /** Describes an agent from its container's options. */
-function declared(found: Found, { peers, serves }: Silent): Described {
+function fromContainer(found: Found, { peers, serves }: NoAnswer): Described {
   const { container, host } = found;
   const { options, localConfig, hostname } = container;
   const value = (names: readonly string[], key: string): string | undefined => {
@@ -121,4 +121,4 @@ function declared(found: Found, { peers, serves }: Silent): Described {
 
 /** Returns an agent's description for the document. */
 export const describe = (found: Found): Described =>
-  answers(found.agent) ? told(found, found.agent) : declared(found, found.agent);
+  answers(found.agent) ? fromAgent(found, found.agent) : fromContainer(found, found.agent);

@@ -4,7 +4,7 @@ import { msg, type Text } from '../../../shared/text/index.js';
 import { readTopology } from '../../../shared/topology/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { sameAddress } from '../../../shared/values/index.js';
-import { beyondDocument, imageOfContainer } from '../../cluster/preflight/run-options.js';
+import { imageOfContainer, unsupportedOptions } from '../../cluster/preflight/run-options.js';
 import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { importConfig } from '../agent-config/import.js';
@@ -68,7 +68,7 @@ async function findOn(host: Host, context: HostContext): Promise<Found> {
       agent,
       onBridge,
       settings,
-      beyond: beyondDocument(container.info, image, engine, dataDir),
+      beyond: unsupportedOptions(container.info, image, engine, dataDir),
     };
   });
 }
@@ -80,7 +80,7 @@ function refuseTwoClusters(agents: readonly Described[]): void {
     const { members } = found.agent;
     // If the agent does not list itself, ACLs are hiding the members.
     if (!members.some((member) => sameAddress(member.address, advertise))) continue;
-    const stranger = agents.find(
+    const outsider = agents.find(
       (other) =>
         other.datacenter === datacenter &&
         answers(other.found.agent) &&
@@ -88,11 +88,11 @@ function refuseTwoClusters(agents: readonly Described[]): void {
           (member) => member.name === other.name || sameAddress(member.address, other.advertise ?? ''),
         ),
     );
-    if (stranger !== undefined)
+    if (outsider !== undefined)
       throw new RaftyardError(
         'conflict',
-        msg`${name} and ${stranger.name} belong to different clusters, although both are in a datacenter named ${datacenter}`,
-        { host: stranger.found.host.name, hint: msg`Import each cluster into its own document.` },
+        msg`${name} and ${outsider.name} belong to different clusters, although both are in a datacenter named ${datacenter}`,
+        { host: outsider.found.host.name, hint: msg`Import each cluster into its own document.` },
       );
   }
 }

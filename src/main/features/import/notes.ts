@@ -1,6 +1,13 @@
 /** Import notes: the findings, and each setting that the document cannot represent. */
 import { groupBy } from '../../../shared/group-by.js';
-import { folded, msg, patternOf, type Text, type Told, together } from '../../../shared/text/index.js';
+import {
+  groupSimilar,
+  mergeTexts,
+  msg,
+  type NamedText,
+  patternOf,
+  type Text,
+} from '../../../shared/text/index.js';
 import type { AgentAnswers } from './agent.js';
 import { answers, type Described } from './describe.js';
 import { distinct, hasClassicStyle } from './document.js';
@@ -125,7 +132,7 @@ function missingNotes(agents: readonly Described[]): readonly Text[] {
 }
 
 /** Returns a note if the datacenters are not joined: Raftyard joins those of a document when it starts an agent. */
-function apartNotes(agents: readonly Described[]): readonly Text[] {
+function unfederatedNotes(agents: readonly Described[]): readonly Text[] {
   const names = distinct(agents.map(({ datacenter }) => datacenter));
   const apart = agents.some(({ found: { agent } }) => {
     if (!answers(agent) || agent.wan.length === 0) return false;
@@ -166,9 +173,9 @@ function notesOnEach(agents: readonly Described[]): readonly Text[] {
   });
   const alike = groupBy(notes, patternOf);
   // Do not merge a note on only some agents: a long list of names is shortened to the first and last, which would hide the affected agents.
-  const keyOf = (note: Told): string =>
+  const keyOf = (note: NamedText): string =>
     alike.get(patternOf(note))?.length === agents.length ? patternOf(note) : JSON.stringify(note);
-  return folded(notes, keyOf).map(together);
+  return groupSimilar(notes, keyOf).map(mergeTexts);
 }
 
 /** Returns all notes: those on agents, then those on the whole cluster. */
@@ -177,5 +184,5 @@ export const notesOn = (agents: readonly Described[]): readonly Text[] => [
   ...secureNotes(agents),
   ...prometheusNotes(agents),
   ...missingNotes(agents),
-  ...apartNotes(agents),
+  ...unfederatedNotes(agents),
 ];

@@ -4,15 +4,15 @@ import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import {
   inTransactions,
   type KeyChange,
+  type KeyRequest,
   type KeySession,
-  type KeyWish,
   keyChanges,
 } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
-import { askAgent } from '../../cluster/sessions/chosen-agent.js';
-import { provenAgent } from '../../cluster/sessions/proven-agent.js';
+import { queryAgent } from '../../cluster/sessions/query-agent.js';
+import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { exportedKeys, importedKeys } from '../../consul/kv.js';
 
@@ -30,9 +30,9 @@ export class Keys {
   }
 
   /** Returns the changes that these requests would make. */
-  plan(wishes: readonly KeyWish[]): Promise<readonly KeyChange[]> {
-    const keys = wishes.map(({ key }) => key);
-    return this.#read(async (api) => keyChanges(wishes, await api.kvReadMany(keys, this.#place)));
+  plan(requests: readonly KeyRequest[]): Promise<readonly KeyChange[]> {
+    const keys = requests.map(({ key }) => key);
+    return this.#read(async (api) => keyChanges(requests, await api.kvReadMany(keys, this.#place)));
   }
 
   /**
@@ -51,11 +51,11 @@ export class Keys {
    */
   async write(changes: readonly KeyChange[], onWritten: (some: readonly KeyChange[]) => void): Promise<void> {
     const { cluster, topology } = this;
-    const secrets = (await cluster.secrets.forAsking(topology)) ?? undefined;
+    const secrets = (await cluster.secrets.forQueries(topology)) ?? undefined;
     let written = 0;
     const failure = await cluster.connections.use(topology, undefined, (context) =>
-      askAgent(topology, this.#place, context, async (asked) => {
-        const api = provenAgent(asked.connection, asked, secrets, WRITE_TOKEN);
+      queryAgent(topology, this.#place, context, async (asked) => {
+        const api = verifiedAgent(asked.connection, asked, secrets, WRITE_TOKEN);
         try {
           for (const some of inTransactions(changes)) {
             const done = await api.kvCommit(some, this.#place).catch((error: unknown) => {
@@ -103,7 +103,7 @@ export class Keys {
   #read<T>(question: (api: ConsulApi) => Promise<T>): Promise<T> {
     return this.cluster.ask(
       this.topology,
-      (context) => askAgent(this.topology, this.#place, context, ({ api }) => question(api)),
+      (context) => queryAgent(this.topology, this.#place, context, ({ api }) => question(api)),
       {},
     );
   }

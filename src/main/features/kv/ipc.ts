@@ -4,7 +4,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Request } from '../../../shared/ipc/index.js';
 import { type KeyChange, undoing } from '../../../shared/live/index.js';
-import { msg, named } from '../../../shared/text/index.js';
+import { msg, nameList } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations, UseCaseContext } from '../../cluster/index.js';
 import { Changes } from '../../ipc/changes.js';
@@ -16,8 +16,8 @@ import { utf8Text } from '../../store/topology-file.js';
 import { Keys } from './changes.js';
 import { readKv, readKvValue } from './read.js';
 
-const MOST_EDITS = 100;
-const MOST_BYTES = 32 * 1024 * 1024;
+const MAX_EDITS = 100;
+const MAX_BYTES = 32 * 1024 * 1024;
 
 interface Planned {
   readonly id: string;
@@ -29,7 +29,7 @@ async function readExport(path: string): Promise<string> {
   const failed = (error: unknown): never => {
     throw fileError(msg`cannot read ${path}`, error);
   };
-  if ((await stat(path).catch(failed)).size > MOST_BYTES)
+  if ((await stat(path).catch(failed)).size > MAX_BYTES)
     throw new RaftyardError('usage', msg`${path} is larger than 32 MiB: use consul kv import`);
   return utf8Text(path, await readFile(path).catch(failed));
 }
@@ -50,14 +50,20 @@ export function keyHandlers(
   const editsOf = (datacenter: string) =>
     edits.filter(({ keys }) => keys.topology.id === watched().id && keys.datacenter === datacenter);
   const untilFor = ({ id }: Topology): number | null => (id === allowedFor ? permission.until : null);
-  const plan = async (keys: Keys, wish: Request<'kv:plan'>['wish']): Promise<readonly KeyChange[] | null> => {
-    if (wish.kind === 'undo')
+  const plan = async (
+    keys: Keys,
+    request: Request<'kv:plan'>['request'],
+  ): Promise<readonly KeyChange[] | null> => {
+    if (request.kind === 'undo')
       return await keys.plan(
-        undoing(editsOf(keys.datacenter).find(({ id }) => id === wish.edit)?.changes ?? []),
+        undoing(editsOf(keys.datacenter).find(({ id }) => id === request.edit)?.changes ?? []),
       );
-    if (wish.kind === 'set')
+    if (request.kind === 'set')
       return await keys.plan([
-        { ...wish, after: wish.text === null ? null : { base64: Buffer.from(wish.text).toString('base64') } },
+        {
+          ...request,
+          after: request.text === null ? null : { base64: Buffer.from(request.text).toString('base64') },
+        },
       ]);
     const path = await dialogs.openKeys();
     return path === null ? null : await keys.planImport(await readExport(path));
@@ -81,9 +87,9 @@ export function keyHandlers(
       } else if (allow === false) permission.forbid();
       return untilFor(watched());
     },
-    'kv:plan': async ({ datacenter, wish }) => {
+    'kv:plan': async ({ datacenter, request }) => {
       const keys = keysOf(datacenter);
-      const changes = await plan(keys, wish);
+      const changes = await plan(keys, request);
       if (changes === null) return null;
       held = { id: randomUUID(), keys, changes };
       return { id: held.id, changes };
@@ -96,7 +102,7 @@ export function keyHandlers(
       const deleted = planned.changes.filter(({ after }) => after === null).map(({ key }) => key);
       if (deleted.length > 0)
         await cluster.confirmProduction(planned.keys.topology, [
-          msg`This deletes from the KV store: ${named(deleted)}`,
+          msg`This deletes from the KV store: ${nameList(deleted)}`,
         ]);
       held = undefined;
       const changes: KeyChange[] = [];
@@ -104,7 +110,7 @@ export function keyHandlers(
         await planned.keys.write(planned.changes, (some) => changes.push(...some));
       } finally {
         if (changes.length > 0)
-          edits = [{ ...planned, changes, at: new Date().toISOString() }, ...edits].slice(0, MOST_EDITS);
+          edits = [{ ...planned, changes, at: new Date().toISOString() }, ...edits].slice(0, MAX_EDITS);
       }
       return undefined;
     },

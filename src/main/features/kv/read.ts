@@ -3,15 +3,20 @@
 import type { KvListing, KvValue } from '../../../shared/ipc/types.js';
 import { textOfValue } from '../../../shared/live/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { askAgent, otherDatacenter, pathTo, type Whom } from '../../cluster/sessions/chosen-agent.js';
+import {
+  type AgentSelector,
+  otherDatacenter,
+  pathTo,
+  queryAgent,
+} from '../../cluster/sessions/query-agent.js';
 import type { HostContext } from '../../host/with-host.js';
 
 /** Consul's size limit for values (https://developer.hashicorp.com/consul/api-docs/kv). */
-const MOST_BYTES = 512 * 1024;
-const MOST_KEYS = 5000;
+const MAX_BYTES = 512 * 1024;
+const MAX_KEYS = 5000;
 
 /** Selects a server of the datacenter, or the agent of a given node, whose servers forward the request. */
-const whom = (datacenter: string, through: string | undefined): Whom =>
+const selector = (datacenter: string, through: string | undefined): AgentSelector =>
   through === undefined ? { datacenter } : { node: through };
 
 /**
@@ -29,13 +34,13 @@ export async function readKv(
   through?: string,
   search = '',
 ): Promise<KvListing> {
-  return await askAgent(topology, whom(datacenter, through), context, async (asked) => {
+  return await queryAgent(topology, selector(datacenter, through), context, async (asked) => {
     const [all, path] = await Promise.all([
       asked.api.kvKeys(prefix, otherDatacenter(asked, datacenter), search !== ''),
       pathTo(topology, asked, datacenter),
     ]);
     const keys = all.filter((key) => key.toLowerCase().includes(search.toLowerCase()));
-    return { prefix, keys: keys.slice(0, MOST_KEYS), truncated: keys.length > MOST_KEYS, path };
+    return { prefix, keys: keys.slice(0, MAX_KEYS), truncated: keys.length > MAX_KEYS, path };
   });
 }
 
@@ -50,13 +55,13 @@ export async function readKvValue(
   context: HostContext,
   through?: string,
 ): Promise<KvValue | null> {
-  const entry = await askAgent(topology, whom(datacenter, through), context, (asked) =>
+  const entry = await queryAgent(topology, selector(datacenter, through), context, (asked) =>
     asked.api.kvRead(key, otherDatacenter(asked, datacenter)),
   );
   if (entry === null) return null;
   const whole = Buffer.from(entry.base64, 'base64');
-  const bytes = whole.subarray(0, MOST_BYTES);
-  const truncated = whole.length > MOST_BYTES;
+  const bytes = whole.subarray(0, MAX_BYTES);
+  const truncated = whole.length > MAX_BYTES;
   return {
     key,
     // The cut may split a character, so the whole value is validated.

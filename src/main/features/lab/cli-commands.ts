@@ -18,7 +18,7 @@ import { table } from '../../cli/print/style.js';
 import { raftyardHome } from '../../store/paths.js';
 import { agreeToHosts } from '../range/cli-commands.js';
 import { type DrillOptions, twinOptions } from '../rehearsal/cli-commands.js';
-import { type Bench, type Lab, withLab } from './lab.js';
+import { type ExperimentSession, type Lab, withLab } from './lab.js';
 
 export interface LabOptions extends Pick<DrillOptions, 'consul' | 'consulImage' | 'yes'> {
   readonly byHand?: boolean;
@@ -33,7 +33,7 @@ const printStep = (app: App, { says, host, command }: LabStep): void =>
   print(app, '', app.style('cyan', msg`# ${host}: ${says}`), ...command.split('\n'));
 
 /** Wraps a step in its SSH login, so that pasting it into a local terminal cannot stop this computer's firewall. */
-function overSsh({ topology }: Bench, step: LabStep): LabStep {
+function overSsh({ topology }: ExperimentSession, step: LabStep): LabStep {
   const { identity = '', port = 0 } = topology.hosts.find(({ name }) => name === step.host)?.ssh ?? {};
   const known = `UserKnownHostsFile="${join(raftyardHome(), 'known_hosts')}"`;
   const login = commandLine([
@@ -50,7 +50,13 @@ function overSsh({ topology }: Bench, step: LabStep): LabStep {
   return { ...step, command: `${login} <<'LAB'\n${step.command}\nLAB` };
 }
 
-async function runPart(app: App, lab: Lab, bench: Bench, name: string, part: LabPart): Promise<boolean> {
+async function runPart(
+  app: App,
+  lab: Lab,
+  bench: ExperimentSession,
+  name: string,
+  part: LabPart,
+): Promise<boolean> {
   let shown = -1;
   return await lab.run(bench, part, {
     signal: app.signal,
@@ -120,13 +126,13 @@ export async function lab(app: App, names: readonly string[], options: LabOption
     const experiments = [...EXPERIMENTS].map(([name, { title }]) => ({ name, title }));
     if (app.json) app.event({ type: 'experiments', experiments });
     print(app, ...table(experiments.map(({ name, title }) => [name, app.style.say(title)])));
-    app.tell(msg`Start one: raftyard lab kill-leader`);
+    app.notify(msg`Start one: raftyard lab kill-leader`);
     return EXIT.good;
   }
   for (const name of names) experimentNamed(name);
   if (options.byHand === true && (app.json || !app.io.interactive))
     throw new RaftyardError('usage', msg`--by-hand requires a terminal and does not support JSON output`);
-  app.needAnswer(options.yes, 'lab');
+  app.requireConfirmable(options.yes, 'lab');
   if (options.yes !== true) await agreeToHosts(app);
   return await withLab(twinOptions(app, options), app.services, async (lab) => {
     let code: number = EXIT.good;

@@ -1,14 +1,14 @@
 /** The lab in the app: its hosts, the current experiment, and their terminals. */
 import { once, setMaxListeners } from 'node:events';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { LabNews } from '../../../shared/ipc/index.js';
+import type { LabEvent } from '../../../shared/ipc/index.js';
 import { experimentNamed } from '../../../shared/lab/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Outbox, SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import type { HostTerminal } from '../../range/index.js';
 import { twinServices } from '../range/ipc.js';
-import { type Bench, type Lab, withLab } from './lab.js';
+import { type ExperimentSession, type Lab, withLab } from './lab.js';
 
 const PACE_MS = 900;
 
@@ -19,8 +19,8 @@ interface Round {
   readonly end: AbortController;
   /** Work that must finish before the next round starts. */
   readonly work: Promise<unknown>[];
-  tell(news: LabNews): void;
-  bench?: Bench;
+  notify(event: LabEvent): void;
+  bench?: ExperimentSession;
 }
 
 /** The lab that the window has open, with its experiment and terminals. */
@@ -55,21 +55,21 @@ export class LabSession {
     await this.#endRound();
   }
 
-  async #setUp(name: string, id: string): Promise<Bench> {
+  async #setUp(name: string, id: string): Promise<ExperimentSession> {
     const [lab, experiment] = [this.#lab, experimentNamed(name)];
     if (lab === null) throw closed();
     const before = this.#endRound();
-    const tell = (news: LabNews): void => this.outbox.send('lab:news', { round: id, ...news });
-    const round: Round = { end: new AbortController(), work: [], tell };
+    const notify = (event: LabEvent): void => this.outbox.send('lab:event', { round: id, ...event });
+    const round: Round = { end: new AbortController(), work: [], notify };
     this.#round = round;
     const { signal } = round.end;
     setMaxListeners(0, signal);
     const ready = before.then(() => lab.setUp(experiment, signal));
     const watch = ready.then((bench) =>
       lab.watch(bench, signal, {
-        onSnapshot: (snapshot) => tell({ snapshot }),
-        onEvents: (events) => tell({ events }),
-        onLine: (node, line) => tell({ line: { ...line, node } }),
+        onState: (liveState) => notify({ liveState }),
+        onEvents: (events) => notify({ events }),
+        onLine: (node, line) => notify({ line: { ...line, node } }),
       }),
     );
     round.work.push(watch.catch(() => undefined));
@@ -98,7 +98,7 @@ export class LabSession {
         const run = this.#lab.run(round.bench, part, {
           signal: round.end.signal,
           paceMs: PACE_MS,
-          onStep: (step) => round.tell({ step }),
+          onStep: (step) => round.notify({ step }),
         });
         round.work.push(run);
         return run;

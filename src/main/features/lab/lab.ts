@@ -19,13 +19,13 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { pause, pollUntil, stopIfAborted } from '../../lib/wait.js';
 import { assetPath, type RangeConsole, rangeConsole } from '../../range/index.js';
 import { forgetTwin, TWINS } from '../../twin/leftovers.js';
-import { type Twin, type TwinServices, type TwinWish, withTwin } from '../../twin/twin.js';
+import { type Twin, type TwinRequest, type TwinServices, withTwin } from '../../twin/twin.js';
 import { agentLogs } from '../nodes/logs.js';
 import { type WatchHandlers, watchCluster } from '../watch/index.js';
 
 /** The longest wait is for WAN gossip, which takes about a minute to mark a server as failed. */
 const STEP_MS = 180_000;
-const MOST_OUTPUT = 4000;
+const MAX_OUTPUT = 4000;
 
 interface PartRun {
   readonly signal: AbortSignal;
@@ -35,7 +35,7 @@ interface PartRun {
 }
 
 /** An experiment on hosts that were set up for it. */
-export interface Bench {
+export interface ExperimentSession {
   readonly experiment: Experiment;
   readonly topology: Topology;
   readonly setup: LabSetup;
@@ -52,7 +52,7 @@ export class Lab {
    * Resets the hosts, and deploys an experiment's initial cluster.
    * @throws RaftyardError command-failed, cancelled, and errors of an apply
    */
-  async setUp(experiment: Experiment, signal: AbortSignal): Promise<Bench> {
+  async setUp(experiment: Experiment, signal: AbortSignal): Promise<ExperimentSession> {
     const plain: Topology = { ...this.twin.topology, firewall: 'leave' };
     const topology = { ...plain, ...experiment.cluster?.(plain) };
     const asset = (name: string): Promise<string> => readFile(assetPath('lab', name), 'utf8');
@@ -92,27 +92,27 @@ ${topology.firewall === 'leave' ? '' : 'systemctl enable --now firewalld'}`;
    * @throws RaftyardError docker-failed, cancelled
    */
   async run(
-    { experiment, setup }: Bench,
+    { experiment, setup }: ExperimentSession,
     part: LabPart,
     { signal, paceMs, onStep }: PartRun,
   ): Promise<boolean> {
     for (const [index, step] of experiment.steps(setup.agents, setup.image)[part].entries()) {
       if (index > 0) await pause(paceMs, { signal });
       const began = performance.now();
-      const tell = (state: StepResult['state'], output: string): void =>
+      const emit = (state: StepResult['state'], output: string): void =>
         onStep(
           {
             part,
             index,
             state,
-            output: output.slice(-MOST_OUTPUT),
+            output: output.slice(-MAX_OUTPUT),
             ms: Math.round(performance.now() - began),
           },
           step,
         );
-      tell('running', '');
-      const { good, output } = await this.#attempt(step, signal, (meanwhile) => tell('running', meanwhile));
-      tell(good ? 'seen' : 'differs', output);
+      emit('running', '');
+      const { good, output } = await this.#attempt(step, signal, (meanwhile) => emit('running', meanwhile));
+      emit(good ? 'seen' : 'differs', output);
       if (!good) return false;
     }
     return true;
@@ -120,7 +120,7 @@ ${topology.firewall === 'leave' ? '' : 'systemctl enable --now firewalld'}`;
 
   /** Follows the cluster and the logs of its agents; resolves when the signal has aborted. */
   async watch(
-    { topology }: Bench,
+    { topology }: ExperimentSession,
     signal: AbortSignal,
     handlers: WatchHandlers & { onLine(node: string, line: LogLine): void },
   ): Promise<void> {
@@ -178,12 +178,12 @@ ${topology.firewall === 'leave' ? '' : 'systemctl enable --now firewalld'}`;
  * @throws as {@link withTwin}
  */
 export const withLab = <T>(
-  wish: Pick<TwinWish, 'consul' | 'consulImages' | 'signal' | 'onProgress'>,
+  request: Pick<TwinRequest, 'consul' | 'consulImages' | 'signal' | 'onProgress'>,
   services: TwinServices,
   use: (lab: Lab) => Promise<T>,
 ): Promise<T> =>
   withTwin(
-    { ...wish, ...TWINS.lab, datacenter: 'dc1' },
+    { ...request, ...TWINS.lab, datacenter: 'dc1' },
     services,
     async (twin) => await use(new Lab(twin, await rangeConsole(TWINS.lab.name))),
   );

@@ -2,13 +2,13 @@
 
 import {
   type ExplainedInstance,
+  endpointText,
   type LookupResult,
   noteText,
   pathText,
-  placeText,
   reasonsOf,
 } from '../../../shared/live/index.js';
-import { msg, type Said } from '../../../shared/text/index.js';
+import { msg, type Rendered } from '../../../shared/text/index.js';
 import { type Style, table } from '../../cli/print/style.js';
 
 const LEFT_OUT = {
@@ -17,7 +17,7 @@ const LEFT_OUT = {
   http: msg`excluded from HTTP`,
 } as const;
 
-function instanceLines(instance: Said<ExplainedInstance>, style: Style): string[] {
+function instanceLines(instance: Rendered<ExplainedInstance>, style: Style): string[] {
   const { id, inDns, inHttp } = instance;
   const why = reasonsOf(instance).map(({ text, of }) => style.say(msg`${LEFT_OUT[of]}: ${text}`));
   const mark =
@@ -26,7 +26,7 @@ function instanceLines(instance: Said<ExplainedInstance>, style: Style): string[
       : inDns || inHttp === true
         ? style('yellow', '~')
         : style('red', '✗');
-  const [first = ''] = table([[instance.node, id, placeText(instance), instance.tags.join(', ')]]);
+  const [first = ''] = table([[instance.node, id, endpointText(instance), instance.tags.join(', ')]]);
   return [`  ${mark} ${first}`, ...why.map((text) => `      ${text}`)];
 }
 

@@ -9,7 +9,7 @@ import { lookUpName } from './operations.js';
 /** Returns the handlers. */
 export function lookupHandlers(cluster: ClusterOperations, tasks: Tasks, watched: () => Topology) {
   return {
-    'live:look-up': ({ task, name, ...whom }) =>
-      tasks.run(task, (signal) => lookUpName(cluster, watched(), name, whom, { signal, unlock: false })),
+    'live:look-up': ({ task, name, ...selector }) =>
+      tasks.run(task, (signal) => lookUpName(cluster, watched(), name, selector, { signal, unlock: false })),
   } satisfies SomeHandlers;
 }

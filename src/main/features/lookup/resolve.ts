@@ -7,6 +7,7 @@ import {
   type DnsSettings,
   dnsName,
   type Evidence,
+  endpointText,
   explain,
   type Hop,
   instanceKey,
@@ -19,7 +20,6 @@ import {
   lookupCommands,
   NAME_PROBLEMS,
   parseLookup,
-  placeText,
   RECORD_TYPES,
   type RegisteredInstance,
   requestPath,
@@ -31,19 +31,19 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { faultsOf } from '../../../shared/versions/index.js';
 import { toCheck } from '../../cluster/sessions/answers.js';
 import {
-  type Asked,
-  askAgent,
+  type AgentSelector,
   leaderName,
   otherDatacenter,
-  type Whom,
-} from '../../cluster/sessions/chosen-agent.js';
+  type QueriedAgent,
+  queryAgent,
+} from '../../cluster/sessions/query-agent.js';
 import { Unreadable } from '../../consul/client.js';
 import { askDns } from '../../consul/dns.js';
 import { type HealthEntry, nodePath, queryPath, serviceHealthPath } from '../../consul/lookup.js';
 import type { HostContext } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
 
-export interface LookupOptions extends Whom {
+export interface LookupOptions extends AgentSelector {
   /** Datacenter to search if the name contains none; default: the agent's. */
   readonly about?: string | undefined;
 }
@@ -103,7 +103,7 @@ const unanswered = (path: string, problem: Text, notes: readonly LookupNote[] = 
 });
 
 async function service(
-  { api, ...asked }: Asked,
+  { api, ...asked }: QueriedAgent,
   { service: name, tag }: Extract<LookupQuestion, { kind: 'service' }>,
   datacenter: string,
 ): Promise<OverHttp> {
@@ -121,7 +121,7 @@ async function service(
     path,
     ...(answer.status === 'fulfilled'
       ? {
-          answers: answer.value.map(placeText),
+          answers: answer.value.map(endpointText),
           passing: new Set(answer.value.map(instanceKey)),
         }
       : { answers: [], passing: null, problem: toEnvelope(answer.reason).message }),
@@ -130,7 +130,7 @@ async function service(
   };
 }
 
-async function node({ api, ...asked }: Asked, name: string, datacenter: string): Promise<OverHttp> {
+async function node({ api, ...asked }: QueriedAgent, name: string, datacenter: string): Promise<OverHttp> {
   const place = otherDatacenter(asked, datacenter)?.datacenter;
   const path = nodePath(name, place);
   try {
@@ -156,7 +156,11 @@ async function node({ api, ...asked }: Asked, name: string, datacenter: string):
   }
 }
 
-async function prepared({ api, ...asked }: Asked, name: string, datacenter: string): Promise<OverHttp> {
+async function prepared(
+  { api, ...asked }: QueriedAgent,
+  name: string,
+  datacenter: string,
+): Promise<OverHttp> {
   const place = otherDatacenter(asked, datacenter)?.datacenter;
   const path = queryPath(name, place);
   const notes: LookupNote[] = [{ code: 'query-own-rules' }];
@@ -165,7 +169,7 @@ async function prepared({ api, ...asked }: Asked, name: string, datacenter: stri
     if (found === null) return unanswered(path, msg`there is no prepared query ${name}`, notes);
     return {
       path,
-      answers: found.entries.map(placeText),
+      answers: found.entries.map(endpointText),
       passing: new Set(found.entries.map(instanceKey)),
       instances: found.entries.map(registered),
       notes,
@@ -175,7 +179,7 @@ async function prepared({ api, ...asked }: Asked, name: string, datacenter: stri
   }
 }
 
-function overHttp(asked: Asked, question: LookupQuestion, datacenter: string): Promise<OverHttp> {
+function overHttp(asked: QueriedAgent, question: LookupQuestion, datacenter: string): Promise<OverHttp> {
   if (question.kind === 'service') return service(asked, question, datacenter);
   if (question.kind === 'node') return node(asked, question.node, datacenter);
   return prepared(asked, question.query, datacenter);
@@ -209,7 +213,7 @@ async function withOutputs(
   await Promise.all(
     [...nodes].map(async (name) => {
       try {
-        const own = await askAgent(topology, { node: name }, { ...context, signal }, ({ api }) =>
+        const own = await queryAgent(topology, { node: name }, { ...context, signal }, ({ api }) =>
           api.agentChecks(),
         );
         for (const check of own.map(toCheck)) known.set(JSON.stringify([name, check.id]), check.output);
@@ -218,19 +222,19 @@ async function withOutputs(
       }
     }),
   );
-  const told =
+  const reported =
     (name: string) =>
     (check: LiveCheck): LiveCheck =>
       silent(check) ? { ...check, output: known.get(JSON.stringify([name, check.id])) ?? '' } : check;
   return instances.map((entry) => ({
     ...entry,
-    checks: entry.checks.map(told(entry.node)),
-    nodeChecks: entry.nodeChecks.map(told(entry.node)),
+    checks: entry.checks.map(reported(entry.node)),
+    nodeChecks: entry.nodeChecks.map(reported(entry.node)),
   }));
 }
 
 async function overDns(
-  { connection }: Asked,
+  { connection }: QueriedAgent,
   settings: DnsSettings,
   name: string,
   { kind }: LookupQuestion,
@@ -247,7 +251,7 @@ async function overDns(
 }
 
 /** Returns a known fault of the agent's Consul version that affects DNS answers; null if there is none or the version is unknown. */
-async function dnsFault({ api }: Asked): Promise<NonNullable<Evidence['fault']> | null> {
+async function dnsFault({ api }: QueriedAgent): Promise<NonNullable<Evidence['fault']> | null> {
   const version = await api.version().catch(() => undefined);
   const found = faultsOf(version).find(({ dns }) => dns === true);
   return version === undefined || found === undefined ? null : { version, fault: found.reason };
@@ -262,13 +266,13 @@ async function dnsFault({ api }: Asked): Promise<NonNullable<Evidence['fault']> 
 export async function lookUp(
   topology: Topology,
   name: string,
-  { about, ...whom }: LookupOptions,
+  { about, ...selector }: LookupOptions,
   context: HostContext,
 ): Promise<LookupResult> {
   const early = parseLookup(name);
   // These names are invalid in every domain, so fail before connecting to a host.
   if (early.problem !== undefined && early.problem !== 'no-kind') questionOf(name, 'consul', about);
-  return await askAgent(topology, whom, context, async (asked) => {
+  return await queryAgent(topology, selector, context, async (asked) => {
     const settings = await asked.api.dnsSettings().catch((error: unknown) => {
       // Access denied or no answer: use the defaults. An unreadable response is an error.
       if (error instanceof Unreadable) throw error;

@@ -41,7 +41,7 @@ export async function maintenance(app: App, file: string, options: MaintenanceOp
     if (emptied.length > 0) {
       if (!app.json || !app.io.interactive)
         app.err.line(msg`While ${node} is in maintenance, no instances are available for ${emptied}.`);
-      app.needAnswer(false, 'maintenance');
+      app.requireConfirmable(false, 'maintenance');
       if (!(await app.confirm(msg`Continue?`))) throw declined();
     }
   }

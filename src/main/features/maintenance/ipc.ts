@@ -9,7 +9,7 @@ import { changeMaintenance } from './operations.js';
 /** Returns the handlers. */
 export function maintenanceHandlers(cluster: ClusterOperations, tasks: Tasks, watched: () => Topology) {
   return {
-    'live:maintenance': ({ task, ...wish }) =>
-      tasks.run(task, (signal) => changeMaintenance(cluster, watched(), wish, signal)),
+    'live:maintenance': ({ task, ...request }) =>
+      tasks.run(task, (signal) => changeMaintenance(cluster, watched(), request, signal)),
   } satisfies SomeHandlers;
 }

@@ -7,18 +7,18 @@ import { maintenanceOf } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import { accessorOf, reading } from '../../cluster/secrets/tokens.js';
+import { accessorOf, withReadToken } from '../../cluster/secrets/tokens.js';
 import { toCheck } from '../../cluster/sessions/answers.js';
-import { askAgent } from '../../cluster/sessions/chosen-agent.js';
-import { askManager, needManagement } from '../../cluster/sessions/manager.js';
-import { provenAgent } from '../../cluster/sessions/proven-agent.js';
-import { placesOf } from '../../cluster/sessions/servers.js';
+import { queryWithManagementToken, requireManagementToken } from '../../cluster/sessions/management.js';
+import { queryAgent } from '../../cluster/sessions/query-agent.js';
+import { nodeLocations } from '../../cluster/sessions/servers.js';
+import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { ConsulApi, OtherDatacenter } from '../../consul/client.js';
 import { Absent } from '../../consul/refusals.js';
 import type { HostContext } from '../../host/with-host.js';
 import { pollUntil } from '../../lib/wait.js';
 
-export interface MaintenanceWish {
+export interface MaintenanceRequest {
   readonly node: string;
   /** ID of one of its services, or its name if that is unique; absent: the whole node. */
   readonly service?: string | undefined;
@@ -37,7 +37,7 @@ export interface MaintenanceDone {
 }
 
 const PAUSE_MS = 200;
-const TOLD_WITHIN_MS = 10_000;
+const PROPAGATION_MS = 10_000;
 /** A new token reaches every server well within this time. */
 const TOKEN_WITHIN_MS = 5000;
 const REPLICATED_WITHIN_MS = 30_000;
@@ -50,7 +50,7 @@ interface Service {
 /** Returns the selected service; undefined for the whole node. @throws RaftyardError usage */
 async function serviceOf(
   api: ConsulApi,
-  { node, service: wanted }: MaintenanceWish,
+  { node, service: wanted }: MaintenanceRequest,
 ): Promise<Service | undefined> {
   if (wanted === undefined) return undefined;
   const all = await api.agentServices();
@@ -87,8 +87,10 @@ function manage<T>(
   secrets: ClusterSecrets,
   use: (api: ConsulApi, place: OtherDatacenter | undefined) => Promise<T>,
 ): Promise<T> {
-  const datacenter = placesOf(topology).find(({ name }) => name === node)?.datacenter ?? '';
-  return askManager(topology, { datacenter }, context, secrets, ({ api, place }) => use(api, place));
+  const datacenter = nodeLocations(topology).find(({ name }) => name === node)?.datacenter ?? '';
+  return queryWithManagementToken(topology, { datacenter }, context, secrets, ({ api, place }) =>
+    use(api, place),
+  );
 }
 
 /**
@@ -104,7 +106,7 @@ async function tokenFor(
   kept: ClusterSecrets | undefined | null,
 ): Promise<string | null> {
   if (!topology.secure.acl) return null;
-  const secrets = needManagement(topology, kept);
+  const secrets = requireManagementToken(topology, kept);
   if (service === undefined) return secrets.value(agentToken(node));
   return await manage(topology, node, context, secrets, async (api, place) => {
     // Consul creates a local token in the queried datacenter, regardless of `?dc=`. Other datacenters get a global one by replication.
@@ -145,20 +147,20 @@ async function forgetToken(
  */
 export async function setMaintenance(
   topology: Topology,
-  wish: MaintenanceWish,
+  request: MaintenanceRequest,
   context: HostContext,
   secrets: ClusterSecrets | undefined | null,
 ): Promise<MaintenanceDone> {
-  const { node, on, reason } = wish;
-  const asking = reading(context, secrets);
-  return await askAgent(topology, { node }, asking, async ({ api }) => {
-    const service = await serviceOf(api, wish);
+  const { node, on, reason } = request;
+  const asking = withReadToken(context, secrets);
+  return await queryAgent(topology, { node }, asking, async ({ api }) => {
+    const service = await serviceOf(api, request);
     const named = service === undefined ? {} : { service: service.id };
     const before = await now(api, service);
     const { signal } = context;
     const known = (): Promise<boolean> =>
       pollUntil(
-        { everyMs: PAUSE_MS, withinMs: TOLD_WITHIN_MS, signal },
+        { everyMs: PAUSE_MS, withinMs: PROPAGATION_MS, signal },
         async () => {
           const checks = (await api.health(node).catch(() => [])).map(toCheck);
           const own = checks.filter(({ serviceId }) => serviceId === (service?.id ?? ''));
@@ -175,16 +177,16 @@ export async function setMaintenance(
     }
     const token = await tokenFor(topology, node, service, context, secrets);
     const change = (switchOn: boolean): Promise<void> =>
-      askAgent(topology, { node }, context, (asked) => {
+      queryAgent(topology, { node }, context, (asked) => {
         const agent =
           token === null
             ? asked.api
-            : provenAgent(asked.connection, asked, secrets ?? undefined, () => token);
+            : verifiedAgent(asked.connection, asked, secrets ?? undefined, () => token);
         return agent.setMaintenance(service?.id, switchOn, reason);
       });
     // Consul keeps the first reason while maintenance is on.
-    if (before !== undefined) await patiently(signal, token !== null, () => change(false));
-    if (on) await patiently(signal, token !== null, () => change(true));
+    if (before !== undefined) await retryUntilTokenKnown(signal, token !== null, () => change(false));
+    if (on) await retryUntilTokenKnown(signal, token !== null, () => change(true));
     const told = await known();
     // Not earlier: the agent updates the servers with this token.
     if (!on && told) await forget();
@@ -193,7 +195,7 @@ export async function setMaintenance(
 }
 
 /** Retries while a new token is not known to every server yet. */
-async function patiently(
+async function retryUntilTokenKnown(
   signal: AbortSignal | undefined,
   fresh: boolean,
   work: () => Promise<void>,

@@ -1,16 +1,16 @@
 /** Maintenance mode of nodes and services. */
 
-import { maintenanceOutlook } from '../../../shared/live/index.js';
+import { maintenanceEffect } from '../../../shared/live/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
-import { placeOf } from '../nodes/container.js';
+import { locateNode } from '../nodes/container.js';
 import { readDatacenter } from '../status/read-datacenter.js';
-import { type MaintenanceDone, type MaintenanceWish, setMaintenance } from './mode.js';
+import { type MaintenanceDone, type MaintenanceRequest, setMaintenance } from './mode.js';
 
 /** Describes a change of maintenance mode. The reason is left out: it is free text, and the state file is readable by all users. */
-function maintenanceTitle({ node, service, on }: MaintenanceWish): Message {
+function maintenanceTitle({ node, service, on }: MaintenanceRequest): Message {
   if (service === undefined)
     return on ? msg`Enable maintenance mode on ${node}` : msg`Disable maintenance mode on ${node}`;
   return on
@@ -38,7 +38,7 @@ export async function emptiedServices(
   cluster: ClusterOperations,
   topology: Topology,
   datacenter: string,
-  { node, service }: Pick<MaintenanceWish, 'node' | 'service'>,
+  { node, service }: Pick<MaintenanceRequest, 'node' | 'service'>,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const now = await cluster.ask(topology, (context) => readDatacenter(topology, datacenter, node, context), {
@@ -48,7 +48,7 @@ export async function emptiedServices(
     name,
     nodeChecks: now.nodeChecks.filter((entry) => entry.node === name).map(({ check }) => check),
   }));
-  return maintenanceOutlook(
+  return maintenanceEffect(
     { services: now.services, datacenters: [{ name: datacenter, nodes }] },
     datacenter,
     node,
@@ -60,14 +60,14 @@ export async function emptiedServices(
 export async function changeMaintenance(
   cluster: ClusterOperations,
   topology: Topology,
-  wish: MaintenanceWish,
+  request: MaintenanceRequest,
   signal: AbortSignal,
 ): Promise<MaintenanceDone> {
-  const secrets = await cluster.secrets.forAsking(topology);
+  const secrets = await cluster.secrets.forQueries(topology);
   return await cluster.connections.use(topology, signal, async (context) => {
-    const record = new OperationRecord(topology, context, 'maintenance', maintenanceTitle(wish));
-    const done = await setMaintenance(topology, wish, context, secrets);
-    if (done.changed) await record.endOn('done', [placeOf(topology, wish.node).host.name]);
+    const record = new OperationRecord(topology, context, 'maintenance', maintenanceTitle(request));
+    const done = await setMaintenance(topology, request, context, secrets);
+    if (done.changed) await record.endOn('done', [locateNode(topology, request.node).host.name]);
     return done;
   });
 }

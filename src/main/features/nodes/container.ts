@@ -12,7 +12,7 @@ import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 
 /** Returns a node of the document and its host. @throws RaftyardError usage if there is no such node */
-export function placeOf(topology: Topology, name: string): { readonly node: Node; readonly host: Host } {
+export function locateNode(topology: Topology, name: string): { readonly node: Node; readonly host: Host } {
   const found = allNodes(topology).find((entry) => entry.node.name === name);
   if (found === undefined) throw new RaftyardError('usage', msg`no node ${name} in the document`);
   return found;

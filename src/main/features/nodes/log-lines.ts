@@ -19,7 +19,7 @@ const STAMPED = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)) 
 export class LogSplitter {
   readonly #lines = { stdout: new LineSplitter(2 * LONGEST), stderr: new LineSplitter(2 * LONGEST) };
   readonly #frames = new FrameSplitter((stream, bytes) =>
-    this.#tell(stream, this.#lines[stream].take(bytes)),
+    this.#emit(stream, this.#lines[stream].take(bytes)),
   );
 
   constructor(
@@ -28,16 +28,16 @@ export class LogSplitter {
   ) {}
 
   take(bytes: Buffer): void {
-    if (this.terminal) this.#tell('stdout', this.#lines.stdout.take(bytes));
+    if (this.terminal) this.#emit('stdout', this.#lines.stdout.take(bytes));
     else this.#frames.take(bytes);
   }
 
   /** Emits the remaining output that has no line feed. */
   end(): void {
-    for (const stream of ['stdout', 'stderr'] as const) this.#tell(stream, this.#lines[stream].end());
+    for (const stream of ['stdout', 'stderr'] as const) this.#emit(stream, this.#lines[stream].end());
   }
 
-  #tell(stream: LogLine['stream'], lines: readonly string[]): void {
+  #emit(stream: LogLine['stream'], lines: readonly string[]): void {
     for (const whole of lines) {
       const [, at = '', text = whole] = STAMPED.exec(whole) ?? [];
       this.onLine({ stream, at, text: plain(text).slice(0, LONGEST) });

@@ -11,7 +11,7 @@ import { chunksOf } from '../../host/docker/stream.js';
 import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { pause } from '../../lib/wait.js';
-import { namedContainer, ownContainer, placeOf } from './container.js';
+import { locateNode, namedContainer, ownContainer } from './container.js';
 import { LogSplitter } from './log-lines.js';
 
 export interface LogOptions {
@@ -86,12 +86,12 @@ export async function agentLogs(
   context: HostContext,
   options: LogOptions,
 ): Promise<void> {
-  const place = placeOf(topology, node);
+  const place = locateNode(topology, node);
   const reading = new Reading(options);
   const { signal } = options;
   const stopped = (): boolean => signal?.aborted === true || context.signal?.aborted === true;
   // An abort ends the log without an error.
-  const quietly = (ms: number): Promise<void> => pause(ms, { signal }).catch(() => undefined);
+  const sleep = (ms: number): Promise<void> => pause(ms, { signal }).catch(() => undefined);
   let reported = false;
   for (let failures = 0; !stopped(); ) {
     try {
@@ -106,7 +106,7 @@ export async function agentLogs(
       if (!options.follow) return;
       // The container stopped: its next run continues the same log.
       failures = Math.max(1, failures);
-      await quietly(RETRY_MS);
+      await sleep(RETRY_MS);
     } catch (error) {
       if (stopped()) return;
       const again = error instanceof RaftyardError && (error.retryable || error.code === 'docker-failed');
@@ -114,7 +114,7 @@ export async function agentLogs(
       if (!reported) options.onRetry?.(error);
       reported = true;
       failures += 1;
-      await quietly(Math.min(LONGEST_RETRY_MS, RETRY_MS * 2 ** Math.min(failures, 6)));
+      await sleep(Math.min(LONGEST_RETRY_MS, RETRY_MS * 2 ** Math.min(failures, 6)));
     }
   }
 }

@@ -6,17 +6,22 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { GateContext } from '../../cluster/apply/context.js';
-import { inTurn, proveBack, type Spared, spare } from '../../cluster/apply/gate.js';
+import {
+  prepareToStop,
+  type StateBeforeStop,
+  waitForAgentHealthy,
+  withRollingGate,
+} from '../../cluster/apply/gate.js';
 import { locked } from '../../cluster/apply/host-lock.js';
 import { serversOf } from '../../cluster/apply/server-states.js';
-import { started } from '../../cluster/apply/steps/containers.js';
+import { assertRunning } from '../../cluster/apply/steps/containers.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import { placesOf } from '../../cluster/sessions/servers.js';
+import { nodeLocations } from '../../cluster/sessions/servers.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
-import { ownContainer, placeOf } from './container.js';
+import { locateNode, ownContainer } from './container.js';
 
 export type ContainerOperation = 'start' | 'stop' | 'restart';
 
@@ -33,8 +38,8 @@ export interface OperationOptions {
 
 const STOP_SECONDS = 20;
 /** Short, because a user is waiting, but longer than autopilot needs to detect that a server is back. */
-const SPARE_MS = 5_000;
-const BACK_MS = 60_000;
+const SAFE_TO_STOP_MS = 5_000;
+const AGENT_HEALTHY_MS = 60_000;
 
 const OPERATE: Readonly<Record<ContainerOperation, (container: Docker.Container) => Promise<unknown>>> = {
   start: (container) => container.start(),
@@ -49,11 +54,11 @@ const FAILED: Readonly<Record<ContainerOperation, (name: string) => Message>> = 
 };
 
 /** Server stops and restarts from this process, by cluster and datacenter; each is checked after the previous one has finished. */
-const turns = new Map<string, Map<string, PQueue>>();
+const pendingStops = new Map<string, Map<string, PQueue>>();
 
-function turnsOf({ id }: Topology): Map<string, PQueue> {
-  const known = turns.get(id) ?? new Map<string, PQueue>();
-  turns.set(id, known);
+function pendingStopsOf({ id }: Topology): Map<string, PQueue> {
+  const known = pendingStops.get(id) ?? new Map<string, PQueue>();
+  pendingStops.set(id, known);
   return known;
 }
 
@@ -95,15 +100,19 @@ function gateOf(
     signal,
     progress: (_, reason) => reason !== undefined && onWait?.(reason),
     ...(secrets === undefined ? {} : { secrets }),
-    nodes: new Map(placesOf(topology).map((place) => [place.name, place])),
-    apply: { away: new Map(), turns: turnsOf(topology) },
+    nodes: new Map(nodeLocations(topology).map((place) => [place.name, place])),
+    apply: { away: new Map(), restartQueues: pendingStopsOf(topology) },
   };
 }
 
 /** Checks that the cluster does not need a server. @throws RaftyardError blocked, with the reason; the user may override it */
-async function spared(gate: GateContext, node: string, withinMs: number | undefined): Promise<Spared> {
+async function checkSafeToStop(
+  gate: GateContext,
+  node: string,
+  withinMs: number | undefined,
+): Promise<StateBeforeStop> {
   try {
-    return await spare(gate, node, withinMs);
+    return await prepareToStop(gate, node, withinMs);
   } catch (error) {
     if (!(error instanceof RaftyardError) || error.code !== 'quorum-not-reached') throw error;
     throw new RaftyardError('blocked', error.text, {
@@ -129,8 +138,8 @@ export async function containerOperation(
   options: OperationOptions = {},
 ): Promise<{ readonly changed: boolean }> {
   const { anyway = false, onEnd, onWait } = options;
-  const [spareMs, backMs] = onWait === undefined ? [SPARE_MS, BACK_MS] : [];
-  const place = placeOf(topology, node);
+  const [safeToStopMs, agentHealthyMs] = onWait === undefined ? [SAFE_TO_STOP_MS, AGENT_HEALTHY_MS] : [];
+  const place = locateNode(topology, node);
   const host = place.host.name;
   const name = place.node.container;
   const why = `${operation} ${node}`;
@@ -138,8 +147,8 @@ export async function containerOperation(
     const connection = await connectionOf(host);
     const { container, info } = await ownContainer(connection, topology, place.node);
     const gate = gateOf(topology, connection, connectionOf, options, context.signal);
-    const mustBeSpared = operation !== 'start' && info.State.Running && !anyway;
-    const change = async (before: Spared): Promise<boolean> => {
+    const needsQuorumCheck = operation !== 'start' && info.State.Running && !anyway;
+    const change = async (before: StateBeforeStop): Promise<boolean> => {
       try {
         await OPERATE[operation](container);
       } catch (error) {
@@ -147,11 +156,17 @@ export async function containerOperation(
         throw dockerError(host, FAILED[operation](name), error);
       }
       if (operation === 'restart')
-        await proveBack(gate, node, before, () => started(gate, container, name), backMs);
+        await waitForAgentHealthy(
+          gate,
+          node,
+          before,
+          () => assertRunning(gate, container, name),
+          agentHealthyMs,
+        );
       return true;
     };
     const operate = async (): Promise<{ readonly changed: boolean }> => {
-      const before = mustBeSpared ? await spared(gate, node, spareMs) : { index: null };
+      const before = needsQuorumCheck ? await checkSafeToStop(gate, node, safeToStopMs) : { index: null };
       stopIfAborted({ signal: context.signal, host });
       const changed = await change(before).catch(async (error: unknown) => {
         await onEnd?.('failed', connection);
@@ -161,8 +176,8 @@ export async function containerOperation(
       return { changed };
     };
     // Without quorum, a restarted agent waits for the others, so their restarts must not queue behind it.
-    return mustBeSpared
-      ? await inTurn(gate, node, () => lockedFor(gate, topology.id, node, why, operate))
+    return needsQuorumCheck
+      ? await withRollingGate(gate, node, () => lockedFor(gate, topology.id, node, why, operate))
       : await locked(connection, topology.id, why, operate);
   });
 }

@@ -2,7 +2,7 @@
 
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { type ClusterOperations, reading } from '../../cluster/index.js';
+import { type ClusterOperations, withReadToken } from '../../cluster/index.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
 import { type ContainerOperation, containerOperation, type OperationOptions } from './operation.js';
 
@@ -24,10 +24,10 @@ export async function operateAgent(
   const title = AGENT_TITLES[operation](node);
   if (operation !== 'start') await cluster.confirmProduction(topology, [title]);
   // With ACLs, the servers need a token to report whether one of them can be stopped.
-  const secrets = operation === 'start' ? null : await cluster.secrets.forAsking(topology).catch(() => null);
+  const secrets = operation === 'start' ? null : await cluster.secrets.forQueries(topology).catch(() => null);
   await cluster.connections.use(topology, signal, (context) => {
     const record = new OperationRecord(topology, context, operation, title);
-    return containerOperation(topology, node, operation, reading(context, secrets), {
+    return containerOperation(topology, node, operation, withReadToken(context, secrets), {
       ...options,
       secrets: secrets ?? undefined,
       onEnd: (result, connection) => record.endOnLocked(result, connection),

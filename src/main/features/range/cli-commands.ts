@@ -56,7 +56,7 @@ export async function agreeToHosts(app: App): Promise<void> {
 
 /** `raftyard range up`: asks for confirmation before a range's first start. */
 export async function rangeUp(app: App, options: RangeUpCommandOptions): Promise<number> {
-  app.needAnswer(options.yes, 'range up');
+  app.requireConfirmable(options.yes, 'range up');
   const services = await app.services.range();
   const before = await services.rangeStatus(options.name);
   if (before === null && options.yes !== true) await agreeToHosts(app);
@@ -76,7 +76,7 @@ export async function rangeUp(app: App, options: RangeUpCommandOptions): Promise
   }
   for (const line of rangeLines(range, app.style)) app.out.line(line);
   const named = options.name === 'default' ? '' : ` --name ${options.name}`;
-  app.tell(
+  app.notify(
     msg`Next: raftyard range topology${named} --out practice.raftyard && raftyard apply practice.raftyard`,
   );
   return EXIT.good;

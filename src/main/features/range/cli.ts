@@ -7,9 +7,9 @@ import {
   CONSUL,
   CONSUL_IMAGE,
   FORCE,
+  integerOption,
   JSON_LINES,
   JSON_OPTION,
-  whole,
   YES,
 } from '../../cli/program/options.js';
 import type { RangeOptions, RangeTopologyCommandOptions, RangeUpCommandOptions } from './cli-commands.js';
@@ -27,7 +27,11 @@ export function addRangeCommands(program: Command, act: Act): void {
     .command('up')
     .description(msg`Start practice hosts, installing and building anything missing`.template)
     .addOption(NAME())
-    .option('--hosts <n>', msg`Number of hosts, 1 to 16 (default: 3)`.template, whole('--hosts', 1, 16))
+    .option(
+      '--hosts <n>',
+      msg`Number of hosts, 1 to 16 (default: 3)`.template,
+      integerOption('--hosts', 1, 16),
+    )
     .option(...CONSUL)
     .option(...CONSUL_IMAGE)
     .addOption(
@@ -87,8 +91,8 @@ export function addRangeCommands(program: Command, act: Act): void {
     .addOption(choice('--firewall <mode>', msg`Firewall mode`.template, 'open', 'disable', 'leave'))
     .addOption(choice('--data <mode>', msg`Data volume type`.template, 'volume', 'anonymous'))
     .addOption(choice('--user <user>', msg`Login user`.template, 'root', 'op', 'nodocker', 'pw'))
-    .option('--servers <n>', msg`Number of servers (default: 3)`.template, whole('--servers', 1, 16))
-    .option('--clients <n>', msg`Number of clients (default: 0)`.template, whole('--clients', 0, 15))
+    .option('--servers <n>', msg`Number of servers (default: 3)`.template, integerOption('--servers', 1, 16))
+    .option('--clients <n>', msg`Number of clients (default: 0)`.template, integerOption('--clients', 0, 15))
     .option(...FORCE)
     .option(...JSON_OPTION)
     .action((options: RangeTopologyCommandOptions) =>

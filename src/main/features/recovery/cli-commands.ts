@@ -21,7 +21,7 @@ async function askWhoIsGone(
   topology: Topology,
   given: readonly string[],
 ): Promise<readonly string[]> {
-  const { facts } = await (await app.cluster()).look(topology, app.signal);
+  const { facts } = await (await app.cluster()).preflight(topology, app.signal);
   const missing = missingServers(topology, facts, given).map(({ name }) => name);
   if (missing.length > 0)
     app.err.line(
@@ -41,7 +41,7 @@ const copiesIn = ({ steps }: Plan): string[] =>
 
 /** `raftyard recover FILE`: gives the remaining servers of a datacenter without quorum a new list of voters. */
 export async function recover(app: App, file: string, options: RecoverCommandOptions): Promise<number> {
-  app.needAnswer(options.yes, 'recover');
+  app.requireConfirmable(options.yes, 'recover');
   const topology = await loadTopology(file);
   const given = options.gone ?? [];
   const gone = [...given, ...(app.io.interactive ? await askWhoIsGone(app, topology, given) : [])];
@@ -54,7 +54,7 @@ export async function recover(app: App, file: string, options: RecoverCommandOpt
     },
   });
   if (copies.length > 0)
-    app.tell(
+    app.notify(
       code === EXIT.good
         ? msg`Data copies, which you can delete after verifying the cluster: ${copies}`
         : msg`Nothing was deleted. Data copies made so far: ${copies}`,

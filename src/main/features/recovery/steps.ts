@@ -3,7 +3,7 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import { type Action, pollInStep, type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { stopped } from '../../cluster/apply/steps/containers.js';
+import { ensureStopped } from '../../cluster/apply/steps/containers.js';
 import { directoryOf } from '../../cluster/apply/steps/rejoin.js';
 import { agentApi } from '../../cluster/sessions/servers.js';
 import { dockerError } from '../../host/docker/errors.js';
@@ -82,7 +82,7 @@ export async function stopServer(
         host: connection.host.name,
         hint: msg`Its data was not changed. Plan again.`,
       });
-    await stopped(container);
+    await ensureStopped(container);
     return 'done';
   } catch (error) {
     throw dockerError(connection.host.name, msg`cannot stop ${name}`, error);

@@ -71,7 +71,7 @@ async function deregister(
 ): Promise<number> {
   const { node, yes } = options;
   if (node === undefined) throw new RaftyardError('usage', msg`--deregister requires --node`);
-  app.needAnswer(yes, 'containers --deregister');
+  app.requireConfirmable(yes, 'containers --deregister');
   if (yes !== true && !(await app.confirm(msg`Deregister ${id} on ${node}?`))) throw declined();
   const { removed } = await removeInstance(await app.cluster(), topology, { node, id }, app.signal);
   if (app.json) app.result<'containers'>({ node, id, removed });

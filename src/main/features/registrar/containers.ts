@@ -22,7 +22,7 @@ import { orNull } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
-import { placeOf } from '../nodes/container.js';
+import { locateNode } from '../nodes/container.js';
 import { registrarHealth } from './health.js';
 import { type AgentView, listed, type Mapped, staleInstances } from './listing.js';
 
@@ -101,7 +101,7 @@ export async function listContainers(
   topology: Topology,
   { node: only, ...options }: AskOptions & { readonly node?: string | undefined },
 ): Promise<ClusterContainers> {
-  const wanted = only === undefined ? undefined : placeOf(topology, only).node;
+  const wanted = only === undefined ? undefined : locateNode(topology, only).node;
   const nodes = allNodes(topology).filter(({ node }) => node === (wanted ?? node));
   return await cluster.ask(
     topology,

@@ -5,15 +5,15 @@ import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/operations/index.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
-import { askAgent } from '../../cluster/sessions/chosen-agent.js';
-import { needManagement } from '../../cluster/sessions/manager.js';
-import { provenAgent } from '../../cluster/sessions/proven-agent.js';
+import { requireManagementToken } from '../../cluster/sessions/management.js';
+import { queryAgent } from '../../cluster/sessions/query-agent.js';
+import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { HostConnection } from '../../host/types.js';
-import { placeOf } from '../nodes/container.js';
+import { locateNode } from '../nodes/container.js';
 import { mappedContainers } from './containers.js';
 import { withdraw } from './withdraw.js';
 
-export interface InstanceWish {
+export interface InstanceRequest {
   readonly node: string;
   /** The instance's ID. */
   readonly id: string;
@@ -22,7 +22,7 @@ export interface InstanceWish {
 /** Refuses an instance that the registrar would register again at once. @throws RaftyardError usage */
 async function refuseProvided(
   topology: Topology,
-  { node, id }: InstanceWish,
+  { node, id }: InstanceRequest,
   connection: HostConnection,
 ): Promise<void> {
   if (topology.registerContainers === undefined) return;
@@ -42,11 +42,11 @@ async function refuseProvided(
 export async function removeInstance(
   cluster: ClusterOperations,
   topology: Topology,
-  wish: InstanceWish,
+  request: InstanceRequest,
   signal: AbortSignal,
 ): Promise<{ readonly removed: boolean }> {
-  const { node, id } = wish;
-  const place = placeOf(topology, node);
+  const { node, id } = request;
+  const place = locateNode(topology, node);
   if (id.toLowerCase() === 'consul')
     throw new RaftyardError(
       'usage',
@@ -58,13 +58,13 @@ export async function removeInstance(
     });
   const title = msg`Deregister ${id} on ${node}`;
   await cluster.confirmProduction(topology, [title]);
-  const kept = await cluster.secrets.forAsking(topology);
-  const secrets = topology.secure.acl ? needManagement(topology, kept) : undefined;
+  const kept = await cluster.secrets.forQueries(topology);
+  const secrets = topology.secure.acl ? requireManagementToken(topology, kept) : undefined;
   return await cluster.connections.use(topology, signal, async (context) => {
     const record = new OperationRecord(topology, context, 'deregister', title);
-    const found = await askAgent(topology, { node }, context, async (asked) => {
-      await refuseProvided(topology, wish, asked.connection);
-      const api = provenAgent(asked.connection, asked, secrets, WRITE_TOKEN, signal);
+    const found = await queryAgent(topology, { node }, context, async (asked) => {
+      await refuseProvided(topology, request, asked.connection);
+      const api = verifiedAgent(asked.connection, asked, secrets, WRITE_TOKEN, signal);
       return await withdraw(api, node, (one) => one.id === id);
     });
     if (found.length > 0) await record.endOn('done', [place.host.name]);

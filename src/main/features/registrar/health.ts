@@ -3,12 +3,12 @@ import type Docker from 'dockerode';
 import { parseRegistrarStatus, registrarProblem } from '../../../shared/features/container-labels/health.js';
 import { problemMessage } from '../../../shared/features/container-labels/messages.js';
 import { PASS_INTERVAL_MS, type RegistrarStatus } from '../../../shared/features/container-labels/status.js';
-import { REGISTRAR_LABEL, registrarName, registrarPaths } from '../../../shared/features/registrar/places.js';
+import { REGISTRAR_LABEL, registrarName, registrarPaths } from '../../../shared/features/registrar/paths.js';
 import { type LiveProblem, problem } from '../../../shared/live/index.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { fileIn } from '../../cluster/preflight/file-in.js';
-import type { NodePlace } from '../../cluster/sessions/servers.js';
+import type { NodeLocation } from '../../cluster/sessions/servers.js';
 import { orNull } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 
@@ -66,7 +66,7 @@ export async function registrarHealth(
 /** Returns a problem if a node's registrar is missing, stopped or behind. @throws Docker's errors, and those of the connection */
 export async function registrarProblems(
   topology: Topology,
-  { name: node, datacenter, host }: NodePlace,
+  { name: node, datacenter, host }: NodeLocation,
   connection: HostConnection,
 ): Promise<readonly LiveProblem[]> {
   const health = await registrarHealth(topology, node, connection);

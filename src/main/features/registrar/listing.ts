@@ -9,14 +9,14 @@ import type {
   StaleInstance,
 } from '../../../shared/features/registrar/live-containers.js';
 import { isMaintenanceCheck } from '../../../shared/live/maintenance.js';
-import type { CheckSeen } from '../../../shared/live/observations.js';
+import type { ObservedCheck } from '../../../shared/live/observations.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { NodeInstance } from '../../consul/instances.js';
 
 /** A node's instances at its agent and in the catalog. */
 export interface AgentView {
   readonly instances: readonly NodeInstance[];
-  readonly checks: readonly Pick<CheckSeen, 'id' | 'serviceId' | 'status'>[];
+  readonly checks: readonly Pick<ObservedCheck, 'id' | 'serviceId' | 'status'>[];
   /** The node's instances in the catalog; empty without a leader. */
   readonly catalog: readonly NodeInstance[];
 }

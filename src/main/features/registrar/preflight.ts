@@ -2,7 +2,7 @@
 import { desiredImage } from '../../../shared/desired/index.js';
 import { sha256Hex } from '../../../shared/digest.js';
 import { registrarImage } from '../../../shared/features/registrar/image.js';
-import { registrarName } from '../../../shared/features/registrar/places.js';
+import { registrarName } from '../../../shared/features/registrar/paths.js';
 import type { RegistrarFacts } from '../../../shared/features/registrar/plan-types.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { runReference } from '../../../shared/values/index.js';

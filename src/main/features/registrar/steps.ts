@@ -10,14 +10,14 @@ import {
   REGISTRAR_USER,
   type RegistrarContainer,
 } from '../../../shared/features/registrar/desired.js';
-import { REGISTRAR_LABEL, registrarPaths } from '../../../shared/features/registrar/places.js';
+import { REGISTRAR_LABEL, registrarPaths } from '../../../shared/features/registrar/paths.js';
 import { english, msg } from '../../../shared/text/index.js';
 import { fields, text } from '../../../shared/topology/lenient.js';
 import { type Action, agentWith, pollInStep, type StepContext } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { persistently } from '../../cluster/apply/steps/acl.js';
-import { inspectOrNull, started, stopped } from '../../cluster/apply/steps/containers.js';
-import { must } from '../../cluster/apply/steps/files.js';
+import { retryUntilReady } from '../../cluster/apply/steps/acl.js';
+import { assertRunning, ensureStopped, inspectOrNull } from '../../cluster/apply/steps/containers.js';
+import { runAsRoot } from '../../cluster/apply/steps/files.js';
 import { type ConsulApi, consulApi } from '../../consul/client.js';
 import type { NodeInstance } from '../../consul/instances.js';
 import { dockerError, orNull } from '../../host/docker/errors.js';
@@ -58,7 +58,7 @@ const createOptions = (wanted: RegistrarContainer): Docker.ContainerCreateOption
 async function synchronised(docker: Docker, id: string, name: string, context: StepContext): Promise<void> {
   const node = context.step.node ?? '';
   const problem = await pollInStep(context, SYNCHRONISED, async () => {
-    await started(context, docker.getContainer(id), name);
+    await assertRunning(context, docker.getContainer(id), name);
     const status = await readStatus(docker, id, context.topology.workdir);
     return status?.failure ?? (status?.syncedAt === undefined ? ({ code: 'no-status' } as const) : null);
   });
@@ -86,10 +86,19 @@ export async function runRegistrar(
   try {
     const docker = await connection.docker();
     await removePrevious(docker, wanted.name, context);
-    await must(connection, ['sh', '-c', PREPARE, 'sh', paths.root, paths.config, paths.state, paths.status]);
+    await runAsRoot(connection, [
+      'sh',
+      '-c',
+      PREPARE,
+      'sh',
+      paths.root,
+      paths.config,
+      paths.state,
+      paths.status,
+    ]);
     await connection.writeFile(paths.program, program, 0o644, { signal: cutOff });
     if (allowed !== undefined)
-      await persistently(context, async () => {
+      await retryUntilReady(context, async () => {
         const refused = (one: NodeInstance): boolean => isRegistrars(one) && !allowed.includes(one.name);
         await withdraw(agentWith(context, WRITE_TOKEN), step.node ?? '', refused);
       });
@@ -127,7 +136,7 @@ async function deregister(
   const attempt = async (): Promise<void> => {
     await withdraw(await writingApi(agent.container, context), agent.name, isRegistrars);
   };
-  if (required) return await persistently(context, attempt);
+  if (required) return await retryUntilReady(context, attempt);
   await attempt().catch((error: unknown) =>
     context.output(`its services could not be deregistered: ${english(toEnvelope(error).message)}\n`),
   );
@@ -142,9 +151,9 @@ export async function removeRegistrar(
   try {
     const container =
       action.id === undefined ? undefined : (await connection.docker()).getContainer(action.id);
-    if (container !== undefined) await orNull(stopped(container));
+    if (container !== undefined) await orNull(ensureStopped(container));
     if (action.deregister !== undefined) await deregister(action.deregister, context);
-    if (action.folder !== undefined) await must(connection, ['rm', '-rf', '--', action.folder]);
+    if (action.folder !== undefined) await runAsRoot(connection, ['rm', '-rf', '--', action.folder]);
     if (container !== undefined) await orNull(container.remove({ force: true, v: true }));
     return 'done';
   } catch (error) {

@@ -51,14 +51,14 @@ function show(app: App, report: DrillReport): void {
 
 /** Restores a snapshot on practice hosts that are removed afterwards; exit code 1 if not all data was restored. */
 export async function drillSnapshot(app: App, file: string, options: DrillOptions): Promise<number> {
-  app.needAnswer(options.yes, 'snapshot drill');
+  app.requireConfirmable(options.yes, 'snapshot drill');
   const cluster = await loadTopology(file);
   const wanted = options.snapshot ?? (await listSnapshots(cluster.id))[0]?.path;
   if (wanted === undefined)
     throw new RaftyardError('usage', msg`this computer has no snapshot of ${cluster.name}`, {
       hint: msg`Save one first: raftyard snapshot save ${file}`,
     });
-  app.tell(msg`Restoring ${wanted} on practice hosts. The hosts and their data are removed afterwards.`);
+  app.notify(msg`Restoring ${wanted} on practice hosts. The hosts and their data are removed afterwards.`);
   if (options.yes !== true) await agreeToHosts(app);
   const operations = await app.cluster();
   const original = await snapshots.placeOf(wanted);
@@ -85,7 +85,7 @@ export async function rehearsePlan(
   file: string,
   options: Omit<DrillOptions, 'snapshot'>,
 ): Promise<number> {
-  app.needAnswer(options.yes, 'rehearse');
+  app.requireConfirmable(options.yes, 'rehearse');
   const cluster = await app.cluster();
   const planned = await cluster.plan(
     await loadTopology(file),

@@ -13,11 +13,11 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { upgradeProblem } from '../../../shared/versions/index.js';
 import { datacenterOf } from '../../cluster/index.js';
 import { TWINS } from '../../twin/leftovers.js';
-import { type Twin, type TwinServices, type TwinWish, withTwin } from '../../twin/twin.js';
+import { type Twin, type TwinRequest, type TwinServices, withTwin } from '../../twin/twin.js';
 import * as snapshots from '../snapshots/operations.js';
 import { readSnapshot, recordDrill, recordOf } from '../snapshots/store/index.js';
 
-export interface DrillWish extends Pick<TwinWish, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
+export interface DrillRequest extends Pick<TwinRequest, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
   readonly cluster: Topology;
   readonly archive: string;
   /** The snapshot that `archive` is a copy of, if it is one: the result is recorded there. */
@@ -80,7 +80,7 @@ export function leftOut({ services, records, caProvider = 'consul' }: SnapshotCo
 /** Restores the archive into the twin cluster, and returns Consul's data right afterwards. */
 async function restoreInto(
   { topology, operations, folder }: Twin,
-  { archive, signal, onProgress }: DrillWish,
+  { archive, signal, onProgress }: DrillRequest,
   attempt: number,
 ): Promise<SnapshotContent & Pick<StoredSnapshot, 'consul'>> {
   const planned = await snapshots.planRestore(operations, topology, archive, undefined, signal);
@@ -98,12 +98,12 @@ async function restoreInto(
  * @throws RaftyardError io for a damaged archive; secrets-needed; blocked if no available Consul can read it; lock-held, cancelled, and
  * errors of the practice range
  */
-export async function drill(wish: DrillWish, services: TwinServices): Promise<DrillReport> {
-  const { cluster, archive, original = archive, signal, onProgress } = wish;
+export async function drill(request: DrillRequest, services: TwinServices): Promise<DrillReport> {
+  const { cluster, archive, original = archive, signal, onProgress } = request;
   const content = await readSnapshot(archive, signal);
   const record = recordOf(archive);
   const datacenter = datacenterOf(cluster, record?.datacenter);
-  const report = await withTwin({ ...wish, ...TWINS.drill, datacenter }, services, async (twin) => {
+  const report = await withTwin({ ...request, ...TWINS.drill, datacenter }, services, async (twin) => {
     const { version = '' } = twin;
     const problem = record === null || record.consul === '' ? null : upgradeProblem(record.consul, version);
     if (problem !== null)
@@ -113,7 +113,7 @@ export async function drill(wish: DrillWish, services: TwinServices): Promise<Dr
     onProgress({ title: msg`Creating the cluster` });
     await twin.apply();
     const attempt = async (number: number) => {
-      const back = await restoreInto(twin, wish, number);
+      const back = await restoreInto(twin, request, number);
       return { back, returned: compare(content, back) };
     };
     let { back, returned } = await attempt(1);

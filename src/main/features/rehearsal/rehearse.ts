@@ -6,7 +6,12 @@ import { imageFamily } from '../../../shared/consul/index.js';
 import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { onPracticeHosts } from '../../../shared/features/applications/twin.js';
-import { changeCount, type Miniature, miniatureOf, stepsBeyond } from '../../../shared/plan/index.js';
+import {
+  changeCount,
+  type RehearsalTopology,
+  rehearsalTopology,
+  unrehearsedSteps,
+} from '../../../shared/plan/index.js';
 import { changesHost, traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan, Step } from '../../../shared/plan/types.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
@@ -24,7 +29,7 @@ import {
 } from '../../cluster/index.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import { TWINS } from '../../twin/leftovers.js';
-import { type Twin, type TwinServices, type TwinWish, withTwin } from '../../twin/twin.js';
+import { type Twin, type TwinRequest, type TwinServices, withTwin } from '../../twin/twin.js';
 import * as snapshots from '../snapshots/operations.js';
 import { leftOut } from './drill.js';
 import { underTraffic } from './traffic.js';
@@ -32,7 +37,8 @@ import { underTraffic } from './traffic.js';
 const ID = TWINS.rehearsal.id;
 const APPLY: Change = { kind: 'apply', options: {} };
 
-export interface RehearsalWish extends Pick<TwinWish, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
+export interface RehearsalRequest
+  extends Pick<TwinRequest, 'consul' | 'consulImages' | 'signal' | 'onProgress'> {
   readonly planned: PlannedChange;
   /** Operations on the real cluster; used only to read its snapshots. */
   readonly cluster: ClusterOperations;
@@ -90,7 +96,7 @@ async function restoreLatest(
   twin: Twin,
   before: Topology,
   datacenter: string,
-  { cluster, planned, signal, onProgress }: RehearsalWish,
+  { cluster, planned, signal, onProgress }: RehearsalRequest,
 ): Promise<readonly Message[]> {
   const latest = (await snapshots.find(cluster, planned.topology, signal)).snapshots.find(
     (one) => one.datacenter === datacenter,
@@ -131,7 +137,7 @@ async function cutAndContinued(
   after: Topology,
   change: Change,
   plan: Plan,
-  { signal, onProgress }: RehearsalWish,
+  { signal, onProgress }: RehearsalRequest,
 ): Promise<Pick<Rehearsal, 'cutIn' | 'failure' | 'ms'>> {
   const changing = plan.steps.filter(changesHost);
   const agents = changing.filter((step) => traitsOf(step).changes === 'container');
@@ -167,15 +173,15 @@ async function cutAndContinued(
 
 async function onTwin(
   twin: Twin,
-  miniature: Miniature,
+  rehearsal: RehearsalTopology,
   images: readonly string[],
-  wish: RehearsalWish,
+  request: RehearsalRequest,
 ): Promise<Rehearsal> {
-  const { planned, signal, onProgress } = wish;
+  const { planned, signal, onProgress } = request;
   const { operations } = twin;
-  const limits = [...miniature.limits, ...standIns(images, twin)];
-  const after = moved(miniature.after, twin);
-  const before = miniature.before && moved(miniature.before, twin);
+  const limits = [...rehearsal.limits, ...standIns(images, twin)];
+  const after = moved(rehearsal.after, twin);
+  const before = rehearsal.before && moved(rehearsal.before, twin);
   if (before !== null) {
     onProgress({ title: msg`Creating the cluster` });
     await twin.apply(before);
@@ -183,7 +189,7 @@ async function onTwin(
     // untrusted.
     if (new Set(images.map(withoutTag)).size > 1)
       limits.push(msg`the cluster’s data, which is not given to an image from another repository`);
-    else limits.push(...(await restoreLatest(twin, before, miniature.datacenter, wish)));
+    else limits.push(...(await restoreLatest(twin, before, rehearsal.datacenter, request)));
   }
   const change: Change =
     planned.change.kind === 'apply'
@@ -197,12 +203,12 @@ async function onTwin(
     throw new RaftyardError('blocked', msg`none of this plan’s changes apply to a twin`);
   const hosts = after.hosts.map(({ name }) => name);
   const [missing, extra] = [
-    titlesOf(stepsBeyond(planned.plan, plan, hosts)),
-    titlesOf(stepsBeyond(plan, planned.plan, hosts)),
+    titlesOf(unrehearsedSteps(planned.plan, plan, hosts)),
+    titlesOf(unrehearsedSteps(plan, planned.plan, hosts)),
   ];
   if (missing.length > 0) limits.push(msg`these plan steps: ${missing}`);
   if (extra.length > 0) limits.push(msg`the plan without these steps, which only the twin needed: ${extra}`);
-  const run = () => cutAndContinued(twin, after, change, plan, wish);
+  const run = () => cutAndContinued(twin, after, change, plan, request);
   const name = `${clusterPrefix(ID)}${MANAGEMENT_TOKEN}`;
   const token = async (): Promise<string | null> => (await twin.secrets.read(name))[name] ?? null;
   const [ran, traffic] =
@@ -222,18 +228,18 @@ async function onTwin(
  * @throws RaftyardError blocked if there is nothing to rehearse, or no twin cluster can be built; lock-held, cancelled, and errors of the
  * practice range
  */
-export async function rehearse(wish: RehearsalWish, services: TwinServices): Promise<Rehearsal> {
-  const { topology, facts, plan, applicable, changes, change } = wish.planned;
+export async function rehearse(request: RehearsalRequest, services: TwinServices): Promise<Rehearsal> {
+  const { topology, facts, plan, applicable, changes, change } = request.planned;
   if (!applicable || changes === 0 || change.kind !== 'apply')
     throw new RaftyardError('blocked', msg`rehearsal requires an apply plan with changes and no blockers`);
-  const miniature = miniatureOf(topology, facts, plan);
-  const { before, after, datacenter } = miniature;
+  const rehearsal = rehearsalTopology(topology, facts, plan);
+  const { before, after, datacenter } = rehearsal;
   const images = [...new Set([(before ?? after).image, after.image])];
   const report = await withTwin(
-    { ...wish, ...TWINS.rehearsal, cluster: after, datacenter, hosts: after.hosts.length, images },
+    { ...request, ...TWINS.rehearsal, cluster: after, datacenter, hosts: after.hosts.length, images },
     services,
-    (twin) => onTwin(twin, miniature, images, wish),
+    (twin) => onTwin(twin, rehearsal, images, request),
   );
-  new Journal(wish.cluster.connections.journalDir, topology.id).rehearsed(report);
+  new Journal(request.cluster.connections.journalDir, topology.id).rehearsed(report);
   return report;
 }

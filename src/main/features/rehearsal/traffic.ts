@@ -12,7 +12,7 @@ import { pause, pollUntil } from '../../lib/wait.js';
 
 const EVERY_MS = 50;
 const PATIENCE_MS = 2000;
-const LAST_WORD_MS = 30_000;
+const FINAL_REQUEST_MS = 30_000;
 
 /**
  * Runs `work` while a writer and a reader query the leader, each through one agent and failing over to the next. @throws errors of `work`,
@@ -47,7 +47,7 @@ export function underTraffic<T>(
       return Math.round(longest);
     };
     let writable = false;
-    const waiting = { everyMs: EVERY_MS, withinMs: LAST_WORD_MS, signal: context.signal };
+    const waiting = { everyMs: EVERY_MS, withinMs: FINAL_REQUEST_MS, signal: context.signal };
     const afterNextWrite = async (result: T): Promise<T> => {
       const { length } = acknowledged;
       writable = await pollUntil(waiting, async () => acknowledged.length > length, Boolean);

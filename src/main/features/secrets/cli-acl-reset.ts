@@ -10,7 +10,7 @@ export async function resetAcl(
   file: string,
   options: ExecuteOptions & VaultOptions,
 ): Promise<number> {
-  app.needAnswer(options.yes, 'acl-reset');
+  app.requireConfirmable(options.yes, 'acl-reset');
   return await changeCluster(app, await loadTopology(file), options, {
     change: { kind: 'reset-acl' },
     question: msg`Replace all tokens that Raftyard created?`,

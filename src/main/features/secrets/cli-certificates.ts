@@ -59,7 +59,7 @@ export async function writeCertificates(
     return EXIT.good;
   }
   for (const { path } of files) app.out.line(clean(`${options.out}/${path}`));
-  app.tell(
+  app.notify(
     msg`${filesIn(files.length)}, including private keys. Delete the directory once each host has its files.`,
   );
   return EXIT.good;

@@ -59,6 +59,6 @@ export async function writeScrapeCredentials(
   if (app.json)
     app.result<'secrets prometheus'>({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
   else for (const { path } of files) app.out.foreign(`${out}/${path}`);
-  app.tell(msg`Move these files next to each prometheus.yml that references them.`);
+  app.notify(msg`Move these files next to each prometheus.yml that references them.`);
   return EXIT.good;
 }

@@ -10,7 +10,7 @@ export async function rotate(
   file: string,
   options: ExecuteOptions & VaultOptions,
 ): Promise<number> {
-  app.needAnswer(options.yes, 'rotate');
+  app.requireConfirmable(options.yes, 'rotate');
   return await changeCluster(app, await loadTopology(file), options, {
     change: { kind: 'rotate' },
     question: msg`Rotate the gossip key?`,

@@ -1,13 +1,13 @@
 /** Request handlers for the cluster's keys: recovery kits, and the user's own CA. */
 import type { ClusterOperations } from '../../cluster/index.js';
 import { requireTls } from '../../cluster/index.js';
-import { topologyOf } from '../../ipc/topology-of.js';
+import { topologyOf } from '../../cluster/topology-of.js';
 import type { Dialogs } from '../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import { readSmall } from '../../store/small-file.js';
 
 /** Maximum number of CA files read; a certificate and a key are enough. */
-const MOST_FILES = 4;
+const MAX_FILES = 4;
 
 /** Returns the handlers. */
 export function secretHandlers({ secrets }: ClusterOperations, dialogs: Dialogs) {
@@ -25,7 +25,7 @@ export function secretHandlers({ secrets }: ClusterOperations, dialogs: Dialogs)
       requireTls(topology);
       const paths = await dialogs.openCa();
       if (paths === null) return null;
-      const files = await Promise.all(paths.slice(0, MOST_FILES).map(readSmall));
+      const files = await Promise.all(paths.slice(0, MAX_FILES).map(readSmall));
       return { ends: await secrets.importCa(topology, files) };
     },
     'secrets:restore': async ({ text }) => {

@@ -10,7 +10,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { putToken, scrapeToken } from '../../cluster/acl/write.js';
 import type { KeptSecrets } from '../../cluster/secrets/change.js';
 import { accessorOf } from '../../cluster/secrets/tokens.js';
-import { askManager } from '../../cluster/sessions/manager.js';
+import { queryWithManagementToken } from '../../cluster/sessions/management.js';
 import type { ConsulApi } from '../../consul/client.js';
 import type { HostContext } from '../../host/with-host.js';
 
@@ -49,7 +49,7 @@ export async function scrapeCredentials(
     ? [{ path: scrapeFiles(topology).ca, mode: 0o644, content: secrets.value(CA_CERTIFICATE) }]
     : [];
   if (!acl) return files;
-  const token = await askManager(
+  const token = await queryWithManagementToken(
     topology,
     { datacenter: primaryDatacenter(topology) },
     context,

@@ -8,8 +8,8 @@ import { english } from '../../../shared/text/index.js';
 import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import { provenAgent } from '../../cluster/sessions/proven-agent.js';
-import { apiPlace } from '../../consul/client.js';
+import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
+import { apiEndpoint } from '../../consul/client.js';
 import { Absent } from '../../consul/refusals.js';
 import { AWAITS_ENTRY } from '../../consul/snapshot.js';
 import type { HostConnection } from '../../host/types.js';
@@ -25,11 +25,17 @@ async function probe(
   signal: AbortSignal,
 ): Promise<void> {
   const { node: name, container } = through ?? server;
-  const api = provenAgent(connection, { name, container, role: 'server' }, secrets, MANAGEMENT_TOKEN, signal);
+  const api = verifiedAgent(
+    connection,
+    { name, container, role: 'server' },
+    secrets,
+    MANAGEMENT_TOKEN,
+    signal,
+  );
   // Only the snapshot request itself shows whether a server without a leader has any state; the body is not read.
   if (stale) await api.snapshot({ stale, ...(through === undefined ? {} : { from: server }) });
   else {
-    const { address, port } = apiPlace(connection.host);
+    const { address, port } = apiEndpoint(connection.host);
     (await connection.forward(address ?? '127.0.0.1', port)).destroy();
     if (secrets !== undefined) await api.self();
   }

@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { savesDaily } from '../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { type BucketAccess, type DrillRecord, isTooOld } from '../../../shared/snapshots/index.js';
-import { type Message, msg, ago, sizeText } from '../../../shared/text/index.js';
+import { ago, type Message, msg, sizeText } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
@@ -89,13 +89,13 @@ export async function saveSnapshot(app: App, file: string, options: SaveOptions)
       'usage',
       msg`--keep applies to snapshots in the Raftyard data directory and cannot be used with --out`,
     );
-  const wish = { datacenter, stale, encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
+  const request = { datacenter, stale, encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
   const cluster = await app.cluster();
   const { secrets } = cluster;
   // Open the vault explicitly: a cluster without ACLs would not, and its recovery kit is stored next to the snapshot.
   if (options.vaultPassphraseFile !== undefined || options.vaultPassphraseFd !== undefined)
     await secrets.of(topology, { create: false });
-  const saved = await snapshots.save(cluster, topology, wish, app.signal);
+  const saved = await snapshots.save(cluster, topology, request, app.signal);
   const uploaded = access && (await snapshots.upload(cluster, topology, saved.path, access, app.signal));
   const deleted = keep === undefined ? [] : await pruneSnapshots(topology.id, saved.datacenter, keep);
   if (app.json) app.result<'snapshot save'>({ ...saved, uploaded, deleted });
@@ -104,8 +104,8 @@ export async function saveSnapshot(app: App, file: string, options: SaveOptions)
     app.out.line(msg`Saved ${saved.datacenter} of ${topology.name}, ${size}, index ${saved.index}:`);
     app.out.line(saved.path);
     if (uploaded !== undefined) app.out.line(uploaded);
-    for (const path of deleted) app.tell(msg`Deleted ${path}`);
-    if (encrypt !== true) app.tell(KEEP_SAFE);
+    for (const path of deleted) app.notify(msg`Deleted ${path}`);
+    if (encrypt !== true) app.notify(KEEP_SAFE);
   }
   return EXIT.good;
 }
@@ -120,7 +120,7 @@ export async function listOfSnapshots(app: App, file: string, { bucket }: Downlo
     const names = await snapshots.inBucket(topology, accessTo(app, bucket), app.signal);
     if (app.json) app.result<'snapshot list'>(names.map((name) => ({ name })));
     else for (const name of names) app.out.line(name);
-    if (names.length === 0) app.tell(msg`No snapshots of ${topology.name}.`);
+    if (names.length === 0) app.notify(msg`No snapshots of ${topology.name}.`);
     return EXIT.good;
   }
   const { snapshots: all, unread } = await snapshots.find(await app.cluster(), topology, app.signal);
@@ -143,8 +143,8 @@ export async function listOfSnapshots(app: App, file: string, { bucket }: Downlo
     app.out.line(row);
   const [latest] = all;
   const here = all.find(({ host }) => host === undefined);
-  if (latest === undefined) app.tell(msg`No snapshots of ${topology.name}.`);
-  if (here !== undefined) app.tell(msg`Local snapshots are in ${dirname(here.path)}.`);
+  if (latest === undefined) app.notify(msg`No snapshots of ${topology.name}.`);
+  if (here !== undefined) app.notify(msg`Local snapshots are in ${dirname(here.path)}.`);
   if (latest !== undefined && savesDaily(topology) && isTooOld(latest.takenAt, now))
     app.note(msg`The latest snapshot was taken ${ago(latest.takenAt, now, app.language)}: save a new one.`);
   return EXIT.good;
@@ -159,20 +159,20 @@ export async function downloadSnapshot(
 ): Promise<number> {
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
-  const wish = { encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
+  const request = { encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
   const saved = await (bucket === undefined
-    ? snapshots.download(cluster, topology, wanted, wish, app.signal)
+    ? snapshots.download(cluster, topology, wanted, request, app.signal)
     : snapshots.fromBucket(
         cluster,
         topology,
         wanted,
-        { ...wish, access: accessTo(app, bucket) },
+        { ...request, access: accessTo(app, bucket) },
         app.signal,
       ));
   if (app.json) app.result<'snapshot download'>(saved);
   else {
     app.out.line(saved.path);
-    if (encrypt !== true) app.tell(KEEP_SAFE);
+    if (encrypt !== true) app.notify(KEEP_SAFE);
   }
   return EXIT.good;
 }
@@ -262,7 +262,7 @@ export async function deleteSnapshots(
   const topology = await documentOf(of);
   const paths: string[] = [];
   for (const one of wanted) paths.push(await snapshots.placeOf(one));
-  app.needAnswer(yes, 'snapshot delete');
+  app.requireConfirmable(yes, 'snapshot delete');
   if (yes !== true) {
     for (const path of paths) app.err.line(path);
     if (!(await app.confirm(paths.length === 1 ? msg`Delete this snapshot?` : msg`Delete these snapshots?`)))

@@ -1,6 +1,6 @@
 /** `raftyard snapshot restore FILE ARCHIVE` */
 import { RaftyardError } from '../../../shared/errors.js';
-import { type PlannedRestore, restoredWords, restoreWords } from '../../../shared/snapshots/index.js';
+import { type PlannedRestore, restoredText, restoreText } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { App } from '../../cli/app.js';
@@ -19,7 +19,7 @@ export interface RestoreSnapshotOptions extends VaultOptions {
 
 /** Shows the data to be replaced and the snapshot that replaces it. */
 function show(app: App, topology: Topology, planned: PlannedRestore): void {
-  const { lines, notes } = restoreWords(topology, planned, Date.now(), app.language);
+  const { lines, notes } = restoreText(topology, planned, Date.now(), app.language);
   for (const line of lines) app.err.line(line);
   for (const note of notes) app.note(note);
 }
@@ -57,7 +57,7 @@ export async function restoreSnapshot(
     const restored = await snapshots.restore(cluster, topology, planned, {
       signal,
       breakLock: options.breakLock === true,
-      onPart: (what) => app.tell(msg`${what}…`),
+      onPart: (what) => app.notify(msg`${what}…`),
       onSend: ({ path }) => {
         app.err.line(msg`The current state is saved in ${path}`);
         app.completing = true;
@@ -68,7 +68,7 @@ export async function restoreSnapshot(
     if (app.json) {
       app.event({ type: 'restored', before: before.path, tokens: restored.tokens, found });
       for (const note of restored.notes) app.note(note);
-    } else for (const line of restoredWords(planned, restored)) app.out.line(line);
+    } else for (const line of restoredText(planned, restored)) app.out.line(line);
   });
   return EXIT.good;
 }

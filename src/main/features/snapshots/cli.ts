@@ -6,11 +6,11 @@ import {
   BREAK_LOCK,
   CONSUL,
   CONSUL_IMAGE,
+  integerOption,
   JSON_LINES,
   JSON_OPTION,
   kitOptions,
   vaultOptions,
-  whole,
   YES,
 } from '../../cli/program/options.js';
 import type { DrillOptions } from '../rehearsal/cli-commands.js';
@@ -40,7 +40,7 @@ export function addSnapshotCommands(program: Command, act: Act): void {
     .option(
       '--keep <n>',
       msg`Keep only this many of the datacenter’s latest snapshots, and delete older ones`.template,
-      whole('--keep', 1, 9999),
+      integerOption('--keep', 1, 9999),
     )
     .option(...bucket)
     .option('--stale', msg`Save from the most up-to-date server when there is no leader`.template)

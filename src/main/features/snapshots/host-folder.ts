@@ -1,12 +1,12 @@
 /** The root-only directory of daily snapshots on a host: archives, and the metadata needed to restore them elsewhere. */
-import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS, snapshotPlaces } from '../../../shared/desired/index.js';
+import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS, snapshotPaths } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { quote } from '../../../shared/shell/quote.js';
 import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { CHANGEABLE } from '../../cluster/preflight/script.js';
-import { MOST_SNAPSHOT_BYTES } from '../../consul/snapshot.js';
+import { MAX_SNAPSHOT_BYTES } from '../../consul/snapshot.js';
 import { sections } from '../../host/firewall/sections.js';
 import type { ExecOptions, HostConnection } from '../../host/types.js';
 import { type ClusterRecord, parseClusterRecord } from './store/index.js';
@@ -74,7 +74,7 @@ export interface SnapshotFolder {
   readonly kit: string | null;
 }
 
-const folderOf = ({ id, workdir }: Topology): string => snapshotPlaces(id, workdir).folder;
+const folderOf = ({ id, workdir }: Topology): string => snapshotPaths(id, workdir).folder;
 
 /** Returns the time of an archive, parsed from its name. */
 const timeOf = (file: string): string =>
@@ -131,7 +131,7 @@ export async function* archiveContent(
 ): AsyncGenerator<Buffer> {
   const block = `dd if="$1" bs=${BLOCK_BYTES} skip="$2" count=1 2>/dev/null | base64`;
   // Cap the size that the host reports, so that it cannot fill this computer's disk or cause endless requests.
-  const end = Math.min(size, MOST_SNAPSHOT_BYTES);
+  const end = Math.min(size, MAX_SNAPSHOT_BYTES);
   for (let at = 0; at * BLOCK_BYTES < end; at += 1) {
     const { stdout } = await connection.exec(['sh', '-c', block, 'sh', path, String(at)], {
       root: true,
@@ -169,6 +169,6 @@ export async function putBeside(
     [RECORD]: `${JSON.stringify(record, null, 2)}\n`,
     ...(kit === undefined ? {} : { [KIT]: kit }),
   };
-  const { folder, script } = snapshotPlaces(topology.id, topology.workdir);
+  const { folder, script } = snapshotPaths(topology.id, topology.workdir);
   await run(connection, put(files), [folder, consul, script], { root: true });
 }

@@ -6,7 +6,7 @@ import type { PlannedRestore } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
-import { topologyOf } from '../../ipc/topology-of.js';
+import { topologyOf } from '../../cluster/topology-of.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { twinServices } from '../range/ipc.js';
@@ -59,7 +59,7 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks) {
       ),
     'snapshots:drill': ({ consul, ...asked }) =>
       onSnapshot(asked, async (topology, original, signal) => {
-        const wish = {
+        const request = {
           cluster: topology,
           original,
           signal,
@@ -67,7 +67,7 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks) {
           ...(consul && { consul }),
         };
         return await snapshots.open(cluster, original, topology, signal, (archive) =>
-          drill({ ...wish, archive }, twinServices),
+          drill({ ...request, archive }, twinServices),
         );
       }),
     'snapshots:delete': (asked) =>

@@ -22,7 +22,7 @@ import {
 } from './on-hosts.js';
 import { planRestore as planRestoreOnHosts, type RestoreOptions, restoreSnapshot } from './restore.js';
 import { recordedRestore } from './restore-record.js';
-import { needKit, type SnapshotWish, saveSnapshot } from './save.js';
+import { requireKit, type SnapshotRequest, saveSnapshot } from './save.js';
 import { Bucket } from './store/bucket.js';
 import { decrypted } from './store/encrypted.js';
 import {
@@ -60,13 +60,13 @@ function ownRecord({ id, name }: Topology, archive: string): SnapshotRecord {
 export async function save(
   cluster: ClusterOperations,
   topology: Topology,
-  wish: SnapshotWish,
+  request: SnapshotRequest,
   signal: AbortSignal,
 ): Promise<SavedSnapshot> {
-  const secrets = await cluster.secrets.forAsking(topology);
-  const keys = await keysOf(cluster, topology, wish.encrypt);
+  const secrets = await cluster.secrets.forQueries(topology);
+  const keys = await keysOf(cluster, topology, request.encrypt);
   return await cluster.connections.use(topology, signal, (context) =>
-    saveSnapshot(topology, { ...wish, keys }, context, secrets),
+    saveSnapshot(topology, { ...request, keys }, context, secrets),
   );
 }
 
@@ -88,10 +88,10 @@ export async function download(
   cluster: ClusterOperations,
   topology: Topology,
   name: string,
-  { out, encrypt = false }: Pick<SnapshotWish, 'out' | 'encrypt'>,
+  { out, encrypt = false }: Pick<SnapshotRequest, 'out' | 'encrypt'>,
   signal: AbortSignal,
 ): Promise<SavedSnapshot> {
-  const keys = encrypt ? needKit(topology, await keysOf(cluster, topology, true)) : undefined;
+  const keys = encrypt ? requireKit(topology, await keysOf(cluster, topology, true)) : undefined;
   return await cluster.connections.use(topology, signal, (context) =>
     downloadSnapshot(topology, name, { out, keys }, context),
   );
@@ -136,7 +136,7 @@ export async function upload(
   signal: AbortSignal,
 ): Promise<string> {
   const bucket = new Bucket(access, topology.id, signal);
-  const { kit, seal } = needKit(topology, await keysOf(cluster, topology, true));
+  const { kit, seal } = requireKit(topology, await keysOf(cluster, topology, true));
   return await inFolder(async (folder) => {
     const { path } = await open(cluster, wanted, topology, signal, (archive) => {
       const record = ownRecord(topology, archive);
@@ -166,7 +166,7 @@ export function fromBucket(
   cluster: ClusterOperations,
   topology: Topology,
   name: string,
-  { out, access }: Pick<SnapshotWish, 'out'> & { readonly access: BucketAccess },
+  { out, access }: Pick<SnapshotRequest, 'out'> & { readonly access: BucketAccess },
   signal: AbortSignal,
 ): Promise<SavedSnapshot> {
   return inFolder(async (folder) => {
@@ -215,7 +215,7 @@ export async function planRestore(
   datacenter: string | undefined,
   signal: AbortSignal,
 ): Promise<PlannedRestore> {
-  const secrets = await cluster.secrets.forAsking(topology);
+  const secrets = await cluster.secrets.forQueries(topology);
   return await cluster.connections.use(topology, signal, (context) =>
     planRestoreOnHosts(topology, archive, datacenter, context, secrets),
   );
@@ -228,7 +228,7 @@ export async function restore(
   agreed: PlannedRestore,
   { signal, ...options }: RestoreOptions & { readonly signal: AbortSignal },
 ): Promise<Restored> {
-  const secrets = await cluster.secrets.forAsking(topology);
+  const secrets = await cluster.secrets.forQueries(topology);
   const keys = await keysOf(cluster, topology);
   return await cluster.connections.use(topology, signal, (context) =>
     recordedRestore(restoreSnapshot)(topology, agreed, context, secrets, { ...options, keys }),

@@ -4,12 +4,12 @@ import PQueue from 'p-queue';
 import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
-import { persistently } from '../../cluster/apply/steps/acl.js';
+import { retryUntilReady } from '../../cluster/apply/steps/acl.js';
 import { STOP_SECONDS } from '../../cluster/apply/steps/containers.js';
 import { syncNow } from '../../cluster/apply/steps/register.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import { provenAgent } from '../../cluster/sessions/proven-agent.js';
-import { agentApi, inWords, type NodePlace } from '../../cluster/sessions/servers.js';
+import { agentApi, errorText, type NodeLocation } from '../../cluster/sessions/servers.js';
+import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { ConsulApi, Member, OtherDatacenter } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ConnectionOf } from '../../host/with-host.js';
@@ -39,11 +39,11 @@ export async function removeFormerNodes(
 }
 
 /** Restarts a running client, and waits until a server accepts its new certificate. */
-async function restart(connection: HostConnection, node: NodePlace, signal: AbortSignal): Promise<void> {
+async function restart(connection: HostConnection, node: NodeLocation, signal: AbortSignal): Promise<void> {
   const container = (await connection.docker()).getContainer(node.container);
   if (!(await container.inspect()).State.Running) return;
   await container.restart({ t: STOP_SECONDS });
-  await persistently({ connection, signal }, async () => {
+  await retryUntilReady({ connection, signal }, async () => {
     if ((await agentApi(connection, node.container).leader()) === '')
       throw new RaftyardError('consul-api', msg`the servers have no leader`, { retryable: true });
   });
@@ -56,7 +56,7 @@ async function restart(connection: HostConnection, node: NodePlace, signal: Abor
  * @returns notes for the user
  */
 export async function reconnectAgents(
-  nodes: readonly NodePlace[],
+  nodes: readonly NodeLocation[],
   connectionOf: ConnectionOf,
   secrets: ClusterSecrets | undefined | null,
   otherCa: boolean,
@@ -74,15 +74,15 @@ export async function reconnectAgents(
         } else if (await answers(connection, node)) await syncNow(connection, node, secrets, signal);
         if (secrets != null && secrets.token(WRITE_TOKEN) !== null)
           // `raftyard containers` lists any remaining instances as stale, such as those of a stopped agent.
-          await withdrawRestored(provenAgent(connection, node, secrets, WRITE_TOKEN), node.name).catch(
+          await withdrawRestored(verifiedAgent(connection, node, secrets, WRITE_TOKEN), node.name).catch(
             () => undefined,
           );
         return [];
       } catch (error) {
         return [
           restarts
-            ? msg`${node.name} needs a new certificate and could not be restarted: ${inWords(error)}. Run on ${node.host}: docker restart ${node.container}`
-            : msg`could not ask ${node.name} to register its services again: ${inWords(error)}. Check its status${suggest('status')}.`,
+            ? msg`${node.name} needs a new certificate and could not be restarted: ${errorText(error)}. Run on ${node.host}: docker restart ${node.container}`
+            : msg`could not ask ${node.name} to register its services again: ${errorText(error)}. Check its status${suggest('status')}.`,
         ];
       }
     }),
@@ -98,7 +98,7 @@ export async function reconnectAgents(
 }
 
 /** Returns whether an agent runs; one that is stopped syncs when it starts. */
-const answers = (connection: HostConnection, { container }: NodePlace): Promise<boolean> =>
+const answers = (connection: HostConnection, { container }: NodeLocation): Promise<boolean> =>
   agentApi(connection, container)
     .leader()
     .then(

@@ -1,7 +1,7 @@
 /** Records a restore in the history of the cluster. */
 import { msg } from '../../../shared/text/index.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
-import { placesOf } from '../../cluster/sessions/servers.js';
+import { nodeLocations } from '../../cluster/sessions/servers.js';
 import type { restoreSnapshot } from './restore.js';
 
 /** Returns a restore that is recorded on the datacenter's servers once the snapshot is being sent; until then nothing has changed. */
@@ -13,7 +13,7 @@ export function recordedRestore(restore: typeof restoreSnapshot): typeof restore
         ? msg`Restore a snapshot into ${datacenter}`
         : msg`Restore the snapshot of ${saved.takenAt} into ${datacenter}`;
     const record = new OperationRecord(topology, context, 'restore', title);
-    const servers = placesOf(topology).filter(
+    const servers = nodeLocations(topology).filter(
       (one) => one.datacenter === datacenter && one.role === 'server',
     );
     let sent = false;

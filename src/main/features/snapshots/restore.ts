@@ -9,17 +9,17 @@ import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { upgradeProblem } from '../../../shared/versions/index.js';
 import { acceptedManagement } from '../../cluster/acl/outdated.js';
-import { type Carried, restoreTokens, tokensToCarry } from '../../cluster/acl/restore.js';
+import { type PreservedAcls, restoreTokens, tokensToPreserve } from '../../cluster/acl/restore.js';
 import { HostLocks } from '../../cluster/apply/run-locks.js';
-import { persistently } from '../../cluster/apply/steps/acl.js';
+import { retryUntilReady } from '../../cluster/apply/steps/acl.js';
 import { writeAutopilot } from '../../cluster/apply/steps/autopilot.js';
-import { freeNames } from '../../cluster/apply/steps/register.js';
+import { releaseNodeNames } from '../../cluster/apply/steps/register.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import { reading } from '../../cluster/secrets/tokens.js';
-import { askAgent, datacenterOf } from '../../cluster/sessions/chosen-agent.js';
-import { askManager, needManagement } from '../../cluster/sessions/manager.js';
-import { provenAgent } from '../../cluster/sessions/proven-agent.js';
-import { inWords, placesOf } from '../../cluster/sessions/servers.js';
+import { withReadToken } from '../../cluster/secrets/tokens.js';
+import { queryWithManagementToken, requireManagementToken } from '../../cluster/sessions/management.js';
+import { datacenterOf, queryAgent } from '../../cluster/sessions/query-agent.js';
+import { errorText, nodeLocations } from '../../cluster/sessions/servers.js';
+import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { UseCaseContext } from '../../cluster/types.js';
 import { type ConsulApi, consulApi } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
@@ -61,21 +61,21 @@ export async function planRestore(
   context: UseCaseContext,
   secrets: ClusterSecrets | undefined | null,
 ): Promise<PlannedRestore> {
-  if (topology.secure.acl) needManagement(topology, secrets);
+  if (topology.secure.acl) requireManagementToken(topology, secrets);
   const content = await readSnapshot(archive, context.signal);
   const record = recordOf(archive);
   const datacenter = datacenterOf(topology, wanted ?? record?.datacenter);
   if (record !== null && record.datacenter !== datacenter)
     throw new RaftyardError('usage', msg`this is a snapshot of ${record.datacenter}, not of ${datacenter}`);
   if (topology.secure.acl)
-    await askManager(topology, { datacenter }, context, secrets, async ({ api, asked }) => {
-      await refuseStranger(asked.connection, null, secrets);
+    await queryWithManagementToken(topology, { datacenter }, context, secrets, async ({ api, asked }) => {
+      await refuseUnknownHost(asked.connection, null, secrets);
       if ((await api.leader()) !== '') await acceptedManagement(api);
     });
-  const { consul, leader, to } = await askAgent(
+  const { consul, leader, to } = await queryAgent(
     topology,
     { datacenter },
-    reading(context, secrets),
+    withReadToken(context, secrets),
     async ({ api, name: node, host, connection }) => ({
       consul: (await api.self()).version,
       leader: await api.leader(),
@@ -99,7 +99,7 @@ export async function planRestore(
  * Refuses to send the archive, which contains all keys and tokens, to a host that is trusted only by the document.
  * @throws RaftyardError blocked, host-key-changed
  */
-async function refuseStranger(
+async function refuseUnknownHost(
   connection: HostConnection,
   to: Receiver | null,
   secrets: ClusterSecrets | undefined | null,
@@ -121,7 +121,7 @@ async function refuseStranger(
 /** Cluster state that must be preserved across a restore. */
 interface Present {
   /** null without ACLs. */
-  readonly carried: Carried | null;
+  readonly carried: PreservedAcls | null;
   /** IDs of the Connect CA roots; empty if no client depends on them. */
   readonly roots: readonly string[];
   /** They depend on the present servers, not on those of the snapshot; undefined if unknown. */
@@ -135,18 +135,26 @@ async function readPresent(
   context: HostContext,
   secrets: ClusterSecrets | undefined | null,
 ): Promise<Present> {
-  const clients = placesOf(topology).some((node) => node.role === 'client' && node.datacenter === datacenter);
-  return await askManager(topology, { datacenter }, context, secrets, async ({ api, place, asked }) => {
-    if (topology.secure.acl) await refuseStranger(asked.connection, null, secrets);
-    return {
-      carried: topology.secure.acl
-        ? await tokensToCarry(api, topology, needManagement(topology, secrets))
-        : null,
-      autopilot:
-        place === undefined ? (await api.autopilotConfiguration().catch(() => null))?.values : undefined,
-      roots: topology.secure.tls && clients ? await api.connectRoots(place).catch(() => []) : [],
-    };
-  });
+  const clients = nodeLocations(topology).some(
+    (node) => node.role === 'client' && node.datacenter === datacenter,
+  );
+  return await queryWithManagementToken(
+    topology,
+    { datacenter },
+    context,
+    secrets,
+    async ({ api, place, asked }) => {
+      if (topology.secure.acl) await refuseUnknownHost(asked.connection, null, secrets);
+      return {
+        carried: topology.secure.acl
+          ? await tokensToPreserve(api, topology, requireManagementToken(topology, secrets))
+          : null,
+        autopilot:
+          place === undefined ? (await api.autopilotConfiguration().catch(() => null))?.values : undefined,
+        roots: topology.secure.tls && clients ? await api.connectRoots(place).catch(() => []) : [],
+      };
+    },
+  );
 }
 
 /** Waits for a leader, restores the tokens, re-registers the agents, and returns Consul's data. */
@@ -160,14 +168,14 @@ async function settle(
 ): Promise<Omit<Restored, 'before'>> {
   const led = await pollUntil(
     { everyMs: EVERY_MS, withinMs: LEADER_WITHIN_MS },
-    () => askAgent(topology, { datacenter }, context, ({ api }) => api.leader()).catch(() => ''),
+    () => queryAgent(topology, { datacenter }, context, ({ api }) => api.leader()).catch(() => ''),
     (leader) => leader !== '',
   );
   if (led === '') throw new RaftyardError('quorum-not-reached', msg`the servers have no leader`);
-  const places = placesOf(topology);
+  const places = nodeLocations(topology);
   const ids = new Map(nodes.map(({ name, id }) => [name, id]));
   return await withHosts(topology.hosts, context, (connectionOf) =>
-    askManager(topology, { datacenter }, context, secrets, async ({ place, asked }) => {
+    queryWithManagementToken(topology, { datacenter }, context, secrets, async ({ place, asked }) => {
       const { connection } = asked;
       const { signal } = new AbortController();
       const reach = {
@@ -177,19 +185,28 @@ async function settle(
         nodes: new Map(places.map((one) => [one.name, one])),
       };
       const apiWith = (token: string | (() => string)): ConsulApi =>
-        provenAgent(connection, asked, carried === null ? undefined : (secrets ?? undefined), token);
+        verifiedAgent(connection, asked, carried === null ? undefined : (secrets ?? undefined), token);
       let tokens: boolean | null = null;
       if (carried !== null) {
-        await refuseStranger(connection, null, secrets);
+        await refuseUnknownHost(connection, null, secrets);
         onPart(msg`Restoring this computer’s tokens`);
         const other = datacenter === primaryDatacenter(topology) && record?.cluster.id !== topology.id;
-        tokens = await restoreTokens(reach, apiWith, needManagement(topology, secrets), carried, other);
+        tokens = await restoreTokens(
+          reach,
+          apiWith,
+          requireManagementToken(topology, secrets),
+          carried,
+          other,
+        );
       }
       onPart(msg`Registering the agents again`);
-      await persistently(reach, () => freeNames(apiWith(WRITE_TOKEN), ids, place));
-      await persistently(reach, async () => {
-        const members = await askAgent(topology, { datacenter }, reading(context, secrets), ({ api }) =>
-          api.members(),
+      await retryUntilReady(reach, () => releaseNodeNames(apiWith(WRITE_TOKEN), ids, place));
+      await retryUntilReady(reach, async () => {
+        const members = await queryAgent(
+          topology,
+          { datacenter },
+          withReadToken(context, secrets),
+          ({ api }) => api.members(),
         );
         await removeFormerNodes(apiWith(WRITE_TOKEN), members, place);
       });
@@ -208,7 +225,7 @@ async function settle(
         const services = Object.keys((await reader.catalogServices(undefined, place)).value).sort();
         return { tokens, notes, found: { services, keys: await reader.countKeys(place) } };
       } catch (error) {
-        return { tokens, notes: [...notes, msg`Could not count the keys: ${inWords(error)}`], found: null };
+        return { tokens, notes: [...notes, msg`Could not count the keys: ${errorText(error)}`], found: null };
       }
     }),
   );
@@ -239,7 +256,7 @@ export async function restoreSnapshot(
     const before = await saveSnapshot(topology, { datacenter, out, keys }, context, secrets);
     onPart(msg`Restoring`);
     const whole = { connector: context.connector };
-    const failure = await askManager(
+    const failure = await queryWithManagementToken(
       topology,
       { datacenter, node: to?.node },
       whole,
@@ -247,7 +264,7 @@ export async function restoreSnapshot(
       async ({ api, place, asked }) => {
         // Verify the recipient even without ACLs: the archive contains all keys.
         const { connection, container } = asked;
-        await refuseStranger(connection, to, secrets);
+        await refuseUnknownHost(connection, to, secrets);
         stopIfAborted(context);
         onSend?.(before);
         const proven = topology.secure.acl
@@ -267,7 +284,7 @@ export async function restoreSnapshot(
     } catch (cause) {
       throw new RaftyardError(
         cause instanceof RaftyardError ? cause.code : 'internal',
-        msg`the snapshot is restored, but the cluster is not ready yet: ${inWords(cause)}`,
+        msg`the snapshot is restored, but the cluster is not ready yet: ${errorText(cause)}`,
         {
           cause,
           hint: msg`Apply the document to repair tokens and node IDs, or to see what repairs them${suggest('apply')}.`,

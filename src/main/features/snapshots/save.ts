@@ -6,15 +6,15 @@ import { serialiseTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { acceptedManagement } from '../../cluster/acl/outdated.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import { reading } from '../../cluster/secrets/tokens.js';
+import { withReadToken } from '../../cluster/secrets/tokens.js';
 import { agentsOf } from '../../cluster/sessions/answers.js';
-import { askAgent, datacenterOf } from '../../cluster/sessions/chosen-agent.js';
-import { askManager, needManagement } from '../../cluster/sessions/manager.js';
-import { placesOf } from '../../cluster/sessions/servers.js';
+import { queryWithManagementToken, requireManagementToken } from '../../cluster/sessions/management.js';
+import { datacenterOf, queryAgent } from '../../cluster/sessions/query-agent.js';
+import { nodeLocations } from '../../cluster/sessions/servers.js';
 import type { HostContext } from '../../host/with-host.js';
 import { keepSnapshot, newSnapshotPath, type SnapshotKeys } from './store/index.js';
 
-export interface SnapshotWish {
+export interface SnapshotRequest {
   /** Default: the document's first. */
   readonly datacenter?: string | undefined;
   /** Read from the most up-to-date server, without a leader. */
@@ -30,7 +30,7 @@ export interface SnapshotWish {
 }
 
 /** Returns the keys that encrypt for the cluster's recovery kit. @throws RaftyardError secrets-needed if there are none */
-export function needKit({ name }: Topology, keys: SnapshotKeys | undefined): SnapshotKeys {
+export function requireKit({ name }: Topology, keys: SnapshotKeys | undefined): SnapshotKeys {
   if (keys?.seal !== undefined) return keys;
   throw new RaftyardError('secrets-needed', msg`this computer has no recovery kit for ${name}`, {
     hint: msg`Create a recovery kit${suggest('make-kit')}, or restore one on this computer${suggest('restore-kit')}.`,
@@ -43,12 +43,12 @@ async function furthestServer(
   datacenter: string,
   context: HostContext,
 ): Promise<string | undefined> {
-  const servers = placesOf(topology).filter(
+  const servers = nodeLocations(topology).filter(
     (place) => place.role === 'server' && place.datacenter === datacenter,
   );
   const found = await Promise.all(
     servers.map(({ name }) =>
-      askAgent(topology, { node: name }, context, async ({ api }) => ({
+      queryAgent(topology, { node: name }, context, async ({ api }) => ({
         name,
         index: (await api.self()).raft?.appliedIndex ?? 0,
       })).catch(() => null),
@@ -63,43 +63,49 @@ async function furthestServer(
  */
 export async function saveSnapshot(
   topology: Topology,
-  { datacenter: wanted, stale = false, out, encrypt = false, keys, document = topology }: SnapshotWish,
+  { datacenter: wanted, stale = false, out, encrypt = false, keys, document = topology }: SnapshotRequest,
   context: HostContext,
   secrets: ClusterSecrets | undefined | null,
 ): Promise<SavedSnapshot> {
   const datacenter = datacenterOf(topology, wanted);
-  const seal = encrypt ? needKit(topology, keys).seal : undefined;
-  if (topology.secure.acl) needManagement(topology, secrets);
+  const seal = encrypt ? requireKit(topology, keys).seal : undefined;
+  if (topology.secure.acl) requireManagementToken(topology, secrets);
   // Check the token first: with an outdated store, other requests fail with unclear errors. Without a leader, it cannot be checked.
   const management = topology.secure.acl
-    ? await askManager(topology, { datacenter }, context, secrets, async ({ api }) =>
+    ? await queryWithManagementToken(topology, { datacenter }, context, secrets, async ({ api }) =>
         (await api.leader()) === '' ? null : await acceptedManagement(api),
       )
     : null;
-  const asking = reading(context, secrets);
-  const { consul, nodes } = await askAgent(topology, { datacenter }, asking, ({ api }) => agentsOf(api));
+  const asking = withReadToken(context, secrets);
+  const { consul, nodes } = await queryAgent(topology, { datacenter }, asking, ({ api }) => agentsOf(api));
   const node = stale ? await furthestServer(topology, datacenter, asking) : undefined;
-  return await askManager(topology, { datacenter, node }, context, secrets, async ({ api, place }) => {
-    if (!stale && (await api.leader(place)) === '')
-      throw new RaftyardError('consul-api', msg`the servers of ${datacenter} have no leader`, {
-        hint: msg`Without a leader, you can save the state of a single server: raftyard snapshot save --stale.`,
+  return await queryWithManagementToken(
+    topology,
+    { datacenter, node },
+    context,
+    secrets,
+    async ({ api, place }) => {
+      if (!stale && (await api.leader(place)) === '')
+        throw new RaftyardError('consul-api', msg`the servers of ${datacenter} have no leader`, {
+          hint: msg`Without a leader, you can save the state of a single server: raftyard snapshot save --stale.`,
+        });
+      const record = {
+        cluster: { id: topology.id, name: topology.name },
+        datacenter,
+        takenAt: new Date().toISOString(),
+        consul,
+        stale,
+        nodes,
+        ...(management === null ? {} : { managementToken: management }),
+        ...(keys === undefined ? {} : { keys: keys.names }),
+        document: serialiseTopology(document),
+      };
+      const content = await api.snapshot({ stale, ...(place === undefined ? {} : { from: place }) });
+      return await keepSnapshot(out ?? newSnapshotPath(record, encrypt), content, record, {
+        kit: keys?.kit,
+        seal,
+        signal: context.signal,
       });
-    const record = {
-      cluster: { id: topology.id, name: topology.name },
-      datacenter,
-      takenAt: new Date().toISOString(),
-      consul,
-      stale,
-      nodes,
-      ...(management === null ? {} : { managementToken: management }),
-      ...(keys === undefined ? {} : { keys: keys.names }),
-      document: serialiseTopology(document),
-    };
-    const content = await api.snapshot({ stale, ...(place === undefined ? {} : { from: place }) });
-    return await keepSnapshot(out ?? newSnapshotPath(record, encrypt), content, record, {
-      kit: keys?.kit,
-      seal,
-      signal: context.signal,
-    });
-  });
+    },
+  );
 }

@@ -7,8 +7,8 @@ import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type Action, type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { must } from '../../cluster/apply/steps/files.js';
-import { inWords } from '../../cluster/sessions/servers.js';
+import { runAsRoot } from '../../cluster/apply/steps/files.js';
+import { errorText } from '../../cluster/sessions/servers.js';
 import { saveSnapshot } from './save.js';
 import { newSnapshotPath } from './store/index.js';
 
@@ -56,7 +56,7 @@ export async function saveRunSnapshot(
     stopIfCancelled(context);
     throw new RaftyardError(
       error instanceof RaftyardError ? error.code : 'internal',
-      msg`no snapshot of ${datacenter} could be saved, so no agent was stopped: ${inWords(error)}`,
+      msg`no snapshot of ${datacenter} could be saved, so no agent was stopped: ${errorText(error)}`,
       {
         host: connection.host.name,
         hint:
@@ -82,16 +82,16 @@ export async function setSnapshotTimer(
   const { connection } = context;
   const timer = `${unit}.timer`;
   if (on) {
-    await must(connection, ['systemctl', 'daemon-reload']);
-    await must(connection, ['systemctl', 'enable', timer]);
+    await runAsRoot(connection, ['systemctl', 'daemon-reload']);
+    await runAsRoot(connection, ['systemctl', 'enable', timer]);
     // Restart it, or a running timer would keep its old schedule.
-    await must(connection, ['systemctl', 'restart', timer]);
+    await runAsRoot(connection, ['systemctl', 'restart', timer]);
     return 'done';
   }
   // Without its unit file, an interrupted removal has already stopped it.
   const { code } = await connection.exec(['systemctl', 'cat', timer], { root: true });
-  if (code === 0) await must(connection, ['systemctl', 'disable', '--now', timer]);
-  if (folder !== undefined) await must(connection, ['sh', '-c', REMOVE_ARCHIVES, 'sh', folder]);
+  if (code === 0) await runAsRoot(connection, ['systemctl', 'disable', '--now', timer]);
+  if (folder !== undefined) await runAsRoot(connection, ['sh', '-c', REMOVE_ARCHIVES, 'sh', folder]);
   if (revoke === undefined) return 'done';
   // An already revoked token is rejected, which must not block destroying the cluster.
   const revoked = await connection.exec(['sh', '-c', revoke], { root: true });

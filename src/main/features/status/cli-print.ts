@@ -1,8 +1,8 @@
 /** Formats the status of a cluster as a table. Consul's own terms (server, voter, leader, alive) are not translated. */
 
 import type { LiveProblem } from '../../../shared/live/index.js';
-import { causeOf, dateText, folded, msg, type Text } from '../../../shared/text/index.js';
-import { alikeLines } from '../../cli/print/plan.js';
+import { causeOf, dateText, groupSimilar, msg, type Text } from '../../../shared/text/index.js';
+import { similarLines } from '../../cli/print/plan.js';
 import { type Style, table } from '../../cli/print/style.js';
 import type { ClusterStatus, NodeStatus } from '../../cluster/types.js';
 
@@ -64,12 +64,12 @@ export function statusLines(raw: ClusterStatus, style: Style): string[] {
   }
   const list = (title: string, found: readonly LiveProblem[]): void => {
     if (found.length > 0) lines.push('');
-    for (const [first, ...others] of folded(found, causeOf)) {
+    for (const [first, ...others] of groupSimilar(found, causeOf)) {
       const { message, hint } = say(first);
       lines.push(
         `${title} ${message}`,
         ...(hint === undefined ? [] : [`    ${hint}`]),
-        ...alikeLines(others, style),
+        ...similarLines(others, style),
       );
     }
   };

@@ -3,7 +3,7 @@
 import type { AutopilotValues } from '../../../shared/consul/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { AskOptions, ClusterOperations, ClusterStatus, UseCaseContext } from '../../cluster/index.js';
-import { askAgent } from '../../cluster/sessions/chosen-agent.js';
+import { queryAgent } from '../../cluster/sessions/query-agent.js';
 import { status } from './read.js';
 
 /** Returns the cluster's status as reported by Consul. @throws RaftyardError cancelled, secrets-needed */
@@ -25,7 +25,7 @@ export function readAutopilot(
   options: AskOptions,
 ): Promise<AutopilotValues> {
   const read = (context: UseCaseContext) =>
-    askAgent(
+    queryAgent(
       topology,
       { datacenter },
       context,

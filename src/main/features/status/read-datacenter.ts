@@ -3,7 +3,7 @@ import type { DatacenterReading } from '../../../shared/ipc/types.js';
 import { servicesOf } from '../../../shared/live/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { readServices, toCheck } from '../../cluster/sessions/answers.js';
-import { askAgent, otherDatacenter, pathTo } from '../../cluster/sessions/chosen-agent.js';
+import { otherDatacenter, pathTo, queryAgent } from '../../cluster/sessions/query-agent.js';
 import type { HostContext } from '../../host/with-host.js';
 
 /**
@@ -18,7 +18,7 @@ export async function readDatacenter(
   through: string,
   context: HostContext,
 ): Promise<DatacenterReading> {
-  return await askAgent(topology, { node: through }, context, async (asked) => {
+  return await queryAgent(topology, { node: through }, context, async (asked) => {
     const { api } = asked;
     const from = otherDatacenter(asked, datacenter);
     const [catalog, found, path] = await Promise.all([

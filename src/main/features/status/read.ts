@@ -3,22 +3,22 @@
 import type { LogCause } from '../../../shared/consul/index.js';
 import { toEnvelope } from '../../../shared/errors.js';
 import {
-  buildSnapshot,
-  type ClusterSeen,
+  buildLiveState,
   type ClusterStatus,
-  type DatacenterSeen,
-  type InstanceSeen,
+  emptyObservation,
   type LiveProblem,
-  type LiveSnapshot,
-  type MemberSeen,
-  nothingSeen,
+  type LiveState,
+  type ObservedCluster,
+  type ObservedDatacenter,
+  type ObservedInstance,
+  type ObservedMember,
   problem,
   type ServerView,
-  sawLeader,
-  sawMembers,
-  sawSilence,
   statusOf,
   type WanView,
+  withLeader,
+  withMemberList,
+  withNoAnswer,
 } from '../../../shared/live/index.js';
 import { msg, suggest, type Text } from '../../../shared/text/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
@@ -27,9 +27,15 @@ import { toCheck, toMember, toRaft, toWan } from '../../cluster/sessions/answers
 import { containersOn } from '../../cluster/sessions/host-faults.js';
 import type { WithSecrets } from '../../cluster/sessions/identities.js';
 import { causesOf } from '../../cluster/sessions/last-log-lines.js';
-import { agentApi, type NodePlace, placesOf, plannedOf, viewOf } from '../../cluster/sessions/servers.js';
+import {
+  agentApi,
+  type NodeLocation,
+  nodeLocations,
+  plannedCluster,
+  viewOf,
+} from '../../cluster/sessions/servers.js';
 import { usabilityProblems } from '../../cluster/sessions/usability.js';
-import { foundBy, lastSaved, signsOf } from '../../cluster/sessions/warnings.js';
+import { hostAndAgentProblems, lastSaved, readHostHealth } from '../../cluster/sessions/warnings.js';
 import { type AutopilotHealth, type ConsulApi, Unreadable } from '../../consul/client.js';
 import { presentedCertificate, securityOf } from '../../consul/security.js';
 import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
@@ -38,8 +44,8 @@ import { containerOf } from '../watch/containers.js';
 
 /** Returns the cluster's status from every agent, queried over SSH. Unreachable hosts are reported in the status and never throw. */
 export async function status(topology: Topology, context: HostContext & WithSecrets): Promise<ClusterStatus> {
-  const { snapshot, datacenters } = await lookOnce(topology, context);
-  return statusOf(snapshot, datacenters);
+  const { liveState, datacenters } = await readClusterState(topology, context);
+  return statusOf(liveState, datacenters);
 }
 
 /**
@@ -47,88 +53,88 @@ export async function status(topology: Topology, context: HostContext & WithSecr
  * @returns `savedAt`: time of the latest snapshot on a reachable host or on this computer; `unchecked`: datacenters whose checks were not
  * read
  */
-export async function lookOnce(
+export async function readClusterState(
   topology: Topology,
   context: HostContext & WithSecrets,
 ): Promise<{
-  readonly snapshot: LiveSnapshot;
-  readonly datacenters: readonly DatacenterSeen[];
+  readonly liveState: LiveState;
+  readonly datacenters: readonly ObservedDatacenter[];
   readonly savedAt: string | undefined;
   readonly unchecked: readonly string[];
 }> {
-  const planned = plannedOf(topology);
-  const nothing = nothingSeen(planned, Date.now());
+  const planned = plannedCluster(topology);
+  const nothing = emptyObservation(planned, Date.now());
   return await withHosts(topology.hosts, context, async (connect) => {
-    const signs = topology.hosts.map(({ name }) =>
+    const hostHealth = topology.hosts.map(({ name }) =>
       connect(name)
-        .then((connection) => signsOf(name, connection, topology))
+        .then((connection) => readHostHealth(name, connection, topology))
         .then((one) => [one])
         // An unreachable host has no warnings; its servers are reported as not responding.
         .catch(() => []),
     );
     const saved = listSnapshots(topology.id).catch(() => []);
-    const looks = await Promise.all(
+    const reports = await Promise.all(
       nothing.datacenters.map((seen) => {
-        const places = placesOf(topology).filter(({ datacenter }) => datacenter === seen.name);
-        return lookAt(seen, places, topology, connect);
+        const places = nodeLocations(topology).filter(({ datacenter }) => datacenter === seen.name);
+        return readDatacenterState(seen, places, topology, connect);
       }),
     );
-    const [ofHosts, here] = [(await Promise.all(signs)).flat(), await saved];
-    const datacenters = looks.map((look) => look.seen);
+    const [ofHosts, here] = [(await Promise.all(hostHealth)).flat(), await saved];
+    const datacenters = reports.map((report) => report.seen);
     const unusable = await usabilityProblems(topology, {
       ...context,
       datacenters,
-      signs: ofHosts,
+      hostHealth: ofHosts,
       on: async (host, work) => await work(await connect(host), context.signal),
     });
-    const seen: ClusterSeen = {
+    const seen: ObservedCluster = {
       ...nothing,
       datacenters,
-      wanViews: looks.flatMap(({ wan }) => wan),
-      causes: Object.fromEntries(looks.flatMap(({ causes }) => causes)),
+      wanViews: reports.flatMap(({ wan }) => wan),
+      causes: Object.fromEntries(reports.flatMap(({ causes }) => causes)),
       found: [
-        ...looks.flatMap(({ unreadable }) => unreadable),
+        ...reports.flatMap(({ unreadable }) => unreadable),
         ...unusable,
-        ...foundBy(topology, ofHosts, looks, here),
+        ...hostAndAgentProblems(topology, ofHosts, reports, here),
       ],
     };
     return {
-      snapshot: buildSnapshot(planned, seen, null, Date.now()),
+      liveState: buildLiveState(planned, seen, null, Date.now()),
       datacenters,
       savedAt: lastSaved(ofHosts, here),
-      unchecked: looks.flatMap((look) => (look.hasChecks ? [] : look.seen.name)),
+      unchecked: reports.flatMap((report) => (report.hasChecks ? [] : report.seen.name)),
     };
   });
 }
 
 /** A server that answered. */
-interface Teller {
-  readonly node: NodePlace;
+interface RespondingServer {
+  readonly node: NodeLocation;
   readonly api: ConsulApi;
 }
 
 /** Records an unreadable response; returns false for any other error. */
-type Tell = (node: string, error: unknown) => boolean;
+type ErrorHandler = (node: string, error: unknown) => boolean;
 
 /** Returns the first successful result of the servers; null if all fail. */
 async function first<T>(
-  tellers: readonly Teller[],
-  ask: (teller: Teller) => Promise<T>,
-  tell?: (node: string, error: unknown) => void,
+  responding: readonly RespondingServer[],
+  ask: (server: RespondingServer) => Promise<T>,
+  onError?: (node: string, error: unknown) => void,
 ): Promise<T | null> {
-  for (const teller of tellers)
+  for (const server of responding)
     try {
-      return await ask(teller);
+      return await ask(server);
     } catch (error) {
       // Try the next server.
-      tell?.(teller.node.name, error);
+      onError?.(server.node.name, error);
     }
   return null;
 }
 
 /** Responses of a datacenter's agents. */
-interface Look {
-  readonly seen: DatacenterSeen;
+interface DatacenterReport {
+  readonly seen: ObservedDatacenter;
   readonly hasChecks: boolean;
   readonly wan: readonly WanView[];
   readonly health: AutopilotHealth | null;
@@ -138,14 +144,14 @@ interface Look {
   readonly unreadable: readonly LiveProblem[];
 }
 
-async function lookAt(
-  nothing: DatacenterSeen,
-  places: readonly NodePlace[],
+async function readDatacenterState(
+  nothing: ObservedDatacenter,
+  places: readonly NodeLocation[],
   topology: Topology,
   connect: ConnectionOf,
-): Promise<Look> {
+): Promise<DatacenterReport> {
   const unreadable: LiveProblem[] = [];
-  const tell: Tell = (node, error) => {
+  const onError: ErrorHandler = (node, error) => {
     if (!(error instanceof Unreadable)) return false;
     unreadable.push(problem('unreadable', { datacenter: nothing.name, node }, msg`${node}: ${error.text}`));
     return true;
@@ -155,40 +161,46 @@ async function lookAt(
   );
   const lost = asked.filter(({ leader }) => leader === '');
   // Servers with a leader come first, because they can answer more queries.
-  const tellers = asked
+  const responding = asked
     .flatMap(({ api, node, leader }) => (api === undefined ? [] : [{ api, node, leader }]))
     .sort((a, b) => Number(b.leader !== '') - Number(a.leader !== ''));
   // Each server answers from its own copy of the catalog, and a follower's can be behind.
-  const leads = ({ node, leader }: (typeof tellers)[number]): boolean => addressOf(leader) === node.address;
-  const newestFirst = tellers.toSorted((a, b) => Number(leads(b)) - Number(leads(a)));
+  const leads = ({ node, leader }: (typeof responding)[number]): boolean =>
+    addressOf(leader) === node.address;
+  const newestFirst = responding.toSorted((a, b) => Number(leads(b)) - Number(leads(a)));
   const errors: { checks?: Text; services?: Text } = {};
   const noteError = (of: keyof typeof errors) => (_node: string, error: unknown) => {
     errors[of] = toEnvelope(error).message;
   };
-  const [causes, knowing, wan, checks, selves, silentClients, health] = await Promise.all([
+  const [causes, membership, wan, checks, selves, silentClients, health] = await Promise.all([
     causesOf(
       lost.map(({ node, problem: why }) => ({ node, answers: why === undefined })),
       connect,
     ),
-    first(tellers, (teller) => membersAndRaft(teller, tell), tell),
-    first(tellers, async ({ api }) => toWan(nothing.name, await api.members({ wan: true }))),
+    first(responding, (server) => membersAndRaft(server, onError), onError),
+    first(responding, async ({ api }) => toWan(nothing.name, await api.members({ wan: true }))),
     first(newestFirst, async ({ api }) => (await api.checks()).value.map(toCheck), noteError('checks')),
-    Promise.all(tellers.map((teller) => selfOf(teller, connect, tell))),
-    clientsInSilence(places, connect, tell),
-    first(tellers, ({ api }) => api.autopilotHealth()),
+    Promise.all(responding.map((server) => selfOf(server, connect, onError))),
+    unresponsiveClients(places, connect, onError),
+    first(responding, ({ api }) => api.autopilotHealth()),
   ]);
   const servers = nothing.servers.map((view): ServerView => {
     const { api, leader = '', problem: why = '' } = asked.find(({ node }) => node.name === view.node) ?? {};
-    if (api === undefined) return sawSilence(view, why);
-    const told = { ...sawLeader(view, leader, Date.now()), ...selves.find(({ node }) => node === view.node) };
-    if (knowing === null || knowing.node !== view.node) return told;
-    const { members, raft } = knowing;
+    if (api === undefined) return withNoAnswer(view, why);
+    const updated = {
+      ...withLeader(view, leader, Date.now()),
+      ...selves.find(({ node }) => node === view.node),
+    };
+    if (membership === null || membership.node !== view.node) return updated;
+    const { members, raft } = membership;
     // An agent is always a member itself: an empty list means that ACLs deny access without a token.
     return members.length === 0
-      ? { ...told, locked: true }
-      : { ...sawMembers(told, members, Date.now()), raft };
+      ? { ...updated, locked: true }
+      : { ...withMemberList(updated, members, Date.now()), raft };
   });
-  const alive = new Set(knowing?.members.filter(({ status: is }) => is === 'alive').map(({ name }) => name));
+  const alive = new Set(
+    membership?.members.filter(({ status: is }) => is === 'alive').map(({ name }) => name),
+  );
   const nodes = topology.datacenters.find(({ name }) => name === nothing.name)?.nodes ?? [];
   const declared = nodes.filter(({ name, services = [] }) => alive.has(name) && services.length > 0);
   const silent = places.filter(
@@ -202,7 +214,7 @@ async function lookAt(
     seen: {
       ...nothing,
       servers,
-      readingFrom: tellers[0]?.node.name ?? null,
+      readingFrom: responding[0]?.node.name ?? null,
       checks: checks ?? [],
       checksError: checks === null ? errors.checks : undefined,
       instances,
@@ -220,9 +232,9 @@ async function lookAt(
 /** Returns the cause for an unresponsive agent whose container does not exist; nothing if it exists, or if Docker cannot be queried. */
 async function missingContainer(
   { id }: Topology,
-  node: NodePlace,
+  node: NodeLocation,
   connect: ConnectionOf,
-): Promise<Look['causes']> {
+): Promise<DatacenterReport['causes']> {
   const isMissing = await connect(node.host)
     .then(containersOn)
     .then((listed) => containerOf(listed, id, node) === undefined)
@@ -240,16 +252,19 @@ async function missingContainer(
   ];
 }
 
-interface Knowing {
+interface MembersAndRaft {
   readonly node: string;
-  readonly members: readonly MemberSeen[];
+  readonly members: readonly ObservedMember[];
   readonly raft: ServerView['raft'];
 }
 
-async function membersAndRaft({ node, api }: Teller, tell: Tell): Promise<Knowing> {
+async function membersAndRaft(
+  { node, api }: RespondingServer,
+  onError: ErrorHandler,
+): Promise<MembersAndRaft> {
   const members = (await api.members()).map(toMember);
   const raft = await api.raftConfiguration().then(toRaft, (error: unknown) => {
-    tell(node.name, error);
+    onError(node.name, error);
     return undefined;
   });
   return { node: node.name, members, raft };
@@ -257,9 +272,9 @@ async function membersAndRaft({ node, api }: Teller, tell: Tell): Promise<Knowin
 
 /** Returns a server's self-reported state. */
 async function selfOf(
-  { node, api }: Teller,
+  { node, api }: RespondingServer,
   connect: ConnectionOf,
-  tell: Tell,
+  onError: ErrorHandler,
 ): Promise<Pick<ServerView, 'node' | 'security' | 'id' | 'datacenter'>> {
   try {
     const self = await api.self();
@@ -272,16 +287,16 @@ async function selfOf(
       datacenter: self.datacenter,
     };
   } catch (error) {
-    tell(node.name, error);
+    onError(node.name, error);
     return { node: node.name, security: null };
   }
 }
 
 /** Returns the names of clients whose agents do not answer. */
-async function clientsInSilence(
-  places: readonly NodePlace[],
+async function unresponsiveClients(
+  places: readonly NodeLocation[],
   connect: ConnectionOf,
-  tell: Tell,
+  onError: ErrorHandler,
 ): Promise<readonly string[]> {
   const silent = await Promise.all(
     places
@@ -291,7 +306,7 @@ async function clientsInSilence(
           await agentApi(await connect(host), container).self();
           return [];
         } catch (error) {
-          return tell(name, error) ? [] : [name];
+          return onError(name, error) ? [] : [name];
         }
       }),
   );
@@ -299,7 +314,7 @@ async function clientsInSilence(
 }
 
 /** Returns the services that the catalog has of these nodes. */
-async function instancesOn(nodes: readonly Node[], api: ConsulApi): Promise<readonly InstanceSeen[]> {
+async function instancesOn(nodes: readonly Node[], api: ConsulApi): Promise<readonly ObservedInstance[]> {
   const found = await Promise.all(
     nodes.map(async ({ name: node }) =>
       (await api.registeredServices(node)).map(({ name, ...service }) => ({

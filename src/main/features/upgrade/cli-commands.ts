@@ -8,7 +8,7 @@ import { declined, type ExecuteOptions, RESULT_CODES, runChange } from '../../cl
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import { writeTopologyFile } from '../../store/topology-file.js';
-import { wayLines } from './cli-print.js';
+import { upgradePathLines } from './cli-print.js';
 import { findUpgradePath, listUpgradeTasks, verifyUpgrade } from './operations.js';
 
 export interface UpgradeOptions extends ExecuteOptions, VaultOptions {
@@ -34,7 +34,7 @@ const terminalUi = (app: App, file: string, options: UpgradeOptions): UpgradeUi 
           {
             change: { kind, options: {} },
             question: msg`Fetch the images?`,
-            comesToNothing: ({ changes, applicable }) => applicable && changes === 0,
+            hasNothingToDo: ({ changes, applicable }) => applicable && changes === 0,
           },
         )
       : runChange(app, topology, options, {
@@ -47,21 +47,21 @@ const terminalUi = (app: App, file: string, options: UpgradeOptions): UpgradeUi 
   verify: async (version) => {
     const topology = await loadTopology(file);
     await verifyUpgrade(await app.cluster(), topology, version, app.signal);
-    app.tell(msg`${topology.name} now runs Consul ${version}, and ${file} is up to date.`);
+    app.notify(msg`${topology.name} now runs Consul ${version}, and ${file} is up to date.`);
   },
 });
 
 /** Shows the upgrade path, asks for confirmation, and runs the upgrade. */
 export async function upgrade(app: App, file: string, options: UpgradeOptions): Promise<number> {
   const only = options.plan === true;
-  if (!only) app.needAnswer(options.yes, 'upgrade');
+  if (!only) app.requireConfirmable(options.yes, 'upgrade');
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
   const { signal } = app;
-  const path = await findUpgradePath(cluster, topology, options.to, signal, (way) => {
-    if (app.json && only) app.result<'upgrade'>(way);
-    else if (app.json) app.event({ type: 'upgrade', way });
-    else for (const line of wayLines(way, topology.name, app.style)) app.out.line(line);
+  const path = await findUpgradePath(cluster, topology, options.to, signal, (upgradePath) => {
+    if (app.json && only) app.result<'upgrade'>(upgradePath);
+    else if (app.json) app.event({ type: 'upgrade', way: upgradePath });
+    else for (const line of upgradePathLines(upgradePath, topology.name, app.style)) app.out.line(line);
   });
   if (only || path.stops.length === 0) return EXIT.good;
   const tasks = await listUpgradeTasks(cluster, topology, path, {

@@ -3,17 +3,17 @@ import {
   type ClusterWay,
   lastUpgradeText,
   leftOutText,
-  NO_WAY_BACK,
+  NO_DOWNGRADE,
   UPGRADE_ORDER,
 } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Style } from '../../cli/print/style.js';
 
 /** Returns the versions with their changes, the skipped hosts, and a warning that the upgrade cannot be undone. */
-export function wayLines(way: ClusterWay, cluster: string, style: Style): string[] {
-  const { from, to, stops, last } = way;
+export function upgradePathLines(upgradePath: ClusterWay, cluster: string, style: Style): string[] {
+  const { from, to, stops, last } = upgradePath;
   const { say } = style;
-  const leftOut = leftOutText(way);
+  const leftOut = leftOutText(upgradePath);
   if (stops.length === 0) return [say(msg`${cluster} already runs Consul ${to}.`)];
   return [
     say(msg`${cluster}: from Consul ${from} to ${to}`),
@@ -26,6 +26,6 @@ export function wayLines(way: ClusterWay, cluster: string, style: Style): string
     say(UPGRADE_ORDER),
     ...(last === undefined ? [] : [say(lastUpgradeText(last))]),
     ...(leftOut === null ? [] : [style('yellow', leftOut)]),
-    style('yellow', NO_WAY_BACK),
+    style('yellow', NO_DOWNGRADE),
   ];
 }

@@ -1,7 +1,7 @@
 /** Request handlers for upgrades. */
 
 import type { ClusterOperations } from '../../cluster/index.js';
-import { topologyOf } from '../../ipc/topology-of.js';
+import { topologyOf } from '../../cluster/topology-of.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { findUpgradePath, listUpgradeTasks } from './operations.js';
@@ -12,8 +12,11 @@ export function upgradeHandlers(cluster: ClusterOperations, tasks: Tasks) {
     'cluster:upgrade': ({ task, text, version }) =>
       tasks.run(task, async (signal) => {
         const topology = topologyOf(text);
-        const way = await findUpgradePath(cluster, topology, version, signal);
-        return { way, tasks: await listUpgradeTasks(cluster, topology, way, { signal }) };
+        const upgradePath = await findUpgradePath(cluster, topology, version, signal);
+        return {
+          way: upgradePath,
+          tasks: await listUpgradeTasks(cluster, topology, upgradePath, { signal }),
+        };
       }),
   } satisfies SomeHandlers;
 }

@@ -3,15 +3,15 @@
 import {
   behind,
   type ClusterWay,
+  planUpgradePath,
   runningVersions,
   type UpgradeTask,
-  upgradeWay,
 } from '../../../shared/plan/index.js';
 import { lastUpgrade, mergedRuns } from '../../../shared/run/history.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type ChangeOptions, type ClusterOperations, Journal } from '../../cluster/index.js';
 import { pinConsul } from '../images/operations.js';
-import { legacyTokens, proveUpgraded, refuseKept, tokensEnding, upgradeTasks } from './run.js';
+import { legacyTokens, refuseSkippedAgents, unsupportedTokens, upgradeTasks, verifyUpgraded } from './run.js';
 
 /**
  * Returns the upgrade path to a version of Consul. Changes nothing.
@@ -27,20 +27,20 @@ export async function findUpgradePath(
   onFound?: (path: ClusterWay) => void,
 ): Promise<ClusterWay> {
   // Without a token, agents do not report their version and would appear unreachable.
-  const secrets = await cluster.secrets.forAsking(topology);
-  const { facts } = await cluster.look(topology, signal);
+  const secrets = await cluster.secrets.forQueries(topology);
+  const { facts } = await cluster.preflight(topology, signal);
   const legacy = await cluster.connections.use(topology, signal, (context) =>
-    tokensEnding(topology, facts, () => legacyTokens(topology, context, secrets), version),
+    unsupportedTokens(topology, facts, () => legacyTokens(topology, context, secrets), version),
   );
-  const way = upgradeWay(topology, runningVersions(facts), version, legacy);
+  const upgradePath = planUpgradePath(topology, runningVersions(facts), version, legacy);
   const left = behind(topology, facts, version);
-  if (way.stops.length === 0) proveUpgraded(version, left);
+  if (upgradePath.stops.length === 0) verifyUpgraded(version, left);
   const onHosts = Object.values(facts).map((found) => (found.reachable && found.workdir.runs) || []);
   const here = new Journal(cluster.connections.journalDir, topology.id).runs();
   const last = lastUpgrade(mergedRuns([...onHosts, here]));
-  const path = { ...way, behind: left, ...(last === undefined ? {} : { last }) };
+  const path = { ...upgradePath, behind: left, ...(last === undefined ? {} : { last }) };
   onFound?.(path);
-  refuseKept(path);
+  refuseSkippedAgents(path);
   return path;
 }
 
@@ -65,5 +65,5 @@ export async function verifyUpgrade(
   version: string,
   signal: AbortSignal,
 ): Promise<void> {
-  proveUpgraded(version, behind(topology, (await cluster.look(topology, signal)).facts, version));
+  verifyUpgraded(version, behind(topology, (await cluster.preflight(topology, signal)).facts, version));
 }

@@ -6,16 +6,16 @@ import type {
   Behind,
   ClusterWay,
   LegacyTokens,
+  UpgradePath,
   UpgradeTask,
-  UpgradeWay,
 } from '../../../shared/plan/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { parseImage, versionNamed } from '../../../shared/values/index.js';
 import { endsLegacyTokens } from '../../../shared/versions/index.js';
 import type { KeptSecrets } from '../../cluster/secrets/change.js';
-import { askManager } from '../../cluster/sessions/manager.js';
-import { inWords } from '../../cluster/sessions/servers.js';
+import { queryWithManagementToken } from '../../cluster/sessions/management.js';
+import { errorText } from '../../cluster/sessions/servers.js';
 import type { HostContext } from '../../host/with-host.js';
 
 /** Returns the ACL tokens from before Consul 1.4, by description or ID. @throws RaftyardError secrets-needed, consul-api, and connection errors */
@@ -25,7 +25,9 @@ export async function legacyTokens(
   secrets: KeptSecrets,
 ): Promise<readonly string[]> {
   const datacenter = primaryDatacenter(topology);
-  const all = await askManager(topology, { datacenter }, context, secrets, ({ api }) => api.aclTokens());
+  const all = await queryWithManagementToken(topology, { datacenter }, context, secrets, ({ api }) =>
+    api.aclTokens(),
+  );
   return all
     .filter(({ legacy }) => legacy)
     .map(({ accessor, description }) => (description === '' ? accessor : `${description} (${accessor})`));
@@ -35,7 +37,7 @@ export async function legacyTokens(
  * Returns the legacy ACL tokens that the target version would not support, or why they are unknown; undefined if there can be none.
  * @param to version; absent: that of the document's image
  */
-export async function tokensEnding(
+export async function unsupportedTokens(
   topology: Topology,
   facts: Facts,
   ask: () => Promise<readonly string[]>,
@@ -50,7 +52,7 @@ export async function tokensEnding(
     return { tokens: await ask() };
   } catch (error) {
     if (error instanceof RaftyardError && error.code === 'cancelled') throw error;
-    return { problem: inWords(error) };
+    return { problem: errorText(error) };
   }
 }
 
@@ -63,7 +65,7 @@ function runs({ node, version, away }: Behind): Message {
  * Refuses an upgrade that would leave out agents, because their containers are not recreated.
  * @throws RaftyardError blocked
  */
-export function refuseKept({ behind }: ClusterWay): void {
+export function refuseSkippedAgents({ behind }: ClusterWay): void {
   const kept = behind.filter((agent) => agent.kept);
   if (kept.length === 0) return;
   throw new RaftyardError(
@@ -76,7 +78,7 @@ export function refuseKept({ behind }: ClusterWay): void {
 }
 
 /** Verifies that every agent reports the version. @throws RaftyardError conflict */
-export function proveUpgraded(to: string, behind: readonly Behind[]): void {
+export function verifyUpgraded(to: string, behind: readonly Behind[]): void {
   if (behind.length === 0) return;
   throw new RaftyardError('conflict', msg`not all agents run Consul ${to}: ${behind.map(runs)}`, {
     hint: msg`Restore these agents; then upgrade again.`,
@@ -92,20 +94,20 @@ export function proveUpgraded(to: string, behind: readonly Behind[]): void {
  */
 export async function upgradeTasks(
   topology: Topology,
-  way: UpgradeWay,
+  upgradePath: UpgradePath,
   imageArchive: string | undefined,
   pin: (topology: Topology) => Promise<string>,
 ): Promise<readonly UpgradeTask[]> {
-  if (imageArchive !== undefined && way.stops.length > 1)
+  if (imageArchive !== undefined && upgradePath.stops.length > 1)
     throw new RaftyardError(
       'usage',
-      msg`--image-archive has one image, and this upgrade needs ${way.stops.length}`,
+      msg`--image-archive has one image, and this upgrade needs ${upgradePath.stops.length}`,
       { hint: msg`Upgrade one version at a time, or load the images on the hosts first.` },
     );
   // Keep a pinned document pinned, to the registry's current digest for this version.
   const pinned = parseImage(topology.image).digest !== undefined;
   const stops: { readonly version: string; readonly image: string }[] = [];
-  for (const { version, image } of way.stops)
+  for (const { version, image } of upgradePath.stops)
     stops.push({ version, image: pinned ? await pin({ ...topology, image }) : image });
   return (['images', 'apply'] as const).flatMap((kind) => stops.map((stop) => ({ ...stop, kind })));
 }

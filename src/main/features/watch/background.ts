@@ -1,27 +1,33 @@
 /** Watches a cluster in the background: polls one server per datacenter, and checks all hosts only when needed. */
 import { toEnvelope } from '../../../shared/errors.js';
-import { type Alert, Alerts, type Glance, glanceOf, hasError } from '../../../shared/live/index.js';
+import {
+  type Alert,
+  Alerts,
+  type ClusterSummary,
+  hasError,
+  summariseCluster,
+} from '../../../shared/live/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import type { WithSecrets } from '../../cluster/sessions/identities.js';
 import type { HostConnector } from '../../host/types.js';
 import type { HostContext } from '../../host/with-host.js';
 import { pause, stopIfAborted } from '../../lib/wait.js';
-import { lookOnce } from '../status/read.js';
+import { readClusterState } from '../status/read.js';
 import { HostLink, REFUSALS } from './link.js';
 
-const PULSE_MS = 5000;
+const HEARTBEAT_MS = 5000;
 const REFUSED_MS = 60 * 60_000;
 /** Interval between full checks while the polled state is unchanged: disks, clocks and certificates change slowly. */
-const LOOK_MS = { healthy: 10 * 60_000, unhealthy: 60_000 };
+const FULL_CHECK_MS = { healthy: 10 * 60_000, unhealthy: 60_000 };
 /** A full check logs in to every host, so a flapping health check in a large cluster must not trigger them back to back. */
 const REST_PER_HOST_MS = 500;
 
-export interface QuietOptions {
+export interface BackgroundWatchOptions {
   /** Alerts reported before this watch; default: none. */
   readonly alerts?: Alerts;
   /** Called after each full check of the hosts. */
-  readonly onGlance?: (glance: Glance) => void;
+  readonly onSummary?: (summary: ClusterSummary) => void;
 }
 
 /** Does not retry a host for an hour after it refused the login, to avoid getting this computer banned. */
@@ -43,7 +49,7 @@ function withoutRetries(connector: HostConnector): HostConnector {
 }
 
 /** Polls one server of a datacenter for early signs of change, failing over to the next one. */
-class Pulse {
+class Heartbeat {
   #link: HostLink | undefined;
   #turn = 0;
 
@@ -64,7 +70,7 @@ class Pulse {
       onProblem: ignore,
     });
     try {
-      return await this.#link.ask(server.node.container, PULSE_MS, signal, async (api) =>
+      return await this.#link.ask(server.node.container, HEARTBEAT_MS, signal, async (api) =>
         [
           await api.leader(),
           ...(await api.members()).map(({ name, status }) => `${name} ${status}`),
@@ -99,47 +105,47 @@ export async function watchAlerts(
   topology: Topology,
   context: HostContext & WithSecrets,
   onAlert: (alert: Alert) => void,
-  { alerts = new Alerts(), onGlance }: QuietOptions = {},
+  { alerts = new Alerts(), onSummary }: BackgroundWatchOptions = {},
 ): Promise<never> {
   const { signal = new AbortController().signal } = context;
   const connector = withoutRetries(context.connector);
   const servers = allNodes(topology).filter(({ node }) => node.role === 'server');
-  const pulses = topology.datacenters.map(
+  const heartbeats = topology.datacenters.map(
     ({ name }, _, all) =>
-      new Pulse(
+      new Heartbeat(
         servers.filter(({ datacenter }) => datacenter.name === name),
         connector,
         all.length > 1,
       ),
   );
-  let last = { pulse: '', at: Number.NEGATIVE_INFINITY, holdsMs: 0 };
+  let last = { heartbeat: '', at: Number.NEGATIVE_INFINITY, holdsMs: 0 };
   try {
-    for (; ; await pause(PULSE_MS, context)) {
-      const pulse = (await Promise.all(pulses.map((one) => one.take(signal)))).join('\n');
-      const hasCause = pulse !== last.pulse || alerts.unsettled;
+    for (; ; await pause(HEARTBEAT_MS, context)) {
+      const heartbeat = (await Promise.all(heartbeats.map((one) => one.take(signal)))).join('\n');
+      const hasCause = heartbeat !== last.heartbeat || alerts.unsettled;
       if (performance.now() - last.at < (hasCause ? topology.hosts.length * REST_PER_HOST_MS : last.holdsMs))
         continue;
       const {
-        snapshot: found,
+        liveState: found,
         savedAt,
         unchecked,
-      } = await lookOnce(topology, { ...context, connector, signal });
+      } = await readClusterState(topology, { ...context, connector, signal });
       // After an interruption hosts appear unreachable.
       stopIfAborted(context);
-      const unrefuted = alerts.told.filter(
+      const unrefuted = alerts.reported.filter(
         ({ code, datacenter }) => code === 'check-critical' && unchecked.includes(datacenter),
       );
-      const snapshot = { ...found, problems: [...found.problems, ...unrefuted] };
+      const liveState = { ...found, problems: [...found.problems, ...unrefuted] };
       last = {
-        pulse,
+        heartbeat,
         at: performance.now(),
-        holdsMs: LOOK_MS[hasError(snapshot.problems) ? 'unhealthy' : 'healthy'],
+        holdsMs: FULL_CHECK_MS[hasError(liveState.problems) ? 'unhealthy' : 'healthy'],
       };
-      const alert = alerts.next(snapshot, last.at);
-      onGlance?.(glanceOf(snapshot, savedAt));
+      const alert = alerts.next(liveState, last.at);
+      onSummary?.(summariseCluster(liveState, savedAt));
       if (alert !== null) onAlert(alert);
     }
   } finally {
-    for (const pulse of pulses) pulse.close();
+    for (const heartbeat of heartbeats) heartbeat.close();
   }
 }

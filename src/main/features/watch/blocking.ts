@@ -6,7 +6,7 @@ import { Poller } from './poller.js';
 /** Shorter than the timeout of curl inside the container. */
 const WAIT_MS = 25_000;
 /** Minimum pause, because queries return immediately in a busy cluster. */
-const LEAST_MS = 100;
+const MIN_MS = 100;
 /** Polling interval if the transport carries no index. */
 const WITHOUT_INDEX_MS = 2000;
 const ABSENT_MS = 60_000;
@@ -63,7 +63,7 @@ export function follow<T>(
     // The same index: the wait time ran out.
     if (answer.index !== asked) await onValue(answer.value, signal);
     index = nextIndex(asked, answer.index);
-    return index === undefined ? 0 : Math.max(LEAST_MS, least);
+    return index === undefined ? 0 : Math.max(MIN_MS, least);
   };
   return new Poller(
     async (signal) => {

@@ -28,7 +28,7 @@ interface Change extends Alert {
 
 const COMMAND_MS = 60_000;
 /** Systems limit the size of the environment; standard input has everything. */
-const MOST_SUMMARY = 4000;
+const MAX_SUMMARY = 4000;
 
 const linesOf = ({ cluster, healthy, began, ended }: Change, style: Style): string[] => [
   `${style.say(cluster)}: ${healthy ? style('green', msg`healthy`) : style('red', msg`unhealthy`)}`,
@@ -54,7 +54,7 @@ async function runCommand(app: App, command: string, change: Change): Promise<vo
         RAFTYARD_FILE: change.file,
         RAFTYARD_CLUSTER: change.cluster,
         RAFTYARD_HEALTHY: String(change.healthy),
-        RAFTYARD_SUMMARY: linesOf(change, styleIn(app.language, false)).join('\n').slice(0, MOST_SUMMARY),
+        RAFTYARD_SUMMARY: linesOf(change, styleIn(app.language, false)).join('\n').slice(0, MAX_SUMMARY),
       },
     });
     // The command need not read it.
@@ -77,12 +77,12 @@ export async function watch(
   );
   const cluster = await app.cluster();
   // One after the other, so that the vault's passphrase is asked for once.
-  for (const { topology } of documents) await cluster.secrets.forAsking(topology);
+  for (const { topology } of documents) await cluster.secrets.forQueries(topology);
   const over = new AbortController();
   const signal = AbortSignal.any([app.signal, over.signal]);
   setMaxListeners(0, signal);
   const commands = new PQueue({ concurrency: 1 });
-  const tell = (change: Change): void => {
+  const emit = (change: Change): void => {
     const [first, ...more] = linesOf(change, app.style);
     if (app.json) app.event(change);
     else
@@ -96,7 +96,7 @@ export async function watch(
       cluster,
       topology,
       (alert) =>
-        tell({ type: 'change', at: new Date().toISOString(), file, cluster: topology.name, ...alert }),
+        emit({ type: 'change', at: new Date().toISOString(), file, cluster: topology.name, ...alert }),
       signal,
     ),
   );

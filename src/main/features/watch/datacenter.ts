@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { DatacenterSeen, ServerView } from '../../../shared/live/index.js';
+import type { ObservedDatacenter, ServerView } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { addressOf, canonicalAddress } from '../../../shared/values/index.js';
 import { readFrom, type Update } from './reader.js';
@@ -22,8 +22,8 @@ const HURRY_FOR_MS = 15_000;
 const DETAILED_SERVERS = 2;
 
 export interface DatacenterHooks {
-  seen(): DatacenterSeen;
-  update(change: (datacenter: DatacenterSeen) => DatacenterSeen, material: boolean): void;
+  seen(): ObservedDatacenter;
+  update(change: (datacenter: ObservedDatacenter) => ObservedDatacenter, material: boolean): void;
   /** A server started or stopped answering. */
   reachabilityChanged(node: string): void;
 }
@@ -95,7 +95,7 @@ export class DatacenterWatch {
             }),
             material,
           ),
-        asked: (news) => this.#asked(server.node, news),
+        asked: (event) => this.#asked(server.node, event),
         interval: () => leaderPollMs(hooks.seen().servers, server.node, addresses, Date.now()),
       });
     });
@@ -127,11 +127,11 @@ export class DatacenterWatch {
     return view;
   }
 
-  #asked(node: string, news: boolean): void {
+  #asked(node: string, event: boolean): void {
     if (this.#signal.aborted) return;
     const { servers, readingFrom } = this.hooks.seen();
     const reader = chooseReader(servers, readingFrom, Date.now());
-    if (!news && reader === readingFrom) return;
+    if (!event && reader === readingFrom) return;
     this.hooks.reachabilityChanged(node);
     const detailed = servers
       .filter((view) => view.answering === true)

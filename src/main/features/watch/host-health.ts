@@ -1,12 +1,12 @@
 /** Polls hosts and autopilot for early warnings. */
 import { RaftyardError } from '../../../shared/errors.js';
 import { keyOf } from '../../../shared/live/alerts.js';
-import type { ClusterSeen, LiveProblem } from '../../../shared/live/index.js';
+import type { LiveProblem, ObservedCluster } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { WithSecrets } from '../../cluster/sessions/identities.js';
 import { usabilityProblems } from '../../cluster/sessions/usability.js';
-import { foundBy, signsOf } from '../../cluster/sessions/warnings.js';
+import { hostAndAgentProblems, readHostHealth } from '../../cluster/sessions/warnings.js';
 import { listSnapshots } from '../snapshots/store/index.js';
 import type { HostLink } from './link.js';
 import { Poller } from './poller.js';
@@ -19,16 +19,16 @@ const POLL_MS = 60_000;
 const RECHECK_MS = 15_000;
 const TIMEOUT_MS = 5_000;
 
-export interface SignsHooks extends WithSecrets {
+export interface HostHealthHooks extends WithSecrets {
   readonly links: readonly HostLink[];
-  seen(): ClusterSeen;
+  seen(): ObservedCluster;
   /** Returns the server that each datacenter is read from. */
   readers(): readonly { readonly name: string; readonly server: WatchedServer }[];
   update(found: readonly LiveProblem[]): void;
 }
 
 /** Polls every host once a minute with one script, and one server of each datacenter. */
-export function signsPoller(topology: Topology, hooks: SignsHooks): Poller {
+export function hostHealthPoller(topology: Topology, hooks: HostHealthHooks): Poller {
   const { links, seen, readers, update } = hooks;
   let begun = false;
   let suspected: ReadonlySet<string> = new Set();
@@ -39,9 +39,9 @@ export function signsPoller(topology: Topology, hooks: SignsHooks): Poller {
         return FIRST_MS;
       }
       // Unreachable hosts are reported by their links.
-      const signs = links.map((link) =>
+      const hostHealth = links.map((link) =>
         link
-          .use(signal, (connection, own) => signsOf(link.host.name, connection, topology, own))
+          .use(signal, (connection, own) => readHostHealth(link.host.name, connection, topology, own))
           .then((one) => [one])
           .catch(() => []),
       );
@@ -52,11 +52,11 @@ export function signsPoller(topology: Topology, hooks: SignsHooks): Poller {
           .catch(() => null),
       }));
       const saved = await listSnapshots(topology.id).catch(() => []);
-      const [found, told] = [(await Promise.all(signs)).flat(), await Promise.all(health)];
+      const [found, reported] = [(await Promise.all(hostHealth)).flat(), await Promise.all(health)];
       const unusable = await usabilityProblems(topology, {
         ...hooks,
         datacenters: seen().datacenters,
-        signs: found,
+        hostHealth: found,
         on: async (host, work) => {
           const link = links.find((one) => one.host.name === host);
           if (link === undefined) throw new RaftyardError('internal', msg`no host ${host} in the document`);
@@ -69,9 +69,9 @@ export function signsPoller(topology: Topology, hooks: SignsHooks): Poller {
       suspected = new Set(unusable.filter(({ severity }) => severity === 'error').map(keyOf));
       const datacenters = seen().datacenters.map((datacenter) => ({
         seen: datacenter,
-        health: told.find(({ name }) => name === datacenter.name)?.health ?? null,
+        health: reported.find(({ name }) => name === datacenter.name)?.health ?? null,
       }));
-      update([...confirmed, ...foundBy(topology, found, datacenters, saved)]);
+      update([...confirmed, ...hostAndAgentProblems(topology, found, datacenters, saved)]);
       return suspected.size > 0 ? RECHECK_MS : POLL_MS;
     },
     { longestBackoffMs: POLL_MS },

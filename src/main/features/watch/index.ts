@@ -3,25 +3,25 @@
 import { setMaxListeners } from 'node:events';
 import { RaftyardError } from '../../../shared/errors.js';
 import {
-  type ClusterSeen,
-  inDatacenter,
-  type LiveSnapshot,
-  nothingSeen,
+  emptyObservation,
+  type LiveState,
+  type ObservedCluster,
   reuse,
+  updateDatacenter,
 } from '../../../shared/live/index.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { WithSecrets } from '../../cluster/sessions/identities.js';
-import { plannedOf } from '../../cluster/sessions/servers.js';
+import { plannedCluster } from '../../cluster/sessions/servers.js';
 import type { HostConnector } from '../../host/types.js';
 import { containerPoller } from './containers.js';
 import { DatacenterWatch } from './datacenter.js';
-import { signsPoller } from './host-health.js';
+import { hostHealthPoller } from './host-health.js';
 import { HostLink } from './link.js';
-import { figuresPoller, sampledNodes } from './metrics.js';
+import { metricsPoller, sampledNodes } from './metrics.js';
 import type { Poller } from './poller.js';
-import { Snapshots, type WatchHandlers } from './publisher.js';
+import { StatePublisher, type WatchHandlers } from './publisher.js';
 import { wanPoller } from './wan.js';
 
 export type { WatchHandlers } from './publisher.js';
@@ -47,7 +47,7 @@ export interface ClusterWatch {
   /** Stops all requests and releases the connections. */
   close(): Promise<void>;
   /** Returns the latest live state; null before the first. */
-  current(): LiveSnapshot | null;
+  current(): LiveState | null;
 }
 
 class Watch implements ClusterWatch {
@@ -55,10 +55,10 @@ class Watch implements ClusterWatch {
   readonly #datacenters: readonly DatacenterWatch[];
   readonly #containers: ReadonlyMap<string, Poller>;
   readonly #wan: Poller;
-  readonly #signs: Poller;
-  readonly #figures: Poller | undefined;
-  readonly #snapshots: Snapshots;
-  #seen: ClusterSeen;
+  readonly #hostHealth: Poller;
+  readonly #metrics: Poller | undefined;
+  readonly #publisher: StatePublisher;
+  #seen: ObservedCluster;
   #epoch: AbortController | null = null;
   #running: Promise<unknown> = Promise.resolve();
   #closed = false;
@@ -70,9 +70,9 @@ class Watch implements ClusterWatch {
     options: WatchOptions,
   ) {
     const places = allNodes(topology);
-    const planned = plannedOf(topology);
-    this.#seen = nothingSeen(planned, Date.now());
-    this.#snapshots = new Snapshots(planned, () => this.#seen, handlers);
+    const planned = plannedCluster(topology);
+    this.#seen = emptyObservation(planned, Date.now());
+    this.#publisher = new StatePublisher(planned, () => this.#seen, handlers);
     // Also hosts without a node: a former server may run there.
     for (const host of topology.hosts)
       this.#links.set(
@@ -92,7 +92,7 @@ class Watch implements ClusterWatch {
       });
       return new DatacenterWatch(servers, {
         seen: () => this.#datacenter(name),
-        update: (change, material) => this.#update((seen) => inDatacenter(seen, name, change), material),
+        update: (change, material) => this.#update((seen) => updateDatacenter(seen, name, change), material),
         reachabilityChanged: (node) =>
           this.#containers.get(places.find((place) => place.node.name === node)?.host.name ?? '')?.kick(),
       });
@@ -114,16 +114,16 @@ class Watch implements ClusterWatch {
         ]),
     );
     const readers = () => this.#datacenters.flatMap((datacenter) => datacenter.reader() ?? []);
-    this.#signs = signsPoller(topology, {
+    this.#hostHealth = hostHealthPoller(topology, {
       ...context,
       links: [...this.#links.values()],
       seen: () => this.#seen,
       readers,
       update: (found) => this.#replace({ ...this.#seen, found }),
     });
-    this.#figures =
-      handlers.onFigures &&
-      figuresPoller(() => sampledNodes(topology, options.sampled), this.#links, handlers.onFigures);
+    this.#metrics =
+      handlers.onMetrics &&
+      metricsPoller(() => sampledNodes(topology, options.sampled), this.#links, handlers.onMetrics);
     this.#wan = wanPoller({
       readers,
       update: (change) => this.#replace({ ...this.#seen, ...change }),
@@ -135,15 +135,15 @@ class Watch implements ClusterWatch {
     void this.close();
   };
 
-  current(): LiveSnapshot | null {
-    return this.#snapshots.latest;
+  current(): LiveState | null {
+    return this.#publisher.latest;
   }
 
   pause(): void {
     if (this.#epoch === null) return;
     this.#epoch.abort();
     this.#epoch = null;
-    this.#snapshots.stop();
+    this.#publisher.stop();
   }
 
   resume(): void {
@@ -152,7 +152,7 @@ class Watch implements ClusterWatch {
     // Every pending request and pause adds a listener, and removes it afterwards.
     setMaxListeners(0, epoch.signal);
     this.#epoch = epoch;
-    for (const link of this.#links.values()) link.forgive();
+    for (const link of this.#links.values()) link.retryRefused();
     // Determine again which servers answer; keep the known state until then.
     this.#seen = {
       ...this.#seen,
@@ -162,7 +162,7 @@ class Watch implements ClusterWatch {
         servers: datacenter.servers.map((view) => ({ ...view, answering: null })),
       })),
     };
-    this.#snapshots.start();
+    this.#publisher.start();
     const before = this.#running;
     this.#running = (async () => {
       // The previous requests were aborted and end promptly.
@@ -170,8 +170,8 @@ class Watch implements ClusterWatch {
       await Promise.all([
         ...this.#datacenters.map((datacenter) => datacenter.run(epoch.signal)),
         ...[...this.#containers.values()].map((poller) => poller.run(epoch.signal)),
-        this.#signs.run(epoch.signal),
-        this.#figures?.run(epoch.signal),
+        this.#hostHealth.run(epoch.signal),
+        this.#metrics?.run(epoch.signal),
         ...(this.topology.datacenters.length > 1 ? [this.#wan.run(epoch.signal)] : []),
       ]);
     })();
@@ -185,7 +185,7 @@ class Watch implements ClusterWatch {
     for (const link of this.#links.values()) link.close();
   }
 
-  #datacenter(name: string): ClusterSeen['datacenters'][number] {
+  #datacenter(name: string): ObservedCluster['datacenters'][number] {
     const found = this.#seen.datacenters.find((entry) => entry.name === name);
     if (found === undefined) throw new RaftyardError('internal', msg`no datacenter ${name} in the document`);
     return found;
@@ -199,7 +199,7 @@ class Watch implements ClusterWatch {
   }
 
   /** When a container's state changes, polls its agent without waiting for the backoff. */
-  #containerStates(states: ClusterSeen['containers'], causes: ClusterSeen['causes'] = {}): void {
+  #containerStates(states: ObservedCluster['containers'], causes: ObservedCluster['causes'] = {}): void {
     const before = this.#seen.containers;
     this.#replace({
       ...this.#seen,
@@ -211,14 +211,14 @@ class Watch implements ClusterWatch {
   }
 
   /** Applies a new state if it differs. */
-  #replace(next: ClusterSeen): void {
+  #replace(next: ObservedCluster): void {
     const merged = reuse(this.#seen, next);
     if (merged !== this.#seen) this.#update(() => merged, true);
   }
 
-  #update(change: (seen: ClusterSeen) => ClusterSeen, material: boolean): void {
+  #update(change: (seen: ObservedCluster) => ObservedCluster, material: boolean): void {
     this.#seen = change(this.#seen);
-    if (material) this.#snapshots.schedule();
+    if (material) this.#publisher.schedule();
   }
 }
 

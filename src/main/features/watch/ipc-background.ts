@@ -1,12 +1,12 @@
 /** Request handlers for the list of clusters. They load with the first screen, unlike those in ipc.ts. */
 import type { SomeHandlers } from '../../ipc/gateway.js';
-import type { Yard } from './ipc-cluster-list.js';
+import type { ClusterList } from './cluster-list.js';
 
 /** Returns the handlers. */
-export function clusterListHandlers(list: Yard) {
+export function clusterListHandlers(list: ClusterList) {
   return {
-    'yard:list': () => list.refresh(),
-    'yard:watch': async ({ path, on }) => {
+    'cluster-list:list': () => list.refresh(),
+    'cluster-list:watch': async ({ path, on }) => {
       await list.setWatched(path, on);
       return undefined;
     },

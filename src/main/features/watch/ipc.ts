@@ -3,8 +3,8 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { type ClusterOperations, type ClusterSecrets, reading } from '../../cluster/index.js';
-import { topologyOf } from '../../ipc/topology-of.js';
+import { type ClusterOperations, type ClusterSecrets, withReadToken } from '../../cluster/index.js';
+import { topologyOf } from '../../cluster/topology-of.js';
 import type { Outbox, SomeHandlers } from '../../ipc/gateway.js';
 import { type ClusterWatch, watchCluster } from './index.js';
 
@@ -27,7 +27,7 @@ export class LiveSession {
   constructor(cluster: ClusterOperations, outbox: Outbox) {
     this.#cluster = cluster;
     this.#outbox = outbox;
-    cluster.secrets.onNews(() => void this.#learn((of) => cluster.secrets.readily(of)));
+    cluster.secrets.onChange(() => void this.#learn((of) => cluster.secrets.ifUnlocked(of)));
   }
 
   /** Pauses all queries to hosts while the window is hidden. */
@@ -42,7 +42,7 @@ export class LiveSession {
     const topology = topologyOf(text);
     await this.stop();
     const turn = this.#turn;
-    const secrets = await this.#cluster.secrets.readily(topology);
+    const secrets = await this.#cluster.secrets.ifUnlocked(topology);
     // Stopped, or started with another document, in the meantime.
     if (turn !== this.#turn) return;
     this.#secrets = secrets;
@@ -52,10 +52,10 @@ export class LiveSession {
     this.#topology = topology;
     // Read for each query: the vault may be unlocked, and tokens created, during the watch.
     const asking = {
-      ...reading({ connector }, () => this.#secrets),
+      ...withReadToken({ connector }, () => this.#secrets),
       // Read from the store again before the tokens are checked: a run may have replaced them.
       secrets: async () => {
-        await this.#learn((of) => this.#cluster.secrets.readily(of));
+        await this.#learn((of) => this.#cluster.secrets.ifUnlocked(of));
         return this.#secrets;
       },
     };
@@ -63,15 +63,15 @@ export class LiveSession {
       topology,
       asking,
       {
-        onSnapshot: (snapshot) => {
-          this.#outbox.send('live:snapshot', snapshot);
+        onState: (liveState) => {
+          this.#outbox.send('live:state', liveState);
           // Ask only once, and only if the cluster actually withholds data.
-          if (!this.#unlocking && snapshot.problems.some(({ code }) => code === 'token-needed')) {
+          if (!this.#unlocking && liveState.problems.some(({ code }) => code === 'token-needed')) {
             this.#unlocking = true;
-            void this.#learn((of) => this.#cluster.secrets.forAsking(of));
+            void this.#learn((of) => this.#cluster.secrets.forQueries(of));
           }
         },
-        onFigures: (figures) => this.#outbox.send('live:figures', figures),
+        onMetrics: (metrics) => this.#outbox.send('live:metrics', metrics),
         onEvents: (events) => this.#outbox.send('live:events', events),
       },
       { sampled: this.#sampled },

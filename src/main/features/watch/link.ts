@@ -86,7 +86,7 @@ export class HostLink {
   }
 
   /** Retries a refused host once. */
-  forgive(): void {
+  retryRefused(): void {
     this.#refusal = null;
   }
 
@@ -119,7 +119,7 @@ export class HostLink {
       this.options.onRequest(this.host.name);
       try {
         const answer = await use(connection, own.signal, fail);
-        this.#tell(null);
+        this.#notify(null);
         return answer;
       } catch (error) {
         // The connection was lost and reconnecting failed.
@@ -152,7 +152,7 @@ export class HostLink {
         throw new RaftyardError('cancelled', msg`the watch has ended`, { host: this.host.name });
       }
       this.#lease = lease;
-      this.#tell(null);
+      this.#notify(null);
       return lease.connection;
     } catch (error) {
       if (!this.#closed) this.#failed(error, true);
@@ -164,10 +164,10 @@ export class HostLink {
   #failed(error: unknown, dialling = false): void {
     const { code, message } = toEnvelope(error);
     if (error instanceof RaftyardError && REFUSALS.has(code)) this.#refusal = error;
-    if (dialling || code === 'host-unreachable' || REFUSALS.has(code)) this.#tell(message);
+    if (dialling || code === 'host-unreachable' || REFUSALS.has(code)) this.#notify(message);
   }
 
-  #tell(problem: Text | null): void {
+  #notify(problem: Text | null): void {
     if (same(problem, this.#problem)) return;
     this.#problem = problem;
     this.options.onProblem(this.host.name, problem);

@@ -1,7 +1,7 @@
 /** Samples the metrics of agents, for the charts. */
-import { type NodeFigures, SAMPLE_MS, SAMPLED_CLIENTS } from '../../../shared/live/index.js';
+import { type NodeMetrics, SAMPLE_MS, SAMPLED_CLIENTS } from '../../../shared/live/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
-import { figuresOf } from '../../consul/metrics.js';
+import { chartMetrics } from '../../consul/metrics.js';
 import type { HostLink } from './link.js';
 import { Poller } from './poller.js';
 
@@ -19,10 +19,10 @@ export const sampledNodes = ({ datacenters }: Topology, chosen: ReadonlySet<stri
   ]);
 
 /** Reads the metrics of nodes. A sample that fails or is late is left out. @param links by host */
-export const figuresPoller = (
+export const metricsPoller = (
   nodes: () => readonly Node[],
   links: ReadonlyMap<string, HostLink>,
-  tell: (figures: (readonly [string, NodeFigures])[]) => void,
+  emit: (metrics: (readonly [string, NodeMetrics])[]) => void,
 ): Poller =>
   new Poller(
     async (signal) => {
@@ -34,11 +34,11 @@ export const figuresPoller = (
             .get(host)
             ?.ask(container, TIMEOUT_MS, AbortSignal.any([signal, late.signal]), (api) => api.metrics())
             .catch(() => null);
-          return metrics == null ? [] : [[name, figuresOf(metrics, role)] as const];
+          return metrics == null ? [] : [[name, chartMetrics(metrics, role)] as const];
         }),
       );
       clearTimeout(timer);
-      if (!signal.aborted) tell(read.flat());
+      if (!signal.aborted) emit(read.flat());
       return SAMPLE_MS;
     },
     { longestBackoffMs: SAMPLE_MS },

@@ -2,8 +2,8 @@
 
 import type { Alert } from '../../../shared/live/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { type Caller, type ClusterOperations, reading } from '../../cluster/index.js';
-import { type QuietOptions, watchAlerts } from './background.js';
+import { type Caller, type ClusterOperations, withReadToken } from '../../cluster/index.js';
+import { type BackgroundWatchOptions, watchAlerts } from './background.js';
 
 /** Reports problems as they occur and resolve, until the signal aborts. @throws RaftyardError cancelled, secrets-needed */
 export const watchProblems = (
@@ -19,13 +19,13 @@ export async function watchUnattended(
   topology: Topology,
   prompts: Caller['prompts'],
   onAlert: (alert: Alert) => void,
-  options: QuietOptions & { readonly signal: AbortSignal },
+  options: BackgroundWatchOptions & { readonly signal: AbortSignal },
 ): Promise<never> {
-  const secrets = await cluster.secrets.readily(topology);
+  const secrets = await cluster.secrets.ifUnlocked(topology);
   const own = cluster.connections.withPrompts(prompts);
   try {
     return await own.use(topology, options.signal, (context) =>
-      watchAlerts(topology, reading(context, secrets), onAlert, options),
+      watchAlerts(topology, withReadToken(context, secrets), onAlert, options),
     );
   } finally {
     await own.close();

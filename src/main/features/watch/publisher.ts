@@ -1,32 +1,32 @@
 /** Turns observations into live states and events, at a limited rate. */
 import {
-  buildSnapshot,
-  type ClusterSeen,
+  buildLiveState,
   diffLive,
-  isNews,
+  hasChanged,
   type LiveEvent,
-  type LiveSnapshot,
-  type NodeFigures,
+  type LiveState,
+  type NodeMetrics,
+  type ObservedCluster,
   type PlannedCluster,
 } from '../../../shared/live/index.js';
 
 /** At most twenty live states per second. */
-const LEAST_GAP_MS = 50;
+const MIN_GAP_MS = 50;
 /** The first live state waits for every datacenter, but at most this long. */
 const FIRST_MS = 2000;
 /** Raft statistics change constantly; on their own they trigger an update only this often. */
-const FIGURES_MS = 5000;
+const METRICS_MS = 5000;
 
 export interface WatchHandlers {
-  onSnapshot(snapshot: LiveSnapshot): void;
+  onState(liveState: LiveState): void;
   /** Called before the live state that reflects the events; never empty. */
   onEvents(events: readonly LiveEvent[]): void;
   /** Called every ten seconds, with the servers that have a sample; absent: no metrics are read. */
-  onFigures?(figures: readonly (readonly [node: string, NodeFigures])[]): void;
+  onMetrics?(metrics: readonly (readonly [node: string, NodeMetrics])[]): void;
 }
 
 /** Returns whether every datacenter has reported, or has no server that answers. */
-const isComplete = ({ datacenters }: ClusterSeen): boolean =>
+const isComplete = ({ datacenters }: ObservedCluster): boolean =>
   datacenters.every(
     ({ servers }) =>
       servers.every((view) => view.answering === false) ||
@@ -34,8 +34,8 @@ const isComplete = ({ datacenters }: ClusterSeen): boolean =>
   );
 
 /** Emits live states from the observations while it runs. */
-export class Snapshots {
-  #latest: LiveSnapshot | null = null;
+export class StatePublisher {
+  #latest: LiveState | null = null;
   #running = false;
   #timer: NodeJS.Timeout | undefined;
   #emittedAt = Number.NEGATIVE_INFINITY;
@@ -45,12 +45,12 @@ export class Snapshots {
   /** @param seen returns the current observations */
   constructor(
     readonly planned: PlannedCluster,
-    readonly seen: () => ClusterSeen,
+    readonly seen: () => ObservedCluster,
     readonly handlers: WatchHandlers,
   ) {}
 
   /** null before the first. */
-  get latest(): LiveSnapshot | null {
+  get latest(): LiveState | null {
     return this.#latest;
   }
 
@@ -70,7 +70,7 @@ export class Snapshots {
   /** Reports the current observations as soon as the rate allows it. */
   schedule(): void {
     if (!this.#running || this.#timer !== undefined) return;
-    this.#after(Math.max(0, this.#emittedAt + LEAST_GAP_MS - performance.now()));
+    this.#after(Math.max(0, this.#emittedAt + MIN_GAP_MS - performance.now()));
   }
 
   #after(ms: number): void {
@@ -84,18 +84,18 @@ export class Snapshots {
     const now = performance.now();
     const seen = this.seen();
     if (this.#waitUntil !== null && !isComplete(seen) && now < this.#waitUntil) {
-      this.#after(LEAST_GAP_MS);
+      this.#after(MIN_GAP_MS);
       return;
     }
     const forced = this.#waitUntil !== null;
     this.#waitUntil = null;
     const before = this.#latest;
-    const after = buildSnapshot(this.planned, seen, before, Date.now());
-    if (!forced && !isNews(before, after) && now - this.#emittedAt < FIGURES_MS) return;
+    const after = buildLiveState(this.planned, seen, before, Date.now());
+    if (!forced && !hasChanged(before, after) && now - this.#emittedAt < METRICS_MS) return;
     this.#emittedAt = now;
     this.#latest = after;
     const events = diffLive(before, after);
     if (events.length > 0) this.handlers.onEvents(events);
-    this.handlers.onSnapshot(after);
+    this.handlers.onState(after);
   }
 }

@@ -1,6 +1,6 @@
 /** Reads services, checks and coordinates from one server with blocking queries. */
 import { toEnvelope } from '../../../shared/errors.js';
-import type { DatacenterSeen, NodeCoordinate } from '../../../shared/live/index.js';
+import type { NodeCoordinate, ObservedDatacenter } from '../../../shared/live/index.js';
 import { reuse } from '../../../shared/live/index.js';
 import { readServices, toCheck } from '../../cluster/sessions/answers.js';
 import { follow } from './blocking.js';
@@ -10,7 +10,7 @@ const ANSWER_TIMEOUT_MS = 10_000;
 /** Limits the download of check output to about 4 MB per second. */
 const OUTPUT_PER_MS = 4000;
 
-export type Update = (change: (datacenter: DatacenterSeen) => DatacenterSeen) => void;
+export type Update = (change: (datacenter: ObservedDatacenter) => ObservedDatacenter) => void;
 
 /** Reads until the signal aborts; the caller then selects the next server. */
 export async function readFrom(server: WatchedServer, update: Update, signal: AbortSignal): Promise<void> {

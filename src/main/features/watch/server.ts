@@ -2,7 +2,13 @@
 
 import type { X509Certificate } from 'node:crypto';
 import { toEnvelope } from '../../../shared/errors.js';
-import { reuse, type ServerView, sawLeader, sawMembers, sawSilence } from '../../../shared/live/index.js';
+import {
+  reuse,
+  type ServerView,
+  withLeader,
+  withMemberList,
+  withNoAnswer,
+} from '../../../shared/live/index.js';
 import { has } from '../../../shared/versions/index.js';
 import { toMember, toRaft } from '../../cluster/sessions/answers.js';
 import type { Member, RaftConfiguration } from '../../consul/client.js';
@@ -34,8 +40,8 @@ export interface ServerHooks {
   view(): ServerView;
   /** @param material whether it can change the live state */
   update(change: (view: ServerView) => ServerView, material: boolean): void;
-  /** Called after each leader poll. @param news it started or stopped answering, or reports another leader */
-  asked(news: boolean): void;
+  /** Called after each leader poll. @param event it started or stopped answering, or reports another leader */
+  asked(event: boolean): void;
   /** Milliseconds between leader polls. */
   interval(): number;
 }
@@ -58,9 +64,9 @@ export class ServerWatch {
       longestBackoffMs: LONGEST_BACKOFF_MS,
       onFailure: (error) => this.#silent(error),
     });
-    const quiet = { longestBackoffMs: LONGEST_BACKOFF_MS };
-    this.#details = new Poller((signal) => this.#askDetails(signal), quiet);
-    this.#stats = new Poller((signal) => this.#askStats(signal), quiet);
+    const backoff = { longestBackoffMs: LONGEST_BACKOFF_MS };
+    this.#details = new Poller((signal) => this.#askDetails(signal), backoff);
+    this.#stats = new Poller((signal) => this.#askStats(signal), backoff);
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -95,7 +101,7 @@ export class ServerWatch {
     }
     const before = this.hooks.view();
     const material = before.answering !== true || before.leader !== leader;
-    this.hooks.update((view) => sawLeader(view, leader, Date.now()), material);
+    this.hooks.update((view) => withLeader(view, leader, Date.now()), material);
     this.hooks.asked(material);
     return this.hooks.interval();
   }
@@ -103,7 +109,7 @@ export class ServerWatch {
   #silent(error: unknown): void {
     const before = this.hooks.view();
     const reason = toEnvelope(error).message;
-    this.hooks.update((view) => sawSilence(view, reason), before.answering !== false);
+    this.hooks.update((view) => withNoAnswer(view, reason), before.answering !== false);
     this.hooks.asked(before.answering !== false);
   }
 
@@ -122,11 +128,11 @@ export class ServerWatch {
     this.#saw(answer, raft);
     if (answer.length === 0) return ABSENT_MS;
     const before = this.hooks.view();
-    const after = sawMembers(before, answer.map(toMember), Date.now());
-    const told = raft === undefined ? before.raft : toRaft(raft);
+    const after = withMemberList(before, answer.map(toMember), Date.now());
+    const raftConfig = raft === undefined ? before.raft : toRaft(raft);
     const seen = {
       members: reuse(before.members, after.members),
-      raft: reuse(before.raft, told),
+      raft: reuse(before.raft, raftConfig),
     };
     const material = seen.members !== before.members || seen.raft !== before.raft;
     if (material) this.hooks.update((view) => ({ ...view, ...seen }), true);

@@ -1,5 +1,5 @@
 /** Polls the WAN gossip pool, which joins the servers of all datacenters. */
-import type { ClusterSeen, WanView } from '../../../shared/live/index.js';
+import type { ObservedCluster, WanView } from '../../../shared/live/index.js';
 import { toWan } from '../../cluster/sessions/answers.js';
 import { Poller } from './poller.js';
 import type { WatchedServer } from './server.js';
@@ -12,7 +12,7 @@ const NO_READER_MS = 200;
 export interface WanHooks {
   /** Returns the server that each datacenter is read from; datacenters without one are left out. */
   readers(): readonly { readonly name: string; readonly server: WatchedServer }[];
-  update(change: Partial<Pick<ClusterSeen, 'wanViews' | 'wan'>>): void;
+  update(change: Partial<Pick<ObservedCluster, 'wanViews' | 'wan'>>): void;
 }
 
 /** Queries one server per datacenter for the WAN members; the coordinates are the same everywhere. */

@@ -27,12 +27,12 @@ export interface ArchiveImage {
 }
 
 /** Manifests and configurations are kilobytes; layers are never kept. */
-const MOST_JSON = 1 << 20;
+const MAX_JSON = 1 << 20;
 /** Limit for all manifests and configurations of an archive: many files of almost a megabyte would fill the memory. */
-const MOST_KEPT = 32 << 20;
-const MOST_ENTRIES = 10_000;
+const MAX_KEPT = 32 << 20;
+const MAX_ENTRIES = 10_000;
 /** An index references manifests, which reference configurations: no real image nests deeper. */
-const MOST_DEPTH = 4;
+const MAX_DEPTH = 4;
 
 const saved = z.array(
   z.object({
@@ -90,7 +90,7 @@ function leads(
   found: Map<string, Set<string>>,
 ): void {
   const bytes = byDigest.get(digest);
-  if (bytes === undefined || above.length >= MOST_DEPTH) return;
+  if (bytes === undefined || above.length >= MAX_DEPTH) return;
   const read = parse(manifest, bytes);
   const chain = [...above, digest];
   for (const child of read?.manifests ?? []) leads(child.digest, byDigest, chain, found);
@@ -120,9 +120,9 @@ async function contents(tar: Readable): Promise<Contents> {
   for await (const entry of entries) {
     const { name, type, size, linkname } = entry.header;
     count += 1;
-    if (count > MOST_ENTRIES || kept > MOST_KEPT) throw new RangeError('too many entries');
+    if (count > MAX_ENTRIES || kept > MAX_KEPT) throw new RangeError('too many entries');
     if (type === 'symlink') links.set(name, new URL(linkname, `tar:///${name}`).pathname.slice(1));
-    if (type !== 'file' || size > MOST_JSON) {
+    if (type !== 'file' || size > MAX_JSON) {
       entry.resume();
       continue;
     }

@@ -14,7 +14,7 @@ const PING_MS = 8000;
 
 export const DOCKER_SOCKET = '/var/run/docker.sock';
 
-export interface DockerWays {
+export interface DockerTransports {
   readonly host: string;
   readonly user: string;
   /** direct-streamlocal channel to the Engine's socket. */
@@ -64,7 +64,7 @@ async function works(docker: Docker): Promise<boolean> {
 }
 
 /** Returns the path of a host's `docker` program; null if it has none. An engine works without it. */
-export async function dockerProgram(script: DockerWays['script']): Promise<string | null> {
+export async function dockerProgram(script: DockerTransports['script']): Promise<string | null> {
   const { stdout } = await script(`${SEARCH_PATH}\ncommand -v docker`);
   return /^\/.+$/m.exec(stdout)?.[0] ?? null;
 }
@@ -76,24 +76,24 @@ command -v docker >/dev/null 2>&1 && echo cli
 { pgrep -x dockerd >/dev/null 2>&1 || pidof dockerd >/dev/null 2>&1; } && echo running
 exit 0`;
 
-async function diagnose(ways: DockerWays): Promise<RaftyardError> {
-  const said = new Set((await ways.script(DIAGNOSE)).stdout.trim().split('\n'));
-  const { host } = ways;
-  if (!said.has('cli') && !said.has('socket'))
+async function diagnose(transports: DockerTransports): Promise<RaftyardError> {
+  const output = new Set((await transports.script(DIAGNOSE)).stdout.trim().split('\n'));
+  const { host } = transports;
+  if (!output.has('cli') && !output.has('socket'))
     return new RaftyardError('docker-not-installed', msg`Docker is not installed`, {
       host,
       hint: msg`Install Docker Engine on the host (https://docs.docker.com/engine/install/).`,
     });
-  if (said.has('running') && said.has('socket') && !said.has('permitted'))
+  if (output.has('running') && output.has('socket') && !output.has('permitted'))
     return new RaftyardError(
       'docker-denied',
-      msg`${ways.user} has no permission to use Docker (${DOCKER_SOCKET})`,
+      msg`${transports.user} has no permission to use Docker (${DOCKER_SOCKET})`,
       {
         host,
-        hint: msg`Allow ${ways.user} to use sudo, or run \`usermod -aG docker ${ways.user}\` as root and log in again.`,
+        hint: msg`Allow ${transports.user} to use sudo, or run \`usermod -aG docker ${transports.user}\` as root and log in again.`,
       },
     );
-  if (said.has('running') && said.has('socket'))
+  if (output.has('running') && output.has('socket'))
     return new RaftyardError('docker-not-running', msg`Docker Engine has started, but does not respond`, {
       host,
       hint: msg`The host may be overloaded. Try again, or see \`journalctl -u docker\`.`,
@@ -110,17 +110,17 @@ async function diagnose(ways: DockerWays): Promise<RaftyardError> {
  * Connects to the Engine API in the first way that works: the socket through SSH, `docker system dial-stdio` as the user, then as root.
  * @throws RaftyardError docker-not-installed, docker-not-running, docker-denied
  */
-export async function openDocker(ways: DockerWays): Promise<Docker> {
-  const direct = client(ways.openSocket, ways.host);
+export async function openDocker(transports: DockerTransports): Promise<Docker> {
+  const direct = client(transports.openSocket, transports.host);
   if (await works(direct)) return direct;
-  const program = await dockerProgram(ways.script);
+  const program = await dockerProgram(transports.script);
   if (program !== null) {
-    const stdio = client(() => ways.openStdio(program, false), ways.host);
+    const stdio = client(() => transports.openStdio(program, false), transports.host);
     if (await works(stdio)) return stdio;
-    if (await ways.canRoot()) {
-      const root = client(() => ways.openStdio(program, true), ways.host);
+    if (await transports.canRoot()) {
+      const root = client(() => transports.openStdio(program, true), transports.host);
       if (await works(root)) return root;
     }
   }
-  throw await diagnose(ways);
+  throw await diagnose(transports);
 }

@@ -5,9 +5,9 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 
 /** Lists and inspections of a thousand containers take a tenth of this. */
-const MOST_BYTES = 32 * 1024 * 1024;
+const MAX_BYTES = 32 * 1024 * 1024;
 /** Longer than an engine is normally silent: on a query, when it stops or removes something large, and during a pull. */
-const SILENCE_MS = { asked: 30_000, told: 90_000, pulled: 15 * 60_000 };
+const SILENCE_MS = { read: 30_000, write: 90_000, pull: 15 * 60_000 };
 
 /** Responses read as they arrive, with the limits of stream.ts, and waits for a container. */
 const STREAMS =
@@ -19,13 +19,13 @@ const PULL = /\/images\/create(\?|$)/;
 /** Ends a request whose response is too large or does not arrive. For a stream, this covers only its start and error responses. */
 export function guardRequest(request: ClientRequest, socket: Duplex, host: string): void {
   if (!STREAMS.test(request.path)) {
-    bound(request, socket, host, request.method === 'GET' ? SILENCE_MS.asked : SILENCE_MS.told);
+    bound(request, socket, host, request.method === 'GET' ? SILENCE_MS.read : SILENCE_MS.write);
     return;
   }
-  const free = PULL.test(request.path) ? bound(request, socket, host, SILENCE_MS.pulled) : undefined;
+  const free = PULL.test(request.path) ? bound(request, socket, host, SILENCE_MS.pull) : undefined;
   request.once('response', (answer) => {
     free?.();
-    if ((answer.statusCode ?? 0) >= 400) bound(request, socket, host, SILENCE_MS.asked, answer);
+    if ((answer.statusCode ?? 0) >= 400) bound(request, socket, host, SILENCE_MS.read, answer);
   });
 }
 
@@ -58,11 +58,11 @@ function bound(
   const count = (chunk: Buffer): void => {
     received += chunk.length;
     timer.refresh();
-    if (received > MOST_BYTES)
+    if (received > MAX_BYTES)
       end(
         new RaftyardError(
           'docker-failed',
-          msg`Docker's response is larger than ${MOST_BYTES / 1024 / 1024} MB`,
+          msg`Docker's response is larger than ${MAX_BYTES / 1024 / 1024} MB`,
           { host },
         ),
       );

@@ -27,7 +27,7 @@ export const manifestDigests = ({ RepoDigests }: Pick<Docker.ImageInspectInfo, '
 ];
 
 /** More layers than an image can have; progress of any others is ignored. */
-const MOST_LAYERS = 1000;
+const MAX_LAYERS = 1000;
 
 /**
  * Pulls an image.
@@ -49,7 +49,7 @@ export async function pull(docker: Docker, reference: string, options: PullOptio
     });
   for await (const { id, progressDetail } of progressOf(stream as Readable, { signal, host })) {
     const { current = 0, total } = progressDetail ?? {};
-    if (id === undefined || total === undefined || (layers.size >= MOST_LAYERS && !layers.has(id))) continue;
+    if (id === undefined || total === undefined || (layers.size >= MAX_LAYERS && !layers.has(id))) continue;
     layers.set(id, { current, total });
     const all = [...layers.values()];
     const sum = (key: 'current' | 'total'): number => all.reduce((whole, layer) => whole + layer[key], 0);

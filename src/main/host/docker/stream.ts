@@ -15,7 +15,7 @@ export interface StreamBounds {
   readonly host?: string | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Bytes of the whole stream; absent if it may never end. */
-  readonly mostBytes?: number;
+  readonly maxBytes?: number;
   /** Milliseconds without a byte; absent where silence is normal. */
   readonly silenceMs?: number;
 }
@@ -25,7 +25,7 @@ export interface StreamBounds {
  * @throws RaftyardError cancelled; timeout after too long a silence; docker-failed for more bytes than the limit; errors of the stream
  */
 export async function* chunksOf(stream: Readable, bounds: StreamBounds): AsyncGenerator<Buffer> {
-  const { from = 'Docker', host, signal, mostBytes = Number.POSITIVE_INFINITY, silenceMs } = bounds;
+  const { from = 'Docker', host, signal, maxBytes = Number.POSITIVE_INFINITY, silenceMs } = bounds;
   const on = host === undefined ? {} : { host };
   let failure: unknown;
   let wake: ((reason: unknown) => void) | undefined;
@@ -59,10 +59,10 @@ export async function* chunksOf(stream: Readable, bounds: StreamBounds): AsyncGe
       if (next.done === true) return;
       timer?.refresh();
       received += next.value.length;
-      if (received > mostBytes)
+      if (received > maxBytes)
         throw new RaftyardError(
           'docker-failed',
-          msg`${from} sent more than ${mostBytes / 1024 / 1024} MB`,
+          msg`${from} sent more than ${maxBytes / 1024 / 1024} MB`,
           on,
         );
       yield next.value;
@@ -167,7 +167,7 @@ const progressLine = z.object({
 export type ProgressLine = z.infer<typeof progressLine>;
 
 /** An engine is silent while it unpacks a large layer, or imports an archive. */
-const PROGRESS = { mostBytes: 512 * 1024 * 1024, silenceMs: 15 * 60_000 };
+const PROGRESS = { maxBytes: 512 * 1024 * 1024, silenceMs: 15 * 60_000 };
 const LONGEST_PROGRESS = 64 * 1024;
 
 function parseProgress(line: string, host: string | undefined): ProgressLine {

@@ -40,7 +40,7 @@ async function must(connection: HostConnection, argv: readonly string[], options
 }
 
 /** Tests whether the program that loads the file at boot accepts this text. */
-async function proven(
+async function isAccepted(
   connection: HostConnection,
   kind: PacketFilter,
   program: string,
@@ -82,7 +82,7 @@ async function edit(
       throw fail(toEnvelope(error).message);
     }
     if (after === before) continue;
-    const test = await proven(connection, kind, program, after, options);
+    const test = await isAccepted(connection, kind, program, after, options);
     if (test.code !== 0) throw fail(why(test));
     // A symbolic link is preserved: its target is written.
     const there = await run(connection, ['readlink', '-f', path], options);

@@ -69,8 +69,8 @@ export class Answers {
   }
 
   async #ask(question: string): Promise<string> {
-    const words: Text = oneLine(question) || msg`Answer`;
-    return (await this.secrets.ask(this.host, words)) ?? '';
+    const text: Text = oneLine(question) || msg`Answer`;
+    return (await this.secrets.ask(this.host, text)) ?? '';
   }
 
   async #forJumpHost(question: string): Promise<string> {

@@ -19,7 +19,7 @@ const PROXY_READY = 0x8000000f;
 /**
  * Write buffer size for the master. A smaller one would stall after each packet, and an image upload would take minutes on a busy computer.
  */
-const MOST_WAITING = 1024 * 1024;
+const MAX_WAITING = 1024 * 1024;
 
 type Done = (error: Error | undefined, channel: never) => void;
 
@@ -121,7 +121,7 @@ export class MuxClient extends EventEmitter implements SshClient {
     if (this.#closed) return;
     const flushed = this.#socket.write(framed(type, payload));
     if (drained === undefined) return;
-    if (flushed || this.#socket.writableLength < MOST_WAITING) drained();
+    if (flushed || this.#socket.writableLength < MAX_WAITING) drained();
     else this.#socket.once('drain', drained);
   }
 

@@ -3,11 +3,11 @@ import { type ErrorCode, RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { socketReason } from '../reasons.js';
-import { closedWithWords, placeOf } from '../ssh/dial-errors.js';
+import { destinationText, notSshError } from '../ssh/dial-errors.js';
 
 interface Row {
   /** OpenSSH is not translated. */
-  readonly said: RegExp;
+  readonly pattern: RegExp;
   readonly code: ErrorCode;
   /** Equivalent socket error code, which already has a message. */
   readonly socket?: string;
@@ -15,28 +15,28 @@ interface Row {
 }
 
 /** The first row that fits counts. Source: ssh.c, sshconnect.c, sshconnect2.c, packet.c of OpenSSH 7.4 to 10 */
-export const SAID: readonly Row[] = [
+export const KNOWN_ERRORS: readonly Row[] = [
   {
-    said: /Too many authentication failures/,
+    pattern: /Too many authentication failures/,
     code: 'auth-failed',
     hint: msg`The host closed the connection after too many key attempts. Specify the key with ssh.identity, or with IdentityFile and IdentitiesOnly in ~/.ssh/config.`,
   },
   {
-    said: /Permission denied \(/,
+    pattern: /Permission denied \(/,
     code: 'auth-failed',
     hint: msg`Check the user, key and password. The sshd log on the host shows why the login was rejected.`,
   },
-  { said: /REMOTE HOST IDENTIFICATION HAS CHANGED/, code: 'host-key-changed' },
-  { said: /REVOKED HOST KEY/, code: 'host-key-revoked' },
-  { said: /Host key verification failed|host key is known for/, code: 'host-key-unknown' },
-  { said: /[Bb]ad configuration option|Bad owner or permissions on/, code: 'host-unreachable' },
-  { said: /Connection refused/, code: 'host-unreachable', socket: 'ECONNREFUSED' },
-  { said: /No route to host/, code: 'host-unreachable', socket: 'EHOSTUNREACH' },
-  { said: /Network is unreachable/, code: 'host-unreachable', socket: 'ENETUNREACH' },
-  { said: /Could not resolve hostname/, code: 'host-unreachable', socket: 'ENOTFOUND' },
-  { said: /timed out|Timeout, server/, code: 'timeout' },
+  { pattern: /REMOTE HOST IDENTIFICATION HAS CHANGED/, code: 'host-key-changed' },
+  { pattern: /REVOKED HOST KEY/, code: 'host-key-revoked' },
+  { pattern: /Host key verification failed|host key is known for/, code: 'host-key-unknown' },
+  { pattern: /[Bb]ad configuration option|Bad owner or permissions on/, code: 'host-unreachable' },
+  { pattern: /Connection refused/, code: 'host-unreachable', socket: 'ECONNREFUSED' },
+  { pattern: /No route to host/, code: 'host-unreachable', socket: 'EHOSTUNREACH' },
+  { pattern: /Network is unreachable/, code: 'host-unreachable', socket: 'ENETUNREACH' },
+  { pattern: /Could not resolve hostname/, code: 'host-unreachable', socket: 'ENOTFOUND' },
+  { pattern: /timed out|Timeout, server/, code: 'timeout' },
   {
-    said: /Connection (?:closed|reset) by|Connection reset|closed by remote host/,
+    pattern: /Connection (?:closed|reset) by|Connection reset|closed by remote host/,
     code: 'host-unreachable',
     socket: 'ECONNRESET',
   },
@@ -61,20 +61,20 @@ export function loginError(
 ): RaftyardError {
   const own = log.filter((line) => !THROUGH.test(line));
   const lines = own.length > 0 ? own : stderr.length > 0 ? stderr : log;
-  const row = SAID.find(({ said }) => lines.some((line) => said.test(line)));
-  const line = lines.find((one) => row?.said.test(one)) ?? lines.at(-1) ?? '';
+  const row = KNOWN_ERRORS.find(({ pattern }) => lines.some((line) => pattern.test(line)));
+  const line = lines.find((one) => row?.pattern.test(one)) ?? lines.at(-1) ?? '';
   const code = row?.code ?? 'host-unreachable';
   if (hello !== '' && row?.socket === 'ECONNRESET')
-    return closedWithWords(host, placeOf(host), hello, new Error(lines.join('\n')));
-  const words: Text = line === '' ? msg`ssh exited without output` : line;
+    return notSshError(host, destinationText(host), hello, new Error(lines.join('\n')));
+  const text: Text = line === '' ? msg`ssh exited without output` : line;
   if (code === 'auth-failed')
-    return new RaftyardError(code, msg`${host.ssh.user} could not log in: ${words}`, {
+    return new RaftyardError(code, msg`${host.ssh.user} could not log in: ${text}`, {
       host: host.name,
       hint: row?.hint,
     });
-  const reason = row?.socket === undefined ? words : socketReason({ code: row.socket, message: line });
+  const reason = row?.socket === undefined ? text : socketReason({ code: row.socket, message: line });
   const reached = code !== 'host-unreachable' && code !== 'timeout';
-  return new RaftyardError(code, msg`${placeOf(host)}: ${reason}`, {
+  return new RaftyardError(code, msg`${destinationText(host)}: ${reason}`, {
     host: host.name,
     hint: reached ? KEY_HINT : msg`Check the address and the port, and that the host is running.`,
     retryable: !reached && row !== undefined,

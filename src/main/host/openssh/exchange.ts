@@ -39,7 +39,7 @@ exec cat "\${0%/*}/down"
 `;
 
 /** A question of `ssh`, or of an `ssh` that it runs for a jump host. */
-export interface Asked {
+export interface SshPrompt {
   /** Process that issued the prompt. */
   readonly pid: number;
   readonly text: string;
@@ -72,7 +72,7 @@ async function answerTo(path: string, text: string): Promise<void> {
 
 export interface ExchangeEvents {
   onLine(line: string): void;
-  onAsked(asked: Asked): void;
+  onAsked(asked: SshPrompt): void;
 }
 
 /** The folder of one login, and the pipes in it. */

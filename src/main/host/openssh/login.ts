@@ -7,14 +7,14 @@ import { msg } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import type { SshClient } from '../ssh/client.js';
-import { placeOf } from '../ssh/dial-errors.js';
+import { destinationText } from '../ssh/dial-errors.js';
 import { type KeyFiles, keyConflict, knownKeys } from '../ssh/host-keys.js';
 import type { Secrets } from '../ssh/secrets.js';
 import { Answers } from './answers.js';
 import { loginArguments } from './arguments.js';
 import { openMux } from './client.js';
 import { loginError } from './errors.js';
-import { type Asked, Exchange } from './exchange.js';
+import { Exchange, type SshPrompt } from './exchange.js';
 
 export interface LoginOptions {
   /** The host's name for ssh, as in the document. */
@@ -34,7 +34,7 @@ const METHOD = /^debug1: Next authentication method: (\S+)/;
 const HELLO = /^debug1: (?:kex|ssh)_exchange_identification: (?:banner line \d+: )?(.*)/;
 const DEBUG = /^debug\d: /;
 /** Lines kept for the error. */
-const MOST_LINES = 20;
+const MAX_LINES = 20;
 
 /** One run of `ssh`, until it has logged in or failed. */
 class Login {
@@ -99,8 +99,8 @@ class Login {
   async #spawned(exchange: Exchange): Promise<number | null> {
     const { address, sshConfig, through } = this.options;
     const { control, log } = exchange;
-    const way = through === undefined ? {} : { through: await exchange.through(through) };
-    const argv = loginArguments(this.host, address, sshConfig, { control, log, ...way });
+    const jumpOptions = through === undefined ? {} : { through: await exchange.through(through) };
+    const argv = loginArguments(this.host, address, sshConfig, { control, log, ...jumpOptions });
     return await new Promise((resolve, reject) => {
       // Cancelled while the folder was made.
       if (this.#failure !== null) return resolve(null);
@@ -137,7 +137,7 @@ class Login {
       this.options.secrets.consents.prove(this.host, this.#key.fingerprint);
     this.#method = method ?? this.#method;
     this.#hello ||= HELLO.exec(line)?.[1] ?? '';
-    if (!DEBUG.test(line) && this.#words.length < MOST_LINES) this.#words.push(line);
+    if (!DEBUG.test(line) && this.#words.length < MAX_LINES) this.#words.push(line);
   }
 
   /** OpenSSH verifies the key, but a revoked key, or one that differs from the document's, is still rejected. */
@@ -150,7 +150,7 @@ class Login {
     if (conflict !== null) this.#stop(conflict);
   }
 
-  async #answer(asked: Asked): Promise<void> {
+  async #answer(asked: SshPrompt): Promise<void> {
     // Pause the timeout while the user responds. A notice ends by itself, and the next log line restarts the timeout.
     clearTimeout(this.#clock);
     this.#noticed = asked.notice;
@@ -175,7 +175,7 @@ class Login {
     clearTimeout(this.#clock);
     const { timeoutMs } = this.options;
     this.#clock = setTimeout(() => {
-      const late = msg`${placeOf(this.host)}: timed out waiting for the SSH server`;
+      const late = msg`${destinationText(this.host)}: timed out waiting for the SSH server`;
       this.#stop(new RaftyardError('timeout', late, { host: this.host.name, retryable: true }));
     }, timeoutMs);
   }

@@ -21,7 +21,7 @@ export interface LoginState {
 }
 
 /** A login method, created when its turn comes: secrets are requested only after the host key is verified. */
-export interface Way {
+export interface AuthMethod {
   /** For the error that lists the methods tried. */
   readonly name: Text;
   /** null: not applicable; an error: skipped, and reported if no other method succeeds. */
@@ -65,7 +65,7 @@ async function keyMethod(host: Host, path: string, secrets: Secrets): Promise<An
  * and named if the login fails. An encrypted key is tried only if the document has no password, because its passphrase must be typed. A
  * public key alone only selects a key of the agent.
  */
-function ownKeys(host: Host, paths: readonly string[], secrets: Secrets): Way[] {
+function ownKeys(host: Host, paths: readonly string[], secrets: Secrets): AuthMethod[] {
   return paths
     .filter((path) => existsSync(path))
     .map((path) => ({
@@ -117,7 +117,7 @@ export function agentSockets(
 }
 
 /** Answers the server's own questions (RFC 4256): the first hidden one about a password with the known password. */
-function interactive(host: Host, secrets: Secrets, password: () => Promise<string | null>): Way {
+function interactive(host: Host, secrets: Secrets, password: () => Promise<string | null>): AuthMethod {
   const { user } = host.ssh;
   const answerOne = async (entry: Prompt, first: boolean): Promise<string> => {
     const hidden = entry.echo !== true;
@@ -151,12 +151,12 @@ function interactive(host: Host, secrets: Secrets, password: () => Promise<strin
 /**
  * Returns the login methods in order: the document's key, or the agent and the user's own keys; the password; the server's own questions.
  */
-export function waysIn(route: Route, secrets: Secrets, folder = join(homedir(), '.ssh')): Way[] {
+export function authMethods(route: Route, secrets: Secrets, folder = join(homedir(), '.ssh')): AuthMethod[] {
   const { host } = route;
   const { user: username, identity } = host.ssh;
-  const ways: Way[] = [];
+  const methods: AuthMethod[] = [];
   if (identity !== undefined)
-    ways.push({ name: msg`key ${identity}`, make: () => keyMethod(host, expandHome(identity), secrets) });
+    methods.push({ name: msg`key ${identity}`, make: () => keyMethod(host, expandHome(identity), secrets) });
   const named = route.agent === null ? [] : [{ name: 'agent', path: route.agent ?? '' }];
   const agents = route.agent === undefined ? agentSockets() : named;
   const own =
@@ -166,20 +166,20 @@ export function waysIn(route: Route, secrets: Secrets, folder = join(homedir(), 
   const only = route.identitiesOnly ? own : undefined;
   if (host.ssh.agent)
     for (const { name, path } of agents)
-      ways.push({
+      methods.push({
         name,
         make: async () => ({ type: 'agent', username, agent: await chosenAgent(path, only) }),
       });
-  if (identity === undefined) ways.push(...ownKeys(host, own, secrets));
+  if (identity === undefined) methods.push(...ownKeys(host, own, secrets));
   const password = (): Promise<string | null> =>
     secrets.get(host, 'password', msg`Password for ${username}@${host.address}`);
   if (host.ssh.password !== undefined)
-    ways.push({
+    methods.push({
       name: msg`password`,
       make: async () => {
         const secret = await password();
         return secret === null ? null : { type: 'password', username, password: secret };
       },
     });
-  return [...ways, interactive(host, secrets, password)];
+  return [...methods, interactive(host, secrets, password)];
 }

@@ -25,13 +25,13 @@ import { curlRequest } from './curl.js';
 import {
   type Elevation,
   elevated,
-  findingRoot,
-  RootLine,
+  RootMarkerFilter,
+  rootDetectionCommand,
   wantsPassword,
   wantsTerminal,
 } from './elevation.js';
 import { loginShellSafe, openExec, runCommand } from './exec.js';
-import { ProvenListeners } from './listener.js';
+import { VerifiedListeners } from './listener.js';
 import { newMark, skipPreface } from './marker-stream.js';
 import type { Secrets } from './secrets.js';
 
@@ -62,9 +62,9 @@ sha256sum < "$1"`;
 export class SshConnection implements HostConnection {
   readonly #queue = new PQueue({ concurrency: MAX_EXEC });
   #docker: { readonly client: SshClient; readonly docker: Promise<Docker> } | undefined;
-  #elevation: { readonly client: SshClient; readonly way: Promise<Elevation> } | undefined;
+  #elevation: { readonly client: SshClient; readonly elevation: Promise<Elevation> } | undefined;
   readonly #agents = new Map<string, ChannelAgent>();
-  readonly #proven = new ProvenListeners(this);
+  readonly #proven = new VerifiedListeners(this);
   #forwardingRefused = false;
 
   constructor(
@@ -124,7 +124,7 @@ export class SshConnection implements HostConnection {
   async #elevate(client: SshClient): Promise<Elevation> {
     if (this.#elevation?.client !== client) this.#execFinding(client, ['true'], {}).catch(() => undefined);
     try {
-      return await (this.#elevation?.way ?? this.#elevate(client));
+      return await (this.#elevation?.elevation ?? this.#elevate(client));
     } catch (error) {
       // Cancelling the command that detects this does not cancel the others that wait for it.
       if (error instanceof RaftyardError && error.code === 'cancelled') return await this.#elevate(client);
@@ -140,15 +140,15 @@ export class SshConnection implements HostConnection {
   ): Promise<ExecResult | null> {
     let resolve: (line: string) => void = () => undefined;
     let reject: (reason: unknown) => void = () => undefined;
-    const said = new Promise<string>((...both) => {
+    const output = new Promise<string>((...both) => {
       [resolve, reject] = both;
     });
-    const way = said.then((line) => this.#wayOf(client, line));
-    this.#elevation = { client, way };
-    way.catch((error: unknown) => {
+    const elevation = output.then((line) => this.#wayOf(client, line));
+    this.#elevation = { client, elevation };
+    elevation.catch((error: unknown) => {
       // A refusal is kept for this connection: repeated wrong passwords lock accounts (pam_faillock).
       const refused = error instanceof RaftyardError && error.code === 'sudo-denied';
-      if (!refused && this.#elevation?.way === way) this.#elevation = undefined;
+      if (!refused && this.#elevation?.elevation === elevation) this.#elevation = undefined;
     });
     try {
       const { result, line } = await this.#runFinding(client, argv, options, resolve);
@@ -167,11 +167,11 @@ export class SshConnection implements HostConnection {
     options: ExecOptions,
     onLine: (line: string) => void,
   ): Promise<{ readonly result: ExecResult; readonly line: string }> {
-    const first = new RootLine(onLine);
+    const first = new RootMarkerFilter(onLine);
     const result = await runCommand(
       client,
       this.host.name,
-      findingRoot(argv),
+      rootDetectionCommand(argv),
       {
         ...options,
         onOutput: (text, stream) => {
@@ -187,7 +187,7 @@ export class SshConnection implements HostConnection {
     return { result: { ...result, stdout: result.stdout.slice(at + 1) }, line: result.stdout.slice(0, at) };
   }
 
-  /** @param line first output line of {@link findingRoot} */
+  /** @param line first output line of {@link rootDetectionCommand} */
   async #wayOf(client: SshClient, line: string): Promise<Elevation> {
     if (line === 'root' || line === 'sudo') return { kind: line };
     const run = (argv: readonly string[], elevation: Elevation): Promise<ExecResult> =>
@@ -214,14 +214,14 @@ export class SshConnection implements HostConnection {
         )
       : null;
     if (password === null) throw deny(msg`${this.user} cannot use sudo without a password`);
-    const way: Elevation = { kind: 'password', password, ...terminal };
-    const proof = await run(['id', '-u'], way).catch((error: unknown) => {
+    const elevation: Elevation = { kind: 'password', password, ...terminal };
+    const proof = await run(['id', '-u'], elevation).catch((error: unknown) => {
       if (error instanceof RaftyardError && error.code === 'sudo-denied')
         this.secrets.refuseSudo(this.host, error);
       throw error;
     });
     if (proof.stdout.trim() !== '0') throw deny(msg`${this.user} is not allowed to use sudo`);
-    return way;
+    return elevation;
   }
 
   async writeFile(

@@ -11,7 +11,7 @@ import { type KeyConsents, type KeyFiles, knownKeys, printOf } from './host-keys
 import { readsThisComputer, sourceOf } from './references.js';
 
 /** A secret that a document references and that is to be sent to a host. */
-export interface Release {
+export interface SecretRelease {
   readonly reference: string;
   /** Set for the password of a registry user: the host's engine logs in with it. */
   readonly registry?: Pick<RegistryAccount, 'registry' | 'user'>;
@@ -46,7 +46,7 @@ export const targetOf = ({ address, ssh }: Host, fingerprint: string): string =>
   `${ssh.user}@${hostPattern(address, ssh.port)} ${fingerprint}`;
 
 /** Returns the scope of a consent to an ACL token. It includes the API address, which the document's author controls. */
-export const tokenRelease = (reference: string, { httpApi }: Pick<Host, 'httpApi'>): Release => ({
+export const tokenRelease = (reference: string, { httpApi }: Pick<Host, 'httpApi'>): SecretRelease => ({
   reference,
   ...(httpApi === undefined ? {} : { httpApi }),
 });
@@ -55,7 +55,7 @@ export const tokenRelease = (reference: string, { httpApi }: Pick<Host, 'httpApi
 const withApi = (target: string, { httpApi }: Pick<Host, 'httpApi'>): string =>
   httpApi === undefined ? target : `${target} api ${httpApi}`;
 
-function labelOf({ reference, registry, httpApi }: Release): Message {
+function labelOf({ reference, registry, httpApi }: SecretRelease): Message {
   if (registry !== undefined)
     return msg`${sourceOf(reference)}, for ${registry.user} at the registry ${registry.registry}`;
   return httpApi === undefined
@@ -63,10 +63,10 @@ function labelOf({ reference, registry, httpApi }: Release): Message {
     : msg`${sourceOf(reference)}, for the HTTP API at ${httpApi}`;
 }
 
-const accountOf = ({ registry }: Release): string =>
+const accountOf = ({ registry }: SecretRelease): string =>
   registry === undefined ? '' : `${registry.user}@${registry.registry}`;
 
-const same = (one: Release, other: Release): boolean =>
+const same = (one: SecretRelease, other: SecretRelease): boolean =>
   one.reference === other.reference && accountOf(one) === accountOf(other) && one.httpApi === other.httpApi;
 
 /** Stored in place of a secret reference for consent to use this computer's `ssh`. */
@@ -111,7 +111,7 @@ export class Consents implements KeyConsents {
    * Waits for consent to send a secret to a host with a verified key, or from here to the registry itself (host null).
    * @throws RaftyardError auth-failed if it is not given
    */
-  async toRelease(host: Host | null, release: Release): Promise<void> {
+  async toRelease(host: Host | null, release: SecretRelease): Promise<void> {
     if (this.releasedTo(host, release)) return;
     const consent =
       host === null
@@ -152,7 +152,7 @@ export class Consents implements KeyConsents {
   }
 
   /** Returns whether the user has already agreed. */
-  releasedTo(host: Host | null, release: Release): boolean {
+  releasedTo(host: Host | null, release: SecretRelease): boolean {
     if (host === null) return this.#given(this.#lineFor(release, ''));
     const keys = [this.provenKey(host), ...knownKeys(host, this.#options.files).stored.map(printOf)];
     return keys.some((key) => key !== '' && this.#given(this.#line(host, key, release)));
@@ -185,11 +185,11 @@ export class Consents implements KeyConsents {
     return `${this.#options.files.trustStore}-consents`;
   }
 
-  #line(host: Host, key: string, release: Release): string {
+  #line(host: Host, key: string, release: SecretRelease): string {
     return this.#lineFor(release, withApi(targetOf(host, key), release));
   }
 
-  #lineFor(release: Release, target: string): string {
+  #lineFor(release: SecretRelease, target: string): string {
     return JSON.stringify([this.#options.document?.id ?? '', release.reference, accountOf(release), target]);
   }
 
@@ -202,7 +202,7 @@ export class Consents implements KeyConsents {
    * Asks about everything that is pending for the document, one question at a time.
    * @param line what is stored if the user agrees; absent: a host key
    */
-  async #ask(host: Host, settled: () => boolean, line?: string, release?: Release): Promise<Consent> {
+  async #ask(host: Host, settled: () => boolean, line?: string, release?: SecretRelease): Promise<Consent> {
     for (;;) {
       this.#asking ??= this.#question(host, release).finally(() => {
         this.#asking = null;
@@ -215,7 +215,7 @@ export class Consents implements KeyConsents {
     }
   }
 
-  async #question(host: Host, release: Release | undefined) {
+  async #question(host: Host, release: SecretRelease | undefined) {
     // Hosts whose key question is open are then included in this question.
     while (this.#keyQuestions.size > 0) await Promise.allSettled(this.#keyQuestions);
     const all = this.#options.hosts();
@@ -235,7 +235,7 @@ export class Consents implements KeyConsents {
     return { consent, hosts };
   }
 
-  async #askForRegistry(release: Release): Promise<Consent> {
+  async #askForRegistry(release: SecretRelease): Promise<Consent> {
     const { registry = '', user = '' } = release.registry ?? {};
     const [address = '', port = '443'] = registry.split(/:(?=\d+$)/);
     const consent = await this.#put([
@@ -261,7 +261,7 @@ export class Consents implements KeyConsents {
   }
 
   /** Returns the items that need consent for a host; none while its key is unknown. */
-  #wanted(host: Host, own: Release | undefined): Wanted {
+  #wanted(host: Host, own: SecretRelease | undefined): Wanted {
     const { files } = this.#options;
     const { stored, pinned } = knownKeys(host, files);
     const { address, ssh, token } = host;
@@ -270,7 +270,7 @@ export class Consents implements KeyConsents {
     const known = proven === '' ? stored.slice(0, 1).map(printOf) : [proven];
     const fingerprints = unknown ? pinned.map(printOf) : known;
     const referred = [ssh.password, ssh.sudoPassword].filter(readsThisComputer);
-    const releases: Release[] = [...new Set(referred)].map((reference) => ({ reference }));
+    const releases: SecretRelease[] = [...new Set(referred)].map((reference) => ({ reference }));
     const sent = readsThisComputer(token) ? tokenRelease(token, host) : undefined;
     if (sent !== undefined && !releases.some((one) => same(one, sent))) releases.push(sent);
     const { registry } = this.#options;

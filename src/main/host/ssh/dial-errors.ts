@@ -21,7 +21,7 @@ export interface Attempt {
 type SshError = Error & { readonly level?: string; readonly code?: string };
 
 /** Returns where a connection leads: `192.0.2.11 port 22, through gate`. */
-export const placeOf = ({ address, ssh }: Host, via?: string): Message =>
+export const destinationText = ({ address, ssh }: Host, via?: string): Message =>
   via === undefined ? msg`${address} port ${ssh.port}` : msg`${address} port ${ssh.port}, through ${via}`;
 
 function loginFailed(error: SshError, { route, tried }: Attempt, tooMany: boolean): RaftyardError {
@@ -56,15 +56,15 @@ class HungUp extends Error {
 }
 
 /** Returns the error for a server that sends non-SSH text and closes the connection. */
-export function closedWithWords(host: Host, place: Message, words: string, cause: Error): RaftyardError {
+export function notSshError(host: Host, place: Message, text: string, cause: Error): RaftyardError {
   return new RaftyardError(
     'host-unreachable',
-    msg`${place}: the server sent "${words}" and closed the connection`,
+    msg`${place}: the server sent "${text}" and closed the connection`,
     {
       host: host.name,
       hint: msg`sshd refuses connections after failed logins (PerSourcePenalties) and during too many concurrent logins (MaxStartups). Wait a few minutes and check its log. If the message is from another program, check the port.`,
       retryable: true,
-      cause: new HungUp(words, cause),
+      cause: new HungUp(text, cause),
     },
   );
 }
@@ -76,7 +76,7 @@ export function explain(error: SshError, attempt: Attempt): RaftyardError {
   // sshd disconnects after MaxAuthTries keys, usually six: an agent with many keys may never reach the right one.
   const tooMany = /too many authentication failures/i.test(error.message);
   if (tooMany || error.level === 'client-authentication') return loginFailed(error, attempt, tooMany);
-  const place = placeOf(route.host, via);
+  const place = destinationText(route.host, via);
   const host = route.host.name;
   const unreachable = (message: Message, hint: Message): RaftyardError =>
     new RaftyardError('host-unreachable', message, { host, hint, cause: error });
@@ -98,7 +98,7 @@ export function explain(error: SshError, attempt: Attempt): RaftyardError {
       msg`${place}: ${missing}`,
       msg`Enable one of Raftyard’s algorithms in sshd_config, or update the server (releases before OpenSSH 7.2 offer only insecure algorithms, such as SHA-1 variants). This computer’s ssh may support others (ssh.client: openssh).`,
     );
-  if (hello.words !== '') return closedWithWords(route.host, place, hello.words, error);
+  if (hello.words !== '') return notSshError(route.host, place, hello.words, error);
   const hungUp = isHangUp(error);
   return new RaftyardError(
     'host-unreachable',

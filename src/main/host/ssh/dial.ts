@@ -11,7 +11,7 @@ import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { fingerprint, trustKey } from '../../store/known-hosts.js';
 import { forSsh2, offerTo } from './algorithms.js';
-import { waysIn } from './auth-methods.js';
+import { authMethods } from './auth-methods.js';
 import { explain } from './dial-errors.js';
 import { type KeyFiles, keyType, knownKeys, preferredAlgorithms, verifyHostKey } from './host-keys.js';
 import type { Route } from './route.js';
@@ -36,7 +36,7 @@ const KEEPALIVE_MAX = 3;
  */
 export async function dial(route: Route, options: DialOptions): Promise<Client> {
   const { host } = route;
-  const ways = waysIn(route, options.secrets);
+  const methods = authMethods(route, options.secrets);
   const { consents } = options.secrets;
   const offer = offerTo(preferredAlgorithms(knownKeys(host, options.files)));
   const client = new ssh2.Client();
@@ -53,15 +53,15 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
   };
   /** Returns the next applicable login method; the timeout is paused while the user is asked for a secret. */
   const nextMethod = async (partial: boolean): Promise<AnyAuthMethod | null> => {
-    for (let way = ways.shift(); way !== undefined; way = ways.shift()) {
+    for (let auth = methods.shift(); auth !== undefined; auth = methods.shift()) {
       stopClock();
-      const method = await way.make({ partial }).finally(startClock);
+      const method = await auth.make({ partial }).finally(startClock);
       if (method === null) continue;
       if (method instanceof RaftyardError) {
         tried.push(msg`(${method.text})`);
         continue;
       }
-      tried.push(way.name);
+      tried.push(auth.name);
       return method.type === 'keyboard-interactive' ? waitingForAnswers(method) : method;
     }
     return null;
@@ -177,7 +177,7 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
     client.on('error', () => undefined);
     client.connect(config);
     // The client has paused the socket by now: neither misses the first bytes.
-    hello.attend(socket);
+    hello.listenTo(socket);
     if (options.signal?.aborted === true) abort();
   });
 }

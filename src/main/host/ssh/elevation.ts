@@ -23,15 +23,15 @@ said=$(sudo -n -- env LC_ALL=C true 2>&1 >/dev/null </dev/null) && { echo sudo; 
 printf 'denied %s\\n' "$(printf %s "$said" | tr '\\n' ' ')"`;
 
 /** Returns the command that detects how to become root and then runs `argv` as root. */
-export function findingRoot(argv: readonly string[]): string[] {
+export function rootDetectionCommand(argv: readonly string[]): string[] {
   return ['sh', '-c', FIND, 'raftyard', 'env', 'LC_ALL=C', ...argv];
 }
 
 /** Maximum length of that line that is kept: a host may send anything instead. */
 const LINE_LENGTH = 4096;
 
-/** Removes the first line, written by {@link findingRoot}, from an output; the rest passes through. */
-export class RootLine {
+/** Removes the first line, written by {@link rootDetectionCommand}, from an output; the rest passes through. */
+export class RootMarkerFilter {
   #held = '';
   #said = false;
 

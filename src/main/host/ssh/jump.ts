@@ -5,7 +5,7 @@ import { type Message, msg } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { pause } from '../../lib/wait.js';
 import type { HostConnection } from '../types.js';
-import { placeOf } from './dial-errors.js';
+import { destinationText } from './dial-errors.js';
 
 interface Limits {
   readonly timeoutMs: number;
@@ -17,7 +17,7 @@ function explain(error: unknown, via: string, target: Host): unknown {
   if (!(error instanceof RaftyardError) || !(error.cause instanceof Error) || !('reason' in error.cause))
     return error;
   const host = target.name;
-  const place = placeOf(target, via);
+  const place = destinationText(target, via);
   const hint = (text: Message): { host: string; hint: Message; cause: Error } => ({
     host,
     hint: text,
@@ -53,7 +53,10 @@ export async function openThrough(
     signal: AbortSignal.any([over.signal, ...(signal === undefined ? [] : [signal])]),
     host,
   }).then(() => {
-    throw new RaftyardError('timeout', msg`${placeOf(target, via)}: no response`, { host, retryable: true });
+    throw new RaftyardError('timeout', msg`${destinationText(target, via)}: no response`, {
+      host,
+      retryable: true,
+    });
   });
   const opening = gate.forward(address, ssh.port);
   try {

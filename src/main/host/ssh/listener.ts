@@ -4,7 +4,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
 import { connect } from 'node:tls';
 import { RaftyardError } from '../../../shared/errors.js';
-import { LISTENER_PROOF, STRANGER } from '../../../shared/shell/listener.js';
+import { FOREIGN_LISTENER, LISTENER_CHECK } from '../../../shared/shell/listener.js';
 import { msg } from '../../../shared/text/index.js';
 import { dockerError } from '../docker/errors.js';
 import type {
@@ -32,7 +32,7 @@ async function processOf(connection: HostConnection, container: string): Promise
 }
 
 /** Runs a program if the port belongs to the container, checked in the same command. @throws RaftyardError consul-api if not */
-async function whereProven(
+async function verifiedEndpoint(
   connection: HostConnection,
   { container }: Listener,
   port: number,
@@ -40,9 +40,9 @@ async function whereProven(
   options: ExecOptions,
 ): Promise<ExecResult> {
   const pid = await processOf(connection, container);
-  const command = ['sh', '-c', LISTENER_PROOF, 'sh', String(port), String(pid), ...argv];
+  const command = ['sh', '-c', LISTENER_CHECK, 'sh', String(port), String(pid), ...argv];
   const result = await connection.exec(command, { ...options, root: true });
-  if (result.code !== STRANGER) return result;
+  if (result.code !== FOREIGN_LISTENER) return result;
   throw new RaftyardError('consul-api', msg`port ${port} does not belong to the container ${container}`, {
     host: connection.host.name,
     hint: msg`The agent may still be starting. If not, check which program is listening on that port. No token or key was sent to it.`,
@@ -97,7 +97,7 @@ class BriefAgent extends ChannelAgent {
 }
 
 /** Sends requests to the agents in the containers of one host, over connections verified before anything is sent. */
-export class ProvenListeners {
+export class VerifiedListeners {
   readonly #agents = new Map<string, BriefAgent>();
 
   constructor(readonly connection: HostConnection) {}
@@ -122,7 +122,7 @@ export class ProvenListeners {
       if (!(error instanceof RaftyardError) || error.code !== 'forwarding-refused') throw error;
     }
     const exec: HostConnection['exec'] = (argv, options = {}) =>
-      whereProven(connection, listener, request.port, argv, options);
+      verifiedEndpoint(connection, listener, request.port, argv, options);
     return await curlRequest({ host: connection.host, exec }, request);
   }
 
@@ -144,7 +144,7 @@ export class ProvenListeners {
     // Connects first, then verifies: a program that takes the port in between does not get this connection.
     const channel = await connection.forward('127.0.0.1', port);
     try {
-      await whereProven(connection, listener, port, [], {});
+      await verifiedEndpoint(connection, listener, port, [], {});
       return channel;
     } catch (error) {
       channel.destroy();

@@ -8,7 +8,7 @@ export function newMark(): string {
 }
 
 /** More output than this without a marker is not a greeting: it is passed through. */
-const MOST_BYTES = 1024 * 1024;
+const MAX_BYTES = 1024 * 1024;
 
 /** Discards output up to and including a marker; the rest passes through. */
 export class Preface {
@@ -24,7 +24,7 @@ export class Preface {
       this.#held = null;
       return all.subarray(at + this.mark.length);
     }
-    if (all.length > MOST_BYTES) {
+    if (all.length > MAX_BYTES) {
       this.#held = null;
       return all;
     }

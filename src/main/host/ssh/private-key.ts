@@ -6,16 +6,16 @@ import { readPpk } from './ppk.js';
 import { fieldsOf, joined } from './wire.js';
 
 /** Why a key file cannot be used. */
-export interface Unopened {
+export interface KeyFileProblem {
   readonly why: Message;
   /** A passphrase is missing. */
   readonly locked?: true;
 }
 
-const LOCKED: Unopened = { why: msg`it is encrypted`, locked: true };
-const WRONG: Unopened = { why: msg`the passphrase is wrong` };
-const UNSUPPORTED: Unopened = { why: msg`it is damaged or of an unsupported type` };
-const OTHER_CIPHER: Unopened = {
+const LOCKED: KeyFileProblem = { why: msg`it is encrypted`, locked: true };
+const WRONG: KeyFileProblem = { why: msg`the passphrase is wrong` };
+const UNSUPPORTED: KeyFileProblem = { why: msg`it is damaged or of an unsupported type` };
+const OTHER_CIPHER: KeyFileProblem = {
   why: msg`its encryption is not supported; re-encrypt it with \`ssh-keygen -p -f\``,
 };
 
@@ -54,7 +54,7 @@ function ed25519File(key: KeyObject): string {
   return `-----BEGIN OPENSSH PRIVATE KEY-----\n${file.toString('base64')}\n-----END OPENSSH PRIVATE KEY-----\n`;
 }
 
-function forSsh2(key: KeyObject): ParsedKey | Unopened {
+function forSsh2(key: KeyObject): ParsedKey | KeyFileProblem {
   const type = key.asymmetricKeyType;
   const text =
     type === 'rsa'
@@ -67,7 +67,7 @@ function forSsh2(key: KeyObject): ParsedKey | Unopened {
   return parsedBySsh2(text) ?? UNSUPPORTED;
 }
 
-function openPem(pem: string, passphrase: string | undefined): ParsedKey | Unopened {
+function openPem(pem: string, passphrase: string | undefined): ParsedKey | KeyFileProblem {
   const encrypted = /^-----BEGIN ENCRYPTED |^Proc-Type: 4,ENCRYPTED/m.test(pem);
   if (encrypted && passphrase === undefined) return LOCKED;
   try {
@@ -77,7 +77,7 @@ function openPem(pem: string, passphrase: string | undefined): ParsedKey | Unope
   }
 }
 
-function openOpenSsh(pem: string, passphrase: string | undefined): ParsedKey | Unopened {
+function openOpenSsh(pem: string, passphrase: string | undefined): ParsedKey | KeyFileProblem {
   const data = Buffer.from(pem.replace(/-----[^-]+-----/g, ''), 'base64');
   const cipher = fieldsOf(data.subarray(MAGIC.length))[0]?.toString('latin1');
   const encrypted = cipher !== 'none';
@@ -88,7 +88,7 @@ function openOpenSsh(pem: string, passphrase: string | undefined): ParsedKey | U
 }
 
 /** Returns the key in a file: a private one, or a public one from a `.pub` file. */
-export async function openKey(file: Buffer, passphrase?: string): Promise<ParsedKey | Unopened> {
+export async function openKey(file: Buffer, passphrase?: string): Promise<ParsedKey | KeyFileProblem> {
   const text = file.toString('utf8').replaceAll('\r\n', '\n');
   if (/^\uFEFF?PuTTY-User-Key-File-/.test(text)) {
     const jwk = await readPpk(text.replace('\uFEFF', ''), passphrase);

@@ -8,7 +8,7 @@ import { type Message, msg } from '../../../shared/text/index.js';
 import { parseSecretReference } from '../../../shared/values/index.js';
 
 /** A password is short. A longer file is probably the wrong one. */
-const MOST_BYTES = 4096;
+const MAX_BYTES = 4096;
 const PRIVATE_KEY = /PRIVATE KEY|PuTTY-User-Key-File/;
 
 /** Returns the path with a leading `~` replaced by the user's home directory. */
@@ -39,7 +39,7 @@ async function fromFile(path: string, host: string): Promise<string> {
   const refuse = (why: Message): RaftyardError =>
     new RaftyardError('auth-failed', msg`cannot use the secret file ${path}: ${why}`, {
       host,
-      hint: msg`file: expects a password in a regular file with one line of at most ${MOST_BYTES} bytes.`,
+      hint: msg`file: expects a password in a regular file with one line of at most ${MAX_BYTES} bytes.`,
     });
   let text: string;
   try {
@@ -47,11 +47,11 @@ async function fromFile(path: string, host: string): Promise<string> {
     const file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
     try {
       if (!(await file.stat()).isFile()) throw refuse(msg`it is not a regular file`);
-      const buffer = Buffer.alloc(MOST_BYTES + 1);
+      const buffer = Buffer.alloc(MAX_BYTES + 1);
       const { bytesRead } = await file.read(buffer, 0, buffer.length, 0);
       text = buffer.subarray(0, bytesRead).toString('utf8');
       if (PRIVATE_KEY.test(text)) throw refuse(msg`it contains a private key`);
-      if (bytesRead > MOST_BYTES) throw refuse(msg`it is too large`);
+      if (bytesRead > MAX_BYTES) throw refuse(msg`it is too large`);
     } finally {
       await file.close();
     }

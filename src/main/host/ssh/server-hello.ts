@@ -7,7 +7,7 @@ import { oneLine } from '../../../shared/clean.js';
 import type { Offer } from './algorithms.js';
 import { fieldsOf } from './wire.js';
 
-const MOST_BYTES = 64 * 1024;
+const MAX_BYTES = 64 * 1024;
 const VERSION = /^SSH-[^\n]*\n/m;
 const KEXINIT = 20;
 
@@ -18,11 +18,11 @@ export class ServerHello {
   offer: Offer | null = null;
 
   /** @param stream must be paused, or earlier data is missed */
-  attend(stream: Duplex): void {
+  listenTo(stream: Duplex): void {
     const listen = (chunk: Buffer): void => {
       this.#data = Buffer.concat([this.#data, chunk]);
       this.offer = this.#read();
-      if (this.offer !== null || this.#data.length > MOST_BYTES) stream.removeListener('data', listen);
+      if (this.offer !== null || this.#data.length > MAX_BYTES) stream.removeListener('data', listen);
     };
     stream.on('data', listen);
   }

@@ -5,7 +5,7 @@ import { msg } from '../../../shared/text/index.js';
 import { replaceFile } from '../atomic.js';
 import { fileError } from '../file-error.js';
 import { withLock } from '../file-lock.js';
-import { readKept } from '../json-file.js';
+import { readPersistentFile } from '../json-file.js';
 import type { Changes, SecretStore } from './types.js';
 
 /** Encrypts with a key held by the system, such as Electron's safeStorage. */
@@ -57,7 +57,7 @@ export class KeyringStore implements SecretStore {
   }
 
   #kept(): Record<string, string> {
-    return readKept(this.#path, z.record(z.string(), z.string())) ?? {};
+    return readPersistentFile(this.#path, z.record(z.string(), z.string())) ?? {};
   }
 
   /** Fails instead of dropping a secret that cannot be decrypted now: the keyring may only be locked. */

@@ -16,10 +16,10 @@ import type { Changes, SecretStore } from './types.js';
 /** 128 MB of memory and about half a second per guess. */
 const COST = { N: 2 ** 17, r: 8, p: 1 } as const;
 /** Upper limits for parameters read from a file: a manipulated file must not exhaust memory. */
-const MOST = { N: 2 ** 20, r: 16, p: 4 } as const;
+const MAX = { N: 2 ** 20, r: 16, p: 4 } as const;
 const KEY_BYTES = 32;
 /** For new vaults: short ones can be guessed. */
-export const LEAST_PASSPHRASE = 10;
+export const MIN_PASSPHRASE = 10;
 const MAX_BYTES = 4 * 1024 * 1024;
 
 const base64 = z.string().regex(/^[A-Za-z0-9+/]+={0,2}$/);
@@ -28,9 +28,9 @@ const kdfSchema = z.strictObject({
   N: z
     .int()
     .min(2 ** 14)
-    .max(MOST.N),
-  r: z.int().min(1).max(MOST.r),
-  p: z.int().min(1).max(MOST.p),
+    .max(MAX.N),
+  r: z.int().min(1).max(MAX.r),
+  p: z.int().min(1).max(MAX.p),
   salt: base64,
 });
 const vaultFile = z.strictObject({
@@ -129,8 +129,8 @@ export function sealedVault(of: string, content: Secrets): string {
 
 /** Returns why a passphrase is not acceptable for a new vault; null if it is. */
 export function passphraseProblem(passphrase: string): Message | null {
-  return [...passphrase].length < LEAST_PASSPHRASE
-    ? msg`a passphrase needs at least ${LEAST_PASSPHRASE} characters; a few words are easy to remember`
+  return [...passphrase].length < MIN_PASSPHRASE
+    ? msg`a passphrase needs at least ${MIN_PASSPHRASE} characters; a few words are easy to remember`
     : null;
 }
 

@@ -22,7 +22,7 @@ export interface Section {
 }
 
 /** Values that conditions are evaluated against. */
-export interface Asked {
+export interface MatchContext {
   /** The name given to ssh; in ssh's second pass the resolved one. */
   readonly host: string;
   readonly original: string;
@@ -68,7 +68,7 @@ export function criteriaOf(words: readonly string[]): readonly Criterion[] | Mes
 }
 
 /** Returns whether a criterion holds, before negation; undefined if Raftyard cannot evaluate it. */
-function test({ name, value }: Criterion, asked: Asked): boolean | undefined {
+function test({ name, value }: Criterion, asked: MatchContext): boolean | undefined {
   const list = value.split(',');
   const lower = (texts: readonly string[]): string[] => texts.map((text) => text.toLowerCase());
   switch (name) {
@@ -96,7 +96,7 @@ function test({ name, value }: Criterion, asked: Asked): boolean | undefined {
  * Returns whether a section applies to a host, or the reason that Raftyard cannot evaluate it: for example, its condition runs a command,
  * or one of its lines cannot be parsed.
  */
-export function applies({ condition, place, problem }: Section, asked: Asked): boolean | Message {
+export function applies({ condition, place, problem }: Section, asked: MatchContext): boolean | Message {
   let undecided: Message | undefined;
   if ('patterns' in condition) {
     if (!matchesAny(condition.patterns, asked.host)) return false;

@@ -53,9 +53,9 @@ const SINGLE = new Set([
 function optionValue({ keyword, words, rest }: Line): string | Message {
   if (keyword === 'proxycommand') return rest;
   if (keyword === 'proxyjump') {
-    const way = rest.replace(/#.*/s, '').trimEnd();
-    const wrong = way.split(',').find((hop) => parseLogin(hop) === undefined);
-    return wrong === undefined ? way : msg`${wrong} is not a host`;
+    const proxyValue = rest.replace(/#.*/s, '').trimEnd();
+    const wrong = proxyValue.split(',').find((hop) => parseLogin(hop) === undefined);
+    return wrong === undefined ? proxyValue : msg`${wrong} is not a host`;
   }
   const [first = '', ...more] = words;
   if (!SINGLE.has(keyword)) return words.join(' ');
@@ -185,7 +185,7 @@ export function readBlocks(paths: readonly string[]): Blocks {
     const reader = new Reader(path.startsWith('/etc/') ? dirname(path) : join(homedir(), '.ssh'));
     reader.file(path, []);
     blocks.push(...reader.blocks);
-    for (const [words, note] of reader.notes) notes.set(words, note);
+    for (const [text, note] of reader.notes) notes.set(text, note);
   }
   return { blocks, notes: [...notes.values()] };
 }

@@ -4,7 +4,7 @@ import { useEffect, useState } from 'react';
 import type { Application } from '../../../shared/features/applications/document.js';
 import { envPath } from '../../../shared/features/applications/env.js';
 import type { ApplicationEnv } from '../../../shared/features/applications/results.js';
-import { msg, named } from '../../../shared/text/index.js';
+import { msg, nameList } from '../../../shared/text/index.js';
 import { allNodes, type Topology } from '../../../shared/topology/index.js';
 import { copyText } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
@@ -86,8 +86,8 @@ export function Environment({ topology, application: { name, hosts, group } }: E
           hosts.length === 0
             ? msg`No host gets an env file. Add hosts to the application, or copy its environment from here.`
             : group === undefined
-              ? msg`Apply writes ${path} on ${named(hosts)}. Only root can read it.`
-              : msg`Apply writes ${path} on ${named(hosts)}. Root and the group ${group} can read it.`,
+              ? msg`Apply writes ${path} on ${nameList(hosts)}. Only root can read it.`
+              : msg`Apply writes ${path} on ${nameList(hosts)}. Root and the group ${group} can read it.`,
         )}
       </p>
       {current !== null && (

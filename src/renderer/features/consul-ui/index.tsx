@@ -6,7 +6,7 @@ import type { Bounds, ConsulUiState } from '../../../shared/ipc/index.js';
 import { clusterPresence } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
-import { tellError } from '../../commands/notify.js';
+import { notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
 import { useDocument } from '../../stores/document.js';
@@ -42,7 +42,7 @@ export function ConsulUiView() {
     );
   if (absent) return <NotWatching />;
   const go = (where: 'back' | 'forward' | 'reload' | 'home') => () => {
-    call('consul-ui:go', where).catch(tellError);
+    call('consul-ui:go', where).catch(notifyError);
   };
   return (
     <div className="view">
@@ -83,7 +83,7 @@ export function ConsulUiView() {
         />
         <Tool
           label={say(msg`Open in the system browser, through a local tunnel that only this computer can use`)}
-          onClick={() => call('consul-ui:open-in-browser').catch(tellError)}
+          onClick={() => call('consul-ui:open-in-browser').catch(notifyError)}
         >
           <ExternalLink size={16} />
         </Tool>

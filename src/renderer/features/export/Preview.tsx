@@ -4,7 +4,7 @@ import { Copy, ImageDown } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import type { ExportedFile } from '../../../shared/export/index.js';
 import { msg } from '../../../shared/text/index.js';
-import { copyText, tell, tellError } from '../../commands/notify.js';
+import { copyText, notify, notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { queryClient } from '../../lib/queries.js';
@@ -68,17 +68,17 @@ export function Picture({ kind }: { readonly kind: PictureFormat }) {
   const model = useDocument((state) => state.shown);
   const layout = useDocument((state) => state.layout);
   const name = useDocument(documentName);
-  const snapshot = useLive((state) => state.snapshot);
-  const svg = useMemo(() => pictureOf(model, layout, snapshot, dark), [model, layout, snapshot, dark]);
+  const liveState = useLive((state) => state.liveState);
+  const svg = useMemo(() => pictureOf(model, layout, liveState, dark), [model, layout, liveState, dark]);
   const source = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg)}`;
   const { mutate: save, isPending: busy } = useMutation(
     {
       mutationFn: async () => {
         const data = kind === 'svg' ? svg : await pngOf(svg);
         const saved = await call('export:save-image', { kind, name: name || 'cluster', data });
-        if (saved !== null) tell(say(msg`Saved the picture to ${saved.path}.`));
+        if (saved !== null) notify(say(msg`Saved the picture to ${saved.path}.`));
       },
-      onError: tellError,
+      onError: notifyError,
     },
     queryClient,
   );

@@ -16,7 +16,7 @@ import { useMemo, useState } from 'react';
 import { type ExportFormat, previewExport } from '../../../shared/export/index.js';
 import { msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
-import { tell, tellError } from '../../commands/notify.js';
+import { notify, notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { queryClient } from '../../lib/queries.js';
@@ -159,7 +159,7 @@ function SaveFiles({ format, style }: SaveFilesProps) {
       mutationFn: async (zip: boolean) => {
         const saved = await call('export:save', { text, format, style, zip });
         if (saved !== null)
-          tell(
+          notify(
             say(
               plural(
                 saved.files,
@@ -169,7 +169,7 @@ function SaveFiles({ format, style }: SaveFilesProps) {
             ),
           );
       },
-      onError: tellError,
+      onError: notifyError,
     },
     queryClient,
   );

@@ -15,7 +15,7 @@ import { HostSource } from './HostSource.js';
 import styles from './hosts.module.css';
 
 /** Maximum number of hosts per import. */
-const MOST = 64;
+const MAX = 64;
 const NO_TESTS = new Map<string, never>();
 
 type Found = Response<'cluster:import'>;
@@ -29,7 +29,7 @@ export function ImportDialog() {
   const [found, setFound] = useState<Found | null>(null);
   const [token, setToken] = useState(false);
   useEffect(() => cancel, [cancel]);
-  const look = async (): Promise<void> => {
+  const discover = async (): Promise<void> => {
     if (hosts.length > 0)
       setFound(await run((task) => call('cluster:import', { task, hosts: hosts.map(inputOf), token })));
   };
@@ -58,7 +58,7 @@ export function ImportDialog() {
       <form
         onSubmit={(event) => {
           event.preventDefault();
-          void look();
+          void discover();
         }}
       >
         <fieldset className={styles.plain} disabled={running}>
@@ -74,7 +74,7 @@ export function ImportDialog() {
           onChange={(event) => setToken(event.currentTarget.checked)}
           data-testid="import-token"
         />
-        {hosts.length > MOST && <p className={styles.hint}>{say(msg`Up to 64 hosts.`)}</p>}
+        {hosts.length > MAX && <p className={styles.hint}>{say(msg`Up to 64 hosts.`)}</p>}
         {running && (
           <p className={styles.reading} role="status">
             <Loader size={14} />{' '}
@@ -95,7 +95,7 @@ export function ImportDialog() {
           </Button>
           <Button
             type="submit"
-            disabled={hosts.length === 0 || hosts.length > MOST}
+            disabled={hosts.length === 0 || hosts.length > MAX}
             loading={running}
             data-testid="import-go"
           >

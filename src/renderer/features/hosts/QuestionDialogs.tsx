@@ -142,7 +142,7 @@ interface PassphraseDialogProps {
 }
 
 /** Minimum passphrase length, as enforced by the main process: short passphrases can be guessed. */
-const LEAST = 10;
+const MIN = 10;
 
 const PASSPHRASE_TITLE = {
   vault: msg`Unlock your vault`,
@@ -166,7 +166,7 @@ function PassphraseDialog({ question, onAnswer }: PassphraseDialogProps) {
   const [secret, setSecret] = useState('');
   const [again, setAgain] = useState('');
   const isNew = question.of === 'new-vault' || question.of === 'new-kit';
-  const short = [...secret].length < LEAST;
+  const short = [...secret].length < MIN;
   const other = again !== '' && again !== secret;
   const ready = isNew ? !short && again === secret : secret !== '';
   const toggle = { 'aria-label': say(msg`Show or hide`) };
@@ -183,7 +183,7 @@ function PassphraseDialog({ question, onAnswer }: PassphraseDialogProps) {
         data-autofocus
         label={say(msg`Passphrase`)}
         description={
-          isNew ? say(msg`At least ${LEAST} characters; a few words are easy to remember`) : undefined
+          isNew ? say(msg`At least ${MIN} characters; a few words are easy to remember`) : undefined
         }
         error={question.wrong && secret === '' ? say(msg`Wrong passphrase`) : undefined}
         value={secret}

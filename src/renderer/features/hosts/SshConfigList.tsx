@@ -28,9 +28,9 @@ const NONE: ReadonlySet<string> = new Set();
 export function SshConfigList({ taken, onHosts }: SourceProps) {
   const say = useSay();
   const { data: config = null, error } = useRead(['ssh-config'], () => call('hosts:ssh-config'));
-  const [words, setWords] = useState('');
+  const [query, setQuery] = useState('');
   const [chosen, setChosen] = useState(NONE);
-  const wanted = useDeferredValue(words);
+  const wanted = useDeferredValue(query);
   const found = useMemo(() => matching(config?.hosts ?? [], wanted, searched), [config, wanted]);
   const present = useMemo(() => new Set(taken.flatMap((host) => host.name ?? [])), [taken]);
   const picked = useMemo(() => {
@@ -67,8 +67,8 @@ export function SshConfigList({ taken, onHosts }: SourceProps) {
         aria-label={say(msg`Search name, address or user`)}
         placeholder={say(msg`Search name, address or user`)}
         leftSection={<Search size={14} />}
-        value={words}
-        onChange={(event) => setWords(event.currentTarget.value)}
+        value={query}
+        onChange={(event) => setQuery(event.currentTarget.value)}
         data-testid="search-hosts"
       />
       <SshConfigRows hosts={found} present={present} chosen={chosen} onToggle={toggle} />

@@ -2,7 +2,7 @@ import { Button, Modal } from '@mantine/core';
 import { useState } from 'react';
 import { msg, plural } from '../../../shared/text/index.js';
 import { addHosts, type HostFields } from '../../../shared/topology/index.js';
-import { attempt, tell } from '../../commands/notify.js';
+import { attempt, notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { inputOf } from '../../lib/login.js';
 import { useDocument } from '../../stores/document.js';
@@ -31,7 +31,7 @@ function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
     attempt(() => {
       useDocument.getState().edit((text) => addHosts(text, hosts));
       closeDialog();
-      tell(say(plural(hosts.length, msg`1 host added.`, msg`${hosts.length} hosts added.`)));
+      notify(say(plural(hosts.length, msg`1 host added.`, msg`${hosts.length} hosts added.`)));
     });
   };
   const known = taken.flatMap(({ name, address, port, jump }) =>

@@ -23,13 +23,13 @@ export interface Present {
 }
 
 /** Maximum number of lines that are read; the rest of a larger paste is ignored. */
-export const MOST = 2000;
+export const MAX = 2000;
 
 /** Fields found in a line, before validation. */
-type Said = { -readonly [K in 'name' | 'address' | 'user' | 'port' | 'identity']?: string };
+type RawFields = { -readonly [K in 'name' | 'address' | 'user' | 'port' | 'identity']?: string };
 
 /** Parses `user@address:port`; an IPv6 address may be in brackets or bare. */
-function targetOf(word: string): Pick<Said, 'address' | 'user' | 'port'> | null {
+function targetOf(word: string): Pick<RawFields, 'address' | 'user' | 'port'> | null {
   const login = parseLogin(word);
   return login !== undefined && isSshAddress(login.address) ? login : null;
 }
@@ -46,7 +46,7 @@ function addressAt(words: readonly string[]): number {
   );
 }
 
-const COLUMNS: Readonly<Record<string, keyof Said>> = {
+const COLUMNS: Readonly<Record<string, keyof RawFields>> = {
   name: 'name',
   host: 'name',
   alias: 'name',
@@ -65,12 +65,12 @@ const COLUMNS: Readonly<Record<string, keyof Said>> = {
   key: 'identity',
   ansible_ssh_private_key_file: 'identity',
 };
-const columnOf = (word: string): keyof Said | undefined => {
+const columnOf = (word: string): keyof RawFields | undefined => {
   const key = word.toLowerCase().replace(/[\s-]+/g, '_');
   return Object.hasOwn(COLUMNS, key) ? COLUMNS[key] : undefined;
 };
 
-type Columns = readonly (keyof Said | undefined)[];
+type Columns = readonly (keyof RawFields | undefined)[];
 
 /** Returns the columns of a table if the line is its header; null otherwise. */
 function headOf(cells: readonly string[]): Columns | null {
@@ -79,46 +79,46 @@ function headOf(cells: readonly string[]): Columns | null {
   return cells.length > 1 && known === cells.length ? columns : null;
 }
 
-function fromTable(cells: readonly string[], columns: Columns): Said {
-  const said: Said = {};
+function fromTable(cells: readonly string[], columns: Columns): RawFields {
+  const fields: RawFields = {};
   for (const [i, column] of columns.entries()) {
     const cell = cells[i];
-    if (column !== undefined && cell !== undefined && cell !== '') said[column] = cell;
+    if (column !== undefined && cell !== undefined && cell !== '') fields[column] = cell;
   }
   // In a table without addresses, the name is the SSH address.
-  const target = targetOf(said.address ?? said.name ?? '');
+  const target = targetOf(fields.address ?? fields.name ?? '');
   return target === null
-    ? said
-    : { ...said, ...target, ...(said.user === undefined ? {} : { user: said.user }) };
+    ? fields
+    : { ...fields, ...target, ...(fields.user === undefined ? {} : { user: fields.user }) };
 }
 
 /** Parses `docker01 ansible_host=10.0.0.1 ansible_port=22`. */
-function fromPairs(words: readonly string[]): Said {
-  const said: Said = {};
+function fromPairs(words: readonly string[]): RawFields {
+  const fields: RawFields = {};
   for (const word of words) {
     const [key = '', ...value] = word.split('=');
     const column = value.length === 0 ? undefined : columnOf(key);
-    if (column !== undefined) said[column] = value.join('=').replace(/^["']|["']$/g, '');
+    if (column !== undefined) fields[column] = value.join('=').replace(/^["']|["']$/g, '');
   }
   const [bare] = words.filter((word) => !word.includes('='));
-  const target = targetOf(said.address ?? bare ?? '');
-  return { ...(bare === undefined ? {} : { name: targetOf(bare)?.address ?? bare }), ...target, ...said };
+  const target = targetOf(fields.address ?? bare ?? '');
+  return { ...(bare === undefined ? {} : { name: targetOf(bare)?.address ?? bare }), ...target, ...fields };
 }
 
 /** Parses `ssh -p 2222 root@10.0.0.1`. */
-function fromCommand(words: readonly string[]): Said {
-  const said: Said = {};
-  const option: Readonly<Record<string, keyof Said>> = { '-p': 'port', '-l': 'user', '-i': 'identity' };
+function fromCommand(words: readonly string[]): RawFields {
+  const fields: RawFields = {};
+  const option: Readonly<Record<string, keyof RawFields>> = { '-p': 'port', '-l': 'user', '-i': 'identity' };
   for (let i = 1; i < words.length; i++) {
     const word = words[i] ?? '';
     const field = option[word];
-    if (field !== undefined) said[field] = words[++i] ?? '';
-    else if (!word.startsWith('-')) Object.assign(said, targetOf(word) ?? { address: word });
+    if (field !== undefined) fields[field] = words[++i] ?? '';
+    else if (!word.startsWith('-')) Object.assign(fields, targetOf(word) ?? { address: word });
   }
-  return said;
+  return fields;
 }
 
-function fromWords(words: readonly string[], separated: boolean): Said {
+function fromWords(words: readonly string[], separated: boolean): RawFields {
   const at = addressAt(words);
   const target = targetOf(words[at] ?? '');
   const others = words.filter((word, i) => i !== at && word !== '');
@@ -134,8 +134,8 @@ function fromWords(words: readonly string[], separated: boolean): Said {
   };
 }
 
-function judge(said: Said): PasteProblem | null {
-  const { address = '', user, port, name } = said;
+function validate(fields: RawFields): PasteProblem | null {
+  const { address = '', user, port, name } = fields;
   if (!isSshAddress(address)) return 'address';
   if (isLoopback(address) || /^(localhost|broadcasthost)(\.|$)/i.test(address)) return 'loopback';
   if (port !== undefined && !isPort(port)) return 'port';
@@ -143,7 +143,7 @@ function judge(said: Said): PasteProblem | null {
   return name !== undefined && !isHostEntryName(name) ? 'name' : null;
 }
 
-function nameFor({ name, address = '' }: Said, names: ReadonlySet<string | undefined>): string {
+function nameFor({ name, address = '' }: RawFields, names: ReadonlySet<string | undefined>): string {
   const first = isIpAddress(address) ? undefined : address.split('.')[0];
   const wanted = name ?? (first !== undefined && isHostEntryName(first) ? first : undefined);
   if (wanted === undefined) return freeName('docker', names, 2);
@@ -164,7 +164,7 @@ export function parsePasted(text: string, present: Present): PastedLine[] {
   const seen = new Set<string>();
   let columns: Columns | null = null;
   const lines = text.replace(/^\ufeff/, '').split(/\r\n|\r|\n/);
-  return lines.slice(0, MOST).flatMap((raw, index): PastedLine[] => {
+  return lines.slice(0, MAX).flatMap((raw, index): PastedLine[] => {
     const line = index + 1;
     const content = raw.replace(/(^|\s)[#].*$/, '').trim();
     // [servers], [servers:vars]: group headers of an Ansible inventory.
@@ -178,7 +178,7 @@ export function parsePasted(text: string, present: Present): PastedLine[] {
       columns = head;
       return [];
     }
-    const said =
+    const fields =
       columns !== null && separated
         ? fromTable(words, columns)
         : words[0] === 'ssh' && words.length > 1
@@ -186,13 +186,13 @@ export function parsePasted(text: string, present: Present): PastedLine[] {
           : words.some((word) => columnOf(word.split('=')[0] ?? '') !== undefined && word.includes('='))
             ? fromPairs(words)
             : fromWords(words, separated);
-    const problem = judge(said);
+    const problem = validate(fields);
     if (problem !== null) return [{ line, text: content, problem }];
-    const { address = '', user, port, identity } = said;
+    const { address = '', user, port, identity } = fields;
     if (known.has(canonicalAddress(address))) return [{ line, text: content, problem: 'known' }];
     if (seen.has(spot(address, port))) return [{ line, text: content, problem: 'duplicate' }];
     seen.add(spot(address, port));
-    const name = nameFor(said, names);
+    const name = nameFor(fields, names);
     names.add(name);
     const host: HostFields = {
       name,

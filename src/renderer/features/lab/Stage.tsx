@@ -65,10 +65,10 @@ export function Stage() {
 
 function Picture({ text }: { readonly text: string }) {
   const say = useSay();
-  const snapshot = useLab((state) => state.snapshot);
+  const liveState = useLab((state) => state.liveState);
   const dark = useComputedColorScheme() === 'dark';
   const model = useMemo(() => readModel(text), [text]);
-  const svg = pictureOf(model, {}, snapshot, dark);
+  const svg = pictureOf(model, {}, liveState, dark);
   const frame = useRef<HTMLElement>(null);
   // As an image it would lack the window's fonts, and its text could not be read aloud.
   useEffect(() => {

@@ -4,7 +4,7 @@ import { Terminal } from '@xterm/xterm';
 import '@xterm/xterm/css/xterm.css';
 import { useEffect, useRef, useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
-import { tellError } from '../../commands/notify.js';
+import { notifyError } from '../../commands/notify.js';
 import { sayNow, useSay } from '../../i18n/index.js';
 import { call, listen, newTask } from '../../lib/ipc.js';
 import { cssNonce } from '../../ui/theme.js';
@@ -27,7 +27,7 @@ function attach(host: string, element: HTMLElement): () => void {
   let terminal: string | null = null;
   let opened: Promise<unknown> = Promise.resolve();
   const send = (input: { keys: string } | { size: { columns: number; rows: number } }): void =>
-    void opened.then(() => terminal !== null && call('lab:input', { terminal, ...input })).catch(tellError);
+    void opened.then(() => terminal !== null && call('lab:input', { terminal, ...input })).catch(notifyError);
   const resize = (): void => {
     if (element.clientWidth > 0) fit.fit();
     send({ size: { columns: screen.cols, rows: screen.rows } });
@@ -39,7 +39,7 @@ function attach(host: string, element: HTMLElement): () => void {
   const connect = (): void => {
     terminal = newTask('terminal');
     opened = call('lab:open-terminal', { terminal, host }).catch((error: unknown) => {
-      tellError(error);
+      notifyError(error);
       ended();
     });
     resize();
@@ -62,7 +62,7 @@ function attach(host: string, element: HTMLElement): () => void {
   );
   const sizes = new ResizeObserver(resize);
   sizes.observe(element);
-  const stops = [
+  const subscriptions = [
     useLab.subscribe(type),
     listen('lab:output', (output) => {
       if (output.terminal !== terminal) return;
@@ -76,7 +76,7 @@ function attach(host: string, element: HTMLElement): () => void {
   ];
   connect();
   return () => {
-    for (const stop of stops) stop();
+    for (const stop of subscriptions) stop();
     sizes.disconnect();
     screen.dispose();
   };

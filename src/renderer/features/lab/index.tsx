@@ -79,7 +79,7 @@ export default function LabView() {
       <Contents />
       <main className={styles.main}>
         <Lesson key={name} />
-        {open ? <Stage /> : <Entrance visit={visit} leaving={leaving} />}
+        {open ? <Stage /> : <LabIntro visit={visit} leaving={leaving} />}
       </main>
     </div>
   );
@@ -111,7 +111,7 @@ function Contents() {
 }
 
 /** Explains the lab hosts before starting them. */
-function Entrance({ visit, leaving }: { readonly visit: Task; readonly leaving: boolean }) {
+function LabIntro({ visit, leaving }: { readonly visit: Task; readonly leaving: boolean }) {
   const say = useSay();
   const [consul, setConsul] = useState<readonly string[]>();
   const enter = (task: string): Promise<undefined> => {

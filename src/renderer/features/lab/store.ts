@@ -2,7 +2,7 @@
 import { create } from 'zustand';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import type { LabPart, LabSetup, StepResult } from '../../../shared/lab/index.js';
-import type { LiveEvent, LiveSnapshot } from '../../../shared/live/index.js';
+import type { LiveEvent, LiveState } from '../../../shared/live/index.js';
 import { call, listen, newTask } from '../../lib/ipc.js';
 import { appendLines, type NumberedLine } from '../../lib/log-lines.js';
 
@@ -16,7 +16,7 @@ interface Round {
   readonly parts: Partial<Readonly<Record<LabPart, Outcome>>>;
   /** By part and index: `trial 0`. */
   readonly steps: Readonly<Record<string, StepResult>>;
-  readonly snapshot: LiveSnapshot | null;
+  readonly liveState: LiveState | null;
   readonly events: readonly LiveEvent[];
   readonly lines: readonly (NumberedLine & { readonly node: string })[];
   readonly error: ErrorEnvelope | null;
@@ -42,7 +42,7 @@ const NO_ROUND: Round = {
   setup: null,
   parts: {},
   steps: {},
-  snapshot: null,
+  liveState: null,
   events: [],
   lines: [],
   error: null,
@@ -100,9 +100,9 @@ export const closeLab = (): void => useLab.setState({ ...NO_ROUND, open: false, 
 
 /** Subscribes to experiment events until the returned function is called. */
 export const followLab = (): (() => void) =>
-  listen('lab:news', ({ round, snapshot, events, line, step }) =>
+  listen('lab:event', ({ round, liveState, events, line, step }) =>
     during(round, (state) => ({
-      ...(snapshot && { snapshot }),
+      ...(liveState && { liveState }),
       ...(events && { events: [...state.events, ...events].slice(-KEPT) }),
       ...(line && { lines: appendLines(state.lines, [line], KEPT) }),
       ...(step && { steps: { ...state.steps, [`${step.part} ${step.index}`]: step } }),

@@ -21,10 +21,10 @@ export function LogsView() {
   const nodes =
     topology?.datacenters.flatMap((dc) => dc.nodes.map((node) => `${dc.name}/${node.name}`)) ?? [];
   const [chosen, setChosen] = useState(selectedNode);
-  const [words, setWords] = useState('');
+  const [query, setQuery] = useState('');
   const [wrap, setWrap] = useState(true);
   const node = chosen !== null && nodes.includes(chosen) ? chosen : (nodes[0] ?? null);
-  const watched = useLive((state) => state.snapshot !== null && clusterPresence(state) !== 'absent');
+  const watched = useLive((state) => state.liveState !== null && clusterPresence(state) !== 'absent');
   const { lines, paused, held, ended, error, pause, clear, again } = useLogs(watched ? node : null);
   if (node === null)
     return (
@@ -36,7 +36,7 @@ export function LogsView() {
     );
   if (!watched) return <NotWatching />;
   const [datacenter = '', name = ''] = node.split('/');
-  const shown = matching(lines, words, ({ text }) => text);
+  const shown = matching(lines, query, ({ text }) => text);
   return (
     <div className="view">
       <div className={styles.bar}>
@@ -53,11 +53,11 @@ export function LogsView() {
           placeholder={say(msg`Search the log`)}
           leftSection={<Search size={14} />}
           className={styles.search}
-          value={words}
-          onChange={(event) => setWords(event.currentTarget.value)}
+          value={query}
+          onChange={(event) => setQuery(event.currentTarget.value)}
         />
         <span className="muted">
-          {words === '' ? '' : say(plural(shown.length, msg`1 line`, msg`${shown.length} lines`))}
+          {query === '' ? '' : say(plural(shown.length, msg`1 line`, msg`${shown.length} lines`))}
         </span>
         <Switch
           label={say(msg`Wrap`)}
@@ -97,11 +97,11 @@ export function LogsView() {
       {(error === null || lines.length > 0) && (
         <LogLines
           lines={shown}
-          words={words}
+          query={query}
           wrap={wrap}
           follow={!paused}
           empty={
-            words !== ''
+            query !== ''
               ? say(msg`No line contains all of these words.`)
               : ended
                 ? ''
@@ -123,7 +123,7 @@ function selectedNode(): string | null {
 
 interface LogLinesProps {
   readonly lines: readonly NumberedLine[];
-  readonly words: string;
+  readonly query: string;
   readonly wrap: boolean;
   readonly follow: boolean;
   readonly empty: string;
@@ -134,7 +134,7 @@ const SHOWN = 1500;
 const NEAR_END_PX = 40;
 
 /** Shows the newest lines and follows the end until the user scrolls up. */
-function LogLines({ lines, words, wrap, follow, empty }: LogLinesProps) {
+function LogLines({ lines, query, wrap, follow, empty }: LogLinesProps) {
   const say = useSay();
   const box = useRef<HTMLElement>(null);
   const [atEnd, setAtEnd] = useState(true);
@@ -157,7 +157,7 @@ function LogLines({ lines, words, wrap, follow, empty }: LogLinesProps) {
     >
       {lines.length === 0 && <p className="muted">{empty}</p>}
       {lines.slice(-SHOWN).map((line) => (
-        <Line key={line.number} text={line.text} words={words} />
+        <Line key={line.number} text={line.text} query={query} />
       ))}
     </section>
   );
@@ -165,21 +165,21 @@ function LogLines({ lines, words, wrap, follow, empty }: LogLinesProps) {
 
 interface LineProps {
   readonly text: string;
-  readonly words: string;
+  readonly query: string;
 }
 
 /** Memoized: lines arrive many times a second, and earlier lines do not change. */
-const Line = memo(function Line({ text, words }: LineProps) {
+const Line = memo(function Line({ text, query }: LineProps) {
   return (
     <div className={styles.line} data-level={levelOf(text)}>
-      <Marked text={text} words={words} />
+      <Marked text={text} query={query} />
     </div>
   );
 });
 
 /** Renders a text with the search terms highlighted. */
-function Marked({ text, words }: LineProps) {
-  const wanted = words.split(/\s+/).filter((word) => word !== '');
+function Marked({ text, query }: LineProps) {
+  const wanted = query.split(/\s+/).filter((word) => word !== '');
   if (wanted.length === 0) return text;
   const pattern = new RegExp(
     `(${wanted.map((word) => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('|')})`,

@@ -40,13 +40,13 @@ export function useLogs(node: string | null): Logs {
     setStopped(null);
     setEnded(false);
     setError(null);
-    const stopLines = listen('logs:lines', (told) => {
-      if (told.stream === stream) setAll((before) => appendLines(before, told.lines));
+    const stopLines = listen('logs:lines', (event) => {
+      if (event.stream === stream) setAll((before) => appendLines(before, event.lines));
     });
-    const stopEnd = listen('logs:ended', (told) => {
-      if (told.stream !== stream) return;
+    const stopEnd = listen('logs:ended', (event) => {
+      if (event.stream !== stream) return;
       setEnded(true);
-      if (told.error !== undefined) setError(told.error);
+      if (event.error !== undefined) setError(event.error);
     });
     call('logs:start', { stream, datacenter, node: name, tail: TAIL }).catch((cause: unknown) =>
       setError(toEnvelope(cause)),

@@ -3,10 +3,10 @@ import { Check, CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import type { CheckName, CheckSeverity, HostCheck } from '../../../shared/plan/checks/index.js';
 import { checksByHosts } from '../../../shared/plan/index.js';
-import { causeOf, english, folded, msg } from '../../../shared/text/index.js';
+import { causeOf, english, groupSimilar, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
-import { Alike } from '../../ui/Alike.js';
 import { CHECK_NAMES } from '../../ui/labels.js';
+import { SimilarFindings } from '../../ui/SimilarFindings.js';
 import styles from './plan.module.css';
 
 const ORDER: readonly CheckSeverity[] = ['blocker', 'warning', 'note', 'ok'];
@@ -69,7 +69,7 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
         </p>
       ) : (
         <ul className={styles.issues} aria-label={say(msg`Findings`)}>
-          {folded(found, causeOf).map(([check, ...others]) => {
+          {groupSimilar(found, causeOf).map(([check, ...others]) => {
             const Icon = ICON[check.severity];
             return (
               <li
@@ -83,7 +83,7 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
                     <strong>{`${check.host} · ${say(CHECK_NAMES[check.check])}`}</strong> {say(check.message)}
                   </p>
                   {check.hint !== undefined && <p className="muted">{say(check.hint)}</p>}
-                  <Alike others={others} />
+                  <SimilarFindings others={others} />
                 </div>
               </li>
             );

@@ -1,6 +1,6 @@
 import { Button, Checkbox, Modal, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { msg, named, plural } from '../../../shared/text/index.js';
+import { msg, nameList, plural } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { useRun } from '../../stores/run.js';
@@ -46,8 +46,8 @@ export function DestroyDialog() {
             {say(
               plural(
                 nodes.length,
-                msg`the Consul agent ${msg`${named(nodes, 12)}`} and its container`,
-                msg`${nodes.length} Consul agents (${msg`${named(nodes, 12)}`}) and their containers`,
+                msg`the Consul agent ${msg`${nameList(nodes, 12)}`} and its container`,
+                msg`${nodes.length} Consul agents (${msg`${nameList(nodes, 12)}`}) and their containers`,
               ),
             )}
           </li>

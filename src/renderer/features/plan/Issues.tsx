@@ -3,15 +3,22 @@ import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { causeOf, english, folded, type HintAction, msg, subjectOf } from '../../../shared/text/index.js';
+import {
+  causeOf,
+  english,
+  groupSimilar,
+  type HintAction,
+  msg,
+  subjectOf,
+} from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { issueKey, useRun } from '../../stores/run.js';
-import { Alike } from '../../ui/Alike.js';
 import { HintButtons } from '../../ui/HintButtons.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
+import { SimilarFindings } from '../../ui/SimilarFindings.js';
 import styles from './plan.module.css';
 
 const ORDER: readonly PlanIssue['severity'][] = ['blocker', 'conflict', 'confirm', 'warning', 'note'];
@@ -44,7 +51,7 @@ export function Issues({ issues }: { readonly issues: readonly PlanIssue[] }) {
   const sorted = [...issues].sort((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity));
   return (
     <ul className={styles.issues} aria-label={say(msg`Plan notes`)}>
-      {folded(sorted, causeOf).map(([issue, ...others]) => (
+      {groupSimilar(sorted, causeOf).map(([issue, ...others]) => (
         <IssueRow key={`${issueKey(issue)}/${english(issue.message)}`} issue={issue} others={others} />
       ))}
     </ul>
@@ -81,7 +88,7 @@ function IssueRow({ issue, others }: IssueProps) {
           {say(issue.message)}
         </p>
         {hint !== undefined && <p className="muted">{say(hint)}</p>}
-        <Alike others={others} />
+        <SimilarFindings others={others} />
         {issue.severity === 'confirm' && others.length > 0 && (
           <p>{say(msg`${[issue, ...others].map(subjectOf)}`)}</p>
         )}
@@ -177,11 +184,11 @@ function IssueChoice({ issue, others }: IssueProps) {
       </Button>
     );
   }
-  return LOADABLE.has(issue.code) ? <OtherImageWays /> : null;
+  return LOADABLE.has(issue.code) ? <ImageAlternatives /> : null;
 }
 
 /** Offers to plan again with an image that comes from this computer. */
-export function OtherImageWays() {
+export function ImageAlternatives() {
   const say = useSay();
   const { plan, options, phase } = useRun();
   const busy = phase !== 'idle';

@@ -2,7 +2,7 @@ import { Badge, Progress, UnstyledButton } from '@mantine/core';
 import { Ban, Check, ChevronRight, CircleDashed, Loader, Minus, X } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import { useShallow } from 'zustand/react/shallow';
-import { groupsOf, hostsOf, MOST_CASES, type StepCase, type StepGroup } from '../../../shared/plan/index.js';
+import { groupsOf, hostsOf, MAX_CASES, type StepCase, type StepGroup } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import type { StepState } from '../../../shared/run/types.js';
 import { durationText, hostsIn, msg } from '../../../shared/text/index.js';
@@ -152,7 +152,7 @@ function StepCard({ group, number }: { readonly group: StepGroup; readonly numbe
         <Time runs={runs} />
         <ChevronRight size={14} aria-hidden className={styles.chevron} data-open={open} />
       </UnstyledButton>
-      {!open && <Cases cases={cases.slice(0, MOST_CASES)} />}
+      {!open && <Cases cases={cases.slice(0, MAX_CASES)} />}
       {state === 'running' && measured && (
         <Progress
           value={progressOf(steps, byId) * 100}

@@ -2,9 +2,9 @@ import { Button } from '@mantine/core';
 import { Ban, CircleCheck, TriangleAlert } from 'lucide-react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import type { PlanView } from '../../../shared/ipc/index.js';
-import { causesOf, GOES_ON, hostStates, NOT_BEGUN } from '../../../shared/run/causes.js';
+import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
-import { changesIn, durationText, msg, named } from '../../../shared/text/index.js';
+import { changesIn, durationText, msg, nameList } from '../../../shared/text/index.js';
 import { runDisplayedPlan } from '../../commands/plan-action.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
@@ -12,7 +12,7 @@ import { canApply, isDestructive, useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { HintButtons } from '../../ui/HintButtons.js';
 import { ErrorNote } from '../../ui/parts.js';
-import { OtherImageWays } from './Issues.js';
+import { ImageAlternatives } from './Issues.js';
 import styles from './plan.module.css';
 import { resultKey } from './steps.js';
 
@@ -57,13 +57,13 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
           <ErrorNote key={say(error.message)} error={error} hosts={hosts} testId="cause">
             {notBegun.length > 0 && (
               <p>
-                {say(NOT_BEGUN)} {notBegun.map(say).join(' · ')}
+                {say(NOT_STARTED)} {notBegun.map(say).join(' · ')}
               </p>
             )}
-            {error.code === 'image-unavailable' && <OtherImageWays />}
+            {error.code === 'image-unavailable' && <ImageAlternatives />}
           </ErrorNote>
         ))}
-        {causes.length > 0 && <p>{say(GOES_ON)}</p>}
+        {causes.length > 0 && <p>{say(RETRY_HINT)}</p>}
         {summary.notes?.map((note) => (
           <div key={say(note)}>
             <p>{say(note)}</p>
@@ -73,7 +73,7 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
         {!good &&
           hostStates(plan.steps, summary.hosts).map(({ hosts, text }) => (
             <p key={hosts[0]} className="muted">
-              <strong>{say(msg`${named(hosts)}`)}</strong> {say(text)}
+              <strong>{say(msg`${nameList(hosts)}`)}</strong> {say(text)}
             </p>
           ))}
         <div className={styles.buttons}>

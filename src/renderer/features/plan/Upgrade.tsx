@@ -1,5 +1,5 @@
 import { Button } from '@mantine/core';
-import { lastUpgradeText, leftOutText, NO_WAY_BACK, UPGRADE_ORDER } from '../../../shared/plan/index.js';
+import { lastUpgradeText, leftOutText, NO_DOWNGRADE, UPGRADE_ORDER } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { continueUpgrade, startUpgrade, type Upgrade } from '../../commands/upgrade.js';
 import { useSay } from '../../i18n/index.js';
@@ -63,7 +63,7 @@ export function UpgradeSection({ upgrade }: { readonly upgrade: Upgrade }) {
         {last !== undefined && say(lastUpgradeText(last))}
       </p>
       {leftOut !== null && <p>{say(leftOut)}</p>}
-      <p>{say(NO_WAY_BACK)}</p>
+      <p>{say(NO_DOWNGRADE)}</p>
     </section>
   );
 }

@@ -2,7 +2,13 @@ import { Button, Progress } from '@mantine/core';
 import { ListChecks } from 'lucide-react';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import type { PlanView } from '../../../shared/ipc/index.js';
-import { changesOn, isAsWanted, nothingPlanned, outlineOf, stoppers } from '../../../shared/plan/index.js';
+import {
+  blockingIssues,
+  changesOn,
+  isConverged,
+  nothingPlanned,
+  outlineOf,
+} from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { durationText, msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
@@ -84,7 +90,7 @@ export function PlanPage() {
       )}
       {error !== null && <RunError error={error} />}
       {upgrade !== null && <UpgradeSection upgrade={upgrade} />}
-      {phase !== 'idle' && phase !== 'applying' && <Looking />}
+      {phase !== 'idle' && phase !== 'applying' && <Inspecting />}
       {summary !== null && view !== null && <Summary summary={summary} view={view} />}
       {view !== null && (
         <section aria-label={say(msg`Plan`)}>
@@ -95,7 +101,7 @@ export function PlanPage() {
             <RehearsalReport report={run.rehearsal} />
           )}
           {summary === null && <Issues issues={view.plan.issues} />}
-          {(view.changes === 0 || (summary === null && stoppers(view.plan).length > 0)) && (
+          {(view.changes === 0 || (summary === null && blockingIssues(view.plan).length > 0)) && (
             <WithoutChanges plan={view.plan} />
           )}
           {view.plan.steps.length > 0 && <StepList key={view.plan.id} plan={view.plan} />}
@@ -114,17 +120,17 @@ export function PlanPage() {
 /** Explains a plan without changes: the cluster is up to date only if no issue blocks the plan. */
 function WithoutChanges({ plan }: { readonly plan: Plan }) {
   const say = useSay();
-  const inTheWay = stoppers(plan).length;
-  if (isAsWanted(plan))
+  const blockerCount = blockingIssues(plan).length;
+  if (isConverged(plan))
     return <p className={styles.allGood}>{say(msg`0 changes: the hosts match the document.`)}</p>;
   return (
     <p className={styles.notGood} data-testid="plan-not-good">
-      {inTheWay > 0
+      {blockerCount > 0
         ? say(
             plural(
-              inTheWay,
+              blockerCount,
               msg`This plan cannot be applied: resolve 1 issue above first.`,
-              msg`This plan cannot be applied: resolve the ${inTheWay} issues above first.`,
+              msg`This plan cannot be applied: resolve the ${blockerCount} issues above first.`,
             ),
           )
         : say(nothingPlanned(plan))}
@@ -172,7 +178,7 @@ function Nothing() {
   );
 }
 
-function Looking() {
+function Inspecting() {
   const say = useSay();
   const { cancel, cancelling } = useRun();
   const count = useDocument((state) => state.shown.draft.hosts.length);
@@ -202,8 +208,8 @@ function Rehearse({ plan }: { readonly plan: string }) {
         <TwinDialog
           kind="rehearsal"
           onClose={() => setOpen(false)}
-          work={async (wish) => {
-            const rehearsal = await call('cluster:rehearse', { ...wish, plan });
+          work={async (request) => {
+            const rehearsal = await call('cluster:rehearse', { ...request, plan });
             useRun.setState({ rehearsal });
             return <RehearsalReport report={rehearsal} />;
           }}

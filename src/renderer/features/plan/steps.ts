@@ -1,6 +1,6 @@
 /** Groups the plan's steps into lanes, and computes progress and durations. */
 import type { PlanView } from '../../../shared/ipc/index.js';
-import type { UpgradeWay } from '../../../shared/plan/index.js';
+import type { UpgradePath } from '../../../shared/plan/index.js';
 import type { Plan, Step } from '../../../shared/plan/types.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
 import { msg } from '../../../shared/text/index.js';
@@ -62,18 +62,18 @@ export function progressOf(steps: readonly Step[], runs: Runs): number {
 
 /** Returns the key of the headline of a run's result, which says what happened. */
 export function resultKey(
-  { operation, looked }: Pick<PlanView, 'operation' | 'looked'>,
+  { operation, hostPresence }: Pick<PlanView, 'operation' | 'hostPresence'>,
   { result, changed, quorumMs }: Pick<ApplySummary, 'result' | 'changed' | 'quorumMs'>,
 ) {
   if (result !== 'done') return result;
   if (operation !== 'apply') return operation;
   if (changed === 0) return 'unchanged';
-  return looked === 'absent' && quorumMs !== undefined ? 'created' : operation;
+  return hostPresence === 'absent' && quorumMs !== undefined ? 'created' : operation;
 }
 
 export interface UpgradePart {
   /** null for the task that pulls the images of all versions on all hosts. */
-  readonly stop: UpgradeWay['stops'][number] | null;
+  readonly stop: UpgradePath['stops'][number] | null;
   readonly state: 'planned' | 'waiting' | 'running' | 'done';
 }
 

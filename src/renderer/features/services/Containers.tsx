@@ -9,11 +9,11 @@ import type {
   RegistrarState,
   StaleInstance,
 } from '../../../shared/features/registrar/live-containers.js';
-import type { LiveSnapshot } from '../../../shared/live/index.js';
+import type { LiveState } from '../../../shared/live/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { endpoint } from '../../../shared/values/index.js';
 import { runCommand } from '../../commands/commands.js';
-import { tell } from '../../commands/notify.js';
+import { notify } from '../../commands/notify.js';
 import { useSay, useTime } from '../../i18n/index.js';
 import { useFocusBack } from '../../lib/focus.js';
 import { call } from '../../lib/ipc.js';
@@ -52,16 +52,16 @@ interface Removal {
 }
 
 /** Lists every container of every host with its services, or with the reason it has none. */
-export function Containers({ snapshot }: { readonly snapshot: LiveSnapshot }) {
+export function Containers({ liveState }: { readonly liveState: LiveState }) {
   const say = useSay();
   const time = useTime();
-  const [words, setWords] = useState('');
+  const [query, setQuery] = useState('');
   const [removal, setRemoval] = useState<Removal | null>(null);
   const text = useDocument((state) => state.text);
   const registers = useDocument((state) => state.model.topology?.registerContainers !== undefined);
-  const instances = snapshot.services.reduce((sum, service) => sum + service.instances.length, 0);
+  const instances = liveState.services.reduce((sum, service) => sum + service.instances.length, 0);
   // Changes to the catalog or the problems trigger an early, debounced refresh.
-  const [changes] = useDebouncedValue(`${instances}/${snapshot.problems.length}`, SETTLE_MS);
+  const [changes] = useDebouncedValue(`${instances}/${liveState.problems.length}`, SETTLE_MS);
   const visible = useDocumentVisibility() === 'visible';
   const {
     data: read = null,
@@ -80,8 +80,8 @@ export function Containers({ snapshot }: { readonly snapshot: LiveSnapshot }) {
           aria-label={say(msg`Search containers and services`)}
           placeholder={say(msg`Search containers and services`)}
           leftSection={<Search size={14} />}
-          value={words}
-          onChange={(event) => setWords(event.currentTarget.value)}
+          value={query}
+          onChange={(event) => setQuery(event.currentTarget.value)}
         />
         <span className={`muted ${styles.end}`}>{read !== null && say(msg`As of ${time(read.at)}`)}</span>
         <Button
@@ -115,7 +115,7 @@ export function Containers({ snapshot }: { readonly snapshot: LiveSnapshot }) {
         <Host
           key={host.host}
           host={host}
-          words={words}
+          query={query}
           onRemove={(instance) => setRemoval({ node: host.node, instance })}
         />
       ))}
@@ -134,18 +134,18 @@ export function Containers({ snapshot }: { readonly snapshot: LiveSnapshot }) {
 
 interface HostProps {
   readonly host: HostContainers;
-  readonly words: string;
+  readonly query: string;
   onRemove(instance: StaleInstance): void;
 }
 
 const searched = ({ name, image, services }: ListedContainer): string =>
   [name, image, ...services.flatMap((service) => [service.name, ...service.tags])].join(' ');
 
-function Host({ host: { host, node, registrar, problem, containers, stale }, words, onRemove }: HostProps) {
+function Host({ host: { host, node, registrar, problem, containers, stale }, query, onRemove }: HostProps) {
   const say = useSay();
   const [tone, state] = REGISTRAR[registrar];
-  const shown = matching(containers, words, searched);
-  const leftovers = matching(stale, words, ({ id, name }) => `${id} ${name}`);
+  const shown = matching(containers, query, searched);
+  const leftovers = matching(stale, query, ({ id, name }) => `${id} ${name}`);
   return (
     <article className={styles.host} data-testid={`containers-${host}`} data-registrar={registrar}>
       <header>
@@ -247,7 +247,7 @@ function RemoveInstance({ node, instance: { id, name }, onClose }: Removal & { o
     const { text } = useDocument.getState();
     const result = await run((task) => call('containers:remove-instance', { task, text, node, id }));
     if (result === null) return;
-    tell(say(result.removed ? msg`Removed ${id} from ${node}` : msg`${id} was already gone from ${node}`));
+    notify(say(result.removed ? msg`Removed ${id} from ${node}` : msg`${id} was already gone from ${node}`));
     onClose();
   };
   const close = running ? cancel : onClose;

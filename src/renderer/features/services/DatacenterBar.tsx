@@ -1,14 +1,14 @@
 import { Select } from '@mantine/core';
 import { ArrowRight, Route } from 'lucide-react';
 import { Fragment } from 'react';
-import { type Hop, hopText, isForwarded, type LiveSnapshot } from '../../../shared/live/index.js';
+import { type Hop, hopText, isForwarded, type LiveState } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { agentOf, agentsIn, useDatacenter } from './datacenter.js';
 import styles from './services.module.css';
 
 interface DatacenterBarProps {
-  readonly snapshot: LiveSnapshot;
+  readonly liveState: LiveState;
   /** Whether "all datacenters" can be selected. */
   readonly all: boolean;
   /** Whether requests go through one agent even within its own datacenter. */
@@ -16,15 +16,15 @@ interface DatacenterBarProps {
 }
 
 /** Selects the datacenter, and the agent that is queried. */
-export function DatacenterBar({ snapshot, all, asks }: DatacenterBarProps) {
+export function DatacenterBar({ liveState, all, asks }: DatacenterBarProps) {
   const say = useSay();
   const { datacenter, agent } = useDatacenter();
-  const names = snapshot.datacenters.map(({ name }) => name);
+  const names = liveState.datacenters.map(({ name }) => name);
   const several = names.length > 1;
-  const asked = agentOf(snapshot, agent);
+  const asked = agentOf(liveState, agent);
   const groups = names.map((group) => ({
     group,
-    items: agentsIn(snapshot)
+    items: agentsIn(liveState)
       .filter((entry) => entry.datacenter === group)
       .map(({ node, role }) => ({
         value: node,

@@ -8,11 +8,11 @@ import { useSay, useTime } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { ErrorNote } from '../../ui/parts.js';
-import { KeyReview, type Wish } from './KeyReview.js';
+import { type KeyChangeRequest, KeyReview } from './KeyReview.js';
 
 /** `value: null`: a new key. */
 export type KeyDialog =
-  | Wish
+  | KeyChangeRequest
   | { readonly kind: 'edit'; readonly value: KvValue | null }
   | { readonly kind: 'edits' }
   | { readonly kind: 'sessions' };
@@ -38,11 +38,11 @@ const DIALOG_TITLES = {
 
 export function KeyDialogs({ dialog, lock, onClose, ...place }: KeyDialogsProps) {
   const say = useSay();
-  const [next, setNext] = useState<Wish | null>(null);
-  const wish =
+  const [next, setNext] = useState<KeyChangeRequest | null>(null);
+  const request =
     dialog.kind === 'edit' || dialog.kind === 'edits' || dialog.kind === 'sessions' ? next : dialog;
   const title =
-    wish !== null
+    request !== null
       ? 'difference'
       : dialog.kind === 'edits' || dialog.kind === 'sessions'
         ? dialog.kind
@@ -62,15 +62,15 @@ export function KeyDialogs({ dialog, lock, onClose, ...place }: KeyDialogsProps)
         </strong>
       }
     >
-      <div hidden={wish !== null}>
-        {dialog.kind === 'edit' && <Editor prefix={place.prefix} value={dialog.value} onWish={setNext} />}
-        {dialog.kind === 'edits' && <Edits {...place} onWish={setNext} />}
+      <div hidden={request !== null}>
+        {dialog.kind === 'edit' && <Editor prefix={place.prefix} value={dialog.value} onRequest={setNext} />}
+        {dialog.kind === 'edits' && <Edits {...place} onRequest={setNext} />}
         {dialog.kind === 'sessions' && <Sessions {...place} />}
       </div>
-      {wish !== null && (
+      {request !== null && (
         <KeyReview
           datacenter={place.datacenter}
-          wish={wish}
+          request={request}
           lock={lock}
           onBack={next === null ? onClose : () => setNext(null)}
           onDone={onClose}
@@ -83,11 +83,11 @@ export function KeyDialogs({ dialog, lock, onClose, ...place }: KeyDialogsProps)
 function Editor({
   prefix,
   value,
-  onWish,
+  onRequest,
 }: {
   readonly prefix: string;
   readonly value: KvValue | null;
-  onWish(wish: Wish): void;
+  onRequest(request: KeyChangeRequest): void;
 }) {
   const say = useSay();
   const [key, setKey] = useState(value?.key ?? prefix);
@@ -98,7 +98,7 @@ function Editor({
       onSubmit={(event) => {
         event.preventDefault();
         // A text area normalises line endings.
-        onWish({
+        onRequest({
           kind: 'set',
           key,
           text: value?.text?.includes('\r\n') ? text.replace(/\r?\n/g, '\r\n') : text,
@@ -132,7 +132,7 @@ function Editor({
   );
 }
 
-function Edits({ datacenter, onWish }: Place & { onWish(wish: Wish): void }) {
+function Edits({ datacenter, onRequest }: Place & { onRequest(request: KeyChangeRequest): void }) {
   const say = useSay();
   const time = useTime();
   const { data: edits = [] } = useRead(['kv-edits', datacenter], () => call('kv:edits', { datacenter }));
@@ -152,7 +152,7 @@ function Edits({ datacenter, onWish }: Place & { onWish(wish: Wish): void }) {
               key={id}
               size="compact-xs"
               variant="default"
-              onClick={() => onWish({ kind: 'undo', edit: id })}
+              onClick={() => onRequest({ kind: 'undo', edit: id })}
             >
               {say(msg`Undo…`)}
             </Button>,

@@ -6,7 +6,7 @@ import { cleaned } from '../../../shared/clean.js';
 import type { Request, Response } from '../../../shared/ipc/index.js';
 import { type KeyChange, type KeyContent, textOfValue } from '../../../shared/live/index.js';
 import { msg, plural } from '../../../shared/text/index.js';
-import { tell } from '../../commands/notify.js';
+import { notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
@@ -14,10 +14,10 @@ import { useTask } from '../../lib/tasks.js';
 import { ErrorNote } from '../../ui/parts.js';
 import styles from './services.module.css';
 
-export type Wish = Request<'kv:plan'>['wish'];
+export type KeyChangeRequest = Request<'kv:plan'>['request'];
 
 const PAGE = 20;
-const MOST_LINES = 500;
+const MAX_LINES = 500;
 
 interface ReviewProps {
   /** The button that allows changes; null while they are allowed. */
@@ -28,15 +28,15 @@ interface ReviewProps {
 
 export function KeyReview({
   datacenter,
-  wish,
+  request,
   ...props
-}: ReviewProps & { readonly datacenter: string; readonly wish: Wish }) {
+}: ReviewProps & { readonly datacenter: string; readonly request: KeyChangeRequest }) {
   const {
     data: answer,
     error,
     loading,
     again,
-  } = useRead(['kv-plan', datacenter, wish], () => call('kv:plan', { datacenter, wish }));
+  } = useRead(['kv-plan', datacenter, request], () => call('kv:plan', { datacenter, request }));
   const { onBack } = props;
   useEffect(() => {
     if (answer === null) onBack();
@@ -87,7 +87,7 @@ function Planned({
   const count = changes.length;
   const write = async (): Promise<void> => {
     await call('kv:write', { id });
-    tell(say(plural(count, msg`The change was written.`, msg`${count} changes were written.`)));
+    notify(say(plural(count, msg`The change was written.`, msg`${count} changes were written.`)));
     onDone();
   };
   return (
@@ -133,7 +133,7 @@ function linesOf({ before, after }: KeyChange): readonly string[] | null {
     content === null ? '' : (textOfValue(content.base64)?.concat('\n') ?? null);
   const [old, next] = [textOf(before), textOf(after)];
   if (old === null || next === null) return null;
-  const patch = structuredPatch('', '', old, next, '', '', { context: 3, maxEditLength: MOST_LINES });
+  const patch = structuredPatch('', '', old, next, '', '', { context: 3, maxEditLength: MAX_LINES });
   return patch?.hunks.flatMap(({ lines }, index) => (index === 0 ? lines : ['…', ...lines])) ?? null;
 }
 

@@ -5,7 +5,7 @@ import { useEffect, useState } from 'react';
 import { cleaned } from '../../../shared/clean.js';
 import type { KvValue } from '../../../shared/ipc/index.js';
 import { msg } from '../../../shared/text/index.js';
-import { copyText, tell, tellError } from '../../commands/notify.js';
+import { copyText, notify, notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
 import { POLL_MS, useRead } from '../../lib/queries.js';
@@ -33,7 +33,7 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
   const [dialog, setDialog] = useState<KeyDialog | null>(null);
   const [until, setUntil] = useState<number | null>(null);
   useEffect(() => {
-    call('kv:allow', {}).then(setUntil, tellError);
+    call('kv:allow', {}).then(setUntil, notifyError);
     return listen('kv:forbidden', () => setUntil(null));
   }, []);
   // Polling pauses while a dialog is open. Closing it changes the query key, which reads again at once.
@@ -54,7 +54,7 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
   const locked = until === null;
   const save = async (): Promise<void> => {
     const path = await call('kv:export', { datacenter, prefix });
-    if (path !== null) tell(say(msg`Exported to ${path}`));
+    if (path !== null) notify(say(msg`Exported to ${path}`));
   };
   const go = (next: string): void => {
     setPrefix(next);
@@ -71,7 +71,7 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
         <Button {...SMALL} disabled={locked} onClick={() => setDialog({ kind: 'import' })}>
           {say(msg`Import…`)}
         </Button>
-        <Button {...SMALL} onClick={() => void save().catch(tellError)}>
+        <Button {...SMALL} onClick={() => void save().catch(notifyError)}>
           {say(msg`Export folder…`)}
         </Button>
         <Button {...SMALL} ml="auto" onClick={() => setDialog({ kind: 'edits' })}>

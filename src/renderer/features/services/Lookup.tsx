@@ -3,12 +3,12 @@ import { Check, Copy, SearchCheck, X } from 'lucide-react';
 import { type FormEvent, useEffect, useState } from 'react';
 import {
   type ExplainedInstance,
-  type LiveSnapshot,
+  endpointText,
+  type LiveState,
   type LookupResult,
   NAME_PROBLEMS,
   noteText,
   parseLookup,
-  placeText,
   reasonsOf,
 } from '../../../shared/live/index.js';
 import { english, msg } from '../../../shared/text/index.js';
@@ -25,11 +25,11 @@ import styles from './lookup.module.css';
 let lastName = '';
 
 /** Shows which instances a name resolves to now, and why others are left out. */
-export function LookupPanel({ snapshot }: { readonly snapshot: LiveSnapshot }) {
+export function LookupPanel({ liveState }: { readonly liveState: LiveState }) {
   const say = useSay();
   const { datacenter, agent } = useDatacenter();
-  const asked = agentOf(snapshot, agent)?.node ?? null;
-  const about = datacenter === '' ? snapshot.datacenters[0]?.name : datacenter;
+  const asked = agentOf(liveState, agent)?.node ?? null;
+  const about = datacenter === '' ? liveState.datacenters[0]?.name : datacenter;
   const [name, setName] = useState(lastName);
   const [result, setResult] = useState<LookupResult | null>(null);
   const { running, error, run, cancel } = useTask('look-up');
@@ -203,7 +203,7 @@ function Instance({ instance }: { readonly instance: ExplainedInstance }) {
       <div className={styles.head}>
         <strong>{node}</strong>
         {id !== '' && <span className="muted">{id}</span>}
-        <span className="mono">{placeText(instance)}</span>
+        <span className="mono">{endpointText(instance)}</span>
         {tags.map((tag) => (
           <Badge key={tag} size="sm" variant="default" tt="none">
             {tag}

@@ -4,7 +4,7 @@ import { Button, Select, useComputedColorScheme } from '@mantine/core';
 import { useElementSize } from '@mantine/hooks';
 import { useEffect, useMemo, useState } from 'react';
 import UPlot from 'uplot';
-import { tellError } from '../../commands/notify.js';
+import { notifyError } from '../../commands/notify.js';
 import { call } from '../../lib/ipc.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
@@ -13,7 +13,7 @@ import {
   type Chart,
   columnsOf,
   type LiveDatacenter,
-  type LiveSnapshot,
+  type LiveState,
   OF_CLIENTS,
   OF_DATACENTERS,
   OF_NODES,
@@ -25,7 +25,7 @@ import { useLive } from '../../stores/live.js';
 import styles from './services.module.css';
 
 const HEIGHT = 150;
-const LEAST_S = 120;
+const MIN_S = 120;
 /** Options in addition to the nodes; node names contain no spaces, so these cannot collide. */
 const [SERVERS, CLIENTS] = [' servers', ' clients'];
 const NODE_COLOURS = ['accent', 'development', 'flag', 'own', 'link', 'text', 'bad'];
@@ -49,13 +49,13 @@ interface Line {
   readonly colour: string;
 }
 
-export function Metrics({ snapshot }: { readonly snapshot: LiveSnapshot }) {
+export function Metrics({ liveState }: { readonly liveState: LiveState }) {
   const say = useSay();
   const scraped = useDocument((state) => state.model.topology?.prometheus === true);
   const { showExport, goToField } = useUi.getState();
   return (
     <div className={styles.scroll}>
-      {snapshot.datacenters.map((datacenter) => (
+      {liveState.datacenters.map((datacenter) => (
         <Datacenter key={datacenter.name} datacenter={datacenter} />
       ))}
       <p className="muted">
@@ -103,7 +103,7 @@ function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: Live
   const shown = choice === SERVERS ? servers.join() : choice === CLIENTS ? together.join() : choice;
   const choose = (value: string | null): void => {
     setChoice(value ?? SERVERS);
-    if (value !== null && clients.includes(value)) call('live:sample', { node: value }).catch(tellError);
+    if (value !== null && clients.includes(value)) call('live:sample', { node: value }).catch(notifyError);
   };
   const charts = useMemo(() => {
     const lines = (shown === '' ? [] : shown.split(',')).map((node, index) => ({
@@ -231,7 +231,7 @@ function Figure({
         height: HEIGHT,
         cursor: { y: false, drag: { x: false } },
         scales: {
-          x: { range: [Math.min(data[0][0] ?? end, end - LEAST_S), end] },
+          x: { range: [Math.min(data[0][0] ?? end, end - MIN_S), end] },
           y: {
             range: (_, least, most) =>
               chart === 'appliedIndex' ? [Math.max(0, least - 2), most + 2] : [0, Math.max(3, most * 1.15)],

@@ -4,11 +4,11 @@ import { type ReactNode, useMemo, useState } from 'react';
 import {
   changesWithin,
   checkKey,
+  endpointText,
   type LiveCheck,
   type LiveService,
   type LiveServiceInstance,
-  type LiveSnapshot,
-  placeText,
+  type LiveState,
 } from '../../../shared/live/index.js';
 import { msg, plural } from '../../../shared/text/index.js';
 import { useSay, useTime } from '../../i18n/index.js';
@@ -29,7 +29,7 @@ import {
 import styles from './services.module.css';
 
 interface ServiceBrowserProps {
-  readonly snapshot: LiveSnapshot;
+  readonly liveState: LiveState;
   /** Empty: all datacenters. */
   readonly datacenter: string;
 }
@@ -43,16 +43,16 @@ const HEALTH_LABELS = {
 };
 
 /** Lists the services, and the instances and checks of the selected one. */
-export function ServiceBrowser({ snapshot, datacenter }: ServiceBrowserProps) {
+export function ServiceBrowser({ liveState, datacenter }: ServiceBrowserProps) {
   const say = useSay();
-  const [words, setWords] = useState('');
+  const [query, setQuery] = useState('');
   const [chosen, setChosen] = useState<string | null>(null);
   const services = useMemo(
-    () => filterServices(snapshot, { words, datacenter }),
-    [snapshot, words, datacenter],
+    () => filterServices(liveState, { query, datacenter }),
+    [liveState, query, datacenter],
   );
   const service = services.find((entry) => serviceKey(entry) === chosen) ?? services[0];
-  const many = snapshot.datacenters.length > 1;
+  const many = liveState.datacenters.length > 1;
   return (
     <div className={styles.split}>
       <div className={styles.side}>
@@ -61,8 +61,8 @@ export function ServiceBrowser({ snapshot, datacenter }: ServiceBrowserProps) {
             aria-label={say(msg`Search services, tags, nodes`)}
             placeholder={say(msg`Search services, tags, nodes`)}
             leftSection={<Search size={14} />}
-            value={words}
-            onChange={(event) => setWords(event.currentTarget.value)}
+            value={query}
+            onChange={(event) => setQuery(event.currentTarget.value)}
           />
         </div>
         <ul className={styles.list} aria-label={say(msg`Services`)}>
@@ -95,7 +95,7 @@ export function ServiceBrowser({ snapshot, datacenter }: ServiceBrowserProps) {
           icon={<Layers size={26} />}
           title={say(msg`No services`)}
           text={
-            words === ''
+            query === ''
               ? say(msg`No services are registered in Consul yet.`)
               : say(msg`Nothing matches the search.`)
           }
@@ -148,7 +148,7 @@ function Instance({ datacenter, service, instance }: InstanceProps) {
         <Dot tone={TONE[health]} />
         <strong>{instance.node}</strong>
         {instance.id !== service && <span className="mono muted">{instance.id}</span>}
-        <span className="mono">{placeText(instance)}</span>
+        <span className="mono">{endpointText(instance)}</span>
         {instance.tags.map((tag) => (
           <Badge key={tag} size="sm" variant="default" tt="none">
             {tag}
@@ -195,7 +195,9 @@ function CheckRow({ name, check, children }: CheckRowProps) {
 /** Marks a service whose checks are flapping. */
 function Flaps({ service }: { readonly service: LiveService }) {
   const say = useSay();
-  const count = useLive((state) => changesOf(service, state.history, Date.parse(state.snapshot?.asOf ?? '')));
+  const count = useLive((state) =>
+    changesOf(service, state.history, Date.parse(state.liveState?.asOf ?? '')),
+  );
   if (count < FLAPS_FROM) return null;
   return (
     <span className={styles.flaps} title={say(msg`Its checks changed ${count} times in the last hour.`)}>
@@ -210,7 +212,7 @@ function Changes({ of }: { readonly of: string }) {
   const say = useSay();
   const time = useTime();
   const history = useLive((state) => state.history.get(of));
-  const now = useLive((state) => state.snapshot?.asOf ?? '');
+  const now = useLive((state) => state.liveState?.asOf ?? '');
   const changes = changesWithin(history ?? [], Date.parse(now));
   if (changes.length === 0) return null;
   return (
@@ -236,9 +238,9 @@ function Changes({ of }: { readonly of: string }) {
 }
 
 /** Lists every node with all its checks, unhealthy nodes first. */
-export function HealthTable({ snapshot }: { readonly snapshot: LiveSnapshot }) {
+export function HealthTable({ liveState }: { readonly liveState: LiveState }) {
   const say = useSay();
-  const nodes = nodesByHealth(snapshot);
+  const nodes = nodesByHealth(liveState);
   if (nodes.length === 0)
     return <EmptyState icon={<HeartPulse size={26} />} title={say(msg`No checks known`)} />;
   return (

@@ -2,7 +2,7 @@
 
 import { create } from 'zustand';
 import type { DatacenterReading } from '../../../shared/ipc/index.js';
-import type { LiveSnapshot } from '../../../shared/live/index.js';
+import type { LiveState } from '../../../shared/live/index.js';
 import { call } from '../../lib/ipc.js';
 import { POLL_MS, useRead } from '../../lib/queries.js';
 import { useDocument } from '../../stores/document.js';
@@ -27,8 +27,8 @@ interface Agent {
 }
 
 /** Returns the agents that can be queried: those that are alive, servers first. Pure. */
-export function agentsIn(snapshot: LiveSnapshot): Agent[] {
-  return snapshot.datacenters.flatMap(({ name: datacenter, nodes }) =>
+export function agentsIn(liveState: LiveState): Agent[] {
+  return liveState.datacenters.flatMap(({ name: datacenter, nodes }) =>
     nodes
       .filter((node) => node.inTopology && node.status === 'alive' && node.reachable !== false)
       .sort((a, b) => Number(a.role === 'client') - Number(b.role === 'client'))
@@ -37,13 +37,13 @@ export function agentsIn(snapshot: LiveSnapshot): Agent[] {
 }
 
 /** Returns the selected agent, or else the server that the first datacenter is read from; null if no agent is alive. Pure. */
-export function agentOf(snapshot: LiveSnapshot, chosen: string): Agent | null {
-  const all = agentsIn(snapshot);
-  const home = snapshot.datacenters[0]?.name ?? '';
-  const well = snapshot.readingFrom[home];
+export function agentOf(liveState: LiveState, chosen: string): Agent | null {
+  const all = agentsIn(liveState);
+  const home = liveState.datacenters[0]?.name ?? '';
+  const preferred = liveState.readingFrom[home];
   return (
     all.find(({ node }) => node === chosen) ??
-    all.find(({ node }) => node === well) ??
+    all.find(({ node }) => node === preferred) ??
     all.find(({ datacenter, role }) => datacenter === home && role === 'server') ??
     all[0] ??
     null
@@ -55,10 +55,10 @@ export function agentOf(snapshot: LiveSnapshot, chosen: string): Agent | null {
  * @param reading null if nothing was, or could be, read through another datacenter
  */
 export function withReading(
-  live: LiveSnapshot,
+  live: LiveState,
   datacenter: string,
   reading: DatacenterReading | null,
-): LiveSnapshot {
+): LiveState {
   if (datacenter === '') return live;
   const only = {
     ...live,

@@ -7,7 +7,7 @@ import {
   isMaintenanceCheck,
   type LiveCheck,
   type LiveService,
-  type LiveSnapshot,
+  type LiveState,
   maintenanceOf,
 } from '../../../shared/live/index.js';
 
@@ -49,14 +49,14 @@ const ORDER: Readonly<Record<Health, number>> = {
 };
 
 export interface ServiceFilter {
-  readonly words: string;
+  readonly query: string;
   /** Empty: all datacenters. */
   readonly datacenter: string;
 }
 
 /** Returns the services whose name, tag or node contains all search terms; unhealthy first, then by name. */
-export function filterServices(snapshot: LiveSnapshot, filter: ServiceFilter): LiveService[] {
-  const found = matching(snapshot.services, filter.words, ({ name, instances }) =>
+export function filterServices(liveState: LiveState, filter: ServiceFilter): LiveService[] {
+  const found = matching(liveState.services, filter.query, ({ name, instances }) =>
     [name, ...instances.flatMap(({ node, tags }) => [node, ...tags])].join(' '),
   );
   return found
@@ -96,7 +96,7 @@ export interface NodeHealth {
 }
 
 /** Returns the nodes with all their checks, including those of their services; unhealthy first, then by name. */
-export function nodesByHealth({ datacenters, services }: LiveSnapshot): NodeHealth[] {
+export function nodesByHealth({ datacenters, services }: LiveState): NodeHealth[] {
   return datacenters
     .flatMap(({ name: datacenter, nodes }) =>
       nodes.map((node): NodeHealth => {

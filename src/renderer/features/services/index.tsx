@@ -4,7 +4,7 @@ import {
   clusterPresence,
   type Hop,
   type LiveDatacenter,
-  type LiveSnapshot,
+  type LiveState,
 } from '../../../shared/live/index.js';
 import { msg, numberText, plural } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
@@ -28,12 +28,12 @@ type Tab = 'services' | 'containers' | 'health' | 'kv' | 'raft' | 'metrics' | 'l
 
 /** Shows Consul's data: services with their checks, keys, the Raft configuration, and name lookups. */
 export function ServicesView() {
-  const snapshot = useLive((state) => state.snapshot);
+  const liveState = useLive((state) => state.liveState);
   const absent = useLive((state) => clusterPresence(state) === 'absent');
-  return snapshot === null || absent ? <NotWatching /> : <Known live={snapshot} />;
+  return liveState === null || absent ? <NotWatching /> : <Known live={liveState} />;
 }
 
-function Known({ live }: { readonly live: LiveSnapshot }) {
+function Known({ live }: { readonly live: LiveState }) {
   const say = useSay();
   const [tab, setTab] = useState<Tab>('services');
   const { datacenter, agent } = useDatacenter();
@@ -44,7 +44,7 @@ function Known({ live }: { readonly live: LiveSnapshot }) {
     several && datacenter !== '' && asked !== null && asked.datacenter !== datacenter ? asked.node : null;
   const shows = tab === 'services' || tab === 'health';
   const { reading, error } = useReading(datacenter, shows ? forwarded : null);
-  const snapshot = withReading(live, datacenter, forwarded === null ? null : reading);
+  const liveState = withReading(live, datacenter, forwarded === null ? null : reading);
   const place = datacenter === '' ? (live.datacenters[0]?.name ?? '') : datacenter;
   return (
     <div className="view">
@@ -65,7 +65,7 @@ function Known({ live }: { readonly live: LiveSnapshot }) {
           ]}
         />
         {tab !== 'raft' && tab !== 'metrics' && tab !== 'containers' && (
-          <DatacenterBar snapshot={live} all={shows} asks={tab === 'look-up'} />
+          <DatacenterBar liveState={live} all={shows} asks={tab === 'look-up'} />
         )}
       </div>
       {shows && several && (
@@ -77,25 +77,25 @@ function Known({ live }: { readonly live: LiveSnapshot }) {
         />
       )}
       {shows && error !== null && <ErrorNote error={error} />}
-      {tab === 'services' && <ServiceBrowser snapshot={snapshot} datacenter={datacenter} />}
-      {tab === 'containers' && <Containers snapshot={live} />}
-      {tab === 'health' && <HealthTable snapshot={snapshot} />}
+      {tab === 'services' && <ServiceBrowser liveState={liveState} datacenter={datacenter} />}
+      {tab === 'containers' && <Containers liveState={live} />}
+      {tab === 'health' && <HealthTable liveState={liveState} />}
       {tab === 'kv' && (
         <KvBrowser key={place} datacenter={place} through={several ? (asked?.node ?? null) : null} />
       )}
-      {tab === 'raft' && <RaftTable snapshot={live} />}
+      {tab === 'raft' && <RaftTable liveState={live} />}
       {tab === 'metrics' && (
         <Suspense>
-          <Metrics snapshot={live} />
+          <Metrics liveState={live} />
         </Suspense>
       )}
-      {tab === 'look-up' && <LookupPanel snapshot={live} />}
+      {tab === 'look-up' && <LookupPanel liveState={live} />}
     </div>
   );
 }
 
 interface PathsProps {
-  readonly live: LiveSnapshot;
+  readonly live: LiveState;
   readonly datacenter: string;
   /** null until the first response. */
   readonly path: readonly Hop[] | null;
@@ -114,10 +114,10 @@ function Paths({ live, datacenter, path, forwarded }: PathsProps) {
 }
 
 /** Shows the leader's Raft configuration with the log position of each server. */
-function RaftTable({ snapshot }: { readonly snapshot: LiveSnapshot }) {
+function RaftTable({ liveState }: { readonly liveState: LiveState }) {
   return (
     <div className={styles.scroll}>
-      {snapshot.datacenters.map((datacenter) => (
+      {liveState.datacenters.map((datacenter) => (
         <Datacenter key={datacenter.name} datacenter={datacenter} />
       ))}
     </div>

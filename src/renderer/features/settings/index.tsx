@@ -2,7 +2,7 @@ import { Anchor, Button, Kbd, Modal, SegmentedControl, Switch } from '@mantine/c
 import type { ReactNode } from 'react';
 import type { LanguageChoice, Settings, ThemeChoice, UpdateState } from '../../../shared/ipc/index.js';
 import { msg } from '../../../shared/text/index.js';
-import { tell, tellError } from '../../commands/notify.js';
+import { notify, notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useApp } from '../../stores/app.js';
@@ -25,8 +25,8 @@ function SettingsDialog() {
   if (info === null) return null;
   const forget = (): void => {
     call('hosts:forget-secrets', {}).then(
-      () => tell(say(msg`All passwords and passphrases were removed.`)),
-      tellError,
+      () => notify(say(msg`All passwords and passphrases were removed.`)),
+      notifyError,
     );
   };
   return (
@@ -35,7 +35,7 @@ function SettingsDialog() {
         <SegmentedControl
           aria-label={say(msg`Appearance`)}
           value={info.settings.theme}
-          onChange={(value) => call('app:set-settings', { theme: value as ThemeChoice }).catch(tellError)}
+          onChange={(value) => call('app:set-settings', { theme: value as ThemeChoice }).catch(notifyError)}
           data={[
             { value: 'system', label: say(msg`System{#setting}`) },
             { value: 'light', label: say(msg`Light`) },
@@ -48,7 +48,7 @@ function SettingsDialog() {
           aria-label={say(msg`Language`)}
           value={info.settings.language}
           onChange={(value) =>
-            call('app:set-settings', { language: value as LanguageChoice }).catch(tellError)
+            call('app:set-settings', { language: value as LanguageChoice }).catch(notifyError)
           }
           data={[
             { value: 'system', label: say(msg`System{#setting}`) },
@@ -67,7 +67,7 @@ function SettingsDialog() {
           aria-label={say(msg`SSH client`)}
           value={info.settings.sshClient}
           onChange={(value) =>
-            call('app:set-settings', { sshClient: value as Settings['sshClient'] }).catch(tellError)
+            call('app:set-settings', { sshClient: value as Settings['sshClient'] }).catch(notifyError)
           }
           data={[
             { value: 'builtin', label: say(msg`Built-in`) },
@@ -88,7 +88,7 @@ function SettingsDialog() {
         </Button>
       </Row>
       <Row label={say(msg`Log files`)} text={say(msg`Logs contain no passwords, keys or tokens.`)}>
-        <Button variant="default" onClick={() => call('app:reveal-logs').catch(tellError)}>
+        <Button variant="default" onClick={() => call('app:reveal-logs').catch(notifyError)}>
           {say(msg`Show in folder`)}
         </Button>
       </Row>
@@ -146,7 +146,7 @@ function UpdateRow() {
           label={say(msg`Check at startup`)}
           checked={settings.lookForUpdates}
           onChange={(event) =>
-            call('app:set-settings', { lookForUpdates: event.currentTarget.checked }).catch(tellError)
+            call('app:set-settings', { lookForUpdates: event.currentTarget.checked }).catch(notifyError)
           }
         />
       )}
@@ -157,7 +157,7 @@ function UpdateRow() {
 function NextStep({ update }: { readonly update: UpdateState }) {
   const say = useSay();
   const step = (name: 'check' | 'download' | 'install') => () =>
-    void call('app:update', name).catch(tellError);
+    void call('app:update', name).catch(notifyError);
   switch (update.kind) {
     case 'off':
       return null;
@@ -165,7 +165,7 @@ function NextStep({ update }: { readonly update: UpdateState }) {
       return update.self ? (
         <Button onClick={step('download')}>{say(msg`Download`)}</Button>
       ) : (
-        <Button onClick={() => call('app:open-page', 'releases').catch(tellError)}>
+        <Button onClick={() => call('app:open-page', 'releases').catch(notifyError)}>
           {say(msg`Open the download page`)}
         </Button>
       );
@@ -269,7 +269,7 @@ function AboutDialog() {
         <Anchor
           component="button"
           type="button"
-          onClick={() => call('app:open-page', 'guide').catch(tellError)}
+          onClick={() => call('app:open-page', 'guide').catch(notifyError)}
         >
           {say(msg`User guide`)}
         </Anchor>

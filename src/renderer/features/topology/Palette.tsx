@@ -80,7 +80,7 @@ function Inventory() {
   const draft = useDocument((state) => state.shown.draft);
   const openDialog = useUi((state) => state.openDialog);
   const [filter, setFilter] = useState('');
-  const [menu, setMenu] = useState<HostMenuPlace | null>(null);
+  const [menu, setMenu] = useState<HostMenuPosition | null>(null);
   const used = new Map(draft.datacenters.flatMap((dc) => dc.nodes.map((node) => [node.host, node.name])));
   const many = draft.hosts.length >= FILTER_FROM;
   const { shown, more } = visibleHosts(draft.hosts, many ? filter : '');
@@ -160,8 +160,8 @@ const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: Hos
   const name = host.name ?? '';
   const checked = useHostChecks((state) => reached(state.checks, name));
   const reach =
-    useLive(({ watching, snapshot }) =>
-      watching && snapshot !== null ? hostReach(snapshot, name, node) : undefined,
+    useLive(({ watching, liveState }) =>
+      watching && liveState !== null ? hostReach(liveState, name, node) : undefined,
     ) ?? checked;
   const selected = useUi((state) =>
     state.selection.some((item) => item.kind === 'host' && item.host === index),
@@ -204,7 +204,7 @@ const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: Hos
   );
 });
 
-interface HostMenuPlace {
+interface HostMenuPosition {
   readonly x: number;
   readonly y: number;
   readonly index: number;
@@ -214,7 +214,7 @@ interface HostMenuPlace {
 }
 
 interface HostMenuProps {
-  readonly place: HostMenuPlace;
+  readonly place: HostMenuPosition;
   onClose(): void;
 }
 
@@ -267,7 +267,7 @@ function HostMenu({ place, onClose }: HostMenuProps) {
 }
 
 /** Maximum number of hosts listed; longer lists are searched with the filter. */
-const MOST = 100;
+const MAX = 100;
 
 interface Visible {
   readonly shown: readonly { readonly host: DraftHost; readonly index: number }[];
@@ -281,5 +281,5 @@ function visibleHosts(hosts: readonly DraftHost[], filter: string): Visible {
     filter,
     ({ host }) => `${host.name ?? ''} ${host.address ?? ''}`,
   );
-  return { shown: found.slice(0, MOST), more: Math.max(0, found.length - MOST) };
+  return { shown: found.slice(0, MAX), more: Math.max(0, found.length - MAX) };
 }

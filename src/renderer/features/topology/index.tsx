@@ -8,7 +8,7 @@ import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
 import { EmptyState, Stale } from '../../ui/parts.js';
 import { Canvas } from './canvas/Canvas.js';
-import { CROWD } from './canvas/detail.js';
+import { PAINT_THRESHOLD } from './canvas/detail.js';
 import { Drawer } from './drawer/index.js';
 import { Inspector } from './inspector/index.js';
 import { Palette } from './Palette.js';
@@ -23,7 +23,7 @@ export function TopologyView() {
   const [height, setHeight] = useDrawerHeight();
   useNarrow();
   // For a large document, render the cards first and defer the lists and forms.
-  const small = useDocument((state) => state.shown.draft.hosts.length <= CROWD);
+  const small = useDocument((state) => state.shown.draft.hosts.length <= PAINT_THRESHOLD);
   const complete = useDeferredValue(true, small);
   return (
     <ReactFlowProvider>

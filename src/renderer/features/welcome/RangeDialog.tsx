@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { DEFAULT_IMAGE } from '../../../shared/versions/index.js';
 import { openText } from '../../commands/files.js';
-import { tell } from '../../commands/notify.js';
+import { notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
@@ -56,7 +56,7 @@ export function RangeDialog() {
     });
     if (gone === null) return;
     closeDialog();
-    tell(say(msg`The practice hosts were removed.`));
+    notify(say(msg`The practice hosts were removed.`));
   };
   const close = running ? cancel : closeDialog;
   const isUp = status?.up === true;

@@ -20,17 +20,17 @@ function places(count: number, centre: number, scale: number): readonly Place[] 
 }
 
 /** Returns the positions of the clients, in a column at the right; a service next to each client needs extra space. */
-const clientPlaces = (count: number, room: number): readonly Place[] =>
+const clientPositions = (count: number, room: number): readonly Place[] =>
   Array.from({ length: count }, (_, i): Place => [WIDTH - 16 - room, (HEIGHT * (i + 1)) / (count + 1)]);
 
 /** Distance between the centres of a client and its service. */
-const SERVICE_WAY = 19;
+const SERVICE_PATH = 19;
 
 /** Draws a service with a passing check, next to the client that monitors it. */
 function ServiceMark({ place: [x, y] }: { readonly place: Place }) {
   return (
-    <g transform={`translate(${x + SERVICE_WAY} ${y})`}>
-      <line x1={CLIENT_RADIUS - SERVICE_WAY} x2={-6.5} stroke="var(--ry-good)" strokeWidth="1.2" />
+    <g transform={`translate(${x + SERVICE_PATH} ${y})`}>
+      <line x1={CLIENT_RADIUS - SERVICE_PATH} x2={-6.5} stroke="var(--ry-good)" strokeWidth="1.2" />
       <rect
         x={-6.5}
         y={-6.5}
@@ -47,7 +47,7 @@ function ServiceMark({ place: [x, y] }: { readonly place: Place }) {
 }
 
 /** Tokens of the palette. States differ in more than colour: the leader is filled, and a server that is down is dashed. */
-const LOOKS = {
+const VARIANTS = {
   plain: { line: 'line-strong', fill: 'panel', ink: 'link' },
   first: { line: 'accent', fill: 'panel', ink: 'accent' },
   leader: { line: 'good', fill: 'good', ink: 'panel' },
@@ -57,13 +57,13 @@ const LOOKS = {
 
 interface ServerProps {
   readonly place: Place;
-  readonly look: keyof typeof LOOKS;
+  readonly variant: keyof typeof VARIANTS;
   readonly flag: boolean;
   readonly scale: number;
 }
 
-function Server({ place: [x, y], look, flag, scale }: ServerProps) {
-  const { line, fill, ink } = LOOKS[look];
+function Server({ place: [x, y], variant, flag, scale }: ServerProps) {
+  const { line, fill, ink } = VARIANTS[variant];
   return (
     <g transform={`translate(${x} ${y}) scale(${scale})`}>
       <rect
@@ -73,7 +73,7 @@ function Server({ place: [x, y], look, flag, scale }: ServerProps) {
         rx="4"
         fill={`var(--ry-${fill})`}
         stroke={`var(--ry-${line})`}
-        strokeDasharray={look === 'down' ? '3 2' : undefined}
+        strokeDasharray={variant === 'down' ? '3 2' : undefined}
         strokeWidth="1.2"
       />
       {[-2.5, 0.5, 3.5].map((dy) => (
@@ -104,36 +104,36 @@ function WanLink({ from, to }: { readonly from: number; readonly to: number }) {
  */
 export function TemplatePicture({ template }: { readonly template: TemplateName }) {
   return (
-    <Picture {...TEMPLATE_SHAPES[template]} lookOf={(_, server) => (server === 0 ? 'first' : 'plain')} />
+    <Picture {...TEMPLATE_SHAPES[template]} variantOf={(_, server) => (server === 0 ? 'first' : 'plain')} />
   );
 }
 
 /** Maximum number of datacenters, and of clients, that are drawn. */
-const MOST_DRAWN = 3;
+const MAX_DRAWN = 3;
 
 /** Draws a cluster in the same way, with the state of each server if it is watched. */
-export function ClusterPicture({ cluster: { datacenters, glance } }: { readonly cluster: KnownCluster }) {
-  const lookOf = (datacenter: number, server: number): ServerProps['look'] => {
+export function ClusterPicture({ cluster: { datacenters, summary } }: { readonly cluster: KnownCluster }) {
+  const variantOf = (datacenter: number, server: number): ServerProps['variant'] => {
     const name = datacenters[datacenter]?.servers[server] ?? '';
-    if (glance === null) return 'plain';
-    if (!glance.alive.includes(name)) return 'down';
-    return glance.leaders.includes(name) ? 'leader' : 'alive';
+    if (summary === null) return 'plain';
+    if (!summary.alive.includes(name)) return 'down';
+    return summary.leaders.includes(name) ? 'leader' : 'alive';
   };
   return (
     <Picture
-      datacenters={datacenters.slice(0, MOST_DRAWN).map(({ servers }) => Math.min(servers.length, 9))}
-      clients={datacenters.length === 1 ? Math.min(MOST_DRAWN, datacenters[0]?.clients ?? 0) : 0}
-      lookOf={lookOf}
+      datacenters={datacenters.slice(0, MAX_DRAWN).map(({ servers }) => Math.min(servers.length, 9))}
+      clients={datacenters.length === 1 ? Math.min(MAX_DRAWN, datacenters[0]?.clients ?? 0) : 0}
+      variantOf={variantOf}
     />
   );
 }
 
 interface PictureProps extends Partial<(typeof TEMPLATE_SHAPES)[TemplateName]> {
-  lookOf(datacenter: number, server: number): ServerProps['look'];
+  variantOf(datacenter: number, server: number): ServerProps['variant'];
 }
 
-function Picture({ datacenters = [], clients = 0, services = false, style, lookOf }: PictureProps) {
-  const room = services ? SERVICE_WAY - 5 : 0;
+function Picture({ datacenters = [], clients = 0, services = false, style, variantOf }: PictureProps) {
+  const room = services ? SERVICE_PATH - 5 : 0;
   const scale = datacenters.length > 2 ? 0.62 : 1;
   const width = clients > 0 ? WIDTH - 28 - room : WIDTH;
   const centres = datacenters.map((_, i) => (width * (2 * i + 1)) / (2 * datacenters.length));
@@ -150,7 +150,7 @@ function Picture({ datacenters = [], clients = 0, services = false, style, lookO
       {centres.slice(1).map((centre, i) => (
         <WanLink key={centre} from={centres[i] ?? 0} to={centre} />
       ))}
-      {clientPlaces(clients, room).map(([x, y]) => (
+      {clientPositions(clients, room).map(([x, y]) => (
         <g key={y}>
           {nearest !== undefined && (
             <line
@@ -194,7 +194,7 @@ function Picture({ datacenters = [], clients = 0, services = false, style, lookO
             <Server
               key={place.join()}
               place={place}
-              look={lookOf(datacenter, i)}
+              variant={variantOf(datacenter, i)}
               flag={i === 0 && style === 'classic'}
               scale={scale}
             />

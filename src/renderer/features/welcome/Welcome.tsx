@@ -5,15 +5,15 @@ import type { Recoverable } from '../../../shared/ipc/index.js';
 import { dateTimeText, msg } from '../../../shared/text/index.js';
 import { TEMPLATES } from '../../../shared/topology/index.js';
 import { openFile, show } from '../../commands/files.js';
-import { tellError } from '../../commands/notify.js';
+import { notifyError } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useUi } from '../../stores/ui.js';
 import { Logo } from '../../ui/parts.js';
+import { ClusterList } from './ClusterList.js';
 import { TemplatePicture } from './TemplatePicture.js';
 import { TEMPLATE_TEXTS } from './templates.js';
 import styles from './welcome.module.css';
-import { Yard } from './Yard.js';
 
 /** Renders the start screen: create, open or try a cluster. */
 export function Welcome() {
@@ -43,7 +43,7 @@ export function Welcome() {
           </ActionIcon>
         </header>
         <Recovery />
-        <Yard />
+        <ClusterList />
         <section aria-labelledby="new-cluster">
           <h2 id="new-cluster" className={styles.section}>
             {say(msg`New cluster`)}
@@ -137,7 +137,7 @@ export function Recovery() {
   const language = useLanguage();
   const [drafts, setDrafts] = useState<readonly Recoverable[]>([]);
   useEffect(() => {
-    call('document:recoverable').then(setDrafts, tellError);
+    call('document:recoverable').then(setDrafts, notifyError);
   }, []);
   const take = async (key: string, discard: boolean): Promise<void> => {
     try {
@@ -145,7 +145,7 @@ export function Recovery() {
       setDrafts((all) => all.filter((draft) => draft.key !== key));
       if (opened !== null) show(opened);
     } catch (error) {
-      tellError(error);
+      notifyError(error);
     }
   };
   return drafts.map((draft) => (

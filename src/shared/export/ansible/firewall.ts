@@ -1,20 +1,20 @@
 /** Tasks that open ports in a host's firewall, disable it, or leave it unchanged, according to the topology. */
-import { probe, type Task } from './tasks.js';
+import { probeTask, type Task } from './tasks.js';
 
-const UFW_STATUS = probe('Whether ufw is active', ['ufw', 'status'], 'raftyard_ufw_state', {
+const UFW_STATUS = probeTask('Whether ufw is active', ['ufw', 'status'], 'raftyard_ufw_state', {
   environment: { LC_ALL: 'C' },
 });
 const UFW_ACTIVE = "'Status: active' in raftyard_ufw_state.stdout | default('')";
 
 const dockerChain = (name: string, register: string): Task =>
-  probe(name, ['iptables', '-t', 'nat', '-n', '-L', 'DOCKER'], register);
+  probeTask(name, ['iptables', '-t', 'nat', '-n', '-L', 'DOCKER'], register);
 
 /** firewalld is never reloaded: that flushes Docker's rules. */
 export const OPEN_FIREWALL: Task = {
   name: 'Open the ports',
   when: "raftyard_firewall == 'open'",
   block: [
-    probe('Whether firewalld runs', ['firewall-cmd', '--state'], 'raftyard_firewalld_state'),
+    probeTask('Whether firewalld runs', ['firewall-cmd', '--state'], 'raftyard_firewalld_state'),
     {
       name: 'Rules of firewalld, now and after its next start',
       'ansible.builtin.command': { argv: '{{ item }}' },

@@ -14,7 +14,7 @@ import { FILES, inventory, KNOWN_HOSTS, knownHosts } from './inventory.js';
 import { playbook, SECRET_TEMPLATE, secretTemplate } from './playbook.js';
 
 /** Ansible's default; with fewer, servers would wait for each other. */
-const LEAST_FORKS = 5;
+const MIN_FORKS = 5;
 
 function settings({ nodes }: ExportInput): string {
   return [
@@ -22,7 +22,7 @@ function settings({ nodes }: ExportInput): string {
     '[defaults]',
     'inventory = inventory.yaml',
     '# All hosts at the same time.',
-    `forks = ${Math.max(LEAST_FORKS, nodes.length)}`,
+    `forks = ${Math.max(MIN_FORKS, nodes.length)}`,
     'interpreter_python = auto_silent',
     'retry_files_enabled = False',
     '',

@@ -48,12 +48,15 @@ function jumpOption({ hosts }: Topology, host: Host): string[] {
         msg`the jump host "${show(name)}" is not listed under hosts`,
       );
     }
-    const way = `${hop.ssh.user}@${endpoint(hop.address, hop.ssh.port)}`;
+    const destination = `${hop.ssh.user}@${endpoint(hop.address, hop.ssh.port)}`;
     // `{`: part of a template of ours, where it cannot be tagged as literal; `#`: ssh reads a comment in ProxyJump.
-    if (/[{#]/.test(way)) {
-      throw new RaftyardError('invalid-topology', msg`Ansible cannot use the jump host "${show(way)}"`);
+    if (/[{#]/.test(destination)) {
+      throw new RaftyardError(
+        'invalid-topology',
+        msg`Ansible cannot use the jump host "${show(destination)}"`,
+      );
     }
-    return way;
+    return destination;
   });
   return hops.length === 0 ? [] : ['-o', quote(`ProxyJump=${hops.join(',')}`)];
 }
@@ -146,7 +149,7 @@ function firewall(node: DesiredNode): Variables {
 }
 
 /** Returns the script that lets containers, or the host, use Consul's DNS. */
-function names(node: DesiredNode): Variables {
+function dnsVariables(node: DesiredNode): Variables {
   if (node.dns === undefined) return {};
   return {
     raftyard_dns_source: literal(`${folder(node.host)}/${DNS_SCRIPT}`),
@@ -168,7 +171,7 @@ function desired(input: ExportInput, node: DesiredNode): Variables {
     ...secrets(node),
     ...firewall(node),
     ...guardVariables(node),
-    ...names(node),
+    ...dnsVariables(node),
   };
 }
 

@@ -8,12 +8,12 @@
 import { REGISTRY_PASSWORD } from '../../desired/image.js';
 import { CLUSTER_LABEL, CONFIG_LABEL } from '../../desired/labels.js';
 import { KEY_PATTERN, PEM_END } from '../../desired/script-secrets.js';
-import { freshTemplateOf, GOSSIP_KEY, placeOf } from '../../desired/secrets.js';
+import { freshTemplateOf, GOSSIP_KEY, secretPlaceholder } from '../../desired/secrets.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { API_GUARD } from '../../features/container-api/export-ansible.js';
 import { yamlText } from '../yaml.js';
 import { DISABLE_FIREWALL, OPEN_FIREWALL } from './firewall.js';
-import { look, probe, type Task } from './tasks.js';
+import { probeTask, readOnlyTask, type Task } from './tasks.js';
 
 const API = 'http://127.0.0.1:8500';
 
@@ -57,8 +57,8 @@ const STATE = [
 ].join('');
 
 const CHECK: readonly Task[] = [
-  look('Docker answers', ['docker', 'version'], 'raftyard_docker', [0]),
-  look(
+  readOnlyTask('Docker answers', ['docker', 'version'], 'raftyard_docker', [0]),
+  readOnlyTask(
     'Look for a container of that name',
     ['docker', 'container', 'inspect', '{{ raftyard_container }}'],
     'raftyard_found',
@@ -115,7 +115,7 @@ export const SECRET_TEMPLATE = 'secret.json.j2';
 export function secretTemplate({ secret }: DesiredNode): string | undefined {
   return secret === undefined
     ? undefined
-    : freshTemplateOf(secret).replace(placeOf(GOSSIP_KEY), () => `{{ ${KEY} }}`);
+    : freshTemplateOf(secret).replace(secretPlaceholder(GOSSIP_KEY), () => `{{ ${KEY} }}`);
 }
 
 /** The key is written, never shown; a host that already has it needs none. */
@@ -124,7 +124,7 @@ const SECRETS: readonly Task[] = [
     name: 'Keys and certificates',
     when: 'raftyard_secret_file is defined',
     block: [
-      probe(
+      probeTask(
         'Whether the host has the key, and all that goes with it',
         ['/bin/sh', '-c', '{{ raftyard_secret_test }}'],
         'raftyard_secret_found',
@@ -141,7 +141,7 @@ const SECRETS: readonly Task[] = [
         },
         when: ['raftyard_secret_keyed', 'raftyard_secret_found.rc != 0', `${KEY} | length == 0`],
       },
-      probe(
+      probeTask(
         'Whether the host has its certificates',
         ['grep', '-qs', '-e', PEM_END, '{{ raftyard_secret_directory }}/{{ item }}'],
         'raftyard_certificates_found',
@@ -253,23 +253,23 @@ const RUN: readonly Task[] = [
  * Only the presence of a leader can be checked without a token on a cluster with ACLs (403), before Consul 0.8 (404), and with Raft
  * protocol 2 (500, like many other errors).
  */
-const UNTOLD = [403, 404];
+const UNREPORTED = [403, 404];
 const FAILED = 500;
 
 /** Waits until autopilot reports all servers healthy, before the next one is stopped. */
-const untilHealthy = (when: readonly string[] = []): Task =>
+const waitUntilHealthy = (when: readonly string[] = []): Task =>
   ask(
     'Wait until all servers are healthy',
     '/v1/operator/autopilot/health',
     'raftyard_health',
     {
       ...waiting(
-        `raftyard_health.status in [200, ${UNTOLD.join(', ')}] or 'raft_protocol' in (raftyard_health.content | default('', true))`,
+        `raftyard_health.status in [200, ${UNREPORTED.join(', ')}] or 'raft_protocol' in (raftyard_health.content | default('', true))`,
         120,
       ),
       when: ['not ansible_check_mode', ...when],
     },
-    [...UNTOLD, FAILED],
+    [...UNREPORTED, FAILED],
   );
 
 /** The script itself refuses to replace a server while another one is down. */
@@ -285,7 +285,7 @@ const REPLACE: readonly Task[] = [
         when: ['not ansible_check_mode', "raftyard_before.json | default('') | length > 0"],
       }),
       {
-        ...untilHealthy(["raftyard_before.json | default('') | length > 0"]),
+        ...waitUntilHealthy(["raftyard_before.json | default('') | length > 0"]),
         // If replacement is forced while another server is down, the cluster cannot become healthy.
         ignore_errors: `{{ ${ANYWAY} }}`,
       },
@@ -294,8 +294,12 @@ const REPLACE: readonly Task[] = [
 ];
 
 /** Shows the last log lines of an agent that does not reach quorum. In one expression, since they are text from the host. */
-const LAST_WORDS: readonly Task[] = [
-  probe('Its last words', ['docker', 'logs', '--tail', '15', '{{ raftyard_container }}'], 'raftyard_words'),
+const LAST_LOG_LINES: readonly Task[] = [
+  probeTask(
+    'Its last words',
+    ['docker', 'logs', '--tail', '15', '{{ raftyard_container }}'],
+    'raftyard_words',
+  ),
   {
     name: 'No quorum',
     'ansible.builtin.fail': {
@@ -320,7 +324,7 @@ const ARRIVE: readonly Task[] = [
   },
 ];
 
-const QUORUM: readonly Task[] = [{ name: 'Quorum', block: ARRIVE, rescue: LAST_WORDS }];
+const QUORUM: readonly Task[] = [{ name: 'Quorum', block: ARRIVE, rescue: LAST_LOG_LINES }];
 
 /** Optional, since it restarts the engine of every host. */
 const NAMES: readonly Task[] = [
@@ -336,7 +340,7 @@ const NAMES: readonly Task[] = [
           mode: '0755',
         },
       },
-      untilHealthy(),
+      waitUntilHealthy(),
       {
         name: 'Let containers ask Consul',
         'ansible.builtin.command': { argv: ['/bin/sh', '{{ raftyard_dns_script }}'] },

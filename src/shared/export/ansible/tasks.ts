@@ -3,7 +3,7 @@
 export type Task = Readonly<Record<string, unknown>>;
 
 /** Returns a read-only command: it runs in check mode too, and never counts as a change. */
-export function look(
+export function readOnlyTask(
   name: string,
   argv: readonly string[] | string,
   register: string,
@@ -20,7 +20,7 @@ export function look(
 }
 
 /** Returns a command whose failure is a valid result: the program may not even be installed. */
-export function probe(name: string, argv: readonly string[], register: string, more: Task = {}): Task {
+export function probeTask(name: string, argv: readonly string[], register: string, more: Task = {}): Task {
   return {
     name,
     'ansible.builtin.command': { argv },

@@ -7,7 +7,13 @@ import { commandLine } from '../../shell/quote.js';
 import { has, RELEASES } from '../../versions/index.js';
 import { dnsFiles, dnsSection } from '../dns.js';
 import { type ExportInput, folder, onDemand } from '../nodes.js';
-import { checkSection, firewallSection, orderSection, type Turn, turnLines } from '../readme.js';
+import {
+  checkSection,
+  firewallSection,
+  orderSection,
+  type StartPosition,
+  startPositionLines,
+} from '../readme.js';
 import { keyCommands, keySection, startCommands } from '../secrets.js';
 import { servicesSection } from '../services.js';
 import { code, page, plainText, shellBlock } from '../text.js';
@@ -27,14 +33,14 @@ function checkCommand(version: string | undefined, path: string): string[] {
 const keyFile = ({ secret }: DesiredNode): string[] =>
   secret === undefined ? [] : [`-config-file=${secret.path}`];
 
-function hostReadme(node: DesiredNode, { value, rest }: ConsulDocument, place: Turn): string {
+function hostReadme(node: DesiredNode, { value, rest }: ConsulDocument, place: StartPosition): string {
   const path = `${node.workdir}/${FILE}`;
   const data = String(value['data_dir']);
   const put = commandLine(['install', '-m', '0644', FILE, path]);
   const { version } = imageFamily(node.container.image);
   return page([
     `# ${plainText(node.host)}: Consul ${node.role} ${plainText(node.node)}`,
-    ...turnLines(node, place),
+    ...startPositionLines(node, place),
     ...containerApiSection(node),
     '## Start (启动)',
     `${code(FILE)} configures the agent as the container of Raftyard would be, for ${version === undefined ? `Consul ${RELEASES.at(-1)?.line ?? ''}, since its image names no version` : `Consul ${plainText(version)}`}: the options of its command, and what its image sets by itself. The data directory is the one inside that container; choose another as you like.`,

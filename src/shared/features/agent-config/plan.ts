@@ -7,7 +7,7 @@ import { sha256Hex } from '../../digest.js';
 import { groupBy } from '../../group-by.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../../plan/facts.js';
 import type { PlanIssue } from '../../plan/types.js';
-import { type Message, msg, named } from '../../text/index.js';
+import { type Message, msg, nameList } from '../../text/index.js';
 import { writtenAt } from '../../topology/lenient.js';
 import type { Topology } from '../../topology/types.js';
 import { DEFAULT_LOG_LIMIT } from './document.js';
@@ -96,20 +96,20 @@ export function settingsIssues(topology: Topology, nodes: readonly DesiredNode[]
     ([key, where]): PlanIssue => ({
       severity: 'warning',
       code: 'config-overridden',
-      message: msg`${key} in config has no effect on ${named(where.map(({ node }) => node))}: an agent option or another key of the document sets it`,
+      message: msg`${key} in config has no effect on ${nameList(where.map(({ node }) => node))}: an agent option or another key of the document sets it`,
     }),
   );
   if (adopted.length > 0)
     issues.push({
       severity: 'note',
       code: 'config-adopted',
-      message: msg`Raftyard does not change adopted containers: config applies to ${named(adopted)} only after Raftyard creates the container`,
+      message: msg`Raftyard does not change adopted containers: config applies to ${nameList(adopted)} only after Raftyard creates the container`,
     });
   if (topology.logLimit === undefined && unlimited.length > 0)
     issues.push({
       severity: 'warning',
       code: 'log-unlimited',
-      message: msg`The log of ${named(unlimited)} has no size limit and can fill the disk`,
+      message: msg`The log of ${nameList(unlimited)} has no size limit and can fill the disk`,
       hint: msg`Set logLimit: ${DEFAULT_LOG_LIMIT} in the document; the agents are then recreated one at a time.`,
     });
   return issues;

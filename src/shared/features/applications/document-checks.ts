@@ -12,7 +12,7 @@ interface Hosts {
 }
 
 /** Limits the cost of suggestions, which compare a name with every host. */
-const MOST_COMPARED = 500;
+const MAX_COMPARED = 500;
 
 function checkHosts(written: Fields, at: Path, { listed, withNode }: Hosts, report: Report): void {
   const seen = new Set<string>();
@@ -25,7 +25,7 @@ function checkHosts(written: Fields, at: Path, { listed, withNode }: Hosts, repo
         didYouMean(
           msg`the host "${show(name)}" is not listed under hosts`,
           name,
-          listed.size > MOST_COMPARED ? [] : listed,
+          listed.size > MAX_COMPARED ? [] : listed,
         ),
       );
     else if (!withNode.has(name))

@@ -1,6 +1,6 @@
 /** The env file of an application. Values are unquoted and have no `$`, `#` or blank, so `docker run` and Compose read them alike. */
 import { API_PORT } from '../../consul/index.js';
-import { placeOf } from '../../desired/places.js';
+import { secretPlaceholder } from '../../desired/paths.js';
 import type { Topology } from '../../topology/types.js';
 import { bracketed, endpoint, parseEndpoint } from '../../values/index.js';
 import { type BridgeOnHost, containerEndpoint } from '../container-api/endpoint.js';
@@ -40,7 +40,7 @@ export function envTemplate(
   address: string,
 ): string {
   const { address: host = '', port = API_PORT } = parseEndpoint(address) ?? {};
-  const token = placeOf(applicationToken(application));
+  const token = secretPlaceholder(applicationToken(application));
   return [
     envMarker(id),
     `CONSUL_HTTP_ADDR=${address}`,

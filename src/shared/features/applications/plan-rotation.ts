@@ -1,5 +1,5 @@
 /** Rotation of an application's token. During the overlap, the secret store and Consul also have the previous one. */
-import { type AclToken, formerToken, placeOf, REPLACED } from '../../desired/index.js';
+import { type AclToken, formerToken, REPLACED, secretPlaceholder } from '../../desired/index.js';
 import type { TokenFacts } from '../../plan/acl-facts.js';
 import type { PlanBuilder } from '../../plan/builder.js';
 import type { PlanSecrets } from '../../plan/security/secrets.js';
@@ -13,7 +13,7 @@ export const previousToken = (application: string): string => formerToken(applic
 
 /** Returns whether the secret store has a token. */
 export const isStored = (secrets: PlanSecrets | undefined, name: string): boolean =>
-  secrets?.digest(placeOf(name)) !== undefined;
+  secrets?.digest(secretPlaceholder(name)) !== undefined;
 
 const asPrevious = (token: AclToken): AclToken => ({
   ...token,

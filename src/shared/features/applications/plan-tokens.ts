@@ -25,7 +25,7 @@ import {
 import type { Registration, Registrations } from './plan-types.js';
 
 /** The queried server and its response. */
-export interface Asked extends AclServer {
+export interface QueriedServer extends AclServer {
   readonly found: TokenFacts;
   readonly registrations?: Registrations | undefined;
 }
@@ -46,17 +46,17 @@ export function withdrawnServices(
 }
 
 /** Formats instances as a list for messages. */
-const instancesInWords = (instances: readonly Registration[]): readonly Message[] =>
+const instanceTexts = (instances: readonly Registration[]): readonly Message[] =>
   instances.map(({ id, node }) => msg`${id} on ${node}`);
 
 /** Reports an overlap that is open after this plan, or that this plan ends, with the instances that depend on the previous token. */
-function sayOverlap(
+function reportOverlap(
   builder: PlanBuilder,
   application: string,
   ends: boolean,
   registrations: Registrations | undefined,
 ): void {
-  const users = instancesInWords(
+  const users = instanceTexts(
     (registrations?.instances ?? []).filter(
       (one) => one.application === application && one.token === 'former',
     ),
@@ -84,7 +84,11 @@ function sayOverlap(
 }
 
 /** Adds a step for each application whose services must be deregistered. Their hosts wait for it, so that no agent is stopped meanwhile. */
-export function addDeregistrations(builder: PlanBuilder, { topology, nodes }: Draft, asked: Asked): void {
+export function addDeregistrations(
+  builder: PlanBuilder,
+  { topology, nodes }: Draft,
+  asked: QueriedServer,
+): void {
   const { host, node, container, found, registrations } = asked;
   const withdrawn = withdrawnServices(topology, found.rules);
   const allowed = new Set((topology.applications ?? []).flatMap(({ services }) => services));
@@ -106,7 +110,7 @@ export function addDeregistrations(builder: PlanBuilder, { topology, nodes }: Dr
       {
         node,
         title: msg`Deregister the services of ${application}`,
-        before: msg`registered: ${instancesInWords(instances)}`,
+        before: msg`registered: ${instanceTexts(instances)}`,
         after: msg`removed from their agents and the catalog; their containers keep running`,
         risk: 'medium',
         commands: instances.map(
@@ -133,19 +137,19 @@ export function addDeregistrations(builder: PlanBuilder, { topology, nodes }: Dr
 export function addRequestedRotation(
   builder: PlanBuilder,
   { topology, options: { secrets } }: Draft,
-  asked: Asked | undefined,
+  asked: QueriedServer | undefined,
 ): readonly string[] {
   if (secrets?.rotation === undefined) return [];
   const { rotation } = secrets;
   const obstacle = rotationObstacle(rotation, secrets, asked?.found);
   if (obstacle !== null) builder.issue({ severity: 'blocker', code: 'token-rotation', ...obstacle });
   if (obstacle !== null || asked === undefined) return [];
-  sayOverlap(builder, rotation.application, rotation.step === 'finish', asked.registrations);
+  reportOverlap(builder, rotation.application, rotation.step === 'finish', asked.registrations);
   return rotation.step === 'begin' ? [addRotationStart(builder, topology, rotation.application, asked)] : [];
 }
 
 /** Adds the step that deletes the tokens and policies that no application needs any more, and reports the overlaps that stay open. */
-export function addRevocations(builder: PlanBuilder, draft: Draft, asked: Asked): void {
+export function addRevocations(builder: PlanBuilder, draft: Draft, asked: QueriedServer): void {
   const { host, node, container, found, registrations } = asked;
   const { topology, options } = draft;
   const { secrets } = options;
@@ -154,7 +158,7 @@ export function addRevocations(builder: PlanBuilder, draft: Draft, asked: Asked)
   const rotated = secrets?.rotation?.application;
   for (const name of names)
     if (open.includes(previousToken(name)) && name !== rotated)
-      sayOverlap(builder, name, false, registrations);
+      reportOverlap(builder, name, false, registrations);
   const kept = new Set([...names.map(applicationToken), ...open]);
   if (secrets?.rotation?.step === 'begin') kept.add(previousToken(secrets.rotation.application));
   const known = [...Object.keys(found.tokens), ...Object.keys(found.rules)].flatMap(

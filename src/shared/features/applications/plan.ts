@@ -1,7 +1,7 @@
 /** Plans the env files of applications, and reports their access. */
 import { sha256Hex } from '../../digest.js';
 import type { Lane, PlanBuilder } from '../../plan/builder.js';
-import { type Draft, worksOf } from '../../plan/draft.js';
+import { type Draft, nodeWorkOf } from '../../plan/draft.js';
 import type { ReachableFacts } from '../../plan/facts.js';
 import { tokensSeen } from '../../plan/security/token-state.js';
 import { commandLine } from '../../shell/quote.js';
@@ -119,7 +119,7 @@ function addEnvFiles(lane: Lane, draft: Draft, facts: ReachableFacts): void {
 }
 
 /** Reports each application's permissions if this plan sets them, since the step names only the policy. */
-function sayAccess(builder: PlanBuilder, { topology, facts }: Draft): void {
+function reportAccess(builder: PlanBuilder, { topology, facts }: Draft): void {
   const written = new Set(tokenSteps(builder).flatMap(({ policies }) => policies.map(({ name }) => name)));
   for (const application of topology.applications ?? []) {
     const policy = applicationPolicy(application.name);
@@ -133,7 +133,7 @@ function sayAccess(builder: PlanBuilder, { topology, facts }: Draft): void {
 }
 
 /** Reports the follow-up that new tokens require for applications and recovery kits. */
-function sayNewTokens(builder: PlanBuilder, { topology, facts, options, rollOut }: Draft): void {
+function reportNewTokens(builder: PlanBuilder, { topology, facts, options, rollOut }: Draft): void {
   const written = new Set(tokenSteps(builder).flatMap(({ tokens }) => tokens.map(({ secret }) => secret)));
   const affected = (topology.applications ?? []).filter(({ name }) => written.has(applicationToken(name)));
   if (affected.length === 0) return;
@@ -157,9 +157,9 @@ function sayNewTokens(builder: PlanBuilder, { topology, facts, options, rollOut 
 
 /** Writes and removes env files once their tokens exist, and reports the plan's effects on applications. */
 export function addApplications(builder: PlanBuilder, draft: Draft): void {
-  for (const { node, facts } of worksOf(draft)) addEnvFiles(builder.lane(node), draft, facts);
-  sayAccess(builder, draft);
-  sayNewTokens(builder, draft);
+  for (const { node, facts } of nodeWorkOf(draft)) addEnvFiles(builder.lane(node), draft, facts);
+  reportAccess(builder, draft);
+  reportNewTokens(builder, draft);
   if (
     !servesContainers(draft.topology) &&
     builder.steps.some(({ action }) => action.kind === 'application-env')

@@ -9,7 +9,7 @@ import {
   agentDns,
   bridgeAddress,
   bridgeOn,
-  type FoundOnHosts,
+  type DiscoveredByHost,
 } from '../../desired/dns.js';
 import type { DesiredNode } from '../../desired/types.js';
 import type { Host, Topology } from '../../topology/types.js';
@@ -18,7 +18,7 @@ import type { Host, Topology } from '../../topology/types.js';
 export const desiredContainerApi = (
   { api }: Topology,
   host: Host,
-  found: FoundOnHosts | undefined,
+  found: DiscoveredByHost | undefined,
 ): Pick<DesiredNode, 'containerApi'> =>
   api === 'containers' ? { containerApi: { bridge: bridgeOn(host, found) } } : {};
 
@@ -27,7 +27,7 @@ export function agentListeners(
   topology: Topology,
   family: ImageFamily,
   host: Host,
-  found: FoundOnHosts | undefined,
+  found: DiscoveredByHost | undefined,
 ): AgentListeners {
   const dns = agentDns(topology, family, host, found);
   if (topology.api !== 'containers') return dns;

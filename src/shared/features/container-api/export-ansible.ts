@@ -1,16 +1,16 @@
 /** The variables and tasks with which the playbook installs the guard of `api: containers`. */
-import { baseName } from '../../desired/places.js';
+import { baseName } from '../../desired/paths.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { probe, type Task } from '../../export/ansible/tasks.js';
+import { probeTask, type Task } from '../../export/ansible/tasks.js';
 import { folder, octal } from '../../export/nodes.js';
 import { literal } from '../../export/yaml.js';
 import { guardFilesOf } from './export.js';
-import { guardPlaces } from './guard.js';
+import { guardLayout } from './guard.js';
 
 /** Returns a host's variables for {@link API_GUARD}; none without `api: containers`. */
 export function guardVariables(node: DesiredNode): Record<string, unknown> {
   if (node.containerApi === undefined) return {};
-  const { script, unit } = guardPlaces(node.clusterId, node.workdir);
+  const { script, unit } = guardLayout(node.clusterId, node.workdir);
   return {
     raftyard_guard_script: literal(script),
     raftyard_guard_unit: literal(unit),
@@ -33,7 +33,7 @@ export const API_GUARD: Task = {
       loop_control: { label: '{{ item.dest }}' },
       register: 'raftyard_guard_copied',
     },
-    probe(
+    probeTask(
       'Whether its rules are set',
       ['/bin/sh', '{{ raftyard_guard_script }}', '--check'],
       'raftyard_guard_set',

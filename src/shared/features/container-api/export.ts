@@ -1,6 +1,6 @@
 /** `api: containers` in the exports: the guard's files, and how to install them. */
 import { API_PORT } from '../../consul/index.js';
-import { baseName } from '../../desired/places.js';
+import { baseName } from '../../desired/paths.js';
 import type { DesiredFile, DesiredNode } from '../../desired/types.js';
 import { code, shellBlock } from '../../export/text.js';
 import type { ExportedFile } from '../../export/types.js';
@@ -8,11 +8,11 @@ import { openCommands } from '../../shell/firewall.js';
 import { insertShown } from '../../shell/packet-filter.js';
 import { commandLine } from '../../shell/quote.js';
 import { bridgeRules } from './firewall.js';
-import { guardFiles, guardPlaces } from './guard.js';
+import { guardFiles, guardLayout } from './guard.js';
 
 /** Returns the guard's script and service with their paths on the host; none without `api: containers`. */
 export const guardFilesOf = ({ containerApi, clusterId, workdir }: DesiredNode): readonly DesiredFile[] =>
-  containerApi === undefined ? [] : guardFiles(guardPlaces(clusterId, workdir), containerApi.bridge);
+  containerApi === undefined ? [] : guardFiles(guardLayout(clusterId, workdir), containerApi.bridge);
 
 /** Returns the same files by their names in a host's folder. */
 export const containerApiFiles = (node: DesiredNode): ExportedFile[] =>
@@ -29,7 +29,7 @@ const listens = (bridge: string): string =>
   `The agent also serves its HTTP API on port ${API_PORT} of Docker’s bridge ${code(bridge)}, for the containers of its host. agent 还会在 Docker 网桥的 ${API_PORT} 端口上为本机容器提供 HTTP API。`;
 
 const removal = (node: DesiredNode): string => {
-  const { unit, script, service } = guardPlaces(node.clusterId, node.workdir);
+  const { unit, script, service } = guardLayout(node.clusterId, node.workdir);
   return shellBlock([
     commandLine(['systemctl', 'disable', '--now', unit]),
     commandLine(['sh', script, '--remove']),
@@ -52,7 +52,7 @@ export function containerApiSection(node: DesiredNode): string[] {
       ...guardFilesOf(node).map(({ path, mode }) =>
         commandLine(['install', '-D', '-m', mode.toString(8), baseName(path), path]),
       ),
-      commandLine(['systemctl', 'enable', '--now', guardPlaces(clusterId, workdir).unit]),
+      commandLine(['systemctl', 'enable', '--now', guardLayout(clusterId, workdir).unit]),
     ]),
     ...(firewall.mode === 'disable'
       ? []

@@ -18,7 +18,7 @@ export const GUARD_SCRIPT = 'consul-api-guard.sh';
 /** Interval at which the service checks the rules. */
 const WATCH_SECONDS = 5;
 
-export interface GuardPlaces {
+export interface GuardLayout {
   /** Name of the nftables table, or of the iptables chain. */
   readonly name: string;
   readonly script: string;
@@ -30,7 +30,7 @@ export interface GuardPlaces {
 }
 
 /** Returns the names and paths of a cluster's guard. */
-export function guardPlaces(clusterId: string, workdir: string): GuardPlaces {
+export function guardLayout(clusterId: string, workdir: string): GuardLayout {
   const id = clusterId.slice(0, 8).replace(/[^A-Za-z0-9]/g, '_');
   const unit = `raftyard-api-guard-${id}.service`;
   return {
@@ -44,12 +44,12 @@ export function guardPlaces(clusterId: string, workdir: string): GuardPlaces {
 
 /** Returns the files that preflight has to read to compare the guard. */
 export function guardPaths(clusterId: string, workdir: string): readonly string[] {
-  const { script, service, link } = guardPlaces(clusterId, workdir);
+  const { script, service, link } = guardLayout(clusterId, workdir);
   return [script, service, link];
 }
 
 /**
- * POSIX sh functions for the variables `guard` (see {@link GuardPlaces.name}) and `bridge`: `guard_is_set`, `guard_set` and `guard_remove`.
+ * POSIX sh functions for the variables `guard` (see {@link GuardLayout.name}) and `bridge`: `guard_is_set`, `guard_set` and `guard_remove`.
  *
  * Docker names the bridge of a network `br-` and twelve hexadecimal digits. Packet filters match only prefixes, so other interfaces that
  * begin alike, such as `br-ex`, are dropped by name first.
@@ -140,7 +140,7 @@ esac
  * Returns the service. It sets the rules before Docker starts, and then watches them: firewalld flushes iptables when it reloads or stops,
  * and nftables.service every table, without an event to wait for. Stopping it leaves the rules, because the agent may keep running.
  */
-function serviceOf({ script }: GuardPlaces): string {
+function serviceOf({ script }: GuardLayout): string {
   const run = `/bin/sh ${unitQuote(script)}`;
   return `# Written by Raftyard.
 [Unit]
@@ -162,7 +162,7 @@ WantedBy=multi-user.target docker.service
 
 /** Returns the script that sets the guard, and the systemd service that runs it before Docker starts. */
 export function guardFiles(
-  places: GuardPlaces,
+  places: GuardLayout,
   bridge: string,
 ): readonly [script: DesiredFile, service: DesiredFile] {
   return [

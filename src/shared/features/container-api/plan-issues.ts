@@ -6,7 +6,7 @@ import { isLoopback, isUnspecified, sameAddress } from '../../values/index.js';
 import { firstWith, has } from '../../versions/index.js';
 import { CONTAINER_API } from './document.js';
 import type { Bridge } from './endpoint.js';
-import { guardPlaces } from './guard.js';
+import { guardLayout } from './guard.js';
 import { containerApiRules, type OnHost } from './plan-need.js';
 
 type Finding = Omit<PlanIssue, 'host'>;
@@ -47,7 +47,7 @@ function unguarded({ node, facts }: OnHost, bridge: Bridge): Finding | undefined
   return {
     ...issue,
     message: msg`Without systemd, the drop rule is lost at a reboot: a machine that routes ${bridge.address} to this host can then reach the API`,
-    hint: msg`Run ${guardPlaces(node.clusterId, node.workdir).script} at boot, before Docker starts.`,
+    hint: msg`Run ${guardLayout(node.clusterId, node.workdir).script} at boot, before Docker starts.`,
   };
 }
 

@@ -6,7 +6,7 @@ import type { ReachableFacts } from '../../plan/facts.js';
 import { digestAt } from '../../plan/host/files.js';
 import { isOpenable } from '../../shell/firewall.js';
 import { bridgeRules, firewalldRule } from './firewall.js';
-import { guardFiles, guardPaths, guardPlaces } from './guard.js';
+import { guardFiles, guardLayout, guardPaths } from './guard.js';
 import type { GuardNeed } from './plan-types.js';
 
 export interface OnHost {
@@ -30,7 +30,7 @@ export function guardNeed(input: OnHost & { readonly adopted: boolean }, flushed
   if (node.containerApi === undefined) return hasGuard(input) ? { kind: 'off' } : { kind: 'none' };
   const guard = facts.containerApi?.guard ?? 'missing';
   if (guard === 'impossible') return { kind: 'none' };
-  const places = guardPlaces(node.clusterId, node.workdir);
+  const places = guardLayout(node.clusterId, node.workdir);
   const [script, service] = guardFiles(places, node.containerApi.bridge);
   const files = (facts.systemd ? [script, service] : [script]).filter(
     ({ path, content }) => digestAt(facts, path) !== sha256Hex(content),

@@ -6,14 +6,14 @@ import { digestAt } from '../../plan/host/files.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
 import { endpoint } from '../../values/index.js';
-import { guardPlaces } from './guard.js';
+import { guardLayout } from './guard.js';
 import { hasGuard, type OnHost } from './plan-need.js';
 import type { GuardNeed } from './plan-types.js';
 
 /** Adds the steps that write the guard's files and set its rules, if the host needs them. */
 export function addGuard(lane: Lane, facts: OnHost['facts'], need: GuardNeed): void {
   if (need.kind !== 'on') return;
-  const { name, script, unit } = guardPlaces(lane.node.clusterId, lane.node.workdir);
+  const { name, script, unit } = guardLayout(lane.node.clusterId, lane.node.workdir);
   for (const { path, mode, content } of need.files)
     lane.add(
       { kind: 'file', path, mode, content },
@@ -54,7 +54,7 @@ export function addGuard(lane: Lane, facts: OnHost['facts'], need: GuardNeed): v
 export function addGuardRemoval(lane: Lane, facts: OnHost['facts'], needs: readonly string[] = []): void {
   const { node } = lane;
   if (!hasGuard({ node, facts })) return;
-  const { name, script, unit, service } = guardPlaces(node.clusterId, node.workdir);
+  const { name, script, unit, service } = guardLayout(node.clusterId, node.workdir);
   lane.add(
     { kind: 'api-guard', on: false, guard: name, script, ...(facts.systemd ? { unit } : {}) },
     {

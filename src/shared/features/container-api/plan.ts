@@ -1,5 +1,5 @@
 /** The planning phase of `api: containers` that follows the agents. The guard itself is set while a host is prepared. */
-import { phase, worksOf } from '../../plan/draft.js';
+import { nodeWorkOf, phase } from '../../plan/draft.js';
 import { traitsOf } from '../../plan/step-kinds.js';
 import { msg } from '../../text/index.js';
 import { addApiCheck, addGuardRemoval } from './plan-steps.js';
@@ -12,7 +12,7 @@ export const containerApi = phase((builder, draft) => {
       traitsOf(step).startsAgent || step.action.kind === 'api-guard' ? step.host : [],
     ),
   );
-  for (const { node, facts, guard, held } of worksOf(draft)) {
+  for (const { node, facts, guard, held } of nodeWorkOf(draft)) {
     // Without a leader, the agent keeps its former addresses.
     if (held !== undefined) continue;
     const address = node.containerApi === undefined ? undefined : facts.containerApi?.bridge?.address;

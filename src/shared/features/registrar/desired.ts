@@ -1,7 +1,7 @@
 /** Desired state of the registrar on a node's host. */
 import { API_PORT } from '../../consul/index.js';
 import { CONFIG_LABEL } from '../../desired/labels.js';
-import { placeOf } from '../../desired/places.js';
+import { secretPlaceholder } from '../../desired/paths.js';
 import { DOCKER_SOCKET } from '../../desired/services.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { digestOf } from '../../digest.js';
@@ -10,7 +10,7 @@ import { canonicalAddress, endpoint, parseEndpoint, parseImage, runReference } f
 import { type RegistrarSettings, registrarCommand } from '../container-labels/settings.js';
 import type { MappingOptions } from '../container-labels/types.js';
 import { registrarToken } from './acl.js';
-import { REGISTRAR_LABEL, registrarName, registrarPaths } from './places.js';
+import { REGISTRAR_LABEL, registrarName, registrarPaths } from './paths.js';
 
 export interface RegistrarContainer {
   readonly name: string;
@@ -51,7 +51,7 @@ export function settingsTemplate(topology: Topology, node: DesiredNode): string 
   const { address = '127.0.0.1', port = API_PORT } = parseEndpoint(node.httpApi ?? '') ?? {};
   const settings: RegistrarSettings = {
     agent: `http://${endpoint(address, Number(port))}`,
-    ...(topology.secure.acl ? { token: placeOf(registrarToken(node.node)) } : {}),
+    ...(topology.secure.acl ? { token: secretPlaceholder(registrarToken(node.node)) } : {}),
     ...mappingOptions(topology, node),
     dockerSocket: DOCKER_SOCKET,
     statusFile: registrarPaths(node.workdir).status,

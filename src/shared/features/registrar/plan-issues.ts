@@ -3,12 +3,12 @@ import { desiredImage } from '../../desired/image.js';
 import type { DesiredNode } from '../../desired/types.js';
 import type { ReachableFacts } from '../../plan/facts.js';
 import type { PlanIssue } from '../../plan/types.js';
-import { type Message, msg, named, suggest } from '../../text/index.js';
+import { type Message, msg, nameList, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { withoutDigest } from '../../values/index.js';
 import { firstWith, has } from '../../versions/index.js';
 import { REGISTRAR_IMAGE } from './image.js';
-import { registrarName } from './places.js';
+import { registrarName } from './paths.js';
 import { ownRegistrar } from './plan-removal.js';
 
 /** Returns why a host cannot have a registrar; undefined if it can. */
@@ -45,7 +45,7 @@ export function claims({ registerContainers, secure }: Topology): Message {
 export const socketIssue = (topology: Topology, hosts: readonly string[]): PlanIssue => ({
   severity: 'confirm',
   code: 'registrar-socket',
-  message: msg`The registrar mounts the Docker socket on ${named(hosts)}, which gives it root access to the host. From then on, ${claims(topology)}.`,
+  message: msg`The registrar mounts the Docker socket on ${nameList(hosts)}, which gives it root access to the host. From then on, ${claims(topology)}.`,
   ...(topology.registerContainers?.services === undefined
     ? {
         hint: msg`A container that claims a name receives its traffic, and images can carry labels too. To limit the names, set registerContainers.services.`,

@@ -5,7 +5,7 @@ import type { ReachableFacts } from '../../plan/facts.js';
 import { existingContainer } from '../../plan/host/compare.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
-import { REGISTRAR_LABEL, registrarFiles, registrarName, registrarPaths } from './places.js';
+import { REGISTRAR_LABEL, registrarFiles, registrarName, registrarPaths } from './paths.js';
 import type { RegistrarFacts } from './plan-types.js';
 
 /** Returns the registrar's container, if Raftyard created it for this cluster. */

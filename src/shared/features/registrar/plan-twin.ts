@@ -1,7 +1,7 @@
 /** The registrar in a rehearsal. */
 import type { ReachableFacts } from '../../plan/facts.js';
 import type { Topology } from '../../topology/types.js';
-import { REGISTRAR_LABEL } from './places.js';
+import { REGISTRAR_LABEL } from './paths.js';
 
 /** Returns a document whose registrars use the default image, the only one that practice hosts have. */
 export function withDefaultRegistrarImage(topology: Topology): Topology {

@@ -4,7 +4,7 @@ import { desiredImage } from '../../desired/image.js';
 import { CONFIG_LABEL } from '../../desired/labels.js';
 import { sha256Hex } from '../../digest.js';
 import type { Lane, PlanBuilder } from '../../plan/builder.js';
-import { type Draft, worksOf } from '../../plan/draft.js';
+import { type Draft, nodeWorkOf } from '../../plan/draft.js';
 import type { ReachableFacts } from '../../plan/facts.js';
 import { fileAt } from '../../plan/host/files.js';
 import { addImageStep } from '../../plan/host/image.js';
@@ -14,7 +14,7 @@ import { type Message, msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { type RegistrarContainer, registrarContainer, runCommand, settingsTemplate } from './desired.js';
 import { registrarImage } from './image.js';
-import { registrarPaths } from './places.js';
+import { registrarPaths } from './paths.js';
 import { claims, imageIssues, pullIssues, registrarBlocker, socketIssue } from './plan-issues.js';
 import { addRegistrarRemoval, ownRegistrar } from './plan-removal.js';
 import type { RegistrarAction } from './plan-types.js';
@@ -154,11 +154,11 @@ export function addRegistrars(
   const ready = [...new Set([...ordered.proven, ...(ordered.given ?? [])])];
   const wanted = registrarImage(topology);
   if (wanted === undefined) {
-    for (const { node, facts } of worksOf(draft))
+    for (const { node, facts } of nodeWorkOf(draft))
       addRegistrarRemoval(builder.lane(node), facts, 'stays', ready);
     return;
   }
-  const changes = worksOf(draft).flatMap((work) => {
+  const changes = nodeWorkOf(draft).flatMap((work) => {
     const blocker = registrarBlocker(work.node, work.facts);
     if (blocker !== undefined) builder.issue(blocker);
     return (blocker === undefined ? needOf(draft, wanted, work) : undefined) ?? [];

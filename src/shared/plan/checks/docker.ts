@@ -16,7 +16,7 @@ export function docker({ facts, add }: Subject): void {
     else addProblem(add, 'docker', dockerProblem);
     return;
   }
-  const words = `Docker ${engine.version}, ${engine.storageDriver}`;
+  const text = `Docker ${engine.version}, ${engine.storageDriver}`;
   switch (engine.kind) {
     case 'podman':
       add(
@@ -38,12 +38,12 @@ export function docker({ facts, add }: Subject): void {
       add(
         'docker',
         'warning',
-        msg`${words}, installed from snap: it can access only parts of the file system`,
+        msg`${text}, installed from snap: it can access only parts of the file system`,
         msg`Prefer the distribution’s or Docker’s own package; a working directory outside /home may not be visible.`,
       );
       break;
     default:
-      add('docker', 'ok', msg`${words}`);
+      add('docker', 'ok', msg`${text}`);
   }
   if (engine.noProgram === true) {
     add(

@@ -2,15 +2,15 @@
 
 import { desiredNodes } from '../../desired/index.js';
 import { groupBy } from '../../group-by.js';
-import { msg, named, suggest } from '../../text/index.js';
+import { msg, nameList, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { sameAddress } from '../../values/index.js';
+import { discoveredSettings } from '../discovered.js';
 import type { Facts } from '../facts.js';
-import { foundOf } from '../found.js';
 import { existingContainer } from '../host/compare.js';
 import { changeableWorkdir, fileAsWorkdir, noRoot } from '../host/issues.js';
 import { portsTaken } from '../host/ports.js';
-import { namedNodes, names } from './dns.js';
+import { dnsChecks, namedNodes } from './dns.js';
 import { docker, image } from './docker.js';
 import { firewall } from './firewall.js';
 import { addProblem, type HostCheck, type Subject } from './types.js';
@@ -99,7 +99,7 @@ function addresses({ facts, topology, advertise, add }: Subject): void {
     add(
       'source',
       'note',
-      msg`Connects to ${named(routes.map(([peer]) => peer))} from ${source}, not from ${advertise}: firewall rules allow both`,
+      msg`Connects to ${nameList(routes.map(([peer]) => peer))} from ${source}, not from ${advertise}: firewall rules allow both`,
     );
   }
 }
@@ -193,7 +193,7 @@ export function checkHosts(
   const rows: HostCheck[] = [];
   const nodes = topology.datacenters.flatMap((datacenter) => datacenter.nodes);
   const named = namedNodes(topology, facts);
-  const desired = desiredNodes(topology, foundOf(topology, facts));
+  const desired = desiredNodes(topology, discoveredSettings(topology, facts));
   for (const host of topology.hosts) {
     const found = facts[host.name];
     const add: Subject['add'] = (check, severity, message, hint) =>
@@ -222,7 +222,7 @@ export function checkHosts(
     image(subject);
     ports(subject);
     firewall(subject);
-    names(named.get(host.name), found, add);
+    dnsChecks(named.get(host.name), found, add);
     addresses(subject);
     storage(subject);
     containers(subject);

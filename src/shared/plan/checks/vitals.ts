@@ -6,7 +6,7 @@ import type { ReachableFacts } from '../facts.js';
 const CLOCK_LIMIT_MS = 500;
 const DISK_LIMIT = 1024 ** 3;
 
-export type Vitals = Pick<ReachableFacts, 'clockOffsetMs' | 'latencyMs' | 'diskFreeBytes'>;
+export type HostVitals = Pick<ReachableFacts, 'clockOffsetMs' | 'latencyMs' | 'diskFreeBytes'>;
 
 interface Finding {
   /** Absent if there is no problem. */
@@ -18,7 +18,7 @@ interface Finding {
 export function clockOf({
   clockOffsetMs,
   latencyMs,
-}: Pick<Vitals, 'clockOffsetMs' | 'latencyMs'>): Finding & { readonly shown: string } {
+}: Pick<HostVitals, 'clockOffsetMs' | 'latencyMs'>): Finding & { readonly shown: string } {
   const offset = Math.abs(clockOffsetMs);
   const shown = offset < 10_000 ? `${offset} ms` : `${Math.round(offset / 1000)} s`;
   const hint = msg`Turn on time synchronization (chrony, systemd-timesyncd).`;
@@ -32,7 +32,9 @@ export function clockOf({
 }
 
 /** Returns how much space is left for Docker's data. */
-export function diskOf({ diskFreeBytes }: Pick<Vitals, 'diskFreeBytes'>): Finding & { readonly gib: string } {
+export function diskOf({
+  diskFreeBytes,
+}: Pick<HostVitals, 'diskFreeBytes'>): Finding & { readonly gib: string } {
   const gib = (diskFreeBytes / DISK_LIMIT).toFixed(1);
   const hint = msg`Free up some space: Raft logs and snapshots grow.`;
   if (diskFreeBytes >= DISK_LIMIT) return { gib, hint };

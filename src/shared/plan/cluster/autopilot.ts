@@ -15,7 +15,7 @@ import { existingContainer } from '../host/compare.js';
 import type { HostInput } from '../host/steps.js';
 import type { NodeWork } from '../host/work.js';
 import { traitsOf } from '../step-kinds.js';
-import { formerServers, lifeOf } from './life.js';
+import { formerServers, leadershipOf } from './leadership.js';
 
 const serversOf = (nodes: readonly DesiredNode[]): readonly DesiredNode[] =>
   nodes.filter(({ role }) => role === 'server');
@@ -47,7 +47,7 @@ export function followsServers(nodes: readonly DesiredNode[], facts: Facts, aske
   if (formerServers(nodes, facts).some((server) => server.facts.workdir.state?.minQuorum === true))
     return true;
   return (
-    lifeOf(nodes, facts) === 'new' &&
+    leadershipOf(nodes, facts) === 'new' &&
     reached.length * 2 > serversOf(nodes).length &&
     reached.every(([node, found]) => isBare(node, found))
   );
@@ -96,7 +96,10 @@ export function addSettings(
   const changes = autopilotChanges(wanted, now);
   if (server === undefined || changes.length === 0) return;
   const { datacenter, host, node, container, version } = server;
-  if (now === undefined && (lifeOf(nodes, facts) !== 'new' || !has(version, 'key', 'autopilot.min_quorum'))) {
+  if (
+    now === undefined &&
+    (leadershipOf(nodes, facts) !== 'new' || !has(version, 'key', 'autopilot.min_quorum'))
+  ) {
     builder.issue({
       severity: 'warning',
       code: 'autopilot-unknown',
@@ -166,8 +169,8 @@ export function addMinQuorum(
     return;
   }
   // An unknown value of an existing cluster is left to the next preflight: the plan must not announce a change already in place.
-  const raised = works.some((other) => servers.includes(other.node) && other.need === 'run');
-  if (now === undefined && (lifeOf(nodes, facts) !== 'new' || !raised)) {
+  const deploying = works.some((other) => servers.includes(other.node) && other.need === 'run');
+  if (now === undefined && (leadershipOf(nodes, facts) !== 'new' || !deploying)) {
     cannot(
       msg`no server of ${datacenter} reports the current MinQuorum`,
       msg`Check that the cluster has a leader, and that this computer has its tokens${suggest('vault')}; then plan again.`,

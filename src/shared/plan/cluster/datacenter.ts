@@ -7,14 +7,14 @@ import { type NodeOptions, planNode } from '../host/node.js';
 import type { NodeWork } from '../host/work.js';
 import { addClientRestarts } from '../security/certificates.js';
 import { followsServers } from './autopilot.js';
-import { type AtOnce, addReplacements } from './in-turn.js';
-import { type Life, lifeOf } from './life.js';
-import { askToStart, refusedServers } from './rejoin-age.js';
+import { type Leadership, leadershipOf } from './leadership.js';
+import { confirmStaleStart, refusedServers } from './rejoin-age.js';
+import { type AtOnce, addReplacements } from './rolling.js';
 import { addJoin, addMembers, addNetworkChecks, addQuorum, addStarts } from './steps.js';
 
 export interface Datacenter {
   readonly name: string;
-  readonly life: Life;
+  readonly leadership: Leadership;
   /** Nodes that can be worked on. */
   readonly works: readonly NodeWork[];
   /**
@@ -45,23 +45,23 @@ export function prepareDatacenter(
   name: string,
   nodes: readonly DesiredNode[],
   facts: Facts,
-  options: Omit<NodeOptions, 'life' | 'follows' | 'refused'>,
+  options: Omit<NodeOptions, 'leadership' | 'follows' | 'refused'>,
   rejoinAge: string | undefined,
   builder: PlanBuilder,
 ): Datacenter {
-  const life = lifeOf(nodes, facts);
+  const leadership = leadershipOf(nodes, facts);
   const follows = followsServers(nodes, facts, options.minQuorum);
   const refused = refusedServers(nodes, facts, rejoinAge);
-  askToStart(builder, name, refused);
+  confirmStaleStart(builder, name, refused);
   const works = reachable(nodes, facts, builder).flatMap(([node, found]) => {
-    const work = planNode(node, found, facts, { ...options, follows, refused, life }, builder);
+    const work = planNode(node, found, facts, { ...options, follows, refused, leadership }, builder);
     return work === null ? [] : [work];
   });
   const away = nodes
     .filter(({ role, host }) => role === 'server' && facts[host]?.reachable !== true)
     .map((node) => ({ node }));
   const outage = works.some(({ certificates }) => certificates?.repaired !== undefined);
-  return { name, life, works: outage ? works.map(withRestart) : works, away };
+  return { name, leadership, works: outage ? works.map(withRestart) : works, away };
 }
 
 /** Marks a running client that has lost its servers, whose certificates are being repaired. */
@@ -92,7 +92,7 @@ export interface PlannedServers {
  */
 export function addServers(
   builder: PlanBuilder,
-  { life, works, away }: Datacenter,
+  { leadership, works, away }: Datacenter,
   {
     together,
     turn,
@@ -105,10 +105,16 @@ export function addServers(
   const begun = [...servers, ...clients];
   const started = addStarts(builder, begun);
   const own = servers.flatMap((work) => [started.get(work) ?? [], work.certificates?.repaired ?? []].flat());
-  const replaced = addReplacements(builder, servers, life, atOnce, life === 'led' ? [...own, ...turn] : []);
-  const others = addReplacements(builder, clients, life, atOnce, []);
+  const replaced = addReplacements(
+    builder,
+    servers,
+    leadership,
+    atOnce,
+    leadership === 'led' ? [...own, ...turn] : [],
+  );
+  const others = addReplacements(builder, clients, leadership, atOnce, []);
   const ids = [...started.values(), ...replaced, ...others];
-  if (started.size > 0) addJoin(builder, begun, life === 'new' ? ids : [...started.values()]);
+  if (started.size > 0) addJoin(builder, begun, leadership === 'new' ? ids : [...started.values()]);
   const quorum = addQuorum(builder, [...servers, ...away], [...own, ...replaced]);
   addClientRestarts(builder, works, [quorum]);
   const waited = clients.filter((work) => started.has(work) || work.need === 'replace');
@@ -125,7 +131,7 @@ export function addServers(
  */
 export function addClients(
   builder: PlanBuilder,
-  { life, works }: Datacenter,
+  { leadership, works }: Datacenter,
   servers: PlannedServers,
   {
     needs,
@@ -149,7 +155,11 @@ export function addClients(
     ),
     ...addStarts(builder, clients.filter(isNew), [...needs, ...behind]),
   ]);
-  const replaced = addReplacements(builder, clients, life, atOnce, [...needs, ...servers.proven, ...turn]);
+  const replaced = addReplacements(builder, clients, leadership, atOnce, [
+    ...needs,
+    ...servers.proven,
+    ...turn,
+  ]);
   const ids = [...started.values(), ...replaced];
   if (ids.length === 0) return [];
   const begun = clients.filter((work) => started.has(work) || work.need === 'replace');

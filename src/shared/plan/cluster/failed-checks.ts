@@ -6,7 +6,7 @@
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
-import { type Draft, worksOf } from '../draft.js';
+import { type Draft, nodeWorkOf } from '../draft.js';
 import type { NodeWork } from '../host/work.js';
 import { changesHost } from '../step-kinds.js';
 import { failedCheckPath, REPEATED_CHECKS, type RepeatedCheck } from './check-markers.js';
@@ -34,7 +34,7 @@ function addCheck(
       : addFederation(
           builder,
           draft.nodes,
-          worksOf(draft).map(({ node }) => node),
+          nodeWorkOf(draft).map(({ node }) => node),
           needs,
         );
   const before = builder.steps.length;

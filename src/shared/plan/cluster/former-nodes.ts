@@ -65,12 +65,12 @@ function memberOf(
   hosts: readonly FormerHost[],
   moved: boolean,
 ): FormerMember | undefined {
-  const told = agents.flatMap(({ datacenter, members = [] }) =>
+  const reported = agents.flatMap(({ datacenter, members = [] }) =>
     members
       .filter((member) => sameAddress(member.address, address) || (!moved && member.name === name))
       .map((member) => ({ ...member, datacenter })),
   );
-  const present = told.find(({ alive }) => alive) ?? told.find(({ failed }) => failed);
+  const present = reported.find(({ alive }) => alive) ?? reported.find(({ failed }) => failed);
   const voting = agents.find(({ peers }) => peers.some((peer) => sameAddress(addressOf(peer), address)));
   const datacenter = present?.datacenter ?? voting?.datacenter;
   if (datacenter === undefined) return undefined;
@@ -129,7 +129,8 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
   );
   const agents = found.flatMap(({ agent }) => (agent === undefined ? [] : [agent]));
   const unknown = new Set(nodes.map(({ datacenter }) => datacenter));
-  for (const { datacenter, members: told } of agents) if (told !== undefined) unknown.delete(datacenter);
+  for (const { datacenter, members: reported } of agents)
+    if (reported !== undefined) unknown.delete(datacenter);
   const hosts = formerHosts(topology, facts).filter(usable);
 
   const names = new Set(nodes.map(({ node }) => node));

@@ -7,10 +7,10 @@ import type { Draft } from '../draft.js';
 import type { Facts } from '../facts.js';
 import { certificateValidity } from '../security/certificate-dates.js';
 import type { FormerMember } from './former-nodes.js';
-import { isLeaderless, lifeOf } from './life.js';
+import { isLeaderless, leadershipOf } from './leadership.js';
 import { leaveCommands } from './stepping-down.js';
 
-type Given = Pick<Draft, 'topology' | 'nodes' | 'facts' | 'membership' | 'options'>;
+type Input = Pick<Draft, 'topology' | 'nodes' | 'facts' | 'membership' | 'options'>;
 
 const namesOf = (nodes: readonly { readonly name: string }[]): readonly string[] =>
   nodes.map(({ name }) => name);
@@ -44,7 +44,7 @@ function removalMessage(places: readonly string[], former: readonly string[], ke
 }
 
 /** Requests confirmation before removing anything from hosts, and lists what remains on unreachable hosts. */
-function removalIssues(builder: PlanBuilder, { topology, membership, options }: Given): void {
+function removalIssues(builder: PlanBuilder, { topology, membership, options }: Input): void {
   const { leaving, hosts, gone } = membership;
   if (hosts.length > 0) {
     const members = leaving.filter(({ at }) => hosts.some(({ node }) => node.host === at?.node.host));
@@ -80,7 +80,7 @@ function removalIssues(builder: PlanBuilder, { topology, membership, options }: 
 }
 
 /** Requests confirmation before removing a datacenter, and blocks removal of the primary ACL datacenter. */
-function datacenterIssues(builder: PlanBuilder, { topology, facts, membership }: Given): void {
+function datacenterIssues(builder: PlanBuilder, { topology, facts, membership }: Input): void {
   const names = new Set(topology.datacenters.map(({ name }) => name));
   const primaries = new Set(
     Object.values(facts).flatMap((found) => {
@@ -131,14 +131,14 @@ function quorumIssues(
   if (fewer === 0) return;
   const before = quorumOf(staying.length + fewer).tolerates;
   const { needed: quorum, tolerates: after } = quorumOf(servers.length);
-  const well = servers.filter(
+  const healthy = servers.filter(
     (node) => isAlive(node) || (!votes(node) && facts[node.host]?.reachable === true),
   ).length;
-  if (well < quorum)
+  if (healthy < quorum)
     builder.issue({
       severity: 'blocker',
       code: 'quorum-at-risk',
-      message: msg`${datacenter} would lose quorum: ${well} of the ${servers.length} remaining servers are alive, and it needs ${quorum}`,
+      message: msg`${datacenter} would lose quorum: ${healthy} of the ${servers.length} remaining servers are alive, and it needs ${quorum}`,
       hint: msg`Restore them first, or remove the failed servers from the document instead.`,
     });
   else if (after < before)
@@ -150,14 +150,14 @@ function quorumIssues(
 }
 
 /** Reports the effects on nodes that were removed from the document or moved to another host. */
-export function leavingIssues(builder: PlanBuilder, given: Given): void {
+export function leavingIssues(builder: PlanBuilder, given: Input): void {
   const { topology, nodes, facts, membership } = given;
   const { leaving, stuck, hosts } = membership;
   const all = topology.datacenters.map(({ name }) => ({
     name,
     own: nodes.filter(({ datacenter }) => datacenter === name),
   }));
-  const silent = all.filter(({ own }) => isLeaderless({ life: lifeOf(own, facts) }));
+  const silent = all.filter(({ own }) => isLeaderless({ leadership: leadershipOf(own, facts) }));
   if (silent.length > 0) {
     const waiting = new Set([...namesOf([...leaving, ...stuck]), ...hosts.map(({ node }) => node.node)]);
     if (waiting.size > 0)

@@ -8,7 +8,7 @@ import type { Draft } from '../draft.js';
 import { existingContainer, sameImage } from '../host/compare.js';
 import { securedParts } from '../host/steps.js';
 import { datacenterOfContainer, runsServer } from '../server-data.js';
-import { formerServers, lifeOf } from './life.js';
+import { formerServers, leadershipOf } from './leadership.js';
 import { allServersNew, joinTargets, votersOf } from './migration.js';
 import { soleServerOf } from './sole-server.js';
 
@@ -74,24 +74,24 @@ function migrationIssues(builder: PlanBuilder, draft: Draft, name: string): void
         : msg`A host runs one agent. Rename the server and move it to another host together, or add a second server first.`,
     });
   if (!allServersNew(own, facts)) return;
-  const life = lifeOf(own, facts);
+  const leadership = leadershipOf(own, facts);
   const former = formerServers(own, facts);
-  if (life === 'new') unseenServers(builder, draft, own, name);
-  else if (life === 'leaderless' && former.length > 0)
+  if (leadership === 'new') unseenServers(builder, draft, own, name);
+  else if (leadership === 'leaderless' && former.length > 0)
     builder.issue({
       severity: 'blocker',
       code: 'old-servers-unavailable',
       message: msg`The new servers of ${name} would start without its data: the old servers on ${former.map((one) => one.facts.host)} have no leader or do not respond`,
       hint: RESTORE,
     });
-  else if (life === 'led' && !membership.known)
+  else if (leadership === 'led' && !membership.known)
     builder.issue({
       severity: 'blocker',
       code: 'old-servers-unavailable',
       message: msg`The new servers of ${name} cannot replicate its data: its leader is on a host that is unreachable or not in the document`,
       hint: msg`Keep the hosts of the old servers in \`hosts\`, without a node, until the migration is done.`,
     });
-  const change = life === 'led' ? otherChange(draft, own) : undefined;
+  const change = leadership === 'led' ? otherChange(draft, own) : undefined;
   if (change !== undefined)
     builder.issue({
       severity: 'blocker',

@@ -10,14 +10,14 @@ import { addressOf, sameAddress } from '../../values/index.js';
 import type { Facts, ReachableFacts } from '../facts.js';
 import { existingContainer, isOurs } from '../host/compare.js';
 import { runsServer } from '../server-data.js';
-import { lifeOf } from './life.js';
+import { leadershipOf } from './leadership.js';
 
-const reached = (facts: Facts): readonly ReachableFacts[] =>
+const reachableFacts = (facts: Facts): readonly ReachableFacts[] =>
   Object.values(facts).filter((found): found is ReachableFacts => found.reachable);
 
 /** Returns the addresses of a datacenter's Raft peers, as the agents that know a leader report them. */
 export function votersOf(datacenter: string, facts: Facts): readonly string[] {
-  const peers = reached(facts).flatMap(({ agent }) =>
+  const peers = reachableFacts(facts).flatMap(({ agent }) =>
     agent?.datacenter === datacenter && agent.leader !== '' ? agent.peers.map(addressOf) : [],
   );
   return [...new Set(peers)];
@@ -54,7 +54,7 @@ export function withJoiningServers(nodes: readonly DesiredNode[], facts: Facts):
   const joining = new Map<string, readonly string[]>();
   for (const datacenter of new Set(nodes.map((node) => node.datacenter))) {
     const own = nodes.filter((node) => node.datacenter === datacenter);
-    if (lifeOf(own, facts) === 'led' && allServersNew(own, facts))
+    if (leadershipOf(own, facts) === 'led' && allServersNew(own, facts))
       joining.set(datacenter, votersOf(datacenter, facts));
   }
   return nodes.map((node) => {

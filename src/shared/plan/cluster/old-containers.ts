@@ -8,7 +8,7 @@ import { addRemoval } from './steps.js';
  * Adds the removals, last, when the replacements have all they need. Each first verifies that the replacement is healthy: the old container
  * may have the only data.
  */
-export function addAsideRemovals(builder: PlanBuilder, works: readonly NodeWork[]): void {
+export function addBackupContainerRemovals(builder: PlanBuilder, works: readonly NodeWork[]): void {
   // Without its tokens, an agent with ACLs may be unable to report its health.
   const needs = builder.before('cleanup');
   for (const { aside, node } of works)

@@ -11,7 +11,7 @@ import type { NodeWork } from '../host/work.js';
 import { addAgentTokens, needsMoreRights, withoutToken } from '../security/acl.js';
 import type { RollOut } from '../security/stages.js';
 import { addClients, addServers, type Datacenter } from './datacenter.js';
-import type { AtOnce } from './in-turn.js';
+import type { AtOnce } from './rolling.js';
 import { addFederation, addQuorum } from './steps.js';
 
 export type MakeTokens = (needs: readonly string[]) => readonly string[];
@@ -56,7 +56,7 @@ export function addInOrder(builder: PlanBuilder, order: Order): Ordered {
   const locked = still && topology.secure.acl;
   const tokens = tokenless.length > 0 || reset || (locked && needsMoreRights(works));
   // A client needs its token to start: if a datacenter is new, all servers start first and create the tokens.
-  const serversFirst = locked && (reset || datacenters.some(({ life }) => life !== 'led'));
+  const serversFirst = locked && (reset || datacenters.some(({ leadership }) => leadership !== 'led'));
   return serversFirst
     ? allServersFirst(builder, order, tokenless, tokens)
     : oneAfterTheOther(builder, order, tokenless, tokens);
@@ -86,7 +86,7 @@ function oneAfterTheOther(
   let made: readonly string[] = [];
   let begins = false;
   for (const [index, datacenter] of datacenters.entries()) {
-    const together = datacenter.life === 'new';
+    const together = datacenter.leadership === 'new';
     const servers = addServers(builder, datacenter, { together, turn, atOnce });
     begins ||= servers.begins;
     proven.push(...servers.proven);

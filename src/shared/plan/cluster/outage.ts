@@ -75,14 +75,14 @@ interface Voter {
 
 /** Returns the voters of the datacenter according to its remaining servers; the newest configuration has the most recent servers. */
 function votersOf(survivors: readonly Survivor[]): readonly Voter[] {
-  const told = survivors
+  const reported = survivors
     .toSorted((a, b) => (b.lastIndex ?? 0) - (a.lastIndex ?? 0))
     .map(({ found: { agent } }): readonly Voter[] =>
       (agent?.raft?.voters.length ?? 0) > 0
         ? (agent?.raft?.voters ?? [])
         : (agent?.peers ?? []).map((address) => ({ address })),
     );
-  return told.find((voters) => voters.length > 0) ?? [];
+  return reported.find((voters) => voters.length > 0) ?? [];
 }
 
 const isOff = ({ container }: Survivor): boolean =>

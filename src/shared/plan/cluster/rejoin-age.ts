@@ -116,7 +116,7 @@ export function refusedBlocker(node: DesiredNode, refused: Refused): PlanIssue[]
 }
 
 /** Requests confirmation to start a datacenter that was off for too long. */
-export function askToStart(builder: PlanBuilder, datacenter: string, refused: Refused): void {
+export function confirmStaleStart(builder: PlanBuilder, datacenter: string, refused: Refused): void {
   if (refused.nodes.size === 0 || !refused.together) return;
   const longest = Math.max(...refused.nodes.values());
   builder.issue({

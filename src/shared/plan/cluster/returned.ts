@@ -34,17 +34,17 @@ export function reportReturned(builder: PlanBuilder, topology: Topology, facts: 
       (step) =>
         step.host === host && step.action.kind === 'container-remove' && step.action.id === container.id,
     );
-    const told = { host, message: hasReturned(gone) };
+    const issue = { host, message: hasReturned(gone) };
     if (removed && !placed.has(host))
       builder.issue({
-        ...told,
+        ...issue,
         severity: 'confirm',
         code: 'returned-removed',
         hint: msg`Apply the document to stop it and remove it from ${host}${suggest('apply')}.`,
       });
     else
       builder.issue({
-        ...told,
+        ...issue,
         severity: placed.has(host) ? 'blocker' : 'warning',
         code: 'returned',
         hint: WIPE_HINT,

@@ -16,7 +16,7 @@ import { type FormerMember, type Membership, temporaryName } from './former-node
 import { votersOf } from './migration.js';
 import { addQuorum, addRemoval, addStarts } from './steps.js';
 
-type Given = Pick<Draft, 'nodes' | 'facts' | 'membership'>;
+type Input = Pick<Draft, 'nodes' | 'facts' | 'membership'>;
 
 /** The only server of its datacenter, and the directory in its container from which it reads a new name. */
 export type SoleServer = FormerMember & Required<Pick<FormerMember, 'at'>> & { readonly configDir: string };
@@ -26,7 +26,7 @@ const MAX_JOINED = 8;
 
 /** Returns the only server of a datacenter if it has to be renamed in place, and can be. */
 export function soleServerOf(
-  { nodes, facts, membership }: Given,
+  { nodes, facts, membership }: Input,
   datacenter: string,
 ): SoleServer | undefined {
   const member = membership.leaving.find((one) => one.datacenter === datacenter && one.server);

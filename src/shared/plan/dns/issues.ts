@@ -175,13 +175,13 @@ export function restartIssue(
       severity: facts.docker?.liveRestore === true ? 'note' : 'confirm',
       code: 'engine-restart',
       host: node.host,
-      message: restartWords(node, facts),
+      message: restartText(node, facts),
     },
   ];
 }
 
 /** Describes in one sentence how an engine restart affects the host's containers. */
-export function restartWords(node: DesiredNode, facts: ReachableFacts): Message {
+export function restartText(node: DesiredNode, facts: ReachableFacts): Message {
   if (facts.docker?.liveRestore === true)
     return msg`Docker Engine is restarted; live-restore keeps all containers running.`;
   const running = facts.dns?.running ?? [];

@@ -40,8 +40,8 @@ export function engineFile(facts: DnsFacts, recorded: DnsRecord | undefined): En
   if (recorded?.engine !== undefined) return recorded.engine.file;
   const { dockerOpts: opts, daemonJson } = facts;
   if (opts === undefined) return 'daemon-json';
-  const told = opts.dns.length + opts.search.length > 0;
-  return told || opts.state === 'bad' || (opts.used && daemonJson.state === 'absent')
+  const hasOptions = opts.dns.length + opts.search.length > 0;
+  return hasOptions || opts.state === 'bad' || (opts.used && daemonJson.state === 'absent')
     ? 'docker-opts'
     : 'daemon-json';
 }
@@ -115,14 +115,14 @@ function rulesOf(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts) {
   return { open, close, ours };
 }
 
-interface EngineWish {
+interface EngineChange {
   readonly need?: EngineNeed;
   readonly record?: NonNullable<DnsRecord['engine']>;
   readonly search: readonly string[];
 }
 
 /** Returns the engine's desired DNS lists: Consul first, then entries that Raftyard did not add, then the rest. */
-function engineWish(wanted: DesiredDns, facts: ReachableFacts, dns: DnsFacts): EngineWish {
+function engineChange(wanted: DesiredDns, facts: ReachableFacts, dns: DnsFacts): EngineChange {
   const recorded = facts.workdir.state?.dns;
   const { bridge } = dns;
   if (!wanted.containers || bridge === undefined) return { search: [] };
@@ -160,12 +160,12 @@ function engineWish(wanted: DesiredDns, facts: ReachableFacts, dns: DnsFacts): E
   };
 }
 
-interface ResolverWish {
+interface ResolverChange {
   readonly need?: NonNullable<DnsNeed['resolver']>;
   readonly record?: NonNullable<DnsRecord['resolver']>;
 }
 
-function resolverWish(wanted: DesiredDns, dns: DnsFacts): ResolverWish {
+function resolverChange(wanted: DesiredDns, dns: DnsFacts): ResolverChange {
   const at = endpointOf(wanted, dns);
   if (!wanted.hosts || dns.resolved === undefined || at === undefined) return {};
   const content = resolverFile(at.address, at.port);
@@ -186,8 +186,8 @@ export function dnsNeed(node: DesiredNode, facts: ReachableFacts): DnsNeed | und
   const recorded = facts.workdir.state?.clusterId === node.clusterId ? facts.workdir.state.dns : undefined;
   const wanted = node.dns;
   if (dns === undefined || (wanted === undefined && recorded === undefined)) return undefined;
-  const engine: EngineWish = wanted === undefined ? { search: [] } : engineWish(wanted, facts, dns);
-  const resolver: ResolverWish = wanted === undefined ? {} : resolverWish(wanted, dns);
+  const engine: EngineChange = wanted === undefined ? { search: [] } : engineChange(wanted, facts, dns);
+  const resolver: ResolverChange = wanted === undefined ? {} : resolverChange(wanted, dns);
   const rules = rulesOf(node, facts, dns);
   const engineUndo =
     recorded?.engine !== undefined && wanted?.containers !== true ? recorded.engine : undefined;

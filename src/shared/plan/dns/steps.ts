@@ -4,7 +4,7 @@ import { isOpenable, opening, ruleTarget } from '../../shell/firewall.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, rulesIn } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
-import { inTurn } from '../cluster/in-turn.js';
+import { inRestartOrder } from '../cluster/rolling.js';
 import { addQuorum } from '../cluster/steps.js';
 import type { ReachableFacts } from '../facts.js';
 import { addClosing } from '../host/closing.js';
@@ -12,7 +12,7 @@ import { statePath } from '../host/steps.js';
 import type { NodeWork } from '../host/work.js';
 import type { Step } from '../types.js';
 import type { DnsRecord } from './facts.js';
-import { restartWords } from './issues.js';
+import { restartText } from './issues.js';
 import { type DnsNeed, dnsChanges, type EngineNeed } from './need.js';
 
 /** Returns the directory with the backup of the engine's original file. */
@@ -74,7 +74,7 @@ function addEngine(lane: Lane, { node, facts }: Place, need: EngineNeed, order: 
       before: listed(now),
       after: listed(need),
       risk: 'medium',
-      note: restartWords(node, facts),
+      note: restartText(node, facts),
       needsRoot: true,
       commands: [
         `edit ${commandLine([now.path])}   # ${line}; all else in it stays`,
@@ -113,7 +113,7 @@ export function addEngineUndo(
       before: listed({ dns, search }),
       after: msg`restored to its original state; later changes by others are kept`,
       risk: 'medium',
-      note: restartWords(node, facts),
+      note: restartText(node, facts),
       needsRoot: true,
       commands: [
         existed
@@ -201,10 +201,10 @@ function addAfter(lane: Lane, { node, names }: NodeWork): void {
  * Adds the DNS steps of one host after another, the leader last among the servers: check DNS, configure the engine, restart it and wait for
  * its agent. Only a failed server stops the hosts after it; a failed client is reported at the end.
  */
-function addTurns(builder: PlanBuilder, works: readonly NodeWork[], order: Order): void {
+function addPerHostSteps(builder: PlanBuilder, works: readonly NodeWork[], order: Order): void {
   let gate = order;
   const restarted: string[] = [];
-  for (const work of inTurn(works.filter(({ names }) => dnsChanges(names?.need)))) {
+  for (const work of inRestartOrder(works.filter(({ names }) => dnsChanges(names?.need)))) {
     const lane = builder.lane(work.node);
     const { engine, engineUndo, resolver, resolverUndo, check } = work.names?.need ?? {};
     const checked: Order = check === undefined ? gate : { needs: [addCheck(lane, check, gate)] };
@@ -229,7 +229,7 @@ function addTurns(builder: PlanBuilder, works: readonly NodeWork[], order: Order
  * Adds the DNS steps. They come last: no host is set to use a DNS server that does not answer yet. They wait for the servers of their
  * datacenter; an unavailable client does not block other hosts.
  */
-export function addNames(builder: PlanBuilder, works: readonly NodeWork[]): void {
+export function addDnsSteps(builder: PlanBuilder, works: readonly NodeWork[]): void {
   for (const datacenter of new Set(works.map(({ node }) => node.datacenter))) {
     const same = works.filter(({ node }) => node.datacenter === datacenter);
     const needs = builder.steps.flatMap(({ id, action }) =>
@@ -240,6 +240,6 @@ export function addNames(builder: PlanBuilder, works: readonly NodeWork[]): void
     const startAfter = builder.steps.flatMap(({ id, node = '', action }) =>
       action.kind === 'container-replace' && names.has(node) ? [id] : [],
     );
-    addTurns(builder, same, { needs, startAfter });
+    addPerHostSteps(builder, same, { needs, startAfter });
   }
 }

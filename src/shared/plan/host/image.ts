@@ -1,6 +1,6 @@
 /** Checks whether a host has the document's image, and plans its pull or upload. */
 import { imageFamily } from '../../consul/index.js';
-import { provenPath } from '../../desired/index.js';
+import { verifiedImagePath } from '../../desired/index.js';
 import type { DesiredImage, DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, suggest, type Text } from '../../text/index.js';
@@ -25,7 +25,7 @@ const major = (version: string): number => Number.parseInt(version, 10);
  * Returns whether an image matches a digest: the engine pulled it by that digest, or it was loaded from an archive that was verified to
  * contain it. The digest that an engine reports for a pulled image is reliable: it is computed from the content.
  */
-function isProven(
+function isVerified(
   digest: string,
   image: { readonly id: string; readonly digests: readonly string[] },
   facts: ReachableFacts,
@@ -44,7 +44,7 @@ export function hasImage(node: Pick<DesiredNode, 'image'>, facts: ReachableFacts
   if (image?.present !== true) return false;
   const { digest } = node.image;
   return (
-    digest === undefined || isProven(digest, { id: image.id ?? '', digests: image.digests ?? [] }, facts)
+    digest === undefined || isVerified(digest, { id: image.id ?? '', digests: image.digests ?? [] }, facts)
   );
 }
 
@@ -56,8 +56,8 @@ export function versionToCome({ image, container }: DesiredNode, facts: Reachabl
   const { family, version } = imageFamily(container.image);
   // Its tags are frozen, but the image was rebuilt with another Consul.
   if (family === 'progrium') return undefined;
-  const said = hasImage({ image }, facts) ? facts.image?.consulVersion : undefined;
-  return said ?? (family === 'hashicorp' ? version : undefined);
+  const reported = hasImage({ image }, facts) ? facts.image?.consulVersion : undefined;
+  return reported ?? (family === 'hashicorp' ? version : undefined);
 }
 
 /** Returns why a container's image is not the pinned one; null if it is, or if nothing is pinned. */
@@ -68,7 +68,7 @@ export function notPinned(
 ): Message | null {
   const { digest } = node.image;
   if (digest === undefined) return null;
-  if (isProven(digest, { id: existing.imageId, digests: existing.imageDigests ?? [] }, facts)) return null;
+  if (isVerified(digest, { id: existing.imageId, digests: existing.imageDigests ?? [] }, facts)) return null;
   return msg`the image ${existing.image} could not be verified as ${short(digest)}`;
 }
 
@@ -157,7 +157,7 @@ export function addImage(
     image: node.image,
     present: facts.image?.present === true,
     archive,
-    proven: provenPath(node.workdir),
+    proven: verifiedImagePath(node.workdir),
   });
 }
 

@@ -1,7 +1,7 @@
 /** Issues that stop a plan or need attention, by host. Pure. */
 
 import { imageFamily, isEnterprise, parseAgentCommand, versionOfImage } from '../../consul/index.js';
-import { asideName, CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
+import { backupContainerName, CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import { wantsPrometheus } from '../../desired/telemetry.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
@@ -122,7 +122,7 @@ export function hostBlockers(
 }
 
 /** Returns the blocker for an adopted container, which stays as it is and so gets no key. */
-export function adoptedCannot(node: DesiredNode): PlanIssue {
+export function adoptedBlocker(node: DesiredNode): PlanIssue {
   return {
     severity: 'blocker',
     code: 'secure-adopted',
@@ -159,14 +159,16 @@ export function adoptedStays(node: DesiredNode, existing: ContainerFacts | undef
 }
 
 /** Returns the old container that an interrupted recreation left; undefined if there is none. */
-export function leftAside(
+export function leftoverContainer(
   node: DesiredNode,
   facts: ReachableFacts,
   existing: ContainerFacts | undefined,
 ): ContainerFacts | undefined {
   return facts.containers.find(
     (container) =>
-      container !== existing && isOurs(container, node) && container.name === asideName(node.container.name),
+      container !== existing &&
+      isOurs(container, node) &&
+      container.name === backupContainerName(node.container.name),
   );
 }
 

@@ -1,6 +1,6 @@
 /** Plans one host: the steps that depend on no other host, and the work deferred to its agent's turn. */
 import { LAST_STAGE } from '../../desired/index.js';
-import { asideName, CLUSTER_LABEL } from '../../desired/labels.js';
+import { backupContainerName, CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { containerApiIssues } from '../../features/container-api/plan-issues.js';
 import { guardNeed } from '../../features/container-api/plan-need.js';
@@ -9,11 +9,11 @@ import { type Message, msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import { newlyFollows } from '../cluster/autopilot.js';
 import { type Membership, previousContainer, recordedNodes } from '../cluster/former-nodes.js';
-import type { Life } from '../cluster/life.js';
+import type { Leadership } from '../cluster/leadership.js';
 import { joinTargets } from '../cluster/migration.js';
 import { addRejoin, type Refused, refusedBlocker } from '../cluster/rejoin-age.js';
+import { hasFiles } from '../cluster/restart-files.js';
 import { containerNeed } from '../cluster/steps.js';
-import { hasFiles } from '../cluster/turn.js';
 import { dnsBlockers, dnsNotes, restartIssue } from '../dns/issues.js';
 import { dnsChanges, dnsNeed } from '../dns/need.js';
 import { addDnsRules } from '../dns/steps.js';
@@ -28,14 +28,14 @@ import { hasEarlierScript } from './earlier-script.js';
 import { addFirewall, leftOpen } from './firewall.js';
 import { type ArchiveKnown, addImage, imageBlocker } from './image.js';
 import {
-  adoptedCannot,
+  adoptedBlocker,
   adoptedStays,
   adoptedTelemetry,
   conflicts,
   emptyLogBlocker,
   grpcBlocker,
   hostBlockers,
-  leftAside,
+  leftoverContainer,
   upgradeBlocker,
 } from './issues.js';
 import { addServiceFiles, beforeTokens, NO_SERVICES, serviceIssues, servicesNeed } from './services.js';
@@ -43,16 +43,16 @@ import { timerIssue, timerNeed } from './snapshots.js';
 import {
   addFiles,
   addRecord,
-  addRecordBeforeTurn,
+  addRecordBeforeRestart,
   addVolume,
   type FirewallNeed,
   firewallNeed,
   type HostInput,
   recordedState,
 } from './steps.js';
-import { apiElsewhere, newcomerIssues } from './successor.js';
+import { apiElsewhere, newContainerIssues } from './successor.js';
 import { securedBlocker, versionBlocker } from './versions.js';
-import type { Need, NodeWork, TurnFiles } from './work.js';
+import type { Need, NodeWork, RestartFiles } from './work.js';
 
 export interface PlanOptions {
   /** Adopt containers with the desired names that Raftyard did not create, as they are. */
@@ -81,7 +81,7 @@ export interface NodeOptions extends PlanOptions {
   readonly rollOut: RollOut;
   readonly membership: Membership;
   /** State of the datacenter. */
-  readonly life: Life;
+  readonly leadership: Leadership;
   /** MinQuorum of the datacenter follows the number of its servers. */
   readonly follows: boolean;
   /** Servers that Consul would refuse to start. */
@@ -93,7 +93,7 @@ function firstIssues(
   input: HostInput,
   existing: ContainerFacts | undefined,
   foreign: boolean,
-  { refused, life }: NodeOptions,
+  { refused, leadership }: NodeOptions,
   need: Need,
 ): readonly PlanIssue[] {
   const { node, facts, adopted, archive, dns } = input;
@@ -110,15 +110,15 @@ function firstIssues(
   ];
   return [
     ...hostBlockers(node, facts, foreign && !adopted ? undefined : existing),
-    ...(adopted && node.secret !== undefined ? [adoptedCannot(node)] : []),
+    ...(adopted && node.secret !== undefined ? [adoptedBlocker(node)] : []),
     ...extra.flatMap((issue) => (issue === null ? [] : [issue])),
     ...conflicts(input, existing),
-    ...(need === 'run' ? newcomerIssues(node, facts, input.all, life) : []),
+    ...(need === 'run' ? newContainerIssues(node, facts, input.all, leadership) : []),
     ...(need === 'run' || need === 'replace' ? apiElsewhere(node) : []),
     ...refusedBlocker(node, refused),
     ...containerApiIssues(
       input,
-      existing?.running === true && life !== 'leaderless' && (need === 'none' || need === 'later'),
+      existing?.running === true && leadership !== 'leaderless' && (need === 'none' || need === 'later'),
     ),
     ...dnsBlockers(node, facts, adopted),
     ...restartIssue(node, facts, dns),
@@ -186,9 +186,9 @@ function allowed(
   options: NodeOptions,
 ): Wanted {
   if (wanted.need !== 'replace' || existing === undefined) return wanted;
-  if (options.life !== 'leaderless' || options.withoutLeader === node.clusterName) return wanted;
+  if (options.leadership !== 'leaderless' || options.withoutLeader === node.clusterName) return wanted;
   // An interrupted recreation continues: its agent is already stopped, and its container renamed.
-  if (!existing.running && existing.name === asideName(node.container.name)) return wanted;
+  if (!existing.running && existing.name === backupContainerName(node.container.name)) return wanted;
   return { need: existing.running ? 'none' : 'start', why: [], held: wanted.why };
 }
 
@@ -241,7 +241,7 @@ export function planNode(
   options: NodeOptions,
   builder: PlanBuilder,
 ): NodeWork | null {
-  const { life, rollOut } = options;
+  const { leadership, rollOut } = options;
   const previous = previousContainer(node, options.membership);
   const existing = previous === undefined ? existingContainer(node, facts) : undefined;
   const foreign = existing !== undefined && !isOurs(existing, node);
@@ -261,7 +261,7 @@ export function planNode(
     keepsScript: hasEarlierScript(node, facts, existing),
   };
 
-  const found = containerNeed(node, facts, existing, adopted, life !== 'new');
+  const found = containerNeed(node, facts, existing, adopted, leadership !== 'new');
   const wanted: Wanted =
     losesServers(input, existing) && found.need === 'later'
       ? { need: 'replace', why: [msg`server addresses`] }
@@ -270,7 +270,7 @@ export function planNode(
   const issues = firstIssues(input, existing, foreign, options, need);
   for (const issue of issues) builder.issue(issue);
   if (issues.some(({ severity }) => severity === 'blocker' || severity === 'conflict')) return null;
-  const aside = leftAside(node, facts, existing);
+  const aside = leftoverContainer(node, facts, existing);
   for (const orphan of orphans(input, [existing, aside, previous])) builder.issue(orphan);
 
   const firewall = firewallNeed(input);
@@ -290,9 +290,11 @@ export function planNode(
   const newlyAdopted = adopted && !recorded;
   // While ACLs are being enabled, the files of services stay until every agent has its token.
   const servicesNow = rollOut.active.has('acl') ? beforeTokens(services) : services;
-  const files: TurnFiles = { input, firewall, secrets, services: servicesNow };
+  const files: RestartFiles = { input, firewall, secrets, services: servicesNow };
   const waits = runs && need !== 'replace' && rollOut.change === 'roll-out';
-  const stops = waits ? reachedOf(rollOut, node.node) < LAST_STAGE : life === 'led' && need === 'replace';
+  const stops = waits
+    ? reachedOf(rollOut, node.node) < LAST_STAGE
+    : leadership === 'led' && need === 'replace';
   // The start script of an earlier version is no change by itself, but any other change of the host replaces it.
   const renewing = { ...input, keepsScript: false };
   const turn = (stops || held !== undefined) && hasFiles(files) ? { ...files, input: renewing } : undefined;
@@ -313,7 +315,7 @@ export function planNode(
     guard.kind === 'on' ||
     dnsChanges(dns);
   const written = changes ? renewing : input;
-  if (turn !== undefined) addRecordBeforeTurn(lane, input, firewall);
+  if (turn !== undefined) addRecordBeforeRestart(lane, input, firewall);
   else if (changes) addRecord(lane, input, recordedState(written, firewall));
   if (newlyAdopted && existing !== undefined) addAdoption(lane, existing);
   addFirewall(lane, input, firewall);

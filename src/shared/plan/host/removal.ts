@@ -1,6 +1,6 @@
 /** Removes a cluster's resources from a host and restores the host's previous state. */
 
-import { provenPath } from '../../desired/index.js';
+import { verifiedImagePath } from '../../desired/index.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { reloadDuePath } from '../../features/agent-config/settings.js';
@@ -141,7 +141,7 @@ function undoFirewall(node: DesiredNode, facts: ReachableFacts, lane: Lane): voi
     {
       title: msg`Start ${before.kind} again`,
       before: msg`stopped and disabled by Raftyard`,
-      after: asBefore(before),
+      after: firewallStateText(before),
       risk: 'medium',
       needsRoot: true,
       commands: enableCommands(before.kind, { start: before.active, boot: before.enabledAtBoot }).map(
@@ -167,7 +167,7 @@ function undoFirewall(node: DesiredNode, facts: ReachableFacts, lane: Lane): voi
   );
 }
 
-function asBefore({
+function firewallStateText({
   active,
   enabledAtBoot,
 }: {
@@ -247,7 +247,7 @@ function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane): void
   if (facts.workdir.files.some((file) => file.path === upload)) remove(upload, false);
   for (const path of [...failedCheckPaths(node.workdir), reloadDuePath(node.workdir)])
     if (facts.workdir.files.some((file) => file.path === path)) remove(path, false);
-  const proven = provenPath(node.workdir);
+  const proven = verifiedImagePath(node.workdir);
   if (facts.workdir.proven !== undefined) remove(proven, false);
   if (facts.workdir.restartDue !== undefined) remove(restartDuePath(node.workdir), false);
   remove(`${node.workdir}/.raftyard/state.json`, false);

@@ -1,6 +1,6 @@
 /** Services in a plan: the file that defines them, the agent that reloads it, and the catalog that confirms it. */
 import { imageFamily } from '../../consul/index.js';
-import { type DesiredNode, DOCKER_SOCKET, servicesAmiss } from '../../desired/index.js';
+import { type DesiredNode, DOCKER_SOCKET, mismatchedServices } from '../../desired/index.js';
 import { needsReload, unwantedSettings } from '../../features/agent-config/plan.js';
 import { settingsPath } from '../../features/agent-config/settings.js';
 import { commandLine } from '../../shell/quote.js';
@@ -35,9 +35,11 @@ export function servicesNeed(input: HostInput, secrets: PlanSecrets | undefined)
     (have?.sha256 !== secrets.digest(secret.template) || (have?.mode ?? 0) % 0o1000 !== node.secret?.mode);
   const written = lacks || fileNeeds(input).some(({ file }) => file === services.file);
   const gone = (state?.services ?? []).filter((id) => !services.registered.some((entry) => entry.id === id));
-  const told = facts.agent?.services;
+  const reported = facts.agent?.services;
   const { missing, left } =
-    told === undefined ? { missing: [], left: [] } : servicesAmiss(services.registered, gone, told);
+    reported === undefined
+      ? { missing: [], left: [] }
+      : mismatchedServices(services.registered, gone, reported);
   return {
     ...(lacks ? { secret } : {}),
     unwanted: [...unwanted, ...unwantedSettings(node, facts)],

@@ -2,9 +2,9 @@
 
 import {
   SNAPSHOT_POLICY,
-  type SnapshotPlaces,
+  type SnapshotPaths,
   secretRoot,
-  snapshotPlaces,
+  snapshotPaths,
   withTokenOf,
 } from '../../desired/index.js';
 import type { DesiredFile, DesiredNode } from '../../desired/types.js';
@@ -23,11 +23,11 @@ interface OnHost {
   readonly facts: ReachableFacts;
 }
 
-const placesOf = ({ clusterId, workdir }: DesiredNode): SnapshotPlaces => snapshotPlaces(clusterId, workdir);
+const pathsOf = ({ clusterId, workdir }: DesiredNode): SnapshotPaths => snapshotPaths(clusterId, workdir);
 
 /** Returns the files that preflight has to read for {@link timerNeed}. */
 export function timerFiles(clusterId: string, workdir: string): readonly string[] {
-  const { script, service, timer, link, token } = snapshotPlaces(clusterId, workdir);
+  const { script, service, timer, link, token } = snapshotPaths(clusterId, workdir);
   return [script, service, timer, link, token];
 }
 
@@ -60,7 +60,7 @@ export function timerNeed(
   { node, facts }: OnHost,
   digest?: (template: string) => string | undefined,
 ): TimerNeed {
-  const { link, token: path } = placesOf(node);
+  const { link, token: path } = pathsOf(node);
   if (node.snapshots === undefined) {
     return hasTimerFiles({ node, facts }) && isRecorded(node, facts) ? { kind: 'off' } : { kind: 'none' };
   }
@@ -105,7 +105,7 @@ export function timerIssue({ host, snapshots }: DesiredNode, facts: ReachableFac
   };
 }
 
-const hasToken = ({ node, facts }: OnHost): boolean => digestAt(facts, placesOf(node).token) !== undefined;
+const hasToken = ({ node, facts }: OnHost): boolean => digestAt(facts, pathsOf(node).token) !== undefined;
 
 /** Creates and revokes the timers' tokens in a cluster with ACLs; each function returns the steps to wait for. */
 interface TimerTokens {
@@ -162,7 +162,7 @@ export function addRevocation(builder: PlanBuilder, hosts: readonly OnHost[]): r
         existingContainer(host.node, host.facts)?.running === true,
     ) ?? {};
   if (node === undefined) return [];
-  const { unit, token } = placesOf(node);
+  const { unit, token } = pathsOf(node);
   const command = `consul acl policy delete -name ${SNAPSHOT_POLICY.name}`;
   const revoke = `container=${quote(node.container.name)}\n${withTokenOf(token, command)}`;
   const id = builder.lane(node).add(
@@ -184,7 +184,7 @@ export function addRevocation(builder: PlanBuilder, hosts: readonly OnHost[]): r
 
 function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed, needs: readonly string[]): void {
   const { node } = lane;
-  const { unit, folder, token } = placesOf(node);
+  const { unit, folder, token } = pathsOf(node);
   if (need.kind === 'off') addTimerRemoval(lane, facts, false, needs);
   if (need.kind !== 'on') return;
   if (need.token !== undefined)
@@ -242,7 +242,7 @@ export function addTimerRemoval(
 ): void {
   const { node } = lane;
   if (!isRecorded(node, facts)) return;
-  const { unit, folder, service, timer, script, token } = placesOf(node);
+  const { unit, folder, service, timer, script, token } = pathsOf(node);
   // An interrupted removal may have left some of them.
   const runs = hasTimerFiles({ node, facts });
   if (!runs && !archives) return;

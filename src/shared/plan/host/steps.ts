@@ -206,8 +206,8 @@ function formerServices({ node, facts }: HostInput): HostState['files'] {
 function recordedServices({ node, facts, adopted }: HostInput): Pick<HostState, 'services'> {
   const before = facts.workdir.state?.services ?? [];
   const wanted = adopted ? [] : (node.services?.registered ?? []).map(({ id }) => id);
-  const told = facts.agent?.services;
-  const left = before.filter((id) => told === undefined || told.some((service) => service.id === id));
+  const reported = facts.agent?.services;
+  const left = before.filter((id) => reported === undefined || reported.some((service) => service.id === id));
   const services = [...new Set([...wanted, ...left])];
   return services.length === 0 ? {} : { services };
 }
@@ -274,8 +274,8 @@ export function recordedState(input: HostInput, need: FirewallNeed): RecordedSta
   };
 }
 
-/** Returns the state to record while an agent still has its previous files: see turn.ts. */
-function stateBeforeTurn(input: HostInput, need: FirewallNeed): RecordedState {
+/** Returns the state to record while an agent still has its previous files: see restart-files.ts. */
+function stateBeforeRestart(input: HostInput, need: FirewallNeed): RecordedState {
   const {
     files: _files,
     fileSettings: _fileSettings,
@@ -296,10 +296,15 @@ function stateBeforeTurn(input: HostInput, need: FirewallNeed): RecordedState {
 }
 
 /** Adds the record step of a host whose files are written later, unless that state is already recorded. */
-export function addRecordBeforeTurn(lane: Lane, input: HostInput, need: FirewallNeed): void {
-  const { since: _since, updated: _updated, lastPlan: _lastPlan, ...said } = input.facts.workdir.state ?? {};
-  const state = stateBeforeTurn(input, need);
-  if (digestOf(said) !== digestOf(state)) addRecord(lane, input, state);
+export function addRecordBeforeRestart(lane: Lane, input: HostInput, need: FirewallNeed): void {
+  const {
+    since: _since,
+    updated: _updated,
+    lastPlan: _lastPlan,
+    ...output
+  } = input.facts.workdir.state ?? {};
+  const state = stateBeforeRestart(input, need);
+  if (digestOf(output) !== digestOf(state)) addRecord(lane, input, state);
 }
 
 /** Adds the record step; first on every host that changes, so that destroy always knows the previous state. */

@@ -2,7 +2,7 @@
 import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg } from '../../text/index.js';
 import type { SecurePart } from '../../topology/index.js';
-import type { Life } from '../cluster/life.js';
+import type { Leadership } from '../cluster/leadership.js';
 import type { AgentFacts, Facts, ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
 import { securedParts, statePath } from './steps.js';
@@ -41,7 +41,11 @@ function keyless(node: DesiredNode, all: Facts): PlanIssue[] {
 }
 
 /** Reports data in the adopted container's mounts that a new container would not use. */
-function formerData(node: DesiredNode, workdir: ReachableFacts['workdir'], life: Life): PlanIssue[] {
+function formerData(
+  node: DesiredNode,
+  workdir: ReachableFacts['workdir'],
+  leadership: Leadership,
+): PlanIssue[] {
   const dataIn = workdir.state?.dataIn;
   if (dataIn === undefined) return [];
   const issue = {
@@ -49,7 +53,7 @@ function formerData(node: DesiredNode, workdir: ReachableFacts['workdir'], life:
     code: 'adopted-data' as const,
     message: msg`The adopted container of ${node.node} is gone, and a new one does not use its data in ${dataIn}`,
   };
-  return life === 'led' || node.role === 'client'
+  return leadership === 'led' || node.role === 'client'
     ? [
         {
           ...issue,
@@ -67,11 +71,11 @@ function formerData(node: DesiredNode, workdir: ReachableFacts['workdir'], life:
 }
 
 /** Returns the issues of creating a container on a host that has none. */
-export function newcomerIssues(
+export function newContainerIssues(
   node: DesiredNode,
   { workdir }: ReachableFacts,
   all: Facts,
-  life: Life,
+  leadership: Leadership,
 ): PlanIssue[] {
   const beyond = workdir.state?.beyond ?? [];
   return [
@@ -86,7 +90,7 @@ export function newcomerIssues(
             hint: msg`Start it again as it was. If the node does not need these options, remove ${statePath(node.workdir)} on the host.`,
           },
         ]),
-    ...formerData(node, workdir, life),
+    ...formerData(node, workdir, leadership),
     ...keyless(node, all),
   ];
 }

@@ -125,9 +125,9 @@ export function versionIssues(
   facts: Facts,
   builder: PlanBuilder,
 ): void {
-  const looked = nodes.filter(({ host }) => facts[host]?.reachable === true);
-  const unknown = looked.filter((node) => node.version === undefined && !hasTls(node));
-  const versions = new Set(looked.flatMap(({ version }) => version ?? []));
+  const inspected = nodes.filter(({ host }) => facts[host]?.reachable === true);
+  const unknown = inspected.filter((node) => node.version === undefined && !hasTls(node));
+  const versions = new Set(inspected.flatMap(({ version }) => version ?? []));
   for (const issue of [
     ...floatingIssue(image),
     ...unknownIssue(unknown),

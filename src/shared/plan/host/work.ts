@@ -24,7 +24,7 @@ export interface ServicesNeed {
 }
 
 /** Files to write, and record, before a container is recreated or restarted. */
-export interface TurnFiles {
+export interface RestartFiles {
   readonly input: HostInput;
   readonly firewall: FirewallNeed;
   readonly secrets: readonly SecretNeed[];
@@ -54,7 +54,7 @@ export interface NodeWork {
     readonly restart?: 'always' | 'unless-back';
   };
   /** Files to write when its container is recreated, or restarted for the first time; absent if none wait for that. */
-  readonly turn?: TurnFiles;
+  readonly turn?: RestartFiles;
   /** Firewall rules of ours to close at the end, and the state recorded then; absent if nothing is removed. */
   readonly ending?: { readonly rules: readonly string[]; readonly state: RecordedState };
   /** Change of the timer for daily snapshots; absent if there is none. */

@@ -7,7 +7,7 @@ import type { PlanIssue } from '../types.js';
 export type LegacyTokens = { readonly tokens: readonly string[] } | { readonly problem: Text };
 
 /** Returns the action required before upgrading to a version without legacy tokens; null if there are no such tokens. */
-export function legacyWords(legacy: LegacyTokens): Message | null {
+export function legacyTokensText(legacy: LegacyTokens): Message | null {
   const version = firstWithoutLegacyAcl.replace(/\.0$/, '');
   if ('problem' in legacy)
     return msg`It is unknown whether there are ACL tokens from before Consul 1.4, which stop working with ${version}: ${legacy.problem}`;
@@ -18,7 +18,7 @@ export function legacyWords(legacy: LegacyTokens): Message | null {
 
 /** Returns the blocker for a plan that would disable legacy tokens; null if there are none. */
 export function legacyBlocker(legacy: LegacyTokens): PlanIssue | null {
-  const message = legacyWords(legacy);
+  const message = legacyTokensText(legacy);
   if (message === null) return null;
   return {
     severity: 'blocker',

@@ -3,14 +3,14 @@ import { LAST_STAGE, type Stage, templateOf } from '../../desired/index.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
-import { type AtOnce, groupsInTurn, turnNote } from '../cluster/in-turn.js';
+import { addRestartFiles } from '../cluster/restart-files.js';
+import { type AtOnce, batchNote, restartBatches } from '../cluster/rolling.js';
 import { addMembers, addQuorum } from '../cluster/steps.js';
-import { addTurnFiles } from '../cluster/turn.js';
 import type { NodeWork } from '../host/work.js';
 import { addSecretFile } from './secrets.js';
 import { inForceBefore, type RollOut, reachedOf, stagesAt } from './stages.js';
 
-const WORDS: Readonly<Record<0 | Stage, Message>> = {
+const STAGE_TEXT: Readonly<Record<0 | Stage, Message>> = {
   0: msg`unencrypted`,
   1: msg`accepts encrypted traffic, still sends unencrypted traffic`,
   2: msg`sends encrypted traffic, still accepts unencrypted traffic`,
@@ -18,23 +18,23 @@ const WORDS: Readonly<Record<0 | Stage, Message>> = {
 };
 
 /** Descriptions if only ACLs are rolled out. */
-const ACL_WORDS: Readonly<Record<0 | Stage, Message>> = {
+const ACL_STAGE_TEXT: Readonly<Record<0 | Stage, Message>> = {
   0: msg`ACLs are off`,
   1: msg`ACLs are on, and still allow everything`,
   2: msg`has its token, still allows everything`,
   3: msg`denies requests that no token allows`,
 };
 
-const BOTH_WORDS: Readonly<Record<0 | Stage, Message>> = {
+const BOTH_STAGE_TEXT: Readonly<Record<0 | Stage, Message>> = {
   0: msg`unencrypted, without ACLs`,
   1: msg`accepts encrypted traffic and tokens, requires neither yet`,
   2: msg`sends encrypted traffic and has its token, still accepts unencrypted traffic and allows everything`,
   3: msg`accepts encrypted traffic only, and denies requests that no token allows`,
 };
 
-function wordsOf({ active }: RollOut): Readonly<Record<0 | Stage, Message>> {
-  if (!active.has('acl')) return WORDS;
-  return active.size === 1 ? ACL_WORDS : BOTH_WORDS;
+function stageTexts({ active }: RollOut): Readonly<Record<0 | Stage, Message>> {
+  if (!active.has('acl')) return STAGE_TEXT;
+  return active.size === 1 ? ACL_STAGE_TEXT : BOTH_STAGE_TEXT;
 }
 
 /** Adds the remaining rounds of a rollout: in each, every agent gets its files and is restarted in its turn. */
@@ -54,7 +54,7 @@ export function addRounds(
     readonly makeTokens: (needs: readonly string[]) => readonly string[];
   },
 ): void {
-  const words = wordsOf(rollOut);
+  const words = stageTexts(rollOut);
   const begun = new Set<NodeWork>();
   let gate = needs;
   for (const stage of [1, 2, 3] as const) {
@@ -66,7 +66,7 @@ export function addRounds(
         !(stage === 1 && need === 'replace'),
     );
     const ended: string[] = [];
-    for (const group of groupsInTurn(late, atOnce)) {
+    for (const group of restartBatches(late, atOnce)) {
       const back: string[] = [];
       for (const work of group) {
         const { node, existing, need } = work;
@@ -84,7 +84,7 @@ export function addRounds(
         lane.turn(gate, () => {
           // Certificates are written before the file that names them.
           const others = waiting?.secrets.filter(({ path }) => path !== secret.path) ?? [];
-          if (waiting !== undefined) addTurnFiles(lane, { ...waiting, secrets: others });
+          if (waiting !== undefined) addRestartFiles(lane, { ...waiting, secrets: others });
           const inForce = inForceBefore(rollOut, node.node, stage);
           if (writes) addSecretFile(lane, secret, own, { after: words[stage], inForce });
         });
@@ -96,7 +96,7 @@ export function addRounds(
               before: words[(stage - 1) as 0 | Stage],
               after: words[stage],
               risk: 'medium',
-              note: turnNote(group),
+              note: batchNote(group),
               commands: [commandLine(['docker', 'restart', '-t', '20', node.container.name])],
               needs: gate,
             },

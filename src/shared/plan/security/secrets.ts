@@ -6,9 +6,9 @@ import {
   freshTemplateOf,
   GOSSIP_KEY,
   GOSSIP_KEY_NEXT,
-  placeOf,
   READ_TOKEN,
   type SecretFile,
+  secretPlaceholder,
   templateOf,
 } from '../../desired/index.js';
 import { FORMER_CA } from '../../desired/tls.js';
@@ -106,7 +106,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
   const lost = (part: SecurePart, name: string): boolean =>
     parts.includes(part) &&
     secret.parts.some((entry) => entry.part === part) &&
-    secrets.digest(placeOf(name)) === undefined;
+    secrets.digest(secretPlaceholder(name)) === undefined;
   if (lost('acl', READ_TOKEN) && secrets.asked !== 'reset-acl')
     block(
       'secrets-missing',
@@ -122,7 +122,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
       node.host,
     );
   const key = there(secret.path)?.gossipKey;
-  const known = [GOSSIP_KEY, GOSSIP_KEY_NEXT].map((name) => secrets.digest(placeOf(name)));
+  const known = [GOSSIP_KEY, GOSSIP_KEY_NEXT].map((name) => secrets.digest(secretPlaceholder(name)));
   // An outdated store would restore a key that was replaced, perhaps because it had leaked.
   if (key !== undefined && known[0] !== undefined && !known.includes(key))
     block(
@@ -131,7 +131,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
       msg`Restore a newer recovery kit, or use the computer that last rotated the key.`,
       node.host,
     );
-  const ca = secret.files.find((file) => file.template === placeOf(CA_CERTIFICATE));
+  const ca = secret.files.find((file) => file.template === secretPlaceholder(CA_CERTIFICATE));
   const have = ca === undefined ? undefined : there(ca.path)?.sha256;
   if (ca === undefined || have === undefined) return;
   const kept = secrets.digest(ca.template);
@@ -143,7 +143,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
       node.host,
     );
   // An empty file is damaged, and names no other CA.
-  else if (![kept, secrets.digest(placeOf(FORMER_CA)), sha256Hex('')].includes(have))
+  else if (![kept, secrets.digest(secretPlaceholder(FORMER_CA)), sha256Hex('')].includes(have))
     block(
       'other-ca',
       msg`the agent on this host trusts a different CA than the one stored for this cluster; certificates from the stored CA would disconnect it`,
@@ -258,7 +258,11 @@ export function secretNeeds(
 }
 
 /** Returns the description of a secret file. */
-function whatItHolds(secret: SecretFile, { path }: SecretNeed, parts: readonly SecurePart[]): Message {
+function secretFileDescription(
+  secret: SecretFile,
+  { path }: SecretNeed,
+  parts: readonly SecurePart[],
+): Message {
   if (path !== secret.path)
     return path.endsWith('-key.pem')
       ? msg`${path}: the certificate’s private key, readable by root only`
@@ -303,7 +307,7 @@ export function addSecretFile(
     {
       title: msg`Write ${path}`,
       before: msg`absent, or with different content`,
-      after: more.after ?? whatItHolds(secret, need, parts),
+      after: more.after ?? secretFileDescription(secret, need, parts),
       needsRoot: true,
       commands: [
         commandLine(['install', '-d', '-m', '700', secret.root]),

@@ -74,8 +74,8 @@ export function rollOutOf(nodes: readonly DesiredNode[], facts: Facts, rotate: b
     const due = found?.reachable === true ? restartDueOf(found) : undefined;
     const reaches = new Map(
       secret.parts.map(({ part }) => {
-        const said = STAGE_OF[part](agent);
-        return [part, Math.min(said, due?.inForce[part] ?? said) as Reached] as const;
+        const reported = STAGE_OF[part](agent);
+        return [part, Math.min(reported, due?.inForce[part] ?? reported) as Reached] as const;
       }),
     );
     now.set(node, reaches);

@@ -5,9 +5,9 @@ import {
   formerToken,
   freshTemplateOf,
   PROMETHEUS_POLICY,
-  placeOf,
   primaryDatacenter,
   REPLICATION_TOKEN,
+  secretPlaceholder,
 } from '../../desired/index.js';
 import { applicationOfToken, applicationToken } from '../../features/applications/acl.js';
 import {
@@ -19,7 +19,7 @@ import { registrarToken } from '../../features/registrar/acl.js';
 import { type Message, msg } from '../../text/index.js';
 import { PlanBuilder } from '../builder.js';
 import { addTokenRemoval } from '../cluster/former-nodes.js';
-import { type Draft, type Phase, worksOf } from '../draft.js';
+import { type Draft, nodeWorkOf, type Phase } from '../draft.js';
 import type { TokenFacts } from '../facts.js';
 import { fileAt } from '../host/files.js';
 import type { IssueCode } from '../issue-codes.js';
@@ -39,7 +39,7 @@ import {
 const replacing = (secrets: PlanSecrets, names: readonly string[]): PlanSecrets => ({
   ...secrets,
   digest: (template) =>
-    names.some((name) => template.includes(placeOf(name))) ? undefined : secrets.digest(template),
+    names.some((name) => template.includes(secretPlaceholder(name))) ? undefined : secrets.digest(template),
 });
 
 /** Returns whether ACLs were bootstrapped: only then does a server get a file with its token. */
@@ -58,7 +58,7 @@ function refuseOutdated(builder: PlanBuilder, message: Message): void {
 }
 
 /** Reports which tokens stop working after a reset. */
-function sayAffected(builder: PlanBuilder, { topology, nodes, facts }: Draft): void {
+function reportAffected(builder: PlanBuilder, { topology, nodes, facts }: Draft): void {
   const found = tokensSeen(facts);
   const warn = (code: IssueCode, message: Message, hint: Message): void =>
     builder.issue({ severity: 'warning', code, message, hint });
@@ -127,7 +127,7 @@ export const writeTokens: Phase = (draft) => {
   let renewed: readonly string[] = [];
   if (secrets.asked === 'reset-acl') {
     renewed = wantedAcls(draft).tokens.map(({ secret }) => secret);
-    sayAffected(builder, draft);
+    reportAffected(builder, draft);
     if (seen !== undefined && rollOut.change !== 'roll-out') {
       const id = addAllTokens(builder, draft, seen, needs, true);
       for (const { host } of nodes) builder.last.set(host, id);
@@ -148,7 +148,7 @@ const mayExist = ({ facts, options }: Draft, name: string): boolean => {
   return (
     found === undefined ||
     found.tokens[name] !== undefined ||
-    options.secrets?.digest(placeOf(name)) !== undefined
+    options.secrets?.digest(secretPlaceholder(name)) !== undefined
   );
 };
 
@@ -161,7 +161,7 @@ export function addNodeTokenRemoval(
 ): readonly string[] {
   const existing = tokens.filter((name) => mayExist(draft, name));
   const owners = nodes.filter((node) => tokensOf(node).some((name) => existing.includes(name)));
-  return addTokenRemoval(builder, worksOf(draft), primaryDatacenter(draft.topology), owners, existing);
+  return addTokenRemoval(builder, nodeWorkOf(draft), primaryDatacenter(draft.topology), owners, existing);
 }
 
 /** Returns the tokens that agents outside the plan's reach still depend on. */
@@ -177,7 +177,7 @@ function stillUsed(draft: Draft): readonly string[] {
     ({ role, datacenter }) => role === 'server' && datacenter !== primaryDatacenter(topology),
   );
   // The plan removes the registrars on these hosts unless the document enables them.
-  const reached = new Set(worksOf(draft).map(({ node }) => registrarToken(node.node)));
+  const reached = new Set(nodeWorkOf(draft).map(({ node }) => registrarToken(node.node)));
   return [
     ...[...staying, ...membership.stuck]
       .flatMap(({ name }) => tokensOf(name))
@@ -210,7 +210,7 @@ export function addLeftoverRemoval(builder: PlanBuilder, draft: Draft): readonly
     .filter((name) => !kept.has(name) && applicationOfToken(name) === undefined)
     .sort();
   const accessors = found?.earlier ?? [];
-  const server = worksOf(draft).find(
+  const server = nodeWorkOf(draft).find(
     ({ node }) => node.role === 'server' && node.datacenter === primaryDatacenter(topology),
   )?.node;
   if (server === undefined || tokens.length + accessors.length === 0) return [];

@@ -10,12 +10,12 @@ import { logStateOf } from '../../../../src/shared/features/agent-config/log.js'
 import { reloadDuePath, settingsPath } from '../../../../src/shared/features/agent-config/settings.js';
 import type { ContainerFacts, Facts, FileFacts, ReachableFacts } from '../../../../src/shared/plan/facts.js';
 import { changeCount, planApply, planDestroy } from '../../../../src/shared/plan/index.js';
-import { miniatureOf } from '../../../../src/shared/plan/rehearsal-topology.js';
+import { rehearsalTopology } from '../../../../src/shared/plan/rehearsal-topology.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
-import { english, said } from '../../../../src/shared/text/index.js';
+import { english, renderMessages } from '../../../../src/shared/text/index.js';
 import type { Topology } from '../../../../src/shared/topology/types.js';
 import { bareFacts } from '../../plan/fixture.js';
-import { applied, before, of } from '../../plan/secured.js';
+import { applied, before, stepsOfKind } from '../../plan/secured.js';
 import { topologyOf } from './support.js';
 
 const FILE = settingsPath('/opt/consul');
@@ -32,10 +32,10 @@ const withFiles = (facts: Facts, change: (files: readonly FileFacts[]) => FileFa
 
 /** Returns how many agents a plan reloads, and how many it re-creates. */
 const effect = (plan: Plan): number[] => [
-  of(plan, 'agent-reload').length,
-  of(plan, 'container-replace').length,
+  stepsOfKind(plan, 'agent-reload').length,
+  stepsOfKind(plan, 'container-replace').length,
 ];
-const warnings = ({ issues }: Plan) => said(issues.filter(({ severity }) => severity !== 'note'));
+const warnings = ({ issues }: Plan) => renderMessages(issues.filter(({ severity }) => severity !== 'note'));
 const from = (was: Topology, now: Topology): Plan => planApply(now, applied(was));
 
 describe('a change of config', () => {
@@ -49,13 +49,15 @@ describe('a change of config', () => {
       from(plain, limited),
       from(plain, restarting),
     ]) {
-      const validations = of(plan, 'config-validate').map(({ id }) => id);
+      const validations = stepsOfKind(plan, 'config-validate').map(({ id }) => id);
       expect(validations).toHaveLength(4);
       for (const step of plan.steps.filter(({ action }) => !/^(image-|config-validate)/.test(action.kind)))
         expect([...before(plan, step)], step.id).toEqual(expect.arrayContaining(validations));
-      for (const pull of of(plan, 'image-pull')) {
+      for (const pull of stepsOfKind(plan, 'image-pull')) {
         expect(pull.needs).toEqual([]);
-        expect(of(plan, 'config-validate').find(({ host }) => host === pull.host)?.needs).toContain(pull.id);
+        expect(stepsOfKind(plan, 'config-validate').find(({ host }) => host === pull.host)?.needs).toContain(
+          pull.id,
+        );
       }
     }
     expect(from(limited, limited).steps.filter(({ action }) => action.kind === 'config-validate')).toEqual(
@@ -66,7 +68,9 @@ describe('a change of config', () => {
 
   it('is validated with the new image in an upgrade, and with the files that have secrets', () => {
     const upgrade = from(limited, { ...limited, image: 'hashicorp/consul:1.21.4' });
-    expect(of(upgrade, 'config-validate')[0]?.action).toMatchObject({ image: 'hashicorp/consul:1.21.4' });
+    expect(stepsOfKind(upgrade, 'config-validate')[0]?.action).toMatchObject({
+      image: 'hashicorp/consul:1.21.4',
+    });
     const secured = topologyOf(
       { secure: { gossip: true, acl: true } },
       { services: [{ name: 'web', weights: { passing: 2 } }] },
@@ -74,7 +78,7 @@ describe('a change of config', () => {
     const plan = planApply(secured, bareFacts(secured), {
       secrets: { rotate: false, digest: () => 'digest' },
     });
-    expect(of(plan, 'config-validate').map(({ action }) => action)).toMatchObject([
+    expect(stepsOfKind(plan, 'config-validate').map(({ action }) => action)).toMatchObject([
       {
         files: ['raftyard', 'secret', 'services'].map((name) => ({
           path: expect.stringContaining(`/${name}.json`),
@@ -90,17 +94,17 @@ describe('a change of config', () => {
     ).toEqual([1, 0]);
     const removal = from(limited, plain);
     expect(effect(removal)).toEqual([4, 0]);
-    expect(of(removal, 'file-remove')[0]?.action).toMatchObject({ path: FILE });
+    expect(stepsOfKind(removal, 'file-remove')[0]?.action).toMatchObject({ path: FILE });
   });
 
   it('re-creates them in turn otherwise, and names the keys', () => {
     const sized = topologyOf({ config: { limits: { ...LIMIT.limits, kv_max_value_size: 1048576 } } });
     const plan = from(limited, sized);
     expect(effect(plan)).toEqual([0, 4]);
-    expect(english(of(plan, 'container-replace')[0]?.after ?? '')).toContain(
+    expect(english(stepsOfKind(plan, 'container-replace')[0]?.after ?? '')).toContain(
       'needs a restart (limits.kv_max_value_size)',
     );
-    expect(of(plan, 'file').every(({ turn }) => turn !== undefined)).toBe(true);
+    expect(stepsOfKind(plan, 'file').every(({ turn }) => turn !== undefined)).toBe(true);
     expect(effect(from(sized, plain))).toEqual([0, 4]);
     expect(effect(from(sized, topologyOf({ config: { ...sized.config, log_level: 'warn' } })))).toEqual([
       4, 0,
@@ -151,10 +155,10 @@ describe('a change of config', () => {
     const now = topologyOf({
       config: { ...LIMIT, disable_coordinates: true, telemetry: { statsd_address: '192.0.2.9:8125' } },
     });
-    const { before: was, after, limits } = miniatureOf(now, applied(limited), from(limited, now));
+    const { before: was, after, limits } = rehearsalTopology(now, applied(limited), from(limited, now));
     expect(was?.datacenters[0]?.nodes[0]?.config).toEqual(LIMIT);
     expect(after.datacenters[0]?.nodes[0]?.config).toEqual({ ...LIMIT, disable_coordinates: true });
-    expect(said(limits)).toContain('these config keys: telemetry');
+    expect(renderMessages(limits)).toContain('these config keys: telemetry');
   });
 });
 

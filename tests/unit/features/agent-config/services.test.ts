@@ -1,9 +1,9 @@
 /** Consul's own service definitions: in a document, pasted, and in the agent's file. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { aclObjects, desiredNodes, servicesAmiss } from '../../../../src/shared/desired/index.js';
+import { aclObjects, desiredNodes, mismatchedServices } from '../../../../src/shared/desired/index.js';
 import { readServiceFile } from '../../../../src/shared/features/agent-config/document-paste.js';
-import { said } from '../../../../src/shared/text/index.js';
+import { renderMessages } from '../../../../src/shared/text/index.js';
 import {
   addServices,
   readTopology,
@@ -88,7 +88,7 @@ describe('service definitions', () => {
     const registered = (service: object) =>
       desired([{ name: 'web', ...service }])?.services?.registered ?? [];
     const missing = (wanted: object, found: object) =>
-      servicesAmiss(registered(wanted), [], registered(found)).missing;
+      mismatchedServices(registered(wanted), [], registered(found)).missing;
     const check = { http: 'http://a/', interval: '1s' };
     expect(missing({ check: { ...check, method: 'HEAD' } }, { check })).toEqual(['web']);
     expect(missing({ tags: ['a'] }, { tags: ['b'] })).toEqual(['web']);
@@ -120,7 +120,7 @@ describe('a pasted service file', () => {
 
   it('loses its secrets, and says what was left out', () => {
     const file = { service: { ...WEB, token: 'hunter2' }, log_level: 'debug' };
-    expect(said(readServiceFile(JSON.stringify(file)))).toEqual({
+    expect(renderMessages(readServiceFile(JSON.stringify(file)))).toEqual({
       services: [WEB],
       notes: [
         'secrets were omitted: token',
@@ -137,7 +137,7 @@ describe('a pasted service file', () => {
     'service { name = ',
     `[{"name":"a","proxy":${'['.repeat(99)}${']'.repeat(99)}}]`,
   ])('is refused with a reason: %s', (text) => {
-    const { services, error } = said(readServiceFile(text));
+    const { services, error } = renderMessages(readServiceFile(text));
     expect(services).toEqual([]);
     expect(error).toMatch(/^(the text|the document|each service)/);
     expect(error).not.toContain('hunter2');

@@ -16,15 +16,15 @@ import {
 } from '../../../../src/shared/features/applications/presets.js';
 import { onPracticeHosts } from '../../../../src/shared/features/applications/twin.js';
 import {
+  FULLY_SECURED,
   readTopology,
   removeHost,
   renameHost,
   serialiseTopology,
-  WHOLLY_SECURED,
 } from '../../../../src/shared/topology/index.js';
 import { threeServers } from '../../plan/fixture.js';
 
-const secured = threeServers({ secure: WHOLLY_SECURED, api: 'containers' });
+const secured = threeServers({ secure: FULLY_SECURED, api: 'containers' });
 const base = serialiseTopology({
   ...secured,
   hosts: secured.hosts.flatMap((host, index) =>

@@ -20,7 +20,7 @@ import type { Plan } from '../../../../src/shared/plan/types.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../../src/shared/topology/index.js';
 import { appliedFacts, bareFacts, threeServers } from '../../plan/fixture.js';
-import { before, blockers, knowing, of } from '../../plan/secured.js';
+import { before, blockers, knowing, stepsOfKind } from '../../plan/secured.js';
 
 const shop: Application = { ...presetApplication('generic', 'shop'), hosts: ['docker02'] };
 const empty = threeServers({ secure: { ...NOT_SECURED, acl: true } });
@@ -115,15 +115,23 @@ const changes = (plan: Plan): string[] => plan.steps.filter(changesHost).map(({ 
 const issue = ({ issues }: Plan, code: string): string =>
   english(issues.find((one) => one.code === code)?.message ?? '');
 /** Returns whether every step of one kind waits for every step of another, and both exist. */
-const waits = (plan: Plan, later: Parameters<typeof of>[1], earlier: Parameters<typeof of>[1]): boolean =>
-  of(plan, later).length > 0 &&
-  of(plan, earlier).length > 0 &&
-  of(plan, later).every((step) => of(plan, earlier).every(({ id }) => before(plan, step).has(id)));
+const waits = (
+  plan: Plan,
+  later: Parameters<typeof stepsOfKind>[1],
+  earlier: Parameters<typeof stepsOfKind>[1],
+): boolean =>
+  stepsOfKind(plan, later).length > 0 &&
+  stepsOfKind(plan, earlier).length > 0 &&
+  stepsOfKind(plan, later).every((step) =>
+    stepsOfKind(plan, earlier).every(({ id }) => before(plan, step).has(id)),
+  );
 
 describe('env files', () => {
   it('are written after the tokens, on the listed hosts, and the plan has the grants but no token', () => {
     const plan = planApply(topology, bare, { secrets: known });
-    expect(of(plan, 'application-env')).toMatchObject([{ host: 'docker02', action: { path: PATH } }]);
+    expect(stepsOfKind(plan, 'application-env')).toMatchObject([
+      { host: 'docker02', action: { path: PATH } },
+    ]);
     expect(waits(plan, 'application-env', 'acl-tokens')).toBe(true);
     expect(issue(plan, 'application-access')).toContain('register the service shop');
     expect(JSON.stringify(plan)).not.toContain('value-of-');
@@ -142,7 +150,7 @@ describe('env files', () => {
     const applications = [{ ...shop, group: 'constructor' }];
     expect(blockers(planned({ applications }))).toEqual(['application-group']);
     const plan = planned({ applications, onHost: { groups: { constructor: 1001 } } });
-    expect(of(plan, 'application-env')).toMatchObject([{ action: { gid: 1001 } }]);
+    expect(stepsOfKind(plan, 'application-env')).toMatchObject([{ action: { gid: 1001 } }]);
     expect(blockers(planned({ onHost: { changeable: '/opt/consul/applications' } }))).toEqual([
       'workdir-changeable',
     ]);
@@ -175,14 +183,16 @@ describe('a removed application', () => {
       'file-remove',
     ]);
     expect(waits(plan, 'application-revoke', 'application-deregister')).toBe(true);
-    expect(of(plan, 'application-revoke')).toMatchObject([
+    expect(stepsOfKind(plan, 'application-revoke')).toMatchObject([
       { action: { tokens: [TOKEN, PREVIOUS], policies: ['raftyard-application-shop'] } },
     ]);
   });
 
   it('loses its token at once, but keeps its policy while an agent cannot be asked', () => {
     const plan = planned({ applications: [], registrations: { instances: [], unread: ['node3'] } });
-    expect(of(plan, 'application-revoke')).toMatchObject([{ action: { tokens: [TOKEN], policies: [] } }]);
+    expect(stepsOfKind(plan, 'application-revoke')).toMatchObject([
+      { action: { tokens: [TOKEN], policies: [] } },
+    ]);
     expect(issue(plan, 'application-services-left')).toContain('node3');
   });
 
@@ -236,7 +246,7 @@ describe('a rotation', () => {
       expect.stringContaining('shop-1 on node2'),
     ]);
     const finish = planned({ ...given, secrets: asking(inOverlap, 'finish') });
-    expect(of(finish, 'application-revoke')).toMatchObject([
+    expect(stepsOfKind(finish, 'application-revoke')).toMatchObject([
       { action: { tokens: [PREVIOUS], policies: [] } },
     ]);
     expect(issue(finish, 'token-rotation')).toContain('shop-1 on node2');

@@ -6,7 +6,7 @@ import type { HostConnection, HostConnector } from '../../../../src/main/host/ty
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../../src/shared/desired/labels.js';
 import { RaftyardError } from '../../../../src/shared/errors.js';
 import { type RecordedRun, withRun } from '../../../../src/shared/run/history.js';
-import { NOT_SECURED, serialiseTopology, WHOLLY_SECURED } from '../../../../src/shared/topology/index.js';
+import { FULLY_SECURED, NOT_SECURED, serialiseTopology } from '../../../../src/shared/topology/index.js';
 import type { Topology } from '../../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../../temporary.js';
 import { fakeIo, fakeServices, raftyard } from '../../cli/fake-io.js';
@@ -21,8 +21,8 @@ function documentWith(name: string, change: Partial<Topology>): string {
   return file;
 }
 const open = documentWith('open', { secure: NOT_SECURED });
-const secured = documentWith('secured', { secure: WHOLLY_SECURED });
-const production = documentWith('production', { secure: WHOLLY_SECURED, label: 'production' });
+const secured = documentWith('secured', { secure: FULLY_SECURED });
+const production = documentWith('production', { secure: FULLY_SECURED, label: 'production' });
 
 it.each<readonly [readonly string[], string]>([
   [['consul', open, '--', 'kv', 'put', 'a', 'b'], 'consul kv put is not a read-only command'],

@@ -1,7 +1,7 @@
 /** The registrar in exports and rehearsals. */
 import { describe, expect, it } from 'vitest';
 import { exportTopology } from '../../../../src/shared/export/index.js';
-import { miniatureOf, planApply } from '../../../../src/shared/plan/index.js';
+import { planApply, rehearsalTopology } from '../../../../src/shared/plan/index.js';
 import type { Topology } from '../../../../src/shared/topology/types.js';
 import { threeServers } from '../../plan/fixture.js';
 import { plain } from '../../plan/secured.js';
@@ -24,11 +24,11 @@ describe('a rehearsal', () => {
   it('starts from the registrars that run, and uses the image that practice hosts have', () => {
     const without = running(on);
     const plan = planApply(on, without);
-    const turnedOn = miniatureOf(on, without, plan);
+    const turnedOn = rehearsalTopology(on, without, plan);
     expect(turnedOn.before).not.toHaveProperty('registerContainers');
     expect(turnedOn.after.registerContainers).toEqual({ services: ['web'] });
     const facts = withRegistrars(without, plan);
-    const turnedOff = miniatureOf(plain, facts, planApply(plain, facts));
+    const turnedOff = rehearsalTopology(plain, facts, planApply(plain, facts));
     expect([turnedOff.before?.registerContainers, turnedOff.after.registerContainers]).toEqual([
       {},
       undefined,

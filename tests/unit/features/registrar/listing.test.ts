@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { type AgentView, listed, staleInstances } from '../../../../src/main/features/registrar/listing.js';
 import { mapContainers } from '../../../../src/shared/features/container-labels/mapping.js';
 import { CONTAINER_META } from '../../../../src/shared/features/container-labels/ownership.js';
-import { said } from '../../../../src/shared/text/index.js';
+import { renderMessages } from '../../../../src/shared/text/index.js';
 
 function container(name: string, Labels: Record<string, string>, Running = true) {
   const inspected = {
@@ -46,7 +46,7 @@ describe('a listed container', () => {
 
   it('has the reasons of the mapping, of the running registrar, and of the document', () => {
     const script = container('bad', { SERVICE_NAME: 'web', SERVICE_CHECK_SCRIPT: 'id' });
-    expect(said(listed(script, agent({}), undefined))).toMatchObject({
+    expect(renderMessages(listed(script, agent({}), undefined))).toMatchObject({
       services: [],
       refused: true,
       reason: expect.stringContaining('SERVICE_CHECK_SCRIPT is refused'),
@@ -57,11 +57,13 @@ describe('a listed container', () => {
       services: 0,
       containers: { 'id-web': [{ code: 'id-taken', id: ID } as const] },
     };
-    expect(said(listed(WEB, agent({}), status))).toMatchObject({
+    expect(renderMessages(listed(WEB, agent({}), status))).toMatchObject({
       refused: true,
       reason: expect.stringContaining(ID),
     });
-    expect(said(listed(WEB, agent({}), 'off')).reason).toBe('The document does not set registerContainers.');
+    expect(renderMessages(listed(WEB, agent({}), 'off')).reason).toBe(
+      'The document does not set registerContainers.',
+    );
   });
 });
 
@@ -84,7 +86,7 @@ describe('stale instances', () => {
       catalog: [...instances, instance('consul', undefined, 'consul'), instance('ghost')],
     });
     const found = staleInstances([WEB, container('old', { SERVICE_NAME: 'web' }, false)], view, ['declared']);
-    expect(said(found).map(({ id, reason }) => `${id}: ${reason}`)).toEqual([
+    expect(renderMessages(found).map(({ id, reason }) => `${id}: ${reason}`)).toEqual([
       'gone: Its container no longer exists.',
       'stopped: Its container old no longer provides it.',
       "failing: It was registered through the agent's API, and its check is critical.",

@@ -4,24 +4,24 @@ import { CLUSTER_LABEL } from '../../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../../src/shared/digest.js';
 import { registrarAcls, registrarToken } from '../../../../src/shared/features/registrar/acl.js';
 import { REGISTRAR_IMAGE } from '../../../../src/shared/features/registrar/image.js';
-import { registrarPaths } from '../../../../src/shared/features/registrar/places.js';
+import { registrarPaths } from '../../../../src/shared/features/registrar/paths.js';
 import type { RegistrarFacts } from '../../../../src/shared/features/registrar/plan-types.js';
 import type { Facts } from '../../../../src/shared/plan/facts.js';
 import {
+  blockingIssues,
   changeCount,
   driftOf,
   needsName,
   planApply,
   planDestroy,
-  stoppers,
 } from '../../../../src/shared/plan/index.js';
 import { changesHost } from '../../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
-import { english, said } from '../../../../src/shared/text/index.js';
+import { english, renderMessages } from '../../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../../src/shared/topology/index.js';
 import type { Topology } from '../../../../src/shared/topology/types.js';
 import { bareFacts, threeServers } from '../../plan/fixture.js';
-import { before, blockers, KNOWN, knowing, of, plain } from '../../plan/secured.js';
+import { before, blockers, KNOWN, knowing, plain, stepsOfKind } from '../../plan/secured.js';
 import { changed, IMAGE, running, withRegistrars } from './fixture.js';
 
 const on = threeServers({ registerContainers: {} });
@@ -48,7 +48,7 @@ describe('turning the registrar on', () => {
     const plan = planApply(on, running(on));
     expect(kinds(plan)).toEqual([1, 2, 3].flatMap(() => ['image-pull', 'file', 'registrar-run']));
     expect(asked(plan)).toEqual(['registrar-socket']);
-    expect(said(plan.issues.find(({ code }) => code === 'registrar-socket')?.message)).toMatch(
+    expect(renderMessages(plan.issues.find(({ code }) => code === 'registrar-socket')?.message)).toMatch(
       /root access.*any container may claim any service name/,
     );
     expect(needsName(plan)).toBe(true);
@@ -57,7 +57,7 @@ describe('turning the registrar on', () => {
   });
 
   it('does not give the container the label by which agents are found', () => {
-    const [step] = of(planApply(on, running(on)), 'registrar-run');
+    const [step] = stepsOfKind(planApply(on, running(on)), 'registrar-run');
     expect(step?.action).toMatchObject({ container: { labels: { 'raftyard.registrar': on.id } } });
     expect(step?.action).not.toHaveProperty(['container', 'labels', CLUSTER_LABEL]);
   });
@@ -66,12 +66,12 @@ describe('turning the registrar on', () => {
     const secured = { ...on, secure: { ...NOT_SECURED, acl: true } };
     const secrets = knowing({ [registrarToken('node2')]: 'never-shown' });
     const plan = planApply(secured, bareFacts(secured), { secrets });
-    expect(of(plan, 'registrar-run')).toHaveLength(3);
-    for (const step of of(plan, 'registrar-run'))
+    expect(stepsOfKind(plan, 'registrar-run')).toHaveLength(3);
+    for (const step of stepsOfKind(plan, 'registrar-run'))
       expect([...before(plan, step)]).toEqual(
         expect.arrayContaining(['docker01/acl-tokens/1', `${step.host}/container-run/1`]),
       );
-    expect(of(plan, 'secret-file').map(({ action }) => action)).toContainEqual(
+    expect(stepsOfKind(plan, 'secret-file').map(({ action }) => action)).toContainEqual(
       expect.objectContaining({
         path: PATHS.settings,
         mode: 0o600,
@@ -83,9 +83,9 @@ describe('turning the registrar on', () => {
 
   it('refuses a container of that name that is not ours, and a Consul without service metadata', () => {
     const foreign = planApply(on, withContainer({ labels: {} }));
-    expect(stoppers(foreign)).toMatchObject([{ severity: 'conflict', code: 'foreign-container' }]);
+    expect(blockingIssues(foreign)).toMatchObject([{ severity: 'conflict', code: 'foreign-container' }]);
     expect(
-      of(planDestroy(on, withContainer({ labels: {} })), 'registrar-remove')[1]?.action,
+      stepsOfKind(planDestroy(on, withContainer({ labels: {} })), 'registrar-remove')[1]?.action,
     ).not.toHaveProperty('id');
     const old = { ...on, image: 'consul:1.0.6' };
     expect(blockers(planApply(old, bareFacts(old), { secrets: KNOWN }))).toContain('registrar-version');
@@ -140,7 +140,7 @@ describe('the image of a registrar', () => {
   it('counts as the pinned one only by its digest, or by the record of a verified archive', () => {
     const pinned = { ...on, registerContainers: { image: `${REGISTRAR_IMAGE}@${DIGEST}` } };
     const facts = started(pinned);
-    expect(of(planApply(pinned, facts), 'image-pull')).toHaveLength(3);
+    expect(stepsOfKind(planApply(pinned, facts), 'image-pull')).toHaveLength(3);
     const pulled = changed(facts, ({ registrar }) => ({
       registrar: { ...registrar, image: { ...IMAGE, digests: [DIGEST] } },
     }));
@@ -165,7 +165,7 @@ describe('drift of a registrar', () => {
   ])('is seen and repaired when it is %s', (_name, facts, what) => {
     const plan = planApply(on, facts);
     expect(changes(plan).map(({ id }) => id)).toEqual(['docker02/registrar-run/1']);
-    expect(said(driftOf(on, facts, plan)).groups).toMatchObject([
+    expect(renderMessages(driftOf(on, facts, plan)).groups).toMatchObject([
       { cause: 'registrar', differences: [{ what }] },
     ]);
   });
@@ -195,18 +195,18 @@ describe('removing registrars', () => {
 
   it('is part of destroy, whatever the document says, and precedes the removal of its folder', () => {
     const plan = planDestroy(plain, STARTED, { snapshot: false });
-    expect(of(plan, 'registrar-remove')).toHaveLength(3);
-    for (const step of of(plan, 'file-remove'))
+    expect(stepsOfKind(plan, 'registrar-remove')).toHaveLength(3);
+    for (const step of stepsOfKind(plan, 'file-remove'))
       expect(before(plan, step)).toContain(`${step.host}/registrar-remove/1`);
   });
 
   it('deregisters on all hosts before any server stops if the data is kept', () => {
     const plan = planDestroy(on, STARTED, { keepData: true, snapshot: false });
-    const removals = of(plan, 'registrar-remove');
+    const removals = stepsOfKind(plan, 'registrar-remove');
     expect(removals.map(({ action }) => action)).toMatchObject(
       [1, 2, 3].map(() => ({ deregister: { required: false } })),
     );
-    for (const step of of(plan, 'container-remove'))
+    for (const step of stepsOfKind(plan, 'container-remove'))
       expect([...before(plan, step)]).toEqual(expect.arrayContaining(removals.map(({ id }) => id)));
   });
 
@@ -216,14 +216,14 @@ describe('removing registrars', () => {
       datacenters: on.datacenters.map((one) => ({ ...one, nodes: one.nodes.slice(0, 2) })),
     };
     const plan = planApply(two, STARTED, { keepData, snapshot: false });
-    expect(of(plan, 'registrar-remove').map(({ host }) => host)).toEqual(['docker03']);
-    const [leave] = of(plan, 'leave');
+    expect(stepsOfKind(plan, 'registrar-remove').map(({ host }) => host)).toEqual(['docker03']);
+    const [leave] = stepsOfKind(plan, 'leave');
     expect(leave && before(plan, leave).has('docker03/registrar-remove/1')).toBe(keepData);
   });
 
   it('leaves the folder where another user could redirect it', () => {
     const facts = changed(STARTED, ({ workdir }) => ({ workdir: { ...workdir, changeable: '/opt' } }));
-    expect(of(planDestroy(on, facts), 'registrar-remove')[0]?.action).toEqual({
+    expect(stepsOfKind(planDestroy(on, facts), 'registrar-remove')[0]?.action).toEqual({
       kind: 'registrar-remove',
       id: 'registrar-docker01',
     });

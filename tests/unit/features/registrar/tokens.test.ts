@@ -8,7 +8,7 @@ import { msg } from '../../../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../../../src/shared/topology/index.js';
 import type { Topology } from '../../../../src/shared/topology/types.js';
 import { threeServers } from '../../plan/fixture.js';
-import { before, knowing, of } from '../../plan/secured.js';
+import { before, knowing, stepsOfKind } from '../../plan/secured.js';
 import { changed, running, withRegistrars } from './fixture.js';
 
 const off = threeServers({ secure: { ...NOT_SECURED, acl: true } });
@@ -48,7 +48,7 @@ it('keeps them while the document has registrars', () => {
 it('revokes them once their services are deregistered, except on a host that is out of reach', () => {
   const error = { code: 'host-unreachable', message: msg`absent`, retryable: true } as const;
   const plan = planned(off, { ...started, docker03: { host: 'docker03', reachable: false, error } });
-  const [revoke] = of(plan, 'acl-token-remove');
+  const [revoke] = stepsOfKind(plan, 'acl-token-remove');
   expect(revoke?.action).toMatchObject({ tokens: ['node1', 'node2'].map(registrarToken) });
   expect(revoke && [...before(plan, revoke)]).toEqual(
     expect.arrayContaining(['docker01/registrar-remove/1', 'docker02/registrar-remove/1']),

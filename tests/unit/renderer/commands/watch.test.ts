@@ -7,7 +7,7 @@ import { useRun } from '../../../../src/renderer/stores/run.js';
 import type { Facts } from '../../../../src/shared/plan/facts.js';
 import { planApply } from '../../../../src/shared/plan/index.js';
 import { serialiseTopology } from '../../../../src/shared/topology/index.js';
-import { healthy, snapshotOf } from '../../live/fixture.js';
+import { healthy, liveStateOf } from '../../live/fixture.js';
 import { appliedFacts, bareFacts, threeServers } from '../../plan/fixture.js';
 
 const topology = threeServers();
@@ -31,12 +31,12 @@ afterEach(() => {
 async function after(found: Facts): Promise<string> {
   facts = found;
   await useRun.getState().check();
-  return useLive.getState().looked;
+  return useLive.getState().hostPresence;
 }
 
 it('says that nothing runs only after every host was looked at, and had nothing', async () => {
   startLivePolicy();
-  expect(useLive.getState().looked).toBe('unseen');
+  expect(useLive.getState().hostPresence).toBe('unseen');
   const away = {
     host: 'docker02',
     reachable: false,
@@ -71,7 +71,7 @@ it('knows nothing of a document that was opened during the check of another one'
   useDocument.getState().open({ path: null, text: serialiseTopology(other), layout: {} });
   await checking;
   expect(useRun.getState().facts).toEqual(bare);
-  expect(useLive.getState().looked).toBe('unseen');
+  expect(useLive.getState().hostPresence).toBe('unseen');
 });
 
 it('forgets a cluster for good, whatever was still on its way', async () => {
@@ -79,13 +79,13 @@ it('forgets a cluster for good, whatever was still on its way', async () => {
   const on = (event: string, listener: (payload: unknown) => void) => listeners.set(event, listener);
   vi.stubGlobal('window', { raftyard: { invoke: async () => ({ ok: true }), on } });
   listenToLive();
-  const arrive = () => listeners.get('live:snapshot')?.(snapshotOf(healthy()));
+  const arrive = () => listeners.get('live:state')?.(liveStateOf(healthy()));
   const { start, stop, clear } = useLive.getState();
   await start('');
   arrive();
-  expect(useLive.getState().snapshot).not.toBeNull();
+  expect(useLive.getState().liveState).not.toBeNull();
   void stop();
   clear();
   arrive();
-  expect(useLive.getState().snapshot).toBeNull();
+  expect(useLive.getState().liveState).toBeNull();
 });

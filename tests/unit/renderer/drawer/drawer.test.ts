@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import {
   entriesOf,
   type Milestone,
-  reached,
+  milestonesBetween,
 } from '../../../../src/renderer/features/topology/drawer/events.js';
-import { inOrder, nodeNamed, pathWords } from '../../../../src/renderer/features/topology/drawer/problems.js';
+import { inOrder, nodeNamed, pathLabel } from '../../../../src/renderer/features/topology/drawer/problems.js';
 import type { RunState } from '../../../../src/renderer/stores/run.js';
 import type { LiveEvent } from '../../../../src/shared/live/index.js';
 import { msg } from '../../../../src/shared/text/index.js';
@@ -15,12 +15,12 @@ const { draft } = readModel(setField(text, ['hosts', 2, 'name'], ''));
 
 describe('places of the document', () => {
   it('are told by the names that a person gave', () => {
-    expect(pathWords(draft, ['datacenters', 0, 'nodes', 1, 'host'])).toBe('node2 · host');
-    expect(pathWords(draft, ['datacenters', 0, 'nodes'])).toBe('dc1 · nodes');
-    expect(pathWords(draft, ['hosts', 0, 'ssh', 'port'])).toBe('docker01 · ssh.port');
-    expect(pathWords(draft, ['hosts', 2, 'name'])).toBe('#3 · name');
-    expect(pathWords(draft, ['image'])).toBe('image');
-    expect(pathWords(draft, [])).toBe('');
+    expect(pathLabel(draft, ['datacenters', 0, 'nodes', 1, 'host'])).toBe('node2 · host');
+    expect(pathLabel(draft, ['datacenters', 0, 'nodes'])).toBe('dc1 · nodes');
+    expect(pathLabel(draft, ['hosts', 0, 'ssh', 'port'])).toBe('docker01 · ssh.port');
+    expect(pathLabel(draft, ['hosts', 2, 'name'])).toBe('#3 · name');
+    expect(pathLabel(draft, ['image'])).toBe('image');
+    expect(pathLabel(draft, [])).toBe('');
   });
 
   it('are found for what a live problem names', () => {
@@ -81,7 +81,7 @@ describe('milestones of a run', () => {
   const state = (over: object): RunState =>
     ({ phase: 'applying', view, steps: {}, summary: null, ...over }) as unknown as RunState;
   const keys = (before: RunState, after: RunState): unknown[] =>
-    reached(before, after).map(({ key, values }) => [key, values]);
+    milestonesBetween(before, after).map(({ key, values }) => [key, values]);
 
   it('begin with what is going to change', () => {
     expect(keys(state({ phase: 'idle' }), state({}))).toEqual([['apply-started', { count: 4 }]]);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MOST, type Present, parsePasted } from '../../../../src/renderer/features/hosts/paste.js';
+import { MAX, type Present, parsePasted } from '../../../../src/renderer/features/hosts/paste.js';
 import type { HostFields } from '../../../../src/shared/topology/index.js';
 
 const NOTHING: Present = { names: [], addresses: [] };
@@ -81,8 +81,8 @@ describe('a pasted list', () => {
   });
 
   it('ends somewhere', () => {
-    const long = Array.from({ length: MOST + 50 }, (_, i) => `10.${i >> 16}.${(i >> 8) & 255}.${i & 255}`);
-    expect(hosts(long.join('\n'))).toHaveLength(MOST);
+    const long = Array.from({ length: MAX + 50 }, (_, i) => `10.${i >> 16}.${(i >> 8) & 255}.${i & 255}`);
+    expect(hosts(long.join('\n'))).toHaveLength(MAX);
   });
 
   const octet = fc.integer({ min: 1, max: 223 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { offersOf, placeOf } from '../../../../src/renderer/features/topology/inspector/image-offers.js';
+import { offersOf, sourceKey } from '../../../../src/renderer/features/topology/inspector/image-offers.js';
 import { offeredImages } from '../../../../src/shared/versions/index.js';
 
 describe('the offers', () => {
@@ -35,16 +35,16 @@ describe('the offers', () => {
 
 describe('a list of versions', () => {
   it('is of a repository, a mirror and a user, whatever the tag', () => {
-    const place = placeOf('hashicorp/consul:1.22', '', '');
-    expect(placeOf('docker.io/hashicorp/consul:2.0.3', '', '')).toBe(place);
+    const place = sourceKey('hashicorp/consul:1.22', '', '');
+    expect(sourceKey('docker.io/hashicorp/consul:2.0.3', '', '')).toBe(place);
     for (const other of [
-      placeOf('hashicorp/consul', 'registry.example', ''),
-      placeOf('hashicorp/consul', '', 'puller'),
-      placeOf('hashicorp/consul-enterprise', '', ''),
+      sourceKey('hashicorp/consul', 'registry.example', ''),
+      sourceKey('hashicorp/consul', '', 'puller'),
+      sourceKey('hashicorp/consul-enterprise', '', ''),
     ])
       expect(other).not.toBe(place);
     // While it is typed it may be anything.
     for (const text of ['', ':', '/', 'a/b/', '@', 'x:y:z'])
-      expect(() => placeOf(text, text, text)).not.toThrow();
+      expect(() => sourceKey(text, text, text)).not.toThrow();
   });
 });

@@ -6,7 +6,7 @@ import {
   worst,
 } from '../../../../src/renderer/features/services/health.js';
 import { crumbs, lastPart, pretty } from '../../../../src/renderer/features/services/kv-paths.js';
-import type { CheckStatus, LiveService, LiveSnapshot } from '../../../../src/shared/live/index.js';
+import type { CheckStatus, LiveService, LiveState } from '../../../../src/shared/live/index.js';
 
 const check = (status: CheckStatus) => ({ id: status, name: status, status, output: '' });
 const service = (
@@ -19,13 +19,13 @@ const service = (
   datacenter,
   instances: [{ node: 'node1', id: name, address: '192.0.2.1', port: 80, tags, checks: [check(status)] }],
 });
-const snapshot = {
+const liveState = {
   services: [
     service('web', 'dc1', 'passing', ['blue']),
     service('db', 'dc1', 'critical'),
     service('web', 'dc2', 'warning'),
   ],
-} as unknown as LiveSnapshot;
+} as unknown as LiveState;
 
 describe('services', () => {
   it('are as healthy as their worst check', () => {
@@ -43,7 +43,7 @@ describe('services', () => {
 
   it('are listed with the troubled first, found by name, tag and node', () => {
     const names = (words: string, datacenter = '') =>
-      filterServices(snapshot, { words, datacenter }).map((s) => `${s.datacenter}/${s.name}`);
+      filterServices(liveState, { query: words, datacenter }).map((s) => `${s.datacenter}/${s.name}`);
     expect(names('')).toEqual(['dc1/db', 'dc2/web', 'dc1/web']);
     expect(names('BLUE')).toEqual(['dc1/web']);
     expect(names('web', 'dc2')).toEqual(['dc2/web']);
@@ -60,7 +60,7 @@ describe('nodes', () => {
         { name: 'dc1', nodes: [node('node2', 'warning'), node('node1', 'passing')] },
         { name: 'east', nodes: [node('node3', 'passing')] },
       ],
-    } as unknown as LiveSnapshot;
+    } as unknown as LiveState;
     const found = nodesByHealth(cluster);
     expect(found.map(({ name, health }) => [name, health])).toEqual([
       ['node1', 'critical'],

@@ -53,7 +53,7 @@ beforeEach(() => {
         checks: [],
         changes: 1,
         applicable: true,
-        looked: 'present',
+        hostPresence: 'present',
       },
     };
   };

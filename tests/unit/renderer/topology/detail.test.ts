@@ -23,8 +23,8 @@ function drawn(text: string) {
   const view: View = {
     bootstrap: 'robust',
     hosts: draft.hosts,
-    snapshot: null,
-    looked: 'unseen',
+    liveState: null,
+    hostPresence: 'unseen',
     doing: [],
     errors: {},
   };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { splitName, untoldLine } from '../../../../src/renderer/features/topology/canvas/card-text.js';
+import { splitName, unknownStatusLine } from '../../../../src/renderer/features/topology/canvas/card-text.js';
 import { fittedName } from '../../../../src/renderer/features/topology/picture/svg-parts.js';
 
 describe('a name that has no room', () => {
@@ -36,7 +36,7 @@ describe('a name that has no room', () => {
 });
 
 it('says that nobody has looked only until somebody has', () => {
-  const keyOf = (...known: Parameters<typeof untoldLine>) => untoldLine(...known).key;
+  const keyOf = (...known: Parameters<typeof unknownStatusLine>) => unknownStatusLine(...known).key;
   expect(keyOf('unseen', null)).toBe('unseen');
   // Its host does not answer.
   expect(keyOf('unseen', { container: null })).toBe('silent');

@@ -1,7 +1,7 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { LEAST_PASSPHRASE, passphraseProblem, Vault } from '../../../../src/main/store/secrets/vault.js';
+import { MIN_PASSPHRASE, passphraseProblem, Vault } from '../../../../src/main/store/secrets/vault.js';
 import type { RaftyardError } from '../../../../src/shared/errors.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../../temporary.js';
@@ -114,10 +114,10 @@ describe('a vault', () => {
   it('is never made over another, nor under a passphrase that is soon guessed', async () => {
     await expect(Vault.create(file, PASSPHRASE)).rejects.toMatchObject({ code: 'io' });
     expect(await (await Vault.open(file, PASSPHRASE)).read('')).toEqual(CONTENT);
-    await expect(Vault.create(path(), 'x'.repeat(LEAST_PASSPHRASE - 1))).rejects.toMatchObject({
+    await expect(Vault.create(path(), 'x'.repeat(MIN_PASSPHRASE - 1))).rejects.toMatchObject({
       code: 'usage',
     });
-    expect(passphraseProblem('x'.repeat(LEAST_PASSPHRASE))).toBeNull();
+    expect(passphraseProblem('x'.repeat(MIN_PASSPHRASE))).toBeNull();
     // Ten of them, and each a character, whatever its bytes.
     expect(passphraseProblem('密码密码密码密码密码')).toBeNull();
   });

@@ -22,7 +22,7 @@ import { listTokens } from '../../acl/inventory.js';
 import { putPolicies, putToken, scrapeToken } from '../../acl/write.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { accessorOf } from '../../secrets/tokens.js';
-import { provenAgent } from '../../sessions/proven-agent.js';
+import { verifiedAgent } from '../../sessions/verified-agent.js';
 import { type Action, agentWith, pollInStep, type StepContext, stopIfCancelled } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { secretsOf } from './secrets.js';
@@ -31,18 +31,18 @@ const DEADLINE_MS = 60_000;
 const PAUSE_MS = 250;
 
 /** Context needed to reach the agents of a cluster. */
-export type Reach = Pick<StepContext, 'connection' | 'connectionOf' | 'nodes' | 'signal'>;
+export type AgentAccess = Pick<StepContext, 'connection' | 'connectionOf' | 'nodes' | 'signal'>;
 
 /** Returns the API of the step's server, which may be one that the document no longer has. */
 function serverWith(context: StepContext, container: string | undefined, token: string): ConsulApi {
   if (container === undefined) return agentWith(context, token);
   const server = { name: context.step.node ?? '', role: 'server', container } as const;
-  return provenAgent(context.connection, server, context.secrets, token);
+  return verifiedAgent(context.connection, server, context.secrets, token);
 }
 
 /** Retries while there is no leader or ACLs are not bootstrapped. @throws Consul's last error on timeout */
-export async function persistently(
-  context: Pick<Reach, 'connection' | 'signal'>,
+export async function retryUntilReady(
+  context: Pick<AgentAccess, 'connection' | 'signal'>,
   attempt: () => Promise<void>,
 ): Promise<void> {
   stopIfCancelled(context);
@@ -74,7 +74,11 @@ const LOST = {
  * Writes the reset file on the leader, which allows another ACL bootstrap. Source:
  * https://developer.hashicorp.com/consul/docs/secure/acl/reset
  */
-export async function allowBootstrap(context: Reach, leaderAt: string, resetIndex: number): Promise<void> {
+export async function allowBootstrap(
+  context: AgentAccess,
+  leaderAt: string,
+  resetIndex: number,
+): Promise<void> {
   const leader = addressOf(leaderAt);
   const place = [...context.nodes.values()].find(({ address }) => address === leader);
   if (place === undefined)
@@ -132,7 +136,7 @@ async function obtain(
   const secrets = secretsOf(context);
   let again = reset;
   let allowed = false;
-  await persistently(context, async (): Promise<void> => {
+  await retryUntilReady(context, async (): Promise<void> => {
     if ((await api.leader()) === '')
       throw new RaftyardError('consul-api', msg`the servers have no leader`, {
         host: context.connection.host.name,
@@ -176,7 +180,7 @@ export async function bootstrapAcl(
   if (!action.reset && secrets.has(MANAGEMENT_TOKEN) && (await isGood(api))) return 'skipped';
   const kept = secrets.has(MANAGEMENT_TOKEN) ? await api.aclSelf().catch(() => null) : null;
   await obtain(context, api, action);
-  await persistently(context, () => claim(api, context, action.reset, kept?.accessor));
+  await retryUntilReady(context, () => claim(api, context, action.reset, kept?.accessor));
   return 'done';
 }
 
@@ -206,7 +210,7 @@ export async function makeTokens(action: Action<'acl-tokens'>, context: StepCont
   const api = serverWith(context, action.container, MANAGEMENT_TOKEN);
   const { renew = [], keepFormer = [] } = action;
   await secrets.renewTokens(renew);
-  await persistently(context, async () => {
+  await retryUntilReady(context, async () => {
     await putPolicies(api, action.policies);
     for (const { secret: name, ...token } of action.tokens) {
       const wanted = { ...token, name, secret: secrets.value(name) };
@@ -226,7 +230,7 @@ export async function removeTokens(
   const secrets = secretsOf(context);
   const api = agentWith(context, MANAGEMENT_TOKEN);
   let removed = action.tokens.some((name) => secrets.has(name));
-  await persistently(context, async () => {
+  await retryUntilReady(context, async () => {
     const named = action.tokens.map((name) => accessorOf(secrets.clusterId, name));
     for (const accessor of [...named, ...(action.accessors ?? [])]) {
       if ((await api.aclToken(accessor)) === null) continue;
@@ -256,11 +260,11 @@ export async function giveAgentToken(
   const secrets = secretsOf(context);
   const node = context.step.node ?? '';
   const api = agentWith(context, agentToken(node));
-  await persistently(context, async () => {
+  await retryUntilReady(context, async () => {
     if (action.replication) await api.setAgentToken('replication', secrets.value(REPLICATION_TOKEN));
     await api.setAgentToken('agent', secrets.value(agentToken(node)));
   });
-  await persistently(context, async () => {
+  await retryUntilReady(context, async () => {
     if ((await api.catalogNode(node)) !== null) return;
     throw new RaftyardError('consul-api', msg`${node} has its token, but has not registered itself yet`, {
       host: context.connection.host.name,
@@ -268,6 +272,7 @@ export async function giveAgentToken(
       retryable: true,
     });
   });
-  if (action.replication && secrets.has(READ_TOKEN)) await persistently(context, () => needReadable(context));
+  if (action.replication && secrets.has(READ_TOKEN))
+    await retryUntilReady(context, () => needReadable(context));
   return 'done';
 }

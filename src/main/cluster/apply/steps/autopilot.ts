@@ -7,7 +7,7 @@ import { msg } from '../../../../shared/text/index.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import { type Action, agentWith, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
-import { persistently } from './acl.js';
+import { retryUntilReady } from './acl.js';
 
 /**
  * Sets values with check-and-set and verifies them; retries if another client changed the configuration meanwhile. Skipped if they are
@@ -22,7 +22,7 @@ export async function writeAutopilot(
   context: Pick<StepContext, 'connection' | 'signal'>,
 ): Promise<StepResult> {
   let result: StepResult = 'skipped';
-  await persistently(context, async () => {
+  await retryUntilReady(context, async () => {
     const found = await api.autopilotConfiguration();
     if (found === null || autopilotChanges(values, found.values).length === 0) return;
     if (await api.setAutopilot(found, values)) {

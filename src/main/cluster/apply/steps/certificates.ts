@@ -4,9 +4,9 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import { presentedCertificate } from '../../../consul/security.js';
 import { dockerError } from '../../../host/docker/errors.js';
-import { inWords } from '../../sessions/servers.js';
+import { errorText } from '../../sessions/servers.js';
 import { pollInStep, type StepContext } from '../context.js';
-import { must } from './files.js';
+import { runAsRoot } from './files.js';
 
 /** Docker waits up to a minute before it restarts an agent that exited because of damaged files. */
 const RELOAD = { everyMs: 1000, withinMs: 120_000 };
@@ -15,7 +15,7 @@ const RELOAD = { everyMs: 1000, withinMs: 120_000 };
  * Sends SIGHUP, which reloads an agent without a token. Not through `docker kill`: after any signal from that, Docker no longer restarts the
  * container. Source: https://developer.hashicorp.com/consul/commands/reload
  */
-export async function hangUp({ connection, nodes, step }: StepContext): Promise<void> {
+export async function sendSighup({ connection, nodes, step }: StepContext): Promise<void> {
   const name = nodes.get(step.node ?? '')?.container ?? '';
   const { State } = await (await connection.docker())
     .getContainer(name)
@@ -23,7 +23,7 @@ export async function hangUp({ connection, nodes, step }: StepContext): Promise<
     .catch((error: unknown) => {
       throw dockerError(connection.host.name, msg`cannot inspect ${name}`, error);
     });
-  if (State.Pid > 0) await must(connection, ['sh', '-c', 'kill -HUP "$1"', 'sh', String(State.Pid)]);
+  if (State.Pid > 0) await runAsRoot(connection, ['sh', '-c', 'kill -HUP "$1"', 'sh', String(State.Pid)]);
 }
 
 /**
@@ -39,10 +39,10 @@ export async function reloadCertificate(
   const { connection, step } = context;
   const wanted = new X509Certificate((await connection.readFile(path)) ?? '').fingerprint256;
   const failure = await pollInStep(context, RELOAD, async () => {
-    const refusal = await reload().then(() => null, inWords);
+    const refusal = await reload().then(() => null, errorText);
     // Null: it is not listening yet, or sshd refuses TCP forwarding, so rely on the response to the reload.
     if ((await presentedCertificate(connection)) === null) return refusal;
-    if (refusal !== null) await hangUp(context);
+    if (refusal !== null) await sendSighup(context);
     const presents = await pollInStep(
       context,
       { everyMs: 250, withinMs: 5000 },

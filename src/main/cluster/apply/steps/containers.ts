@@ -7,7 +7,7 @@ import { msg } from '../../../../shared/text/index.js';
 import { dockerError, dockerStatus } from '../../../host/docker/errors.js';
 import { whyExited } from '../../sessions/last-log-lines.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
-import { isBack, proveBack, restartInTurn } from '../gate.js';
+import { isAgentHealthy, rollingRestart, waitForAgentHealthy } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
 
 /** Seconds that Docker waits for an agent to stop before it kills it. */
@@ -17,13 +17,13 @@ export const STOP_SECONDS = 20;
 const RECONNECT = { everyMs: 500, withinMs: 5000 };
 
 /** Ignores Docker's error for a container that is already started or stopped, and rethrows others. */
-export function unlessAlready(error: unknown): void {
+export function ignoreNotModified(error: unknown): void {
   if (dockerStatus(error) !== 304) throw error;
 }
 
 /** Stops a container, and kills it after 20 seconds; does nothing if it is already stopped. */
-export const stopped = async (container: Docker.Container): Promise<void> =>
-  await container.stop({ t: STOP_SECONDS }).catch(unlessAlready);
+export const ensureStopped = async (container: Docker.Container): Promise<void> =>
+  await container.stop({ t: STOP_SECONDS }).catch(ignoreNotModified);
 
 /** Returns the Engine API's options for the desired container, equivalent to the start script's `docker run`. */
 export function createOptions(
@@ -72,7 +72,7 @@ export async function inspectOrNull(
 export class UnexplainedExit extends RaftyardError {}
 
 /** Throws if a container does not run. @throws RaftyardError docker-failed, with the cause or its last log lines */
-export async function started(
+export async function assertRunning(
   context: Pick<StepContext, 'connection'>,
   container: Docker.Container,
   name: string,
@@ -123,7 +123,7 @@ export async function createAndStart(context: StepContext, desired: DesiredConta
     desired.logOptions === undefined ? {} : await docker.info();
   const container = await docker.createContainer(createOptions(desired, group, engine.LoggingDriver));
   await container.start();
-  await started(context, container, desired.name);
+  await assertRunning(context, container, desired.name);
 }
 
 /** Creates and starts a node’s container. @throws RaftyardError conflict if another container has its name; docker-failed */
@@ -167,7 +167,7 @@ export async function startContainer(
     const docker = await context.connection.docker();
     clockStart(context);
     await docker.getContainer(action.id).start();
-    await started(context, docker.getContainer(action.id), action.name);
+    await assertRunning(context, docker.getContainer(action.id), action.name);
     return 'done';
   } catch (error) {
     if (dockerStatus(error) === 304) return 'skipped';
@@ -184,15 +184,15 @@ export async function restartContainer(
     const node = context.step.node ?? '';
     if (
       action.unlessBack === true &&
-      (await pollInStep(context, RECONNECT, () => isBack(context, node), Boolean))
+      (await pollInStep(context, RECONNECT, () => isAgentHealthy(context, node), Boolean))
     )
       return 'skipped';
     const container = (await context.connection.docker()).getContainer(action.name);
-    await restartInTurn(
+    await rollingRestart(
       context,
       node,
       async () => await container.restart({ t: STOP_SECONDS }),
-      () => started(context, container, action.name),
+      () => assertRunning(context, container, action.name),
     );
     return 'done';
   } catch (error) {
@@ -207,10 +207,10 @@ async function succeeded(
   container: Docker.Container,
   successor: string,
 ): Promise<void> {
-  const alive = (): Promise<void> => started(context, container, successor);
+  const alive = (): Promise<void> => assertRunning(context, container, successor);
   try {
     await alive();
-    await proveBack(context, context.step.node ?? '', { index: null }, alive);
+    await waitForAgentHealthy(context, context.step.node ?? '', { index: null }, alive);
   } catch (error) {
     const { code, text, hint } = dockerError(
       context.connection.host.name,
@@ -236,7 +236,7 @@ export async function removeContainer(
     if (successor !== undefined)
       await succeeded(context, action.name, docker.getContainer(successor), successor);
     const container = docker.getContainer(id);
-    await stopped(container);
+    await ensureStopped(container);
     // v: also remove anonymous volumes; named ones have a separate step.
     await container.remove({ v: true });
     return 'done';

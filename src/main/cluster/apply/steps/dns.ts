@@ -16,14 +16,14 @@ import { sha256 } from '../../sha256.js';
 import { type Action, pollInStep, type StepContext, stopIfCancelled } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { restartWithAgent } from './engine.js';
-import { createDirectories, must } from './files.js';
+import { createDirectories, runAsRoot } from './files.js';
 
 const ANSWER_MS = 30_000;
 const RESOLVED_MS = 15_000;
 const PAUSE_MS = 500;
 
 /** Returns the paths of the original file, the one that we wrote, and the marker that the engine has not loaded it yet. */
-const kept = (directory: string) => ({
+const backupPaths = (directory: string) => ({
   was: `${directory}/engine.before`,
   ours: `${directory}/engine.ours`,
   pending: `${directory}/engine.pending`,
@@ -39,9 +39,9 @@ async function put(connection: HostConnection, path: string, content: Buffer, mo
 /** Returns the error of `dockerd --validate`; null if the file is valid, or if the engine is too old to validate it. */
 async function refused(connection: HostConnection, path: string): Promise<string | null> {
   const result = await connection.exec(['dockerd', '--validate', `--config-file=${path}`], { root: true });
-  const said = `${result.stderr}\n${result.stdout}`.trim();
-  if (result.code === 0 || result.code === 127 || /unknown flag|not found/i.test(said)) return null;
-  return said.split('\n').slice(0, 3).join('; ').slice(0, 300);
+  const output = `${result.stderr}\n${result.stdout}`.trim();
+  if (result.code === 0 || result.code === 127 || /unknown flag|not found/i.test(output)) return null;
+  return output.split('\n').slice(0, 3).join('; ').slice(0, 300);
 }
 
 function edited(file: EngineFile, text: string, edit: typeof withEngineDns, path: string, host: string) {
@@ -58,14 +58,14 @@ function edited(file: EngineFile, text: string, edit: typeof withEngineDns, path
 }
 
 /** Writes the file and restarts the engine, with the checks for the agent on the host; restores the previous file on failure. */
-async function tell(
+async function changeEngineConfig(
   context: StepContext,
   ...change: readonly [path: string, was: Buffer | null, content: Buffer | null, mode: number]
 ): Promise<void> {
-  await restartWithAgent(context, () => tellNow(context, ...change));
+  await restartWithAgent(context, () => applyEngineConfig(context, ...change));
 }
 
-async function tellNow(
+async function applyEngineConfig(
   context: StepContext,
   path: string,
   was: Buffer | null,
@@ -75,7 +75,7 @@ async function tellNow(
   const { connection } = context;
   const ran = await runningContainers(connection);
   const set = async (text: Buffer | null): Promise<void> =>
-    text === null ? await must(connection, ['rm', '-f', path]) : await put(connection, path, text, mode);
+    text === null ? await runAsRoot(connection, ['rm', '-f', path]) : await put(connection, path, text, mode);
   // Not cancellable from here on: the engine must restart with the file that is written.
   stopIfCancelled(context);
   await set(content);
@@ -103,16 +103,16 @@ async function tellNow(
 }
 
 /** Saves the file that destroy restores: the original, or the current one without our entries if others changed it. */
-async function keepBefore(
+async function backUpOriginal(
   { file, path, keep, ours }: Action<'engine-dns'>,
   { connection }: StepContext,
   now: Buffer | null,
   written: Buffer | null,
 ): Promise<void> {
-  const { was } = kept(keep);
+  const { was } = backupPaths(keep);
   // Unchanged since we wrote it: the original is saved already.
   if (written !== null && now !== null && written.equals(now)) return;
-  if (now === null) return await must(connection, ['rm', '-f', was]);
+  if (now === null) return await runAsRoot(connection, ['rm', '-f', was]);
   const text = now.toString('utf8');
   const read = readEngineFile(file, text);
   const holdsOurs =
@@ -127,7 +127,10 @@ async function keepBefore(
 }
 
 /** Writes the resolvers into Docker’s configuration and restarts Docker. @throws RaftyardError conflict, docker-failed */
-export async function tellEngine(action: Action<'engine-dns'>, context: StepContext): Promise<StepResult> {
+export async function configureDockerDns(
+  action: Action<'engine-dns'>,
+  context: StepContext,
+): Promise<StepResult> {
   const { connection } = context;
   const { path, file, mode } = action;
   const host = connection.host.name;
@@ -138,15 +141,15 @@ export async function tellEngine(action: Action<'engine-dns'>, context: StepCont
       hint: msg`Plan again.`,
     });
   const content = edited(file, now?.toString('utf8') ?? '', withEngineDns, path, host)(action);
-  const files = kept(action.keep);
+  const files = backupPaths(action.keep);
   await createDirectories(connection, action.keep);
   const ours = await connection.readFile(files.ours);
-  await keepBefore(action, context, now, ours);
+  await backUpOriginal(action, context, now, ours);
   await connection.writeFile(files.ours, content, 0o600);
   const problem = file === 'daemon-json' ? await refused(connection, files.ours) : null;
   if (problem !== null) {
     await (ours === null
-      ? must(connection, ['rm', '-f', files.ours, files.was])
+      ? runAsRoot(connection, ['rm', '-f', files.ours, files.was])
       : connection.writeFile(files.ours, ours, 0o600));
     throw new RaftyardError('conflict', msg`Docker would reject the modified ${path}: ${problem}`, {
       host,
@@ -155,26 +158,26 @@ export async function tellEngine(action: Action<'engine-dns'>, context: StepCont
   }
   await connection.writeFile(files.pending, '', 0o600);
   try {
-    await tell(context, path, now, content, mode);
+    await changeEngineConfig(context, path, now, content, mode);
   } catch (error) {
     // The previous file is restored, so restore our records of it too.
-    if (ours === null) await must(connection, ['rm', '-f', files.ours, files.was]);
+    if (ours === null) await runAsRoot(connection, ['rm', '-f', files.ours, files.was]);
     else await connection.writeFile(files.ours, ours, 0o600);
     throw error;
   } finally {
-    await must(connection, ['rm', '-f', files.pending]);
+    await runAsRoot(connection, ['rm', '-f', files.pending]);
   }
   return 'done';
 }
 
 /** Restores the original engine configuration if the file is unchanged since we wrote it; otherwise removes only our entries. */
-export async function untellEngine(
+export async function restoreDockerDns(
   action: Action<'engine-dns-undo'>,
   context: StepContext,
 ): Promise<StepResult> {
   const { connection } = context;
   const { path, file, existed, ours } = action;
-  const files = kept(action.keep);
+  const files = backupPaths(action.keep);
   const [now, left, before, pending] = await Promise.all([
     connection.readFile(path),
     connection.readFile(files.ours),
@@ -195,18 +198,18 @@ export async function untellEngine(
   const changes = now !== null && (target === null || !target.equals(now));
   if (changes) {
     await connection.writeFile(files.pending, '', 0o600);
-    await tell(context, path, now, target, mode);
+    await changeEngineConfig(context, path, now, target, mode);
   } else if (pending !== null) await restartEngine(connection, {});
-  await must(connection, ['rm', '-f', files.pending, files.was, files.ours]);
+  await runAsRoot(connection, ['rm', '-f', files.pending, files.was, files.ours]);
   return changes ? 'done' : 'skipped';
 }
 
 async function restartResolved(connection: HostConnection): Promise<void> {
-  await must(connection, ['systemctl', 'restart', 'systemd-resolved.service']);
+  await runAsRoot(connection, ['systemctl', 'restart', 'systemd-resolved.service']);
 }
 
 /** Returns whether the host resolves Consul's name. */
-async function proven(context: StepContext): Promise<boolean> {
+async function resolvesConsul(context: StepContext): Promise<boolean> {
   const query = ['resolvectl', 'query', '--legend=no', 'consul.service.consul'];
   const times = { everyMs: PAUSE_MS, withinMs: RESOLVED_MS };
   return await pollInStep(
@@ -233,7 +236,7 @@ export async function setHostResolver(
   const now = await connection.readFile(path);
   if (content === null) {
     if (now === null || (action.sha256 !== undefined && sha256(now) !== action.sha256)) return 'skipped';
-    await must(connection, ['rm', '-f', path]);
+    await runAsRoot(connection, ['rm', '-f', path]);
     await restartResolved(connection);
     return 'done';
   }
@@ -241,10 +244,10 @@ export async function setHostResolver(
   await connection.writeFile(path, content, 0o644);
   await restartResolved(connection);
   const restore = async (): Promise<void> => {
-    await (now === null ? must(connection, ['rm', '-f', path]) : connection.writeFile(path, now, 0o644));
+    await (now === null ? runAsRoot(connection, ['rm', '-f', path]) : connection.writeFile(path, now, 0o644));
     await restartResolved(connection);
   };
-  const good = await proven(context).catch(async (error: unknown) => {
+  const good = await resolvesConsul(context).catch(async (error: unknown) => {
     await restore();
     throw error;
   });
@@ -266,17 +269,17 @@ export async function checkDnsAnswer(
   context: StepContext,
 ): Promise<StepResult> {
   const { connection, signal } = context;
-  const ask = async (): Promise<{ readonly result: StepResult } | { readonly said: Text }> => {
+  const ask = async (): Promise<{ readonly result: StepResult } | { readonly reason: Text }> => {
     try {
       const { status, answers } = await askDns(connection, { address, port }, name, 'A', signal);
       if (status === 'NOERROR' && answers.length > 0) return { result: 'done' };
       return {
-        said: answers.length === 0 ? msg`${status} without an address` : msg`${status} with addresses`,
+        reason: answers.length === 0 ? msg`${status} without an address` : msg`${status} with addresses`,
       };
     } catch (error) {
       // sshd refuses port forwarding, so DNS cannot be tested.
       if (error instanceof RaftyardError && error.code === 'forwarding-refused') return { result: 'skipped' };
-      return { said: toEnvelope(error).message };
+      return { reason: toEnvelope(error).message };
     }
   };
   const times = { everyMs: PAUSE_MS, withinMs: ANSWER_MS };
@@ -284,7 +287,7 @@ export async function checkDnsAnswer(
   if ('result' in last) return last.result;
   throw new RaftyardError(
     'consul-api',
-    msg`Consul's DNS on ${address}:${port} does not resolve ${name}: ${last.said}`,
+    msg`Consul's DNS on ${address}:${port} does not resolve ${name}: ${last.reason}`,
     {
       host: connection.host.name,
       hint: msg`Check the agent log to see whether the agent could listen on that address. Docker was not changed.`,

@@ -4,9 +4,9 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import { dockerChainsBroken, repairDockerChains } from '../../../host/firewall/index.js';
 import type { StepContext } from '../context.js';
-import { isBack, restartInTurn } from '../gate.js';
+import { isAgentHealthy, rollingRestart } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
-import { inspectOrNull, started } from './containers.js';
+import { assertRunning, inspectOrNull } from './containers.js';
 
 /**
  * Restarts an engine. If a server runs there, first waits until quorum holds without it, and afterwards until it has recovered; also waits
@@ -17,9 +17,9 @@ export async function restartWithAgent(context: StepContext, restart: () => Prom
   const place = context.nodes.get(node);
   const docker = await context.connection.docker();
   const runs = place !== undefined && (await inspectOrNull(docker, place.container))?.State.Running === true;
-  if (!runs || (place.role === 'client' && !(await isBack(context, node)))) return await restart();
-  await restartInTurn(context, node, restart, () =>
-    started(context, docker.getContainer(place.container), place.container),
+  if (!runs || (place.role === 'client' && !(await isAgentHealthy(context, node)))) return await restart();
+  await rollingRestart(context, node, restart, () =>
+    assertRunning(context, docker.getContainer(place.container), place.container),
   );
 }
 

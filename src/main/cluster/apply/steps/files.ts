@@ -8,7 +8,10 @@ import type { Action, StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 
 /** Runs a command as root, and throws if it fails. @throws RaftyardError command-failed */
-export async function must(connection: HostConnection, argv: readonly [string, ...string[]]): Promise<void> {
+export async function runAsRoot(
+  connection: HostConnection,
+  argv: readonly [string, ...string[]],
+): Promise<void> {
   const result = await connection.exec(argv, { root: true });
   if (result.code === 0) return;
   throw new RaftyardError(
@@ -25,7 +28,7 @@ export const CREATE_DIRECTORIES = 'umask 022; exec mkdir -p -- "$@"';
 
 /** Creates the directories that do not exist, with mode 755, and their parents. @throws RaftyardError command-failed */
 export const createDirectories = (connection: HostConnection, ...paths: readonly string[]): Promise<void> =>
-  must(connection, ['sh', '-c', CREATE_DIRECTORIES, 'sh', ...paths]);
+  runAsRoot(connection, ['sh', '-c', CREATE_DIRECTORIES, 'sh', ...paths]);
 
 /** Creates the working directory on the host. @throws RaftyardError command-failed */
 export async function writeDirectory(
@@ -68,6 +71,6 @@ export async function removeFile(
     const content = await connection.readFile(action.path);
     if (content === null || sha256(content) !== action.sha256) return 'skipped';
   }
-  await must(connection, ['rm', '-f', action.path]);
+  await runAsRoot(connection, ['rm', '-f', action.path]);
   return 'done';
 }

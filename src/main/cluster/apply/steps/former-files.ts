@@ -7,7 +7,7 @@ import { traitsOf } from '../../../../shared/plan/step-kinds.js';
 import type { StepAction } from '../../../../shared/plan/types.js';
 import type { FormerFile, StepContext } from '../context.js';
 import { inspectOrNull } from './containers.js';
-import { must } from './files.js';
+import { runAsRoot } from './files.js';
 
 /** Returns the path of the file that a step writes or removes; undefined for other steps. */
 function pathOf(action: StepAction): string | undefined {
@@ -33,7 +33,7 @@ async function noteReloadDue({ connection, nodes, step, topology, cutOff, run }:
 }
 
 /** Saves a file before a step of an agent's restart overwrites or removes it, and a file that the agent is to reload. */
-export async function remember(context: StepContext): Promise<void> {
+export async function backUpFile(context: StepContext): Promise<void> {
   const { step, apply, connection } = context;
   // An agent that starts reads the new services file.
   if (traitsOf(step).changes === 'container') apply.former.delete(servicesKey(context));
@@ -56,16 +56,16 @@ export async function remember(context: StepContext): Promise<void> {
 }
 
 /** Discards the saved files once the agent runs with the new ones. */
-export const forget = ({ step, apply }: StepContext): boolean => apply.former.delete(step.node ?? '');
+export const discardBackups = ({ step, apply }: StepContext): boolean => apply.former.delete(step.node ?? '');
 
 /**
  * Restores the saved files, including the state file.
  * @throws RaftyardError for the first file that cannot be restored
  */
-export async function putBack(context: StepContext, key = context.step.node ?? ''): Promise<void> {
+export async function restoreBackups(context: StepContext, key = context.step.node ?? ''): Promise<void> {
   const { apply, connection } = context;
   for (const [path, was] of apply.former.get(key) ?? [])
-    if (was === null) await must(connection, ['rm', '-f', path]);
+    if (was === null) await runAsRoot(connection, ['rm', '-f', path]);
     else await connection.writeFile(path, was.content, was.mode, { signal: context.cutOff });
   apply.former.delete(key);
 }

@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { registrarImage } from '../../../../shared/features/registrar/image.js';
-import { english, isMessage, msg, suggest, type Text, sizeText } from '../../../../shared/text/index.js';
+import { english, isMessage, msg, sizeText, suggest, type Text } from '../../../../shared/text/index.js';
 import { parseImage, runReference, withoutTag } from '../../../../shared/values/index.js';
 import { dockerProgram } from '../../../host/docker/client.js';
 import { dockerStatus } from '../../../host/docker/errors.js';
@@ -85,7 +85,7 @@ export async function pullImage(action: Action<'image-pull'>, given: StepContext
 const LOADING_MS = 1_800_000;
 
 /** Maximum number of images to inspect for shared layers: a match is usually an earlier version, and recent. */
-const MOST_IMAGES = 100;
+const MAX_IMAGES = 100;
 
 /** Returns the layers of each image on the host, lowest first; none if its engine needs complete archives. */
 async function layersThere(docker: Docker): Promise<string[][]> {
@@ -96,7 +96,7 @@ async function layersThere(docker: Docker): Promise<string[][]> {
   if (containerd) return [];
   const listed = await docker.listImages();
   return await Promise.all(
-    listed.slice(0, MOST_IMAGES).map(async ({ Id }) => {
+    listed.slice(0, MAX_IMAGES).map(async ({ Id }) => {
       const found = await docker
         .getImage(Id)
         .inspect()
@@ -134,15 +134,15 @@ async function sendAndLoad(from: string, to: string, context: StepContext): Prom
   const { connection, signal } = context;
   const program = await dockerProgram((text) => connection.script(text));
   if (program === null) return await loadThroughApi(from, context);
-  let told = 0;
+  let reportedBytes = 0;
   await upload(connection, {
     from,
     to,
     signal,
     onBytes: (sent, size) => {
       // A resumed upload starts slightly behind the last reported progress; never report less than before.
-      told = Math.max(told, sent);
-      context.progress(told / size, msg`${sizeText(told)} of ${sizeText(size)}`);
+      reportedBytes = Math.max(reportedBytes, sent);
+      context.progress(reportedBytes / size, msg`${sizeText(reportedBytes)} of ${sizeText(size)}`);
     },
   });
   const loaded = await connection.exec([program, 'load', '-i', to], {
@@ -155,7 +155,11 @@ async function sendAndLoad(from: string, to: string, context: StepContext): Prom
 }
 
 /** Loads the archive without the layers that the host has, or all of it if the engine refuses. @returns its error, else null */
-async function bring(archive: ArchiveSource, to: string, context: StepContext): Promise<string | null> {
+async function transferImage(
+  archive: ArchiveSource,
+  to: string,
+  context: StepContext,
+): Promise<string | null> {
   const docker = await context.connection.docker();
   const smaller = await archive.without(await layersThere(docker), context.signal);
   if (smaller.left > 0) {
@@ -179,7 +183,7 @@ async function isLoaded(archive: ArchiveSource, { connection }: StepContext): Pr
  * Ensures that the name that containers use refers to the document's image, and tags it if needed. Records the verified digest of a pinned
  * image, since an engine knows digests only of images that it pulled.
  */
-async function settle(
+async function verifyAndTag(
   action: Action<'image-load'>,
   archive: ArchiveSource,
   context: StepContext,
@@ -228,9 +232,9 @@ export async function loadImage(action: Action<'image-load'>, given: StepContext
     await createDirectories(connection, dirname(to));
     // An archive with both images is sent once.
     const loaded = context !== given && (await isLoaded(archive, context));
-    const refusal = loaded ? null : await bring(archive, to, context);
+    const refusal = loaded ? null : await transferImage(archive, to, context);
     if (refusal !== null) throw unavailable(context, reference, refusal);
-    await settle(action, archive, context);
+    await verifyAndTag(action, archive, context);
     await tidy();
     return 'done';
   } catch (error) {

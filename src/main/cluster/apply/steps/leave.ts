@@ -9,12 +9,12 @@ import type { ConsulApi } from '../../../consul/client.js';
 import { runInContainer } from '../../../consul/exec-http.js';
 import { Absent } from '../../../consul/refusals.js';
 import { dockerError } from '../../../host/docker/errors.js';
-import { provenAgent } from '../../sessions/proven-agent.js';
-import { agentApi, inWords, type NodePlace, together } from '../../sessions/servers.js';
+import { agentApi, errorText, joinReasons, type NodeLocation } from '../../sessions/servers.js';
+import { verifiedAgent } from '../../sessions/verified-agent.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
-import { oneServerAtATime, untilFreeToLeave } from '../gate.js';
+import { oneServerAtATime, waitUntilSafeToLeave } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
-import { inspectOrNull, stopped } from './containers.js';
+import { ensureStopped, inspectOrNull } from './containers.js';
 import { forgetLastSeen } from './rejoin.js';
 
 type Leave = Action<'leave'>;
@@ -47,7 +47,7 @@ async function askToLeave(
       () => false,
     );
   if (!answers) return false;
-  await provenAgent(connection, place, secrets, WRITE_TOKEN)
+  await verifiedAgent(connection, place, secrets, WRITE_TOKEN)
     .leave()
     .catch(async (error: unknown) => {
       if (error instanceof Absent) await runInContainer(connection, container, ['consul', 'leave'], signal);
@@ -73,7 +73,7 @@ async function leaveAndStop(
       () => inspectOrNull(docker, id),
       (now) => now?.State.Running !== true,
     );
-  await stopped(container);
+  await ensureStopped(container);
   // Matters only if it becomes a server again after a week or more.
   const mountedAt = imageFamily(was.Config.Image).dataDir;
   if (action.server && was.Mounts.some(({ Destination }) => Destination === mountedAt))
@@ -81,8 +81,8 @@ async function leaveAndStop(
 }
 
 /** A member's status as reported by a server. */
-interface Standing {
-  readonly place: NodePlace;
+interface MemberState {
+  readonly place: NodeLocation;
   /** Its name in the queried pool. */
   readonly name: string;
   /** Undefined if the pool does not list it. */
@@ -97,11 +97,11 @@ async function peersOf(api: ConsulApi): Promise<readonly string[]> {
 }
 
 /** Queries the first server that responds; servers of other datacenters see a server through the WAN pool. */
-async function standingOf(
+async function readMemberState(
   { member, address, datacenter }: Leave,
-  places: readonly NodePlace[],
+  places: readonly NodeLocation[],
   context: StepContext,
-): Promise<Standing> {
+): Promise<MemberState> {
   const problems: Text[] = [];
   for (const place of places)
     try {
@@ -116,45 +116,49 @@ async function standingOf(
       const peer = peers.find((one) => sameAddress(addressOf(one), address));
       return { place, name, status: found?.status, peer };
     } catch (error) {
-      problems.push(msg`${place.name}: ${inWords(error)}`);
+      problems.push(msg`${place.name}: ${errorText(error)}`);
     }
-  throw new RaftyardError('consul-api', together(problems));
+  throw new RaftyardError('consul-api', joinReasons(problems));
 }
 
 /** Returns why the agent is still a member; null if it is not. */
-function lacking({ status, peer }: Standing, member: string): Text | null {
+function whyStillMember({ status, peer }: MemberState, member: string): Text | null {
   if (status !== undefined && status !== 'left') return msg`${member} is ${status} in the gossip pool`;
   return peer === undefined ? null : msg`Raft still lists ${member}`;
 }
 
 /** Force-leaves a member that did not leave by itself. */
-async function force({ place, name, status, peer }: Standing, context: StepContext): Promise<void> {
-  const api = provenAgent(await context.connectionOf(place.host), place, context.secrets, WRITE_TOKEN);
+async function force({ place, name, status, peer }: MemberState, context: StepContext): Promise<void> {
+  const api = verifiedAgent(await context.connectionOf(place.host), place, context.secrets, WRITE_TOKEN);
   if (status !== undefined && status !== 'left') await api.forceLeave(name);
   else if (peer !== undefined) await api.removePeer(peer);
 }
 
-async function untilOut(action: Leave, places: readonly NodePlace[], context: StepContext): Promise<void> {
+async function waitUntilLeft(
+  action: Leave,
+  places: readonly NodeLocation[],
+  context: StepContext,
+): Promise<void> {
   const { member, container } = action;
   // A stopped agent may still be listed as alive for a few seconds.
   let next = container === undefined ? 0 : performance.now() + AGAIN_MS;
-  const look = async (): Promise<Text | null> => {
-    const standing = await standingOf(action, places, context);
+  const poll = async (): Promise<Text | null> => {
+    const standing = await readMemberState(action, places, context);
     if (container === undefined && standing.status === 'alive')
       throw new RaftyardError('conflict', msg`${member} had failed but is alive again`, {
         host: context.connection.host.name,
         hint: msg`Plan again.`,
       });
-    const reason = lacking(standing, member);
+    const reason = whyStillMember(standing, member);
     if (reason === null || performance.now() < next) return reason;
     next = performance.now() + AGAIN_MS;
     await force(standing, context);
     return reason;
   };
   const reason = await pollInStep(context, { everyMs: PAUSE_MS, withinMs: OUT_MS }, async () => {
-    const found = await look().catch((error: unknown) => {
+    const found = await poll().catch((error: unknown) => {
       if (error instanceof RaftyardError && error.code === 'conflict') throw error;
-      return inWords(error);
+      return errorText(error);
     });
     if (found !== null) context.progress(undefined, msg`waiting: ${found}`);
     return found;
@@ -178,18 +182,18 @@ export async function makeLeave(action: Leave, context: StepContext): Promise<St
       role === 'server' && !context.apply.away.has(host) && !sameAddress(address, action.address),
   );
   const { datacenter } = action;
-  const former = (action.peers ?? []).map((peer): NodePlace => ({ ...peer, datacenter, role: 'server' }));
+  const former = (action.peers ?? []).map((peer): NodeLocation => ({ ...peer, datacenter, role: 'server' }));
   // Query former servers first: a new server that has not joined yet has no cluster state.
   const remaining = [...former, ...servers.filter((place) => place.datacenter === datacenter)];
   const work = async (): Promise<StepResult> => {
     // A datacenter that the document no longer has needs no quorum.
-    if (action.server && remaining.length > 0) await untilFreeToLeave(context, action, remaining);
+    if (action.server && remaining.length > 0) await waitUntilSafeToLeave(context, action, remaining);
     const { container } = action;
     if (container !== undefined)
       await leaveAndStop(action, container, context).catch((error: unknown) => {
         throw dockerError(context.connection.host.name, msg`cannot stop ${container.name}`, error);
       });
-    await untilOut(action, remaining.length > 0 ? remaining : servers, context);
+    await waitUntilLeft(action, remaining.length > 0 ? remaining : servers, context);
     return 'done';
   };
   return action.server ? await oneServerAtATime(context, action.datacenter, work) : await work();

@@ -2,7 +2,7 @@
 
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
-import { agentApi, inWords } from '../../sessions/servers.js';
+import { agentApi, errorText } from '../../sessions/servers.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 
@@ -28,7 +28,7 @@ export async function waitForMembers(action: Action<'members'>, context: StepCon
     return missing.length === 0 ? null : msg`not alive in the LAN gossip pool: ${missing}`;
   };
   const reason = await pollInStep(context, { everyMs: PAUSE_MS, withinMs: DEADLINE_MS }, async () => {
-    const found = await lacking().catch(inWords);
+    const found = await lacking().catch(errorText);
     if (found !== null) context.progress(undefined, msg`waiting: ${found}`);
     return found;
   });

@@ -97,7 +97,7 @@ async function repeat(context: StepContext, attempt: () => Promise<boolean>): Pr
 }
 
 /** Waits until a peer's agent listens: one that has just started may still be restoring its data or waiting for its certificate. */
-async function untilStarted(context: StepContext, host: string, address: string): Promise<void> {
+async function waitUntilListening(context: StepContext, host: string, address: string): Promise<void> {
   const node = [...context.nodes.values()].find((place) => place.host === host);
   const peer = await context.connectionOf(host).catch(() => null);
   if (node === undefined || peer === null) return;
@@ -149,7 +149,7 @@ export async function checkNetwork(
     const closed = await Promise.all(
       probes.map(async ({ port, open }) => {
         if (await open()) return [];
-        started ??= untilStarted(context, host, address);
+        started ??= waitUntilListening(context, host, address);
         await started;
         return (await repeat(context, open)) ? [] : [`${here} → ${host} (${address}) ${port}`];
       }),

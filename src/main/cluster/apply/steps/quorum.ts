@@ -4,9 +4,9 @@ import { addressOf } from '../../../../shared/values/index.js';
 import { causesOf } from '../../sessions/last-log-lines.js';
 import {
   agreedLeader,
-  type NodePlace,
+  joinReasons,
+  type NodeLocation,
   type ServerView,
-  together,
   viewOf,
   voterAddresses,
 } from '../../sessions/servers.js';
@@ -42,7 +42,7 @@ function describe({ node: { name }, problem, leader }: ServerView): Text {
 }
 
 /** Returns the missing voters and members once a leader is agreed; empty if there are none. */
-async function lacking(
+async function missingPeers(
   views: readonly ServerView[],
   leader: string,
   action: Action<'quorum'>,
@@ -75,13 +75,13 @@ interface Missing {
  * @throws RaftyardError quorum-not-reached with the last state of each server
  */
 export async function waitForQuorum(action: Action<'quorum'>, context: StepContext): Promise<StepResult> {
-  const servers = action.servers.flatMap((name): NodePlace[] => {
+  const servers = action.servers.flatMap((name): NodeLocation[] => {
     const place = context.nodes.get(name);
     return place === undefined ? [] : [place];
   });
   const { away } = context.apply;
   const gone = servers.some(({ host }) => away.has(host));
-  const view = async (node: NodePlace): Promise<ServerView> => {
+  const view = async (node: NodeLocation): Promise<ServerView> => {
     const problem = away.get(node.host);
     return problem === undefined ? await viewOf(node, context.connectionOf) : { node, leader: '', problem };
   };
@@ -105,7 +105,7 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
       .filter(({ node, leader }) => leader === '' && !away.has(node.host))
       .map(({ node, problem }) => ({ node, answers: problem === undefined }));
     const causes = (await causesOf(asked, context.connectionOf)).filter((cause) => cause !== undefined);
-    const why = together([...causes.map(({ message }) => message), ...reason]);
+    const why = joinReasons([...causes.map(({ message }) => message), ...reason]);
     return new RaftyardError('quorum-not-reached', msg`no quorum in ${action.datacenter}: ${why}`, {
       host: context.connection.host.name,
       hint:
@@ -114,7 +114,7 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
       retryable: true,
     });
   };
-  const look = async (): Promise<Missing | null> => {
+  const poll = async (): Promise<Missing | null> => {
     const views = await Promise.all(servers.map(view));
     const leader = agreedLeader(views);
     let reason = views.map(describe);
@@ -123,13 +123,15 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
       const name = servers.find((node) => node.address === addressOf(leader))?.name ?? leader;
       if (!context.apply.quorum.has(action.datacenter))
         context.apply.quorum.set(action.datacenter, { at, leader: name });
-      reason = await lacking(views, leader, action).catch((error: unknown) => [toEnvelope(error).message]);
+      reason = await missingPeers(views, leader, action).catch((error: unknown) => [
+        toEnvelope(error).message,
+      ]);
       if (reason.length === 0) return null;
     }
     const agreed = views.filter((view) => view.leader !== '').length;
     context.progress(
       undefined,
-      leader === '' ? msg`${agreed} of ${servers.length} servers see a leader` : together(reason),
+      leader === '' ? msg`${agreed} of ${servers.length} servers see a leader` : joinReasons(reason),
     );
     const passed = performance.now() - began;
     const others = views.filter(({ node }) => !away.has(node.host));
@@ -140,7 +142,7 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
     if (hopeless) throw await noQuorum({ reason, views });
     return { reason, views };
   };
-  const missing = await pollInStep(context, { everyMs: PAUSE_MS, withinMs: DEADLINE_MS }, look);
+  const missing = await pollInStep(context, { everyMs: PAUSE_MS, withinMs: DEADLINE_MS }, poll);
   if (missing === null) return 'done';
   throw await noQuorum(missing);
 }

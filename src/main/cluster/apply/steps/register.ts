@@ -5,11 +5,11 @@ import { msg } from '../../../../shared/text/index.js';
 import type { ConsulApi, OtherDatacenter } from '../../../consul/client.js';
 import type { HostConnection } from '../../../host/types.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
-import { provenAgent } from '../../sessions/proven-agent.js';
-import type { NodePlace } from '../../sessions/servers.js';
+import type { NodeLocation } from '../../sessions/servers.js';
+import { verifiedAgent } from '../../sessions/verified-agent.js';
 import { type Action, agentWith, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
-import { persistently } from './acl.js';
+import { retryUntilReady } from './acl.js';
 
 /** The leader compares members and catalog once a minute. */
 const REGISTERED_WITHIN_MS = 150_000;
@@ -20,7 +20,7 @@ const PAUSE_MS = 500;
  * not register. Source: https://developer.hashicorp.com/consul/docs/manage/disaster-recovery/federation
  * @param ids of the running agents, by name
  */
-export async function freeNames(
+export async function releaseNodeNames(
   api: ConsulApi,
   ids: ReadonlyMap<string, string>,
   place?: OtherDatacenter,
@@ -37,18 +37,18 @@ export async function freeNames(
  */
 export async function syncNow(
   connection: HostConnection,
-  node: NodePlace,
+  node: NodeLocation,
   secrets: ClusterSecrets | undefined | null,
   signal: AbortSignal,
 ): Promise<void> {
   const name = agentToken(node.name);
   const token = secrets?.token(name) ?? null;
   if (secrets == null || token === null || !(await secrets.heldBy(connection))) return;
-  const api = provenAgent(connection, node, secrets, name);
-  await persistently({ connection, signal }, () => api.setAgentToken('agent', token));
+  const api = verifiedAgent(connection, node, secrets, name);
+  await retryUntilReady({ connection, signal }, () => api.setAgentToken('agent', token));
   // Not cancellable: the agent must not be left without its token.
   await api.setAgentToken('agent', '').catch(() => undefined);
-  await persistently({ connection, signal: new AbortController().signal }, () =>
+  await retryUntilReady({ connection, signal: new AbortController().signal }, () =>
     api.setAgentToken('agent', token),
   );
 }
@@ -60,7 +60,7 @@ export async function registerNodes(
 ): Promise<StepResult> {
   const api = agentWith(context, WRITE_TOKEN);
   const ids = new Map(action.nodes.map(({ name, id }) => [name, id]));
-  await persistently(context, () => freeNames(api, ids));
+  await retryUntilReady(context, () => releaseNodeNames(api, ids));
   // An unreachable agent syncs by itself later.
   await Promise.allSettled(
     [...context.nodes.values()]

@@ -55,7 +55,7 @@ export async function forgetLastSeen(
 }
 
 /** Lets a server start that was off for too long. @throws errors of {@link forgetLastSeen} */
-export async function letRejoin(action: Action<'rejoin'>, context: StepContext): Promise<StepResult> {
+export async function allowRejoin(action: Action<'rejoin'>, context: StepContext): Promise<StepResult> {
   await forgetLastSeen(context, action.name, action.data);
   if (action.restart && 'container' in action.data) {
     const docker = await context.connection.docker();

@@ -1,24 +1,31 @@
 /** Replaces a container: the old one is removed only after the new agent has recovered. */
 
 import type Docker from 'dockerode';
-import { asideName, CLUSTER_LABEL, NODE_LABEL } from '../../../../shared/desired/labels.js';
+import { backupContainerName, CLUSTER_LABEL, NODE_LABEL } from '../../../../shared/desired/labels.js';
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { english, msg, type Text } from '../../../../shared/text/index.js';
 import { dockerError, dockerStatus } from '../../../host/docker/errors.js';
 import { pollUntil } from '../../../lib/wait.js';
 import type { Action, StepContext } from '../context.js';
-import { inTurn, isBack, noteServices, proveBack, proveWhole, spare } from '../gate.js';
+import {
+  isAgentHealthy,
+  prepareToStop,
+  recordServices,
+  waitForAgentHealthy,
+  waitForServersHealthy,
+  withRollingGate,
+} from '../gate.js';
 import type { StepResult } from '../scheduler.js';
 import {
+  assertRunning,
   createAndStart,
+  ensureStopped,
+  ignoreNotModified,
   inspectOrNull,
-  started,
-  stopped,
   UnexplainedExit,
-  unlessAlready,
 } from './containers.js';
-import { forget, putBack } from './former-files.js';
+import { discardBackups, restoreBackups } from './former-files.js';
 
 /** Returns a container's name without Docker's leading slash. */
 const nameOf = (container: Docker.ContainerInspectInfo): string => container.Name.replace(/^\//, '');
@@ -30,18 +37,18 @@ const NEVER = { RestartPolicy: { Name: 'no' } };
  * Returns the container that an earlier recreation renamed, if its successor never recovered: it has the last healthy data. Returns null if
  * there is none; removes it if its successor has recovered.
  */
-async function keptAside(
+async function backupContainer(
   context: StepContext,
   docker: Docker,
   { container: desired, oldId }: Action<'container-replace'>,
 ): Promise<Docker.ContainerInspectInfo | null> {
-  const left = await inspectOrNull(docker, asideName(desired.name));
+  const left = await inspectOrNull(docker, backupContainerName(desired.name));
   if (left === null || left.Id === oldId) return null;
   const labels = left.Config.Labels ?? {};
   if ([CLUSTER_LABEL, NODE_LABEL].some((name) => labels[name] !== desired.labels[name])) return null;
-  if (!(await isBack(context, context.step.node ?? ''))) return left;
+  if (!(await isAgentHealthy(context, context.step.node ?? ''))) return left;
   const container = docker.getContainer(left.Id);
-  await stopped(container);
+  await ensureStopped(container);
   await container.remove({ v: true });
   return null;
 }
@@ -55,24 +62,26 @@ export async function replaceContainer(
   context: StepContext,
 ): Promise<StepResult> {
   const replace = (): Promise<StepResult> => replaceNow(action, context);
-  return action.live ? await inTurn(context, context.step.node ?? '', replace) : await replace();
+  return action.live ? await withRollingGate(context, context.step.node ?? '', replace) : await replace();
 }
 
 async function replaceNow(action: Action<'container-replace'>, context: StepContext): Promise<StepResult> {
   const { container: desired, oldId, version, live } = action;
   const node = context.step.node ?? '';
-  const aside = asideName(desired.name);
+  const aside = backupContainerName(desired.name);
   try {
     const docker = await context.connection.docker();
     const old = docker.getContainer(oldId);
     const was = await old.inspect();
     const before = nameOf(was);
-    const kept = await keptAside(context, docker, action);
-    const servicesBack = live ? await noteServices(context, node) : undefined;
-    const spared = live ? await spare(context, node).catch((error) => asBefore(context, error)) : undefined;
+    const kept = await backupContainer(context, docker, action);
+    const servicesBack = live ? await recordServices(context, node) : undefined;
+    const beforeStop = live
+      ? await prepareToStop(context, node).catch((error) => restoreOldFiles(context, error))
+      : undefined;
     try {
       await old.update(NEVER);
-      await stopped(old);
+      await ensureStopped(old);
       if (kept !== null) await old.remove({ v: false });
       // An interrupted run may have renamed it already.
       else if (before !== aside) await old.rename({ name: aside });
@@ -82,26 +91,26 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
         desired.name,
         error,
         await undo(async () => {
-          await runAsBefore(context, { old, was, desired });
+          await restartOldContainer(context, { old, was, desired });
           return { what: msg`it is still running` };
         }),
       );
     }
     const last = kept === null ? { old, was } : { old: docker.getContainer(kept.Id), was: kept };
     const successor = docker.getContainer(desired.name);
-    const up = (): Promise<void> => started(context, successor, desired.name);
+    const up = (): Promise<void> => assertRunning(context, successor, desired.name);
     try {
       await createAndStart(context, desired);
-      if (spared !== undefined) await proveBack(context, node, { ...spared, version }, up);
+      if (beforeStop !== undefined) await waitForAgentHealthy(context, node, { ...beforeStop, version }, up);
     } catch (error) {
       const kind = { ...last, tried: kept === null ? [] : [was], desired };
-      throw failed(context, desired.name, error, await undo(() => keepOrTakeBack(context, kind)));
+      throw failed(context, desired.name, error, await undo(() => keepOrRollBack(context, kind)));
     }
     // A container left by an earlier recreation, with an unverified successor, is removed by a separate step at the end.
     if (kept === null || live) await last.old.remove({ v: false });
-    forget(context);
+    discardBackups(context);
     context.apply.clients?.delete(node);
-    if (live) await proveWhole(context, node);
+    if (live) await waitForServersHealthy(context, node);
     // Do not fail the run because of a check with a long interval, or one that this change makes fail.
     const late = await servicesBack?.();
     if (late != null) context.output(`${english(late)}\n`);
@@ -156,8 +165,8 @@ function failed(context: StepContext, name: string, error: unknown, end: Outcome
 }
 
 /** Restores the old files for the old container, which is still running. @throws the error that prevented the stop */
-async function asBefore(context: StepContext, error: unknown): Promise<never> {
-  await putBack(context).catch(() => undefined);
+async function restoreOldFiles(context: StepContext, error: unknown): Promise<never> {
+  await restoreBackups(context).catch(() => undefined);
   throw error;
 }
 
@@ -190,7 +199,7 @@ interface Failed {
 }
 
 /** Restarts the old container, unless its successor runs (returns null) or may have changed the data. */
-async function keepOrTakeBack(
+async function keepOrRollBack(
   context: StepContext,
   { old, was, tried, desired }: Failed,
 ): Promise<Outcome | null> {
@@ -201,7 +210,7 @@ async function keepOrTakeBack(
   const others = [...tried, ...(now === null ? [] : [now])];
   if (others.some(({ State, Image }) => State.StartedAt > NEVER_STARTED && Image !== was.Image))
     return {
-      what: msg`it was not rolled back because the newer Consul may have changed the data; the old container is kept as ${asideName(desired.name)}`,
+      what: msg`it was not rolled back because the newer Consul may have changed the data; the old container is kept as ${backupContainerName(desired.name)}`,
       hint: msg`Fix the problem shown in its log, then apply again. An older Consul may silently ignore this data: to downgrade, restore a snapshot.`,
     };
   await docker
@@ -210,7 +219,7 @@ async function keepOrTakeBack(
     .catch((error: unknown) => {
       if (dockerStatus(error) !== 404) throw error;
     });
-  const kept = await runAsBefore(context, { old, was, desired });
+  const kept = await restartOldContainer(context, { old, was, desired });
   return {
     rolledBack: true,
     what: kept
@@ -224,20 +233,20 @@ async function keepOrTakeBack(
  * @returns whether its files could be restored
  * @throws Docker's error; RaftyardError docker-failed if it does not run
  */
-async function runAsBefore(
+async function restartOldContainer(
   context: StepContext,
   { old, was, desired }: Pick<Failed, 'old' | 'was' | 'desired'>,
 ): Promise<boolean> {
   const before = nameOf(was);
-  const name = before === asideName(desired.name) ? desired.name : before;
+  const name = before === backupContainerName(desired.name) ? desired.name : before;
   if (nameOf(await old.inspect()) !== name) await old.rename({ name });
   await old.update({ RestartPolicy: policyOf(was, desired) });
-  const kept = await putBack(context).then(
+  const kept = await restoreBackups(context).then(
     () => true,
     () => false,
   );
-  await old.start().catch(unlessAlready);
-  await started(context, old, name);
+  await old.start().catch(ignoreNotModified);
+  await assertRunning(context, old, name);
   return kept;
 }
 

@@ -7,11 +7,11 @@ import { type Message, msg } from '../../../../shared/text/index.js';
 import type { KeyringPool } from '../../../consul/client.js';
 import { dockerStatus } from '../../../host/docker/errors.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
-import { provenAgent } from '../../sessions/proven-agent.js';
+import { verifiedAgent } from '../../sessions/verified-agent.js';
 import { type Action, agentWith, pollInStep, type StepContext, stopIfCancelled } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { reloadCertificate } from './certificates.js';
-import { must } from './files.js';
+import { runAsRoot } from './files.js';
 import { reloadOrRestore } from './services-file.js';
 
 const EVERYWHERE_MS = 30_000;
@@ -62,9 +62,9 @@ export async function writeSecretFile(
   const { connection, cutOff } = context;
   const content = secretsOf(context).render(action.template);
   // Create the protected directory before anything is written into it.
-  await must(connection, ['install', '-d', '-m', '700', action.root]);
+  await runAsRoot(connection, ['install', '-d', '-m', '700', action.root]);
   const directory = dirname(action.path);
-  if (directory !== action.root) await must(connection, ['install', '-d', '-m', '755', directory]);
+  if (directory !== action.root) await runAsRoot(connection, ['install', '-d', '-m', '755', directory]);
   const noted = await noteRestartDue(action, context);
   await connection.writeFile(action.path, content, action.mode, { signal: cutOff });
   const written = await connection.readFile(action.path);
@@ -107,16 +107,16 @@ async function noteRestartDue(action: Action<'secret-file'>, context: StepContex
 }
 
 /** Returns whether a gossip pool has the expected keys. */
-type Wanted = (pool: KeyringPool) => boolean;
+type PoolCheck = (pool: KeyringPool) => boolean;
 
 /** Polls the keyrings until every pool is as wanted. @returns the pools that are not after {@link EVERYWHERE_MS}; else null */
-async function latePools(
+async function waitForPools(
   context: StepContext,
-  look: () => Promise<readonly KeyringPool[]>,
-  wanted: Wanted,
+  readPools: () => Promise<readonly KeyringPool[]>,
+  wanted: PoolCheck,
 ): Promise<readonly Message[] | null> {
   return await pollInStep(context, { everyMs: PAUSE_MS, withinMs: EVERYWHERE_MS }, async () => {
-    const late = (await retrying(context, look)).filter((pool) => !wanted(pool));
+    const late = (await retrying(context, readPools)).filter((pool) => !wanted(pool));
     if (late.length === 0) return null;
     const lan = new Set(late.flatMap(({ wan, datacenter }) => (wan ? [] : [datacenter])));
     const pools = [...lan].map((datacenter) => msg`LAN pool of ${datacenter}`);
@@ -157,7 +157,7 @@ export async function changeKeyring(action: Action<'keyring'>, context: StepCont
     }
     await retrying(context, () => api.changeKeyring(action.op, key));
     if (action.op !== 'install') return 'done';
-    const late = await latePools(
+    const late = await waitForPools(
       context,
       () => api.keyring(),
       ({ keys, nodes: all, wan }) => (keys[key] ?? 0) >= all && (!wan || all >= wanSize(context)),
@@ -202,17 +202,17 @@ export async function promoteSecret(
   const servers = [...context.nodes.values()].filter(
     ({ role, datacenter }) => role === 'server' && (primary === undefined || datacenter === primary),
   );
-  const look = async (): Promise<KeyringPool[]> => {
+  const readPools = async (): Promise<KeyringPool[]> => {
     const pools = await Promise.all(
       servers.map(async (place) =>
-        provenAgent(await context.connectionOf(place.host), place, secrets, MANAGEMENT_TOKEN).keyring(),
+        verifiedAgent(await context.connectionOf(place.host), place, secrets, MANAGEMENT_TOKEN).keyring(),
       ),
     );
     return pools.flat();
   };
-  const taken: Wanted = ({ keys, primary = keys, nodes }) =>
+  const taken: PoolCheck = ({ keys, primary = keys, nodes }) =>
     (primary[next] ?? 0) >= nodes && keys[old] === undefined;
-  const late = await withoutKeys(context, latePools(context, look, taken));
+  const late = await withoutKeys(context, waitForPools(context, readPools, taken));
   if (late !== null)
     throw new RaftyardError('consul-api', msg`not every agent uses the new key yet: ${late}`, {
       host: context.connection.host.name,

@@ -7,9 +7,9 @@ import { Absent, TooManyConnections } from '../../../consul/refusals.js';
 import { sha256 } from '../../sha256.js';
 import { readState, writeState } from '../../state-file.js';
 import { agentOf, pollInStep, type StepContext } from '../context.js';
-import { hangUp } from './certificates.js';
-import { must } from './files.js';
-import { putBack, servicesKey } from './former-files.js';
+import { sendSighup } from './certificates.js';
+import { runAsRoot } from './files.js';
+import { restoreBackups, servicesKey } from './former-files.js';
 
 const ACCEPTS_AGAIN = { everyMs: 500, withinMs: 15_000 };
 
@@ -33,7 +33,7 @@ const isAtLimit = (context: StepContext): Promise<boolean> =>
 async function reloadDespiteLimit(context: StepContext, reload: () => Promise<void>): Promise<void> {
   await reload().catch(async (error: unknown) => {
     if (!(await isAtLimit(context))) throw error;
-    await hangUp(context);
+    await sendSighup(context);
     await pollInStep(
       context,
       ACCEPTS_AGAIN,
@@ -42,7 +42,7 @@ async function reloadDespiteLimit(context: StepContext, reload: () => Promise<vo
     );
     await reload();
   });
-  await must(context.connection, ['rm', '-f', reloadDuePath(context.topology.workdir)]);
+  await runAsRoot(context.connection, ['rm', '-f', reloadDuePath(context.topology.workdir)]);
 }
 
 /** Reloads an agent; if that fails, restores the files that this run replaced. @throws RaftyardError of the reload */
@@ -60,7 +60,7 @@ export async function reloadOrRestore(context: StepContext, reload: () => Promis
       error.code === 'consul-api' &&
       !(error instanceof Absent || error instanceof TooManyConnections);
     if (files === undefined || !rejected) throw error;
-    await putBack(context, key);
+    await restoreBackups(context, key);
     // Otherwise the next plan would take the restored file for a manual edit.
     const record = statePath(topology.workdir);
     const state = await readState(connection, record);

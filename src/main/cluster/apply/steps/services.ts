@@ -1,9 +1,9 @@
 /** Verifies a node's services in the catalog. */
 
-import { servicesAmiss } from '../../../../shared/desired/index.js';
+import { mismatchedServices } from '../../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
-import { together } from '../../sessions/servers.js';
+import { joinReasons } from '../../sessions/servers.js';
 import { type Action, agentOf, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 
@@ -17,9 +17,9 @@ export async function waitForServices(action: Action<'services'>, context: StepC
   const api = agentOf(context);
   const lacking = async (): Promise<Text | null> => {
     const registered = await api.registeredServices(node);
-    const { missing, left } = servicesAmiss(action.registered, action.gone, registered);
+    const { missing, left } = mismatchedServices(action.registered, action.gone, registered);
     if (missing.length + left.length === 0) return null;
-    return together([
+    return joinReasons([
       ...(missing.length === 0 ? [] : [msg`not registered as defined in the document: ${missing}`]),
       ...(left.length === 0 ? [] : [msg`still registered: ${left}`]),
     ]);

@@ -6,11 +6,11 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { dockerError } from '../../../host/docker/errors.js';
 import { tarOf } from '../../../host/docker/tar.js';
-import { provenAgent } from '../../sessions/proven-agent.js';
-import { agentApi, inWords } from '../../sessions/servers.js';
+import { agentApi, errorText } from '../../sessions/servers.js';
+import { verifiedAgent } from '../../sessions/verified-agent.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
-import { stopped, unlessAlready } from './containers.js';
+import { ensureStopped, ignoreNotModified } from './containers.js';
 import { directoryOf } from './rejoin.js';
 
 /** The server waits `leave_drain_time` (5 s) before it exits. */
@@ -41,7 +41,7 @@ export async function renameServer(
 ): Promise<StepResult> {
   const { container: old, from, to, path, join } = action;
   const { connection, secrets } = context;
-  const check = (): Promise<Text | null> => notRenamed(action, context).catch(inWords);
+  const check = (): Promise<Text | null> => notRenamed(action, context).catch(errorText);
   if ((await check()) === null) return 'skipped';
   try {
     const container = (await connection.docker()).getContainer(old.id);
@@ -52,7 +52,7 @@ export async function renameServer(
     await container.putArchive(archive, { path: posix.dirname(path) });
     const place = { name: from, role: 'server', container: old.name } as const;
     // The connection may end with the agent; the next check shows whether it has left.
-    const refusal = await provenAgent(connection, place, secrets, WRITE_TOKEN).leave().catch(inWords);
+    const refusal = await verifiedAgent(connection, place, secrets, WRITE_TOKEN).leave().catch(errorText);
     const exited = await pollInStep(
       context,
       EXIT,
@@ -70,7 +70,7 @@ export async function renameServer(
         { host: connection.host.name, hint: msg`Check its log, and apply again.`, retryable: true },
       );
     }
-    if (!(await container.inspect()).State.Running) await container.start().catch(unlessAlready);
+    if (!(await container.inspect()).State.Running) await container.start().catch(ignoreNotModified);
   } catch (error) {
     throw dockerError(connection.host.name, msg`cannot restart ${old.name}`, error);
   }
@@ -101,11 +101,11 @@ export async function copyData(
     const from = await directoryOf(connection, old.name, { container: old.id, mountedAt });
     const to = await directoryOf(connection, old.name, { volume });
     if (from === to) return 'skipped';
-    await stopped(container);
+    await ensureStopped(container);
     // Not cancellable: one of the two containers must run in the end.
     const { code, stderr } = await connection.script(COPY, [from, to], { root: true, timeoutMs: COPY_MS });
     if (code === 0) return 'done';
-    await container.start().catch(unlessAlready);
+    await container.start().catch(ignoreNotModified);
     throw new RaftyardError(
       'command-failed',
       msg`cannot copy the data of ${old.name}: ${stderr.trim().slice(0, 200)}`,

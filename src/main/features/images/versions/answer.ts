@@ -17,7 +17,7 @@ export interface RegistryAnswer {
 export type Ask = (url: URL, headers: Readonly<Record<string, string>>) => Promise<RegistryAnswer>;
 
 /** Maximum response size; 10,000 tags of the longest names fit. */
-export const MOST_BYTES = 2 * 1024 * 1024;
+export const MAX_BYTES = 2 * 1024 * 1024;
 
 /** Returns a retryable error: another transport may succeed. */
 export const noAnswer = (url: URL, reason: Text, cause?: unknown): RaftyardError =>

@@ -5,23 +5,23 @@ import { english, msg } from '../../../../shared/text/index.js';
 import type { Host, Topology } from '../../../../shared/topology/types.js';
 import { pullReference, repositoryOf } from '../../../../shared/values/index.js';
 import { registryFor } from '../../../cluster/secrets/registry-login.js';
-import { askAnyHost } from '../../../cluster/sessions/any-host.js';
-import { together } from '../../../cluster/sessions/servers.js';
+import { queryAnyHost } from '../../../cluster/sessions/any-host.js';
+import { joinReasons } from '../../../cluster/sessions/servers.js';
 import type { UseCaseContext } from '../../../cluster/types.js';
 import type { Ask } from './answer.js';
 import { listVersions } from './list.js';
-import { fromHere, throughHost } from './ways.js';
+import { fromHere, throughHost } from './transports.js';
 
 export interface RegistryVersions {
   /** `docker.io`, `registry.example:5000`. */
   readonly registry: string;
-  /** Tags that are full versions, newest first, at most {@link MOST_VERSIONS}. */
+  /** Tags that are full versions, newest first, at most {@link MAX_VERSIONS}. */
   readonly versions: readonly string[];
   /** Host that sent the request; null: this computer. */
   readonly host: string | null;
 }
 
-export const MOST_VERSIONS = 100;
+export const MAX_VERSIONS = 100;
 
 export interface VersionOptions {
   /**
@@ -51,28 +51,28 @@ export async function imageVersions(
       throw error;
     }
   };
-  const told = (versions: readonly string[], host: string | null): RegistryVersions => {
+  const toResult = (versions: readonly string[], host: string | null): RegistryVersions => {
     if (versions.length === 0)
       throw new RaftyardError(
         'image-unavailable',
         msg`none of the tags of ${place.repository} at ${place.registry} is a full version`,
       );
-    return { registry: place.registry, versions: versions.slice(0, MOST_VERSIONS), host };
+    return { registry: place.registry, versions: versions.slice(0, MAX_VERSIONS), host };
   };
   let here: RaftyardError;
   try {
-    return told(await asked(fromHere(context.signal), null), null);
+    return toResult(await asked(fromHere(context.signal), null), null);
   } catch (error) {
     if (!thorough || !(error instanceof RaftyardError) || !error.retryable) throw error;
     here = error;
   }
-  const answer = await askAnyHost(topology, context, (connection) =>
+  const answer = await queryAnyHost(topology, context, (connection) =>
     asked(throughHost(connection, context.signal), connection.host),
   );
-  if ('found' in answer) return told(answer.found, answer.host);
+  if ('found' in answer) return toResult(answer.found, answer.host);
   throw new RaftyardError(
     'image-unavailable',
-    msg`cannot list the tags from this computer or any host: ${together([here.text, ...answer.said])}`,
+    msg`cannot list the tags from this computer or any host: ${joinReasons([here.text, ...answer.reasons])}`,
     { retryable: true },
   );
 }

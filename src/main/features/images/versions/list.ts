@@ -41,8 +41,8 @@ export interface TagLogin {
 }
 
 /** Enough for a repository with 5,000 tags in pages of a hundred. */
-const MOST_PAGES = 50;
-const MOST_TAGS = 20_000;
+const MAX_PAGES = 50;
+const MAX_TAGS = 20_000;
 const WHAT_TOKENS_ARE = /^[\w.~+/=-]{1,16384}$/;
 /** Some registries return 404 for repositories that require a login. */
 const CLOSED = new Set([401, 403, 404]);
@@ -174,7 +174,7 @@ export async function listVersions(
     // Some registries return null if there are no tags.
     if (tags !== null && !Array.isArray(tags)) throw noAnswer(at, msg`the response is not from a registry`);
     count += tags?.length ?? 0;
-    if (count > MOST_TAGS || pages > MOST_PAGES) throw refusedBy(first, msg`the list of tags is too long`);
+    if (count > MAX_TAGS || pages > MAX_PAGES) throw refusedBy(first, msg`the list of tags is too long`);
     found.push(...fullVersions(tags ?? []));
     const next = nextPage(at, page);
     if (next === undefined) return fullVersions(found);

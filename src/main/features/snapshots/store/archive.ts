@@ -20,9 +20,9 @@ const META = 'meta.json';
 const STATE = 'state.bin';
 const SUMS = 'SHA256SUMS';
 /** Everything but the state is kilobytes. */
-const MOST_SMALL = 1 << 20;
+const MAX_SMALL = 1 << 20;
 /** Real state compresses about 10:1; only a gzip bomb exceeds both limits. */
-const MOST_UNPACKED = { times: 200, bytes: 64 << 20 };
+const MAX_UNPACKED = { times: 200, bytes: 64 << 20 };
 
 const metaSchema = z.object({
   Index: z.number().int().nonnegative(),
@@ -53,13 +53,13 @@ async function entriesOf(
 ): Promise<ReadonlyMap<string, Entry>> {
   const found = new Map<string, Entry>();
   const files = extract();
-  const most = Math.max(MOST_UNPACKED.bytes, (await stat(path)).size * MOST_UNPACKED.times);
+  const most = Math.max(MAX_UNPACKED.bytes, (await stat(path)).size * MAX_UNPACKED.times);
   const bounded = async function* (unpacked: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     let size = 0;
     for await (const chunk of unpacked) {
       stopIfAborted({ signal });
       size += chunk.length;
-      if (size > most) throw new Damaged(msg`it unpacks to more than ${MOST_UNPACKED.times} times its size`);
+      if (size > most) throw new Damaged(msg`it unpacks to more than ${MAX_UNPACKED.times} times its size`);
       yield chunk;
     }
   };
@@ -77,7 +77,7 @@ async function entriesOf(
       hash.update(chunk);
       size += chunk.length;
       if (name === STATE) counter.add(chunk);
-      else if (size > MOST_SMALL) throw new Damaged(msg`${name} is too large`);
+      else if (size > MAX_SMALL) throw new Damaged(msg`${name} is too large`);
       else kept.push(chunk);
     }
     found.set(name, { sum: hash.digest('hex'), size, text: Buffer.concat(kept).toString('utf8') });

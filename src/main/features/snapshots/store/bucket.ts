@@ -18,10 +18,10 @@ import { webRequest } from '../../../store/web.js';
 import { kitPath, PRIVATE, recordPath } from './index.js';
 
 /** Of a record, a recovery kit, or a page of a list. */
-const MOST_TEXT_BYTES = 8 * 1024 ** 2;
+const MAX_TEXT_BYTES = 8 * 1024 ** 2;
 /** S3's size limit for one request. */
-const MOST_ARCHIVE_BYTES = 5 * 1024 ** 3;
-const MOST_PAGES = 100;
+const MAX_ARCHIVE_BYTES = 5 * 1024 ** 3;
+const MAX_PAGES = 100;
 const NAME = /^[\w-]+\.snap\.enc$/;
 /** Milliseconds before each retry, to which up to as much again is added at random. */
 const RETRY_PAUSES_MS = [200, 800, 3000];
@@ -106,7 +106,7 @@ export class Bucket {
 
   async #list(bucket: string, prefix: string): Promise<readonly string[]> {
     const keys: string[] = [];
-    for (let page = 0; page < MOST_PAGES; page++) {
+    for (let page = 0; page < MAX_PAGES; page++) {
       const last = keys.at(-1);
       const query = new URLSearchParams({
         'list-type': '2',
@@ -133,7 +133,7 @@ export class Bucket {
       const url = this.#url(path);
       await this.#request(url, (response) => this.#text(response), { body: await openAsBlob(path), digest });
       const stored = await this.#request(url, (response) =>
-        digestOf(this.#content(response, MOST_ARCHIVE_BYTES)),
+        digestOf(this.#content(response, MAX_ARCHIVE_BYTES)),
       );
       if (stored !== digest) throw this.#error(msg`${basename(path)} differs from what was written`);
     }
@@ -159,9 +159,9 @@ export class Bucket {
     if (!NAME.test(name)) throw new RaftyardError('io', msg`there is no snapshot ${name}`);
     const archive = join(folder, name);
     for (const path of [kitPath(archive), recordPath(archive), archive]) {
-      const mostBytes = path === archive ? MOST_ARCHIVE_BYTES : MOST_TEXT_BYTES;
+      const maxBytes = path === archive ? MAX_ARCHIVE_BYTES : MAX_TEXT_BYTES;
       await this.#request(this.#url(path), (response) =>
-        writeStreamAtomic(path, this.#content(response, mostBytes), PRIVATE, async () => undefined).catch(
+        writeStreamAtomic(path, this.#content(response, maxBytes), PRIVATE, async () => undefined).catch(
           (error: unknown) => {
             throw error instanceof RaftyardError ? error : fileError(msg`cannot write to ${path}`, error);
           },
@@ -238,22 +238,22 @@ export class Bucket {
     });
   }
 
-  async *#content({ body }: Response, mostBytes: number): AsyncGenerator<Uint8Array> {
+  async *#content({ body }: Response, maxBytes: number): AsyncGenerator<Uint8Array> {
     let bytes = 0;
     try {
       for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
         bytes += chunk.length;
-        if (bytes > mostBytes) break;
+        if (bytes > maxBytes) break;
         yield chunk;
       }
     } catch (error) {
       throw this.#lost(error);
     }
-    if (bytes > mostBytes) throw this.#error(msg`the response is too long`);
+    if (bytes > maxBytes) throw this.#error(msg`the response is too long`);
   }
 
   async #text(response: Response): Promise<string> {
-    return await text(this.#content(response, MOST_TEXT_BYTES));
+    return await text(this.#content(response, MAX_TEXT_BYTES));
   }
 
   #lost(error: unknown): RaftyardError {

@@ -8,7 +8,7 @@ import type { SnapshotContent, SnapshotRecord, StoredSnapshot } from '../../../.
 import { msg, suggest } from '../../../../shared/text/index.js';
 import { writeFileAtomic, writeStreamAtomic } from '../../../store/atomic.js';
 import { fileError } from '../../../store/file-error.js';
-import { readKept } from '../../../store/json-file.js';
+import { readPersistentFile } from '../../../store/json-file.js';
 import { raftyardHome } from '../../../store/paths.js';
 import { readSnapshot } from './archive.js';
 import { decrypted, encrypted } from './encrypted.js';
@@ -61,7 +61,7 @@ export const snapshotFolder = (cluster: string): string => join(storeFolder(), c
 
 /** Returns an archive's record; null for an archive that Raftyard did not save. @throws RaftyardError io if it is damaged */
 export const recordOf = (archive: string): SnapshotRecord | null =>
-  readKept(recordPath(archive), recordSchema);
+  readPersistentFile(recordPath(archive), recordSchema);
 
 /** Returns the path of the recovery kit that was saved with an archive; null if there is none. */
 export const kitOf = (archive: string): string | null =>

@@ -30,7 +30,7 @@ import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import styles from '../topology.module.css';
 import { drop } from './actions.js';
-import { ContextMenu, type MenuPlace } from './ContextMenu.js';
+import { ContextMenu, type MenuPosition } from './ContextMenu.js';
 import { areaSummary } from './card-text.js';
 import { useCanvasCommands } from './commands.js';
 import { areaTarget, draggedBy, endDrag, targetOf } from './drag.js';
@@ -69,7 +69,7 @@ export function Canvas() {
   const { nodes, onNodesChange } = useFlowNodes(graph.nodes);
   const edges = useMemo(() => [...graph.edges], [graph.edges]);
   const { crowded, elements, painted, handlers } = useDetail(nodes, graph.edges);
-  const [menu, setMenu] = useState<MenuPlace | null>(null);
+  const [menu, setMenu] = useState<MenuPosition | null>(null);
   const flow = useReactFlow<FlowNode>();
   const key = useDocument((state) => state.key);
   const before = viewportOf(key);

@@ -27,7 +27,7 @@ import type { FlowNode } from './flow.js';
 import type { CardData } from './graph.js';
 import { useCanvas } from './state.js';
 
-export interface MenuPlace {
+export interface MenuPosition {
   /** Window coordinates. */
   readonly x: number;
   readonly y: number;
@@ -38,7 +38,7 @@ export interface MenuPlace {
 }
 
 interface ContextMenuProps {
-  readonly place: MenuPlace | null;
+  readonly place: MenuPosition | null;
   onClose(): void;
 }
 

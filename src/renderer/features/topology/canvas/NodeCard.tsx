@@ -13,7 +13,7 @@ import { msg } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { Dot } from '../../../ui/parts.js';
 import styles from './card.module.css';
-import { servicesWords, splitName, statusLine } from './card-text.js';
+import { servicesText, splitName, statusLine } from './card-text.js';
 import { beginDrag, endDrag } from './drag.js';
 import type { CardNode } from './flow.js';
 import type { Point } from './geometry.js';
@@ -206,8 +206,8 @@ function Crown({ datacenter, x, y }: { readonly datacenter: number } & Point) {
   useLayoutEffect(() => {
     const to = place.current;
     const from = last.get(datacenter);
-    const quiet = window.matchMedia('(prefers-reduced-motion: reduce)').matches;
-    if (from !== undefined && !quiet && (from.x !== to.x || from.y !== to.y))
+    const reducedMotion = window.matchMedia('(prefers-reduced-motion: reduce)').matches;
+    if (from !== undefined && !reducedMotion && (from.x !== to.x || from.y !== to.y))
       ref.current?.animate(
         [{ transform: `translate(${from.x - to.x}px, ${from.y - to.y}px)` }, { transform: 'none' }],
         { duration: MS, easing: 'ease-out' },
@@ -230,7 +230,7 @@ function ServicesMark({ data }: { readonly data: CardData }) {
   const say = useSay();
   const health = data.stale ? null : data.servicesHealth;
   const Icon = ICONS[health ?? 'none'];
-  const words = servicesWords(data, say);
+  const words = servicesText(data, say);
   return (
     <span
       className={styles.services}

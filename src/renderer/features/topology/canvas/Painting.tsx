@@ -117,13 +117,13 @@ const TileCanvas = memo(
 );
 
 const REST_MS = 120;
-const MOST_STRETCH = 1.5;
+const MAX_STRETCH = 1.5;
 
 /** Returns the zoom to paint at, and whether it matches the viewport. Tiles are stretched while zooming. */
 function usePaintedZoom(): { readonly zoom: number; readonly exact: boolean } {
   const now = useStore((state) => state.transform[2]);
   const [zoom, setZoom] = useState(now);
-  if (Math.max(now / zoom, zoom / now) > MOST_STRETCH) setZoom(now);
+  if (Math.max(now / zoom, zoom / now) > MAX_STRETCH) setZoom(now);
   useEffect(() => {
     const timer = setTimeout(() => setZoom(now), REST_MS);
     return () => clearTimeout(timer);

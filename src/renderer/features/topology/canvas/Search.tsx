@@ -22,9 +22,9 @@ function SearchBox() {
   const say = useSay();
   const draft = useDocument((state) => state.shown.draft);
   const flow = useReactFlow();
-  const [words, setWords] = useState('');
+  const [query, setQuery] = useState('');
   const [active, setActive] = useState(0);
-  const found = find(draft, words);
+  const found = find(draft, query);
   const close = (): void => useCanvas.setState({ searching: false });
   const go = (item: Found | undefined): void => {
     if (item === undefined) return;
@@ -56,14 +56,14 @@ function SearchBox() {
         placeholder={say(msg`Node, host or address`)}
         leftSection={<SearchIcon size={15} />}
         rightSection={<CloseButton size="sm" aria-label={say(msg`Close the search`)} onClick={close} />}
-        value={words}
+        value={query}
         onChange={(event) => {
-          setWords(event.currentTarget.value);
+          setQuery(event.currentTarget.value);
           setActive(0);
         }}
         onKeyDown={onKeyDown}
       />
-      {words.trim() !== '' && (
+      {query.trim() !== '' && (
         <div className={styles.found} id="found" role="listbox" aria-label={say(msg`Search results`)}>
           {found.map((item, index) => (
             <button
@@ -114,13 +114,13 @@ type Found =
   | { readonly kind: 'node'; readonly name: string; readonly address: string; readonly ref: NodeRef }
   | { readonly kind: 'host'; readonly name: string; readonly address: string; readonly host: number };
 
-const MOST = 8;
+const MAX = 8;
 
 /**
  * Returns matching nodes (by name, host and address) and hosts without a node (by name and address). Matches at the beginning come first.
  */
-function find(draft: Draft, words: string): Found[] {
-  const wanted = words.trim().toLowerCase();
+function find(draft: Draft, query: string): Found[] {
+  const wanted = query.trim().toLowerCase();
   if (wanted === '') return [];
   const hosts = new Map(draft.hosts.map((host) => [host.name, host]));
   const used = new Set(draft.datacenters.flatMap((dc) => dc.nodes.map((node) => node.host)));
@@ -149,6 +149,6 @@ function find(draft: Draft, words: string): Found[] {
     offer({ kind: 'host', name, address, host: index }, [name, address, host.advertise]);
   }
   return [...scored.filter(({ first }) => first), ...scored.filter(({ first }) => !first)]
-    .slice(0, MOST)
+    .slice(0, MAX)
     .map(({ found }) => found);
 }

@@ -2,7 +2,7 @@
 import type { Layout, Position } from '../../../../shared/ipc/index.js';
 import type { Draft, DraftDatacenter, DraftNode } from '../../../../shared/topology/index.js';
 import { type Box, freeSpot, GRID, overlaps } from './geometry.js';
-import { CARD, COMPACT, isCompact, MOST_LINKED, slots } from './layout.js';
+import { CARD, COMPACT, isCompact, MAX_LINKED, slots } from './layout.js';
 
 export const PAD = 24;
 export const HEADER = 48;
@@ -113,7 +113,7 @@ function placeArea(
     draft: datacenter,
     nodes: shown,
     width: Math.max(EMPTY_AREA.width, right + PAD),
-    height: Math.max(EMPTY_AREA.height, bottom + PAD + (servers > MOST_LINKED ? NOTE : 0)),
+    height: Math.max(EMPTY_AREA.height, bottom + PAD + (servers > MAX_LINKED ? NOTE : 0)),
     hiddenClients: collapsed ? clients : 0,
   };
 }

@@ -83,7 +83,7 @@ const NO_STATUS = {
 };
 
 /** Returns the status of a node that Consul has not reported on; `unseen` only if it was never queried. */
-export function untoldLine(
+export function unknownStatusLine(
   presence: Presence,
   live: Pick<LiveNode, 'container'> | null,
 ): Required<StatusLine> {
@@ -104,7 +104,8 @@ export function statusLine({ live, doing, role, ghost, presence, checkFailed }: 
   if (doing?.state === 'failed' && gone) return line('bad', msg`a step failed, see the plan`);
   if (checkFailed === true && (live === null || live.status === 'none'))
     return line('bad', msg`host check failed`);
-  if (presence === 'absent' || live === null || live.status === 'none') return untoldLine(presence, live);
+  if (presence === 'absent' || live === null || live.status === 'none')
+    return unknownStatusLine(presence, live);
   const { critical, maintenance } = live;
   const version = live.version ?? '';
   switch (live.status) {
@@ -148,10 +149,10 @@ export function areaSummary(data: AreaData, say: Say): string[] {
 /** Describes the effect of the next failure, based on the voters that are alive or, if unknown, on the document. */
 function outlook({ servers, quorum }: AreaData, say: Say): string {
   if (quorum === null || quorum.voters === 0 || quorum.alive === quorum.voters) {
-    const spare = quorum === null || quorum.voters === 0 ? quorumOf(servers).tolerates : quorum.tolerates;
-    return spare === 0
+    const tolerated = quorum === null || quorum.voters === 0 ? quorumOf(servers).tolerates : quorum.tolerates;
+    return tolerated === 0
       ? say(msg`no redundancy`)
-      : say(plural(spare, msg`tolerates 1 failure`, msg`tolerates ${spare} failures`));
+      : say(plural(tolerated, msg`tolerates 1 failure`, msg`tolerates ${tolerated} failures`));
   }
   const { alive, voters, needed, tolerates } = quorum;
   if (alive < needed) return say(msg`${alive} of ${voters} voters alive, writes have stopped`);
@@ -176,7 +177,7 @@ const CHECK_LABELS = {
 };
 
 /** Returns e.g. `3 services, worst check critical`; without the health if there is no live data. */
-export function servicesWords({ services, servicesHealth, stale }: CardData, say: Say): string {
+export function servicesText({ services, servicesHealth, stale }: CardData, say: Say): string {
   const count = say(plural(services, msg`1 service`, msg`${services} services`));
   return servicesHealth === null || stale ? count : say(msg`${count}, ${CHECK_LABELS[servicesHealth]}`);
 }
@@ -202,7 +203,7 @@ function cardName(data: CardData, say: Say): string {
     ...(live === null || live.status === 'none' ? [] : [say(STATE_LABELS[live.status])]),
     ...(live?.maintenance === undefined || doing !== null ? [] : [say(line.text)]),
     ...(data.ghost ? [say(msg`not in this topology`)] : []),
-    ...(data.services > 0 ? [servicesWords(data, say)] : []),
+    ...(data.services > 0 ? [servicesText(data, say)] : []),
     ...(data.serviceNames === '' ? [] : [data.serviceNames]),
     ...(data.errors > 0 ? [say(msg`has problems`)] : []),
     data.address === '' ? say(msg`no address yet`) : data.address,
@@ -211,7 +212,7 @@ function cardName(data: CardData, say: Say): string {
 }
 
 /** Maximum number of characters kept at the end. */
-const MOST_KEPT = 8;
+const MAX_KEPT = 8;
 
 interface SplitName {
   /** Truncated if there is not enough space. */
@@ -226,7 +227,7 @@ interface SplitName {
  */
 export function splitName(name: string): SplitName {
   const characters = [...name];
-  const least = Math.max(1, characters.length - MOST_KEPT);
+  const least = Math.max(1, characters.length - MAX_KEPT);
   const part = characters.findIndex((character, at) => at >= least && /[-_.]/.test(character));
   // If the name ends with a separator, nothing distinctive follows it.
   const at = part === -1 || part === characters.length - 1 ? least : part;

@@ -55,7 +55,7 @@ const ui = () => useUi.getState();
 /** Offset of a copy from its original. */
 const ASIDE = 24;
 /** Maximum number of copies that fit next to their originals. */
-const MOST_ASIDE = 24;
+const MAX_ASIDE = 24;
 
 export const nodeRefs = (selection: readonly Selected[]): NodeRef[] =>
   selection.flatMap((item) =>
@@ -89,7 +89,7 @@ function insertCopies(copied: readonly Copied[]): void {
       copied.map(({ datacenter, role }) => ({ datacenter: Math.min(datacenter, last), role })),
     );
     doc().change({ text });
-    if (refs.length <= MOST_ASIDE) standAside(refs, copied);
+    if (refs.length <= MAX_ASIDE) standAside(refs, copied);
     selectNodes(refs);
   });
 }

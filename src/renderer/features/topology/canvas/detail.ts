@@ -7,14 +7,14 @@ import type { CardNode, FlowNode, LinkEdge, Names } from './flow.js';
 import { type Box, overlaps, type Point } from './geometry.js';
 
 /** Up to this number of nodes, nothing is painted. */
-export const CROWD = 150;
+export const PAINT_THRESHOLD = 150;
 /** Maximum number of cards rendered as DOM elements because they are large; the same limit applies to selected cards. */
 const FEW = 80;
 /** Below this zoom, names are too small to read. */
 export const FAR = 0.4;
 
 /** Pointer, focus and drop target on the canvas. */
-export interface Attention {
+export interface CanvasFocus {
   /** Id of the card under the pointer. */
   readonly pointed: string | null;
   /** Id of the card or area that had the focus last. */
@@ -24,7 +24,7 @@ export interface Attention {
   readonly far: boolean;
 }
 
-export const isCrowded = (nodes: readonly FlowNode[]): boolean => nodes.length > CROWD;
+export const isCrowded = (nodes: readonly FlowNode[]): boolean => nodes.length > PAINT_THRESHOLD;
 
 /** Returns the box of a node; that of a card is relative to its area. */
 export const boxOf = ({ position, width = 0, height = 0 }: FlowNode): Box => ({
@@ -75,7 +75,7 @@ export function paintedIds(
 export function elementsOf(
   nodes: readonly FlowNode[],
   painted: ReadonlySet<string>,
-  { pointed, focused, target, far }: Attention,
+  { pointed, focused, target, far }: CanvasFocus,
   names: Names,
 ): FlowNode[] {
   const few = nodes.filter((node) => node.selected === true).length <= FEW;

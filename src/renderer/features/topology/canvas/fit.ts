@@ -83,9 +83,9 @@ export function fitPadding(boxes: readonly Box[], pane: Pane, maxZoom: number, a
 /** Returns how far the view zooms out: at least until everything fits into a small pane. */
 export function leastZoom(boxes: readonly Box[]): number {
   const { width, height } = boundsOf(boxes);
-  return boxes.length === 0 ? LEAST_ZOOM : Math.min(LEAST_ZOOM, 360 / width, 200 / height);
+  return boxes.length === 0 ? MIN_ZOOM : Math.min(MIN_ZOOM, 360 / width, 200 / height);
 }
-const LEAST_ZOOM = 0.15;
+const MIN_ZOOM = 0.15;
 
 /** Minimum zoom at which the names on compact cards are readable. */
 export const READABLE = 0.65;

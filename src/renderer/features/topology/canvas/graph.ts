@@ -2,9 +2,9 @@
 import { groupBy } from '../../../../shared/group-by.js';
 import {
   isMaintenanceCheck,
+  type LastObservation,
   type LiveDatacenter,
   type LiveNode,
-  type Look,
   nodePresence,
   type Presence,
 } from '../../../../shared/live/index.js';
@@ -19,7 +19,7 @@ import type {
 import type { Quorum } from '../../../../shared/values/index.js';
 import type { StepRun } from '../../../stores/run.js';
 import { PAD, type PlacedArea, type PlacedNode } from './arrange.js';
-import { CARD, COMPACT, MOST_LINKED } from './layout.js';
+import { CARD, COMPACT, MAX_LINKED } from './layout.js';
 
 /** Live data that a card shows; limited to this, so that a card re-renders only if it looks different. */
 type CardLive = Pick<LiveNode, 'status' | 'leader' | 'voter' | 'version' | 'container'> & {
@@ -74,7 +74,7 @@ export interface AreaData {
   readonly quorum: Quorum | null;
 }
 
-export interface View extends Look {
+export interface View extends LastObservation {
   readonly bootstrap: string;
   readonly hosts: readonly DraftHost[];
   readonly doing: readonly Activity[];
@@ -86,7 +86,7 @@ export interface View extends Look {
 
 /** Returns the live data of an area; undefined if there is none. */
 export function liveOf(view: View, area: PlacedArea): LiveDatacenter | undefined {
-  return view.snapshot?.datacenters.find((dc) => dc.name === area.draft.name);
+  return view.liveState?.datacenters.find((dc) => dc.name === area.draft.name);
 }
 
 const shownOf = ({ status, leader, voter, version, container, checks, maintenance }: LiveNode): CardLive => ({
@@ -100,8 +100,8 @@ const shownOf = ({ status, leader, voter, version, container, checks, maintenanc
 });
 
 const staleIn = (view: View, area: PlacedArea): boolean =>
-  view.snapshot !== null &&
-  (view.snapshot.staleSince !== null || (liveOf(view, area)?.staleSince ?? null) !== null);
+  view.liveState !== null &&
+  (view.liveState.staleSince !== null || (liveOf(view, area)?.staleSince ?? null) !== null);
 
 const HEALTH = ['none', 'passing', 'warning', 'critical'] as const;
 type ServicesHealth = (typeof HEALTH)[number];
@@ -118,7 +118,7 @@ function indexed<S extends object, T>(index: (source: S) => ReadonlyMap<string, 
 
 const hostsNamed = indexed((hosts: View['hosts']) => groupBy(hosts, ({ name }) => name ?? ''));
 const membersNamed = indexed((nodes: readonly LiveNode[]) => groupBy(nodes, ({ name }) => name));
-const instancesOn = indexed((services: NonNullable<View['snapshot']>['services']) =>
+const instancesOn = indexed((services: NonNullable<View['liveState']>['services']) =>
   groupBy(
     services
       .filter(({ name }) => name !== 'consul')
@@ -136,7 +136,7 @@ function servicesOf(
   node: string | undefined,
   declared: readonly DraftService[],
 ): Pick<CardData, 'services' | 'serviceNames' | 'servicesHealth'> {
-  const live = instancesOn(view.snapshot?.services, `${datacenter}/${node}`);
+  const live = instancesOn(view.liveState?.services, `${datacenter}/${node}`);
   const namesById = new Map([...declared, ...live].map(({ id, name }) => [id ?? '', name ?? '']));
   const names = [...groupBy([...namesById.values()].filter(Boolean).sort(), (name) => name)];
   // Maintenance mode is intentional and does not count as unhealthy.
@@ -234,7 +234,7 @@ export function areaDataOf(area: PlacedArea, view: View): AreaData {
     clients,
     hiddenClients: area.hiddenClients,
     collapsible: clients > 4,
-    pooled: servers > MOST_LINKED,
+    pooled: servers > MAX_LINKED,
     leaderless:
       live !== undefined &&
       live.leader === null &&

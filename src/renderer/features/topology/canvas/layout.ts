@@ -12,15 +12,15 @@ export const CARD: Size = { width: 196, height: 84 };
 export const COMPACT: Size = { width: 136, height: 32 };
 export const COMPACT_FROM = 13;
 /** More servers than this are drawn as one pool, not with a link between each pair. */
-export const MOST_LINKED = 7;
+export const MAX_LINKED = 7;
 /** Card size plus gap is a multiple of the grid, so that snapped columns stay even. */
 const GAP = { x: 68, y: 76 };
 const CLOSE = { x: 28, y: 28 };
 /** A wide area opens at its left edge, so its servers must be visible from there. */
-const MOST_INDENT = 400;
+const MAX_INDENT = 400;
 
 /**
- * Positions of up to `MOST_LINKED` servers, in half columns and rows: the bootstrap server on top, the others on the corners of a convex
+ * Positions of up to `MAX_LINKED` servers, in half columns and rows: the bootstrap server on top, the others on the corners of a convex
  * shape, so that no link passes behind a third card.
  */
 const SHAPES: readonly (readonly (readonly [number, number])[])[] = [
@@ -67,7 +67,7 @@ const SHAPES: readonly (readonly (readonly [number, number])[])[] = [
   ],
 ];
 
-function serverPlaces(count: number): Position[] {
+function serverPositions(count: number): Position[] {
   const half = (CARD.width + GAP.x) / 2;
   const row = CARD.height + GAP.y;
   const shape = SHAPES[count];
@@ -94,7 +94,7 @@ const compactColumns = (count: number): number =>
   Math.ceil(Math.max(4, Math.min(12, Math.sqrt(count)), Math.sqrt(count / 2)));
 
 /** Returns the positions of the clients, in rows below the servers. */
-function clientPlaces(count: number, servers: number): Position[] {
+function clientPositions(count: number, servers: number): Position[] {
   if (isCompact(count)) return grid(count, compactColumns(count), COMPACT, { x: 8, y: 8 });
   if (inServersColumns(count, servers)) return grid(count, 2, CARD, { x: GAP.x, y: 28 });
   // Wider than high, like the window.
@@ -109,8 +109,8 @@ export function slots(nodes: readonly DraftNode[]): Map<DraftNode, Position> {
   const rest = nodes.filter((node) => node.role !== 'client' && node !== flagged);
   const servers = flagged === undefined ? rest : [flagged, ...rest];
   const clients = nodes.filter((node) => node.role === 'client');
-  const above = serverPlaces(servers.length);
-  const below = clientPlaces(clients.length, servers.length);
+  const above = serverPositions(servers.length);
+  const below = clientPositions(clients.length, servers.length);
   const widths = [right(above, CARD), right(below, isCompact(clients.length) ? COMPACT : CARD)];
   const widest = Math.max(...widths);
   const inColumns = inServersColumns(clients.length, servers.length);
@@ -119,7 +119,7 @@ export function slots(nodes: readonly DraftNode[]): Map<DraftNode, Position> {
   const result = new Map<DraftNode, Position>();
   for (const [i, node] of servers.entries()) {
     const { x, y } = above[i] ?? { x: 0, y: 0 };
-    result.set(node, { x: x + Math.min(aboveBy, MOST_INDENT), y });
+    result.set(node, { x: x + Math.min(aboveBy, MAX_INDENT), y });
   }
   for (const [i, node] of clients.entries()) {
     const { x, y } = below[i] ?? { x: 0, y: 0 };

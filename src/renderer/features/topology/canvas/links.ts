@@ -3,10 +3,10 @@
 import { rttText } from '../../../../shared/text/index.js';
 import type { PlacedArea, PlacedNode } from './arrange.js';
 import { liveOf, type View } from './graph.js';
-import { MOST_LINKED } from './layout.js';
+import { MAX_LINKED } from './layout.js';
 
 /** With more clients than this, no client links are drawn: the area shows where they belong. */
-export const MOST_LINES = 12;
+export const MAX_LINES = 12;
 
 export interface Link {
   readonly id: string;
@@ -40,7 +40,7 @@ const serversOf = (area: PlacedArea): PlacedNode[] =>
 
 function lanLinks(area: PlacedArea, view: View): Link[] {
   const servers = serversOf(area);
-  if (servers.length > MOST_LINKED) return [];
+  if (servers.length > MAX_LINKED) return [];
   const down = downIn(area, view);
   const rtt = liveOf(view, area)?.rtt;
   return servers.flatMap((a, i) =>
@@ -60,7 +60,7 @@ function lanLinks(area: PlacedArea, view: View): Link[] {
 /** Clients can use any server: each one is linked to the nearest server on the canvas that is not down. */
 function rpcLinks(area: PlacedArea, view: View): Link[] {
   const clients = area.nodes.filter((node) => node.draft.role === 'client');
-  if (clients.length > MOST_LINES) return [];
+  if (clients.length > MAX_LINES) return [];
   const down = downIn(area, view);
   const servers = serversOf(area);
   const up = servers.filter((server) => !down(server));
@@ -82,17 +82,17 @@ function nearest(node: PlacedNode, servers: readonly PlacedNode[]): PlacedNode |
 }
 
 /** A server at the end of a WAN link, with the canvas position of its centre. */
-interface Speaker {
+interface WanEndpoint {
   readonly id: string;
   readonly down: boolean;
   readonly x: number;
   readonly y: number;
 }
 
-function speakers(area: PlacedArea, view: View): Speaker[] {
+function wanEndpoints(area: PlacedArea, view: View): WanEndpoint[] {
   const down = downIn(area, view);
   const all = serversOf(area).map(
-    (node): Speaker => ({
+    (node): WanEndpoint => ({
       id: node.id,
       down: down(node),
       x: area.x + node.x + node.width / 2,
@@ -106,8 +106,11 @@ function speakers(area: PlacedArea, view: View): Speaker[] {
 /**
  * Returns the nearest two servers of two datacenters, so that the WAN link and its label are between the datacenters and not behind a card.
  */
-function nearestPair(a: readonly Speaker[], b: readonly Speaker[]): readonly [Speaker, Speaker] | undefined {
-  let best: readonly [Speaker, Speaker] | undefined;
+function nearestPair(
+  a: readonly WanEndpoint[],
+  b: readonly WanEndpoint[],
+): readonly [WanEndpoint, WanEndpoint] | undefined {
+  let best: readonly [WanEndpoint, WanEndpoint] | undefined;
   let least = Number.POSITIVE_INFINITY;
   for (const from of a)
     for (const to of b) {
@@ -123,10 +126,10 @@ function nearestPair(a: readonly Speaker[], b: readonly Speaker[]): readonly [Sp
 export function linksOf(areas: readonly PlacedArea[], view: View): Link[] {
   const wan = areas.flatMap((a, i) =>
     areas.slice(i + 1).flatMap((b): Link[] => {
-      const pair = nearestPair(speakers(a, view), speakers(b, view));
+      const pair = nearestPair(wanEndpoints(a, view), wanEndpoints(b, view));
       if (pair === undefined) return [];
       const [from, to] = pair;
-      const seen = pairOf(view.snapshot?.wan, a.draft.name, b.draft.name);
+      const seen = pairOf(view.liveState?.wan, a.draft.name, b.draft.name);
       return [
         {
           id: `wan:${a.id}|${b.id}`,

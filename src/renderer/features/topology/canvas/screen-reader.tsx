@@ -18,7 +18,7 @@ export function Announcer() {
   const say = useSay();
   const events = useLive((state) => state.events);
   const seen = useRef(events[0]);
-  const [said, setSaid] = useState<readonly Sentence[]>([]);
+  const [output, setSaid] = useState<readonly Sentence[]>([]);
   useEffect(() => {
     const fresh = newSince(events, seen.current);
     seen.current = events[0];
@@ -27,7 +27,7 @@ export function Announcer() {
   }, [events, say]);
   return (
     <div role="status" aria-live="polite" className="visually-hidden" data-testid="announcer">
-      {said.map(({ id, words }) => (
+      {output.map(({ id, words }) => (
         <p key={id}>{words}</p>
       ))}
     </div>
@@ -55,7 +55,7 @@ const SHOWN: ReadonlySet<LiveEventKind> = new Set<LiveEventKind>([
   'wan-back',
 ]);
 /** Maximum number of events announced at once: the newest ones. */
-const MOST = 4;
+const MAX = 4;
 
 /**
  * Returns the events to announce, oldest first.
@@ -68,7 +68,7 @@ function newSince(events: readonly LiveEvent[], seen: LiveEvent | undefined): Li
   const fresh = at < 0 ? events : events.slice(0, at);
   return fresh
     .filter((event) => SHOWN.has(event.kind))
-    .slice(0, MOST)
+    .slice(0, MAX)
     .reverse();
 }
 

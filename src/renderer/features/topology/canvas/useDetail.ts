@@ -28,16 +28,16 @@ function useNear(wanted: boolean): Box | null {
   const [near, setNear] = useState<Box | null>(null);
   useEffect(() => {
     if (!wanted) return;
-    const look = (): void => {
+    const update = (): void => {
       const { width, height, transform } = store.getState();
       setNear(transform[2] < FAR ? null : onCanvas({ x: 0, y: 0, width, height }, transform));
     };
-    let timer = setTimeout(look, REST_MS);
+    let timer = setTimeout(update, REST_MS);
     const end = store.subscribe((now, before) => {
       if (now.transform === before.transform && now.width === before.width && now.height === before.height)
         return;
       clearTimeout(timer);
-      timer = setTimeout(look, REST_MS);
+      timer = setTimeout(update, REST_MS);
     });
     return () => {
       end();

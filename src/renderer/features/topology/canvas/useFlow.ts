@@ -33,8 +33,8 @@ interface Graph {
 export function useGraph(): Graph {
   const model = useDocument((state) => state.shown);
   const layout = useDocument((state) => state.layout);
-  const snapshot = useLive((state) => state.snapshot);
-  const looked = useLive((state) => state.looked);
+  const liveState = useLive((state) => state.liveState);
+  const hostPresence = useLive((state) => state.hostPresence);
   const selection = useUi((state) => state.selection);
   const collapsed = useCanvas((state) => state.collapsed);
   const doing = useActivities();
@@ -45,13 +45,13 @@ export function useGraph(): Graph {
     () => ({
       bootstrap: model.draft.bootstrap,
       hosts: model.draft.hosts,
-      snapshot,
-      looked,
+      liveState,
+      hostPresence,
       doing,
       errors,
       failedHosts: failed.map(({ host }) => host),
     }),
-    [model, snapshot, looked, doing, errors, failed],
+    [model, liveState, hostPresence, doing, errors, failed],
   );
   const drawn = useKept(useMemo(() => flowNodes(areas, view), [areas, view]));
   const nodes = useMemo(() => withSelection(drawn, selection), [drawn, selection]);

@@ -13,7 +13,7 @@ import { forgetCrowns } from './NodeCard.js';
 import { useCanvas } from './state.js';
 
 const MS = 180;
-const MOST_FRAMES = 60;
+const MAX_FRAMES = 60;
 
 /** Shows a newly opened document whole, and brings added or found items into view. */
 export function useCanvasView(): void {
@@ -76,7 +76,7 @@ export function useCanvasView(): void {
   useEffect(() => {
     if (toggled === null) return;
     let frame = 0;
-    let left = MOST_FRAMES;
+    let left = MAX_FRAMES;
     const drawn = (): boolean =>
       ((flow.getNode(toggled)?.data as Partial<AreaData> | undefined)?.hiddenClients !== 0) ===
       useCanvas.getState().collapsed.has(toggled);

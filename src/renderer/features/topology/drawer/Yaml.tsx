@@ -19,7 +19,7 @@ import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { cssNonce } from '../../../ui/theme.js';
 import { changeBetween, fromEditor, hasCrlf, markAt, toEditor } from './editor-text.js';
-import { colours, look } from './editor-theme.js';
+import { colours, editorTheme } from './editor-theme.js';
 
 /** Marks editor changes that come from the document, so that they are not written back. */
 const fromDocument = Annotation.define<boolean>();
@@ -62,7 +62,7 @@ function makeView(parent: HTMLElement, words: Compartment): EditorView {
         search({ top: true }),
         yaml(),
         syntaxHighlighting(colours),
-        look,
+        editorTheme,
         undoKeys,
         keymap.of([...searchKeymap, ...lintKeymap, ...defaultKeymap, indentWithTab]),
         write,

@@ -24,7 +24,7 @@ const button = {
   cursor: 'pointer',
 };
 
-export const look = EditorView.theme({
+export const editorTheme = EditorView.theme({
   '&': { height: '100%', color: 'var(--ry-text)', backgroundColor: 'var(--ry-panel)', fontSize: '12px' },
   '&.cm-focused': { outline: 'none' },
   '.cm-scroller': { fontFamily: 'var(--ry-mono)', lineHeight: '1.6', overflow: 'auto' },

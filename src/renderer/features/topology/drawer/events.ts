@@ -74,7 +74,7 @@ function ended({ summary, view }: Seen): Omit<Milestone, 'at'>[] {
 }
 
 /** Returns the milestones reached between two states of a run, in order. Pure. */
-export function reached(before: Seen, after: Seen): Omit<Milestone, 'at'>[] {
+export function milestonesBetween(before: Seen, after: Seen): Omit<Milestone, 'at'>[] {
   const found: Omit<Milestone, 'at'>[] = [];
   if (after.phase === 'applying' && before.phase !== 'applying')
     found.push(
@@ -95,7 +95,7 @@ export function reached(before: Seen, after: Seen): Omit<Milestone, 'at'>[] {
   return found;
 }
 
-const MOST = 200;
+const MAX = 200;
 
 /** Milestones of the open document, newest first. */
 export const useMilestones = create<{ readonly list: readonly Milestone[] }>(() => ({ list: [] }));
@@ -103,9 +103,9 @@ export const useMilestones = create<{ readonly list: readonly Milestone[] }>(() 
 // Subscribed at module load, because the drawer itself is not mounted during a run.
 useRun.subscribe((state, before) => {
   const at = new Date().toISOString();
-  const found = reached(before, state).map((milestone) => ({ ...milestone, at }));
+  const found = milestonesBetween(before, state).map((milestone) => ({ ...milestone, at }));
   if (found.length > 0)
-    useMilestones.setState(({ list }) => ({ list: [...found.reverse(), ...list].slice(0, MOST) }));
+    useMilestones.setState(({ list }) => ({ list: [...found.reverse(), ...list].slice(0, MAX) }));
 });
 useDocument.subscribe((state, before) => {
   if (state.key !== before.key) useMilestones.setState({ list: [] });

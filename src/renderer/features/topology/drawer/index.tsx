@@ -3,22 +3,22 @@ import { ChevronDown, CircleAlert, FileText, Radio, TriangleAlert } from 'lucide
 import { lazy, Suspense } from 'react';
 import type { LiveProblem } from '../../../../shared/live/index.js';
 import type { HostCheck } from '../../../../shared/plan/checks/index.js';
-import { causeOf, english, folded, msg } from '../../../../shared/text/index.js';
+import { causeOf, english, groupSimilar, msg } from '../../../../shared/text/index.js';
 import type { Finding } from '../../../../shared/topology/index.js';
 import { useSay, useTime } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useFailedChecks } from '../../../stores/host-problems.js';
 import { useLive } from '../../../stores/live.js';
 import { type DrawerTab, useUi } from '../../../stores/ui.js';
-import { Alike } from '../../../ui/Alike.js';
 import { EventText, eventLine, RichText } from '../../../ui/events.js';
 import { HintButtons } from '../../../ui/HintButtons.js';
 import { CHECK_NAMES } from '../../../ui/labels.js';
 import { Connect, Dot, EmptyState } from '../../../ui/parts.js';
+import { SimilarFindings } from '../../../ui/SimilarFindings.js';
 import styles from './drawer.module.css';
 import { entriesOf, milestoneMessage, useMilestones } from './events.js';
 import { History } from './History.js';
-import { inOrder, nodeNamed, pathWords } from './problems.js';
+import { inOrder, nodeNamed, pathLabel } from './problems.js';
 
 /** Loaded on demand: the editor is large, and many users never open it. */
 const Yaml = lazy(() => import('./Yaml.js'));
@@ -31,7 +31,7 @@ export function Drawer() {
   const say = useSay();
   const { drawer, openDrawer, toggleDrawer } = useUi();
   const problems = useDocument((state) => state.model.findings.length);
-  const live = useLive((state) => state.snapshot?.problems.length ?? 0);
+  const live = useLive((state) => state.liveState?.problems.length ?? 0);
   const failed = useFailedChecks().length;
   return (
     <Tabs
@@ -87,7 +87,7 @@ export function Drawer() {
 function Problems() {
   const say = useSay();
   const findings = useDocument((state) => state.model.findings);
-  const live = useLive((state) => state.snapshot?.problems);
+  const live = useLive((state) => state.liveState?.problems);
   const failed = useFailedChecks();
   if (findings.length + failed.length === 0 && (live === undefined || live.length === 0))
     return (
@@ -98,10 +98,10 @@ function Problems() {
     );
   return (
     <ul className={styles.list} data-testid="problems">
-      {folded(live ?? [], causeOf).map(([problem, ...others]) => (
+      {groupSimilar(live ?? [], causeOf).map(([problem, ...others]) => (
         <LiveRow key={JSON.stringify(problem)} problem={problem} others={others} />
       ))}
-      {folded(failed, causeOf).map(([check, ...others]) => (
+      {groupSimilar(failed, causeOf).map(([check, ...others]) => (
         <CheckRow
           key={`${check.host}/${check.check}/${english(check.message)}`}
           check={check}
@@ -130,7 +130,7 @@ function FindingRow({ finding }: { readonly finding: Finding }) {
   const { severity, path, line, column, code } = finding;
   const Icon = severity === 'error' ? CircleAlert : TriangleAlert;
   const toText = (): void => goToText(line ?? 1, column ?? 1);
-  const place = pathWords(draft, path);
+  const place = pathLabel(draft, path);
   return (
     <li className={styles.problem} data-severity={severity} data-testid={`finding-${code}`}>
       <button
@@ -177,7 +177,7 @@ function CheckRow({ check, others }: { readonly check: HostCheck; readonly other
         </span>
         <span className={styles.place}>{`${host} · ${say(CHECK_NAMES[check.check])}`}</span>
       </button>
-      <Alike others={others} />
+      <SimilarFindings others={others} />
     </li>
   );
 }
@@ -210,7 +210,7 @@ function LiveRow({
         <span className={styles.place}>{say(msg`Live`)}</span>
       </button>
       <HintButtons of={problem} />
-      <Alike others={others} />
+      <SimilarFindings others={others} />
     </li>
   );
 }

@@ -26,7 +26,7 @@ export function nodeNamed(
 }
 
 /** Formats a document path: `node2 · host`, `docker01 · ssh.port`; an item without a name is shown by its number: `#2`. */
-export function pathWords(draft: Draft, path: readonly (string | number)[]): string {
+export function pathLabel(draft: Draft, path: readonly (string | number)[]): string {
   const [top, index, inner, node, ...rest] = path;
   if (typeof index !== 'number') return path.join('.');
   const named = (name: string | undefined, place: number): string =>

@@ -15,8 +15,8 @@ import { SettingField, yesOrNo } from './SettingField.js';
 function useInForce(): readonly (readonly [string, AutopilotValues])[] {
   const open = useUi(({ sections }) => sections.includes('autopilot'));
   const shown = useSearching() || open;
-  const led = useLive(({ watching, snapshot }) =>
-    (watching ? (snapshot?.datacenters ?? []) : [])
+  const led = useLive(({ watching, liveState }) =>
+    (watching ? (liveState?.datacenters ?? []) : [])
       .flatMap(({ name, leader }) => (leader === null ? [] : [name]))
       .join(' '),
   );

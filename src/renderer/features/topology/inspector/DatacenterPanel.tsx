@@ -96,8 +96,8 @@ function Tolerance({ servers, path }: { readonly servers: number; readonly path:
 /** Shows the current state of the voters while the cluster is watched. */
 function Now({ name }: { readonly name: string }) {
   const say = useSay();
-  const snapshot = useLive((state) => state.snapshot);
-  const now = snapshot === null ? null : quorumAfterLosing(snapshot, name, 0);
+  const liveState = useLive((state) => state.liveState);
+  const now = liveState === null ? null : quorumAfterLosing(liveState, name, 0);
   if (now === null) return null;
   return (
     <div>

@@ -10,8 +10,8 @@ import {
   askRegistry,
   cancelRegistry,
   offersOf,
-  placeOf,
   releaseNotes,
+  sourceKey,
   useRegistry,
   type Versions,
 } from './image-offers.js';
@@ -76,7 +76,7 @@ const releaseLabels = (reason: string) => ({
 export function ImageField() {
   const say = useSay();
   const image = asText(useWritten(PATH));
-  const place = placeOf(image, asText(useWritten(MIRROR)), asText(useWritten(USER)));
+  const place = sourceKey(image, asText(useWritten(MIRROR)), asText(useWritten(USER)));
   const versions = useRegistry(place);
   const [typing, setTyping] = useState(false);
   const draft = useDraft(image, (next) => write(PATH, next));

@@ -4,7 +4,7 @@ import { useLanguage, useSay } from '../../../i18n/index.js';
 import { useLive } from '../../../stores/live.js';
 import { NodeActions } from '../../../ui/NodeActions.js';
 import { Connect, Dot, type Tone } from '../../../ui/parts.js';
-import { untoldLine } from '../canvas/card-text.js';
+import { unknownStatusLine } from '../canvas/card-text.js';
 import styles from './inspector.module.css';
 import { Glossary } from './Panel.js';
 
@@ -47,7 +47,7 @@ export function LiveFacts({ datacenter, node }: { readonly datacenter: string; r
   const say = useSay();
   const language = useLanguage();
   const live = useLive();
-  const found = live.snapshot?.datacenters
+  const found = live.liveState?.datacenters
     .find((entry) => entry.name === datacenter)
     ?.nodes.find((entry) => entry.name === node);
   if (found === undefined || found.status === 'none' || nodePresence(live, found) === 'absent')
@@ -106,7 +106,7 @@ export function LiveFacts({ datacenter, node }: { readonly datacenter: string; r
 function NotThere({ node }: { readonly node: LiveNode | undefined }) {
   const say = useSay();
   const live = useLive();
-  const { tone, key, text } = untoldLine(nodePresence(live, node), node ?? null);
+  const { tone, key, text } = unknownStatusLine(nodePresence(live, node), node ?? null);
   return (
     <>
       <h3 className={styles.section}>{say(msg`Live`)}</h3>

@@ -153,7 +153,7 @@ interface HostOfNodeProps {
 }
 
 /** With more hosts than this, unavailable ones are not listed. */
-const MOST_LISTED = 100;
+const MAX_LISTED = 100;
 
 /** Edits where a node runs: the host, its SSH address, and the address that Consul advertises. */
 function HostOfNode({ at, host, path }: HostOfNodeProps) {
@@ -167,7 +167,7 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
   const choices = draft.hosts.flatMap((entry, i): Choice[] => {
     if (entry.name === undefined || entry.name === '') return [];
     const other = entry.name === host ? undefined : running.get(entry.name);
-    if (other !== undefined && draft.hosts.length > MOST_LISTED) return [];
+    if (other !== undefined && draft.hosts.length > MAX_LISTED) return [];
     const user = asText(writtenAt(value, ['hosts', i, 'ssh', 'user'])) || 'root';
     const address = entry.address ?? '';
     const label =

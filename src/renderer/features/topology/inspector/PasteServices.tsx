@@ -1,7 +1,7 @@
 import { Button, Modal, Textarea } from '@mantine/core';
 import { useMemo, useState } from 'react';
 import { readServiceFile } from '../../../../shared/features/agent-config/document-paste.js';
-import { english, msg, named } from '../../../../shared/text/index.js';
+import { english, msg, nameList } from '../../../../shared/text/index.js';
 import { addServices, type DraftService, type NodeRef } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useFocusBack } from '../../../lib/focus.js';
@@ -54,9 +54,9 @@ export function PasteServices({ at, services, onClose }: PasteServicesProps) {
         onChange={(event) => setInput(event.currentTarget.value)}
       />
       <div role="status" className={styles.pasted} data-testid="pasted-services">
-        {added.length > 0 && <p>{say(msg`Adds ${named(added)}.`)}</p>}
+        {added.length > 0 && <p>{say(msg`Adds ${nameList(added)}.`)}</p>}
         {replaced.length > 0 && (
-          <p data-warning>{say(msg`Replaces the definition of ${named(replaced)}.`)}</p>
+          <p data-warning>{say(msg`Replaces the definition of ${nameList(replaced)}.`)}</p>
         )}
         {file?.notes.map((note) => (
           <p key={english(note)} data-warning>

@@ -3,8 +3,8 @@ import { useEffect, useState } from 'react';
 import {
   type PlannedRestore,
   type Restored,
-  restoredWords,
-  restoreWords,
+  restoredText,
+  restoreText,
 } from '../../../../shared/snapshots/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../../i18n/index.js';
@@ -40,7 +40,7 @@ export function RestoreDialog({ name, onClose }: RestoreDialogProps) {
     setRestored(await run((task) => call('snapshots:restore', { task, archive, cluster: typed, breakLock })));
   };
   const language = useLanguage();
-  const offer = planned === null ? null : restoreWords(cluster, planned, Date.now(), language);
+  const offer = planned === null ? null : restoreText(cluster, planned, Date.now(), language);
   return (
     <Modal
       opened
@@ -51,7 +51,7 @@ export function RestoreDialog({ name, onClose }: RestoreDialogProps) {
     >
       {restored !== null && planned !== null ? (
         <div role="status" data-testid="restored">
-          {restoredWords(planned, restored).map((line) => (
+          {restoredText(planned, restored).map((line) => (
             <p key={say(line)} className={styles.restoreText}>
               {say(line)}
             </p>

@@ -13,14 +13,14 @@ import styles from './inspector.module.css';
 import { isChanged, SECTIONS, type SectionName } from './settings.js';
 
 /** The search query for settings; empty if there is none. */
-const Sought = createContext('');
+const SearchQuery = createContext('');
 
 /** Returns whether a settings search is active. */
-export const useSearching = (): boolean => useContext(Sought).trim() !== '';
+export const useSearching = (): boolean => useContext(SearchQuery).trim() !== '';
 
 /** Returns the attributes of a setting's element, which is hidden if it does not match the search. */
 export function useSetting(...texts: readonly (string | undefined)[]) {
-  const words = useContext(Sought);
+  const words = useContext(SearchQuery);
   return { 'data-setting': true, hidden: matching([texts.join(' ')], words, (text) => text).length === 0 };
 }
 
@@ -44,7 +44,7 @@ export function Settings({ words, onSearch, children }: SettingsProps) {
         data-testid="search-settings"
       />
       <div className={styles.sections} data-searching={words.trim() !== ''}>
-        <Sought.Provider value={words}>{children}</Sought.Provider>
+        <SearchQuery.Provider value={words}>{children}</SearchQuery.Provider>
         <p className={styles.noSetting}>{say(msg`No matching settings.`)}</p>
       </div>
     </>

@@ -4,7 +4,7 @@ import { Button, Modal, PasswordInput, SimpleGrid, Table, TextInput } from '@man
 import { type ChangeEvent, useEffect, useState } from 'react';
 import { drillVerdict, type SnapshotContent } from '../../../../shared/snapshots/index.js';
 import { msg, sizeText } from '../../../../shared/text/index.js';
-import { tell } from '../../../commands/notify.js';
+import { notify } from '../../../commands/notify.js';
 import { useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
 import { type Task, useTask } from '../../../lib/tasks.js';
@@ -102,7 +102,7 @@ export function BucketDialog({ latest, onClose }: { readonly latest: string | un
   const list = async (task: string): Promise<void> =>
     setNames(await call('snapshots:in-bucket', { task, text, bucket }));
   const upload = async (task: string): Promise<void> => {
-    tell(
+    notify(
       say(
         msg`The snapshot was saved to ${await call('snapshots:upload', { task, text, name: latest ?? '', bucket })}`,
       ),
@@ -110,7 +110,7 @@ export function BucketDialog({ latest, onClose }: { readonly latest: string | un
     await list(task);
   };
   const download = (name: string) => async (task: string) =>
-    tell(
+    notify(
       say(
         msg`The snapshot was saved to ${(await call('snapshots:download', { task, text, name, bucket })).path}`,
       ),
@@ -181,8 +181,8 @@ export const DrillDialog = ({ name, onClose }: { readonly name: string; onClose(
   <TwinDialog
     kind="drill"
     onClose={onClose}
-    work={async (wish) => {
-      const report = await call('snapshots:drill', { ...wish, name, text: useDocument.getState().text });
+    work={async (request) => {
+      const report = await call('snapshots:drill', { ...request, name, text: useDocument.getState().text });
       const lines = [
         msg`Restored with Consul ${report.consul} on practice hosts (servers: ${report.servers}).`,
         ...report.returned.map(

@@ -5,7 +5,7 @@ import { useState } from 'react';
 import { savesDaily } from '../../../../shared/desired/index.js';
 import { isTooOld, type StoredSnapshot } from '../../../../shared/snapshots/index.js';
 import { ago, dateTimeText, msg, plural, sizeText } from '../../../../shared/text/index.js';
-import { tell, tellError } from '../../../commands/notify.js';
+import { notify, notifyError } from '../../../commands/notify.js';
 import { useLanguage, useSay } from '../../../i18n/index.js';
 import { call, newTask } from '../../../lib/ipc.js';
 import { useNow } from '../../../lib/now.js';
@@ -32,7 +32,7 @@ export function Snapshots() {
       if (cluster === undefined) return { cluster, snapshots: [], unread: [] };
       const onHosts = runs ? { text: useDocument.getState().text } : {};
       const found = await call('snapshots:list', { cluster, ...onHosts }).catch((error: unknown) => {
-        tellError(error);
+        notifyError(error);
         throw error;
       });
       return { cluster, ...found };
@@ -47,10 +47,10 @@ export function Snapshots() {
     {
       mutationFn: async (save: (task: string, text: string) => Promise<StoredSnapshot>) => {
         const saved = await save(newTask('snapshot'), useDocument.getState().text);
-        tell(say(msg`The snapshot was saved to ${saved.path}`));
+        notify(say(msg`The snapshot was saved to ${saved.path}`));
         await again();
       },
-      onError: tellError,
+      onError: notifyError,
     },
     queryClient,
   );

@@ -13,7 +13,7 @@ import { useDocument } from '../../../stores/document.js';
 const TABLE: readonly string[] = [...offeredImages().map(({ image }) => image), 'progrium/consul'];
 
 /** Returns the key of an image source (registry, repository and user), by which version lists are cached. */
-export function placeOf(image: string, mirror: string, user: string): string {
+export function sourceKey(image: string, mirror: string, user: string): string {
   const { registry, repository } = repositoryOf(pullReference(image, mirror === '' ? undefined : mirror));
   return JSON.stringify([registry, repository, user]);
 }
@@ -71,7 +71,7 @@ export type Versions =
 const listVersions = (thorough: boolean) => (task: string) =>
   call('cluster:versions', { task, text: useDocument.getState().text, ...(thorough ? { thorough } : {}) });
 
-/** Returns the query for the versions at an image source ({@link placeOf}). The response is kept while the document is open. */
+/** Returns the query for the versions at an image source ({@link sourceKey}). The response is kept while the document is open. */
 export const versionsQuery = (place: string, thorough = false) => ({
   ...readQuery(['versions', place], listVersions(thorough)),
   gcTime: Number.POSITIVE_INFINITY,

@@ -1,6 +1,6 @@
 /** Renders the canvas as one self-contained SVG with the same positions, cards and links. Pure. */
 import type { Layout } from '../../../../shared/ipc/index.js';
-import type { LiveSnapshot } from '../../../../shared/live/index.js';
+import type { LiveState } from '../../../../shared/live/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { DocumentModel } from '../../../../shared/topology/index.js';
 import { type Say, sayNow } from '../../../i18n/index.js';
@@ -111,7 +111,7 @@ function boxesOf(areas: readonly PlacedArea[]): Map<string, Box> {
 function topologySvg(
   model: DocumentModel,
   layout: Layout,
-  snapshot: LiveSnapshot | null,
+  liveState: LiveState | null,
   options: PictureOptions,
 ): string {
   const { draft } = model;
@@ -119,8 +119,8 @@ function topologySvg(
   const view: View = {
     bootstrap: draft.bootstrap,
     hosts: draft.hosts,
-    snapshot,
-    looked: 'unseen',
+    liveState,
+    hostPresence: 'unseen',
     doing: [],
     errors: {},
   };
@@ -157,8 +157,8 @@ ${lines.map(({ label }) => label).join('\n')}
 export function pictureOf(
   model: DocumentModel,
   layout: Layout,
-  snapshot: LiveSnapshot | null,
+  liveState: LiveState | null,
   dark: boolean,
 ): string {
-  return topologySvg(model, layout, snapshot, { dark, say: sayNow });
+  return topologySvg(model, layout, liveState, { dark, say: sayNow });
 }

@@ -1,0 +1,144 @@
+/** Lists the clusters known on this computer, with the state of those that are watched. */
+import { Button, CloseButton, Switch } from '@mantine/core';
+import { Fragment, useEffect, useState } from 'react';
+import { type KnownCluster, stateOf } from '../../../shared/live/index.js';
+import { ago, dateText, msg, serversIn } from '../../../shared/text/index.js';
+import { labelKind } from '../../../shared/values/index.js';
+import { openFile } from '../../commands/files.js';
+import { notify, notifyError } from '../../commands/notify.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import { call, listen } from '../../lib/ipc.js';
+import { Dot, Label } from '../../ui/parts.js';
+import { ClusterPicture } from './TemplatePicture.js';
+import styles from './welcome.module.css';
+
+/** Limits the unwatched clusters, which would otherwise push the templates out of view. */
+const LATEST = 4;
+
+export function ClusterList() {
+  const say = useSay();
+  const [all, setAll] = useState<readonly KnownCluster[]>([]);
+  useEffect(() => {
+    call('cluster-list:list').then(setAll, notifyError);
+    return listen('cluster-list:changed', setAll);
+  }, []);
+  const [whole, setWhole] = useState(false);
+  if (all.length === 0) return null;
+  const shown = all.filter(({ watch }, index) => whole || index < LATEST || watch !== 'off');
+  return (
+    <section aria-labelledby="cluster-list">
+      <h2 id="cluster-list" className={styles.section}>
+        {say(msg`Your clusters`)}
+      </h2>
+      <ul className={styles.clusterList}>
+        {shown.map((cluster) => (
+          <Card key={cluster.path} cluster={cluster} />
+        ))}
+      </ul>
+      {shown.length < all.length && (
+        <Button mt={8} size="compact-sm" variant="subtle" onClick={() => setWhole(true)}>
+          {say(msg`${all.length - shown.length} more`)}
+        </Button>
+      )}
+    </section>
+  );
+}
+
+function Card({ cluster }: { readonly cluster: KnownCluster }) {
+  const say = useSay();
+  const { path, name, label, watch, summary, error } = cluster;
+  const { tone, text } = stateOf(cluster);
+  const [finding, ...more] = error === null ? (summary?.findings ?? []) : [error];
+  const setWatch = async (on: boolean): Promise<void> => {
+    await call('cluster-list:watch', { path, on });
+    if (on)
+      notify(
+        say(
+          msg`${name} is watched in the background until you quit Raftyard, even when the window is closed.`,
+        ),
+      );
+  };
+  return (
+    <li className={styles.cluster} data-label={label && labelKind(label)} data-testid="known-cluster">
+      <div className={styles.line}>
+        <button
+          type="button"
+          className={styles.clusterName}
+          onClick={() => void openFile(path, watch !== 'off')}
+        >
+          {name}
+        </button>
+        <Label label={label} />
+        <span className={styles.state} role="status">
+          <Dot tone={tone} /> {say(text)}
+        </span>
+      </div>
+      {cluster.datacenters.length > 0 && (
+        <div className={styles.line}>
+          <ClusterPicture cluster={cluster} />
+          <Facts cluster={cluster} />
+        </div>
+      )}
+      {finding !== undefined && (
+        <p className={styles.finding} data-tone={tone}>
+          {say(finding)}
+          {more.length > 0 && ` · ${say(msg`${more.length} more`)}`}
+        </p>
+      )}
+      <div className={styles.line}>
+        <span className={styles.path}>
+          <bdi>{path}</bdi>
+        </span>
+        <Switch
+          size="xs"
+          label={say(msg`Watch`)}
+          checked={watch !== 'off'}
+          onChange={(event) => void setWatch(event.currentTarget.checked).catch(notifyError)}
+        />
+        <CloseButton
+          size="sm"
+          aria-label={say(msg`Remove ${name} from this list`)}
+          title={say(msg`Remove ${name} from this list`)}
+          onClick={() =>
+            void call('document:forget-recent', { path })
+              .then(() => setWatch(false))
+              .catch(notifyError)
+          }
+        />
+      </div>
+    </li>
+  );
+}
+
+/** Shows data from the agents if available, otherwise from the document. */
+function Facts({ cluster: { summary, datacenters } }: { readonly cluster: KnownCluster }) {
+  const say = useSay();
+  const language = useLanguage();
+  const facts =
+    summary === null
+      ? ([
+          [msg`Datacenters`, datacenters.length],
+          [msg`Servers`, datacenters.flatMap(({ servers }) => servers).length],
+          [msg`Clients`, datacenters.reduce((sum, { clients }) => sum + clients, 0)],
+        ] as const)
+      : ([
+          [msg`Leader`, summary.leaders.join(', ') || null],
+          [msg`Consul`, summary.versions.join(', ') || null],
+          [msg`Can lose`, summary.tolerates === null ? null : say(serversIn(summary.tolerates))],
+          [
+            msg`Certificates`,
+            summary.certificateEnds && say(msg`until ${dateText(summary.certificateEnds, language)}`),
+          ],
+          [msg`Last snapshot`, summary.savedAt && ago(summary.savedAt, Date.now(), language)],
+        ] as const);
+  return (
+    <dl className={styles.facts}>
+      {facts.map(([what, value]) => (
+        <Fragment key={what.template}>
+          <dt className="muted">{say(what)}</dt>
+          <dd>{value ?? '–'}</dd>
+        </Fragment>
+      ))}
+    </dl>
+  );
+}

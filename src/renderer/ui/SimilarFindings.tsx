@@ -1,0 +1,26 @@
+import { useState } from 'react';
+import { english, type FindingLike, moreSimilar, subjectOf } from '../../shared/text/index.js';
+import { useSay } from '../i18n/index.js';
+import styles from './parts.module.css';
+
+/** Shows the number of similar findings below a finding, and lists them on demand. */
+export function SimilarFindings({ others }: { readonly others: readonly FindingLike[] }) {
+  const say = useSay();
+  const [open, setOpen] = useState(false);
+  if (others.length === 0) return null;
+  return (
+    <details
+      className={styles.alike}
+      onToggle={(event) => setOpen(event.currentTarget.open)}
+      data-testid="alike"
+    >
+      <summary>{say(moreSimilar(others.length))}</summary>
+      {open &&
+        others.map((one) => (
+          <div key={`${subjectOf(one)}/${english(one.message)}`}>
+            <strong>{subjectOf(one)}</strong> {say(one.message)}
+          </div>
+        ))}
+    </details>
+  );
+}

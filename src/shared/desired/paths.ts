@@ -1,0 +1,15 @@
+/** Paths on hosts, and placeholders of secrets in templates. */
+
+/** Returns the placeholder of a secret in a template. */
+export const secretPlaceholder = (name: string): string => `@@raftyard:${name}@@`;
+
+/** Returns the root-only directory on the host. Only its subdirectory is mounted into the container. */
+export const secretRoot = (workdir: string): string => `${workdir}/.secret`;
+/** Returns the directory that the container mounts. */
+export const secretDirectory = (workdir: string): string => `${secretRoot(workdir)}/agent`;
+
+/** Returns the parent directory of an absolute path on a host. */
+export const parent = (path: string): string => path.slice(0, Math.max(path.lastIndexOf('/'), 1));
+
+/** Returns the last part of a path. */
+export const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);

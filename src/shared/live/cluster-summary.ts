@@ -1,0 +1,74 @@
+/** Summary of a cluster for the cluster list. Pure. */
+import { type Message, msg, type Text } from '../text/index.js';
+import { statusOf } from './status.js';
+import type { LiveState } from './types.js';
+
+export interface ClusterSummary {
+  readonly healthy: boolean;
+  /** Problems, then warnings. */
+  readonly findings: readonly Message[];
+  readonly leaders: readonly string[];
+  /** Nodes that are alive and reachable. */
+  readonly alive: readonly string[];
+  readonly versions: readonly string[];
+  /** Lowest failure tolerance of any datacenter, in servers; null if unknown. */
+  readonly tolerates: number | null;
+  /** ISO 8601: earliest expiry among the server certificates. */
+  readonly certificateEnds: string | undefined;
+  /** ISO 8601: time of the latest snapshot. */
+  readonly savedAt: string | undefined;
+}
+
+/** A document that is known on this computer. */
+export interface KnownCluster {
+  readonly path: string;
+  /** Cluster name, or the file name if the document cannot be read. */
+  readonly name: string;
+  readonly label: string | undefined;
+  readonly datacenters: readonly { readonly servers: readonly string[]; readonly clients: number }[];
+  /** `battery`, `asleep`: watched, and paused for that reason. */
+  readonly watch: 'off' | 'on' | 'battery' | 'asleep';
+  /** null unless the cluster is being watched, so that stale data is never shown as current. */
+  readonly summary: ClusterSummary | null;
+  /** Why it cannot be watched. */
+  readonly error: Text | null;
+}
+
+/** Summarizes a live state. @param savedAt time of the latest Consul snapshot */
+export function summariseCluster(liveState: LiveState, savedAt: string | undefined): ClusterSummary {
+  const { healthy, problems, warnings, datacenters } = statusOf(liveState);
+  const alive = liveState.datacenters
+    .flatMap(({ nodes }) => nodes)
+    .filter(({ status, reachable }) => status === 'alive' && reachable !== false);
+  const tolerated = liveState.datacenters.flatMap(({ quorum }) => quorum?.tolerates ?? []);
+  return {
+    healthy,
+    findings: [...problems, ...warnings].map(({ message }) => message),
+    leaders: datacenters.flatMap(({ leader }) => leader ?? []),
+    alive: alive.map(({ name }) => name),
+    versions: [...new Set(alive.flatMap(({ version }) => version || []))].sort(),
+    tolerates: tolerated.length === datacenters.length ? Math.max(0, Math.min(...tolerated)) : null,
+    certificateEnds: alive.flatMap(({ security }) => security?.certificateEnds ?? []).sort()[0],
+    savedAt,
+  };
+}
+
+const UNSEEN = {
+  off: msg`not watched`,
+  on: msg`connecting…`,
+  battery: msg`paused on battery`,
+  asleep: msg`paused`,
+};
+
+/** Returns a short label for the state of a cluster. */
+export function stateOf({ watch, summary, error }: KnownCluster): {
+  readonly tone: 'good' | 'warn' | 'bad' | 'muted';
+  readonly text: Message;
+} {
+  if (error !== null) return { tone: watch === 'off' ? 'warn' : 'bad', text: msg`cannot be watched` };
+  if (summary === null) return { tone: 'muted', text: UNSEEN[watch] };
+  if (!summary.healthy) return { tone: 'bad', text: msg`unhealthy` };
+  return summary.findings.length > 0
+    ? { tone: 'warn', text: msg`healthy, with warnings` }
+    : { tone: 'good', text: msg`healthy` };
+}

@@ -1,0 +1,121 @@
+/** Messages of a lookup result, for the window and the command line. Pure. */
+
+import { english, type Message, msg } from '../text/index.js';
+import { firstWith } from '../versions/index.js';
+import type { ExplainedInstance, LookupNote, Reason } from './lookup.js';
+import type { NameProblem } from './lookup-name.js';
+
+const MAX = 240;
+
+/** Returns the first line of a check's output or of a maintenance reason, shortened to 240 characters. */
+function firstLine(output: string): string {
+  const line = output.trim().split('\n')[0]?.trim() ?? '';
+  return line.length > MAX ? `${line.slice(0, MAX)}…` : line;
+}
+
+/** Returns the message with the check's output or the maintenance reason, if there is one. */
+function explained(output: string, bare: Message, full: (output: string) => Message): Message {
+  const detail = firstLine(output);
+  return detail === '' ? bare : full(detail);
+}
+
+/** Returns why an instance is missing from an answer. */
+export function reasonText(reason: Reason): Message {
+  switch (reason.code) {
+    case 'other-tag':
+      return reason.has === ''
+        ? msg`it has no tags, and the query is for ${reason.tag}`
+        : msg`its tags do not include ${reason.tag}: ${reason.has}`;
+    case 'node-failing':
+      return explained(
+        reason.output,
+        msg`its node is not alive in gossip (serfHealth is critical)`,
+        (output) => msg`its node is not alive in gossip (serfHealth is critical): ${output}`,
+      );
+    case 'node-maintenance':
+      return explained(
+        reason.reason,
+        msg`its node is in maintenance`,
+        (output) => msg`its node is in maintenance: ${output}`,
+      );
+    case 'service-maintenance':
+      return explained(
+        reason.reason,
+        msg`it is in maintenance`,
+        (output) => msg`it is in maintenance: ${output}`,
+      );
+    case 'node-check-critical':
+      return explained(
+        reason.output,
+        msg`the check ${reason.check} of its node is critical`,
+        (output) => msg`the check ${reason.check} of its node is critical: ${output}`,
+      );
+    case 'check-critical':
+      return explained(
+        reason.output,
+        msg`its check ${reason.check} is critical`,
+        (output) => msg`its check ${reason.check} is critical: ${output}`,
+      );
+    case 'check-warning':
+      return explained(
+        reason.output,
+        msg`its check ${reason.check} is in warning, which ${reason.by} excludes`,
+        (output) => msg`its check ${reason.check} is in warning, which ${reason.by} excludes: ${output}`,
+      );
+    case 'cut':
+      return msg`the answer is limited to ${reason.limit} records (a_record_limit); each query may omit others`;
+    case 'dns-denied':
+      return msg`the agent’s DNS token has no permission to read it (acl.tokens.dns in Consul ${firstWith('key', 'acl.tokens.dns')} and later, otherwise the default token or the anonymous token)`;
+    case 'not-asked':
+      return msg`DNS could not be queried`;
+    case 'fault':
+      return msg`Consul ${reason.version} has a known issue: ${reason.fault}`;
+    case 'changed':
+      return msg`its checks are passing: it has just changed, or the responding server has not received the change yet`;
+  }
+}
+
+/** Returns why an instance is left out: each reason once, with the answers (DNS, HTTP or both) it applies to. */
+export function reasonsOf({
+  inHttp,
+  whyNotDns,
+  whyNotHttp,
+}: Pick<ExplainedInstance, 'inHttp' | 'whyNotDns' | 'whyNotHttp'>): readonly {
+  readonly text: Message;
+  readonly of: 'both' | 'dns' | 'http';
+}[] {
+  const byWords = (reasons: readonly Reason[]): Map<string, Message> =>
+    new Map(reasons.map(reasonText).map((text) => [english(text), text]));
+  const dns = byWords(whyNotDns);
+  const http = byWords(whyNotHttp);
+  return [...new Map([...dns, ...http])].map(([message, text]) => {
+    if (!dns.has(message)) return { text, of: 'http' };
+    return { text, of: http.has(message) || inHttp === null ? 'both' : 'dns' };
+  });
+}
+
+/** Returns the message of a note on the whole answer. */
+export function noteText(note: LookupNote): Message {
+  switch (note.code) {
+    case 'none-registered':
+      return msg`no instance of ${note.service} is registered in ${note.datacenter}`;
+    case 'no-such-node':
+      return msg`no node ${note.node} is registered in ${note.datacenter}`;
+    case 'node-any-health':
+      return msg`DNS answers for node names regardless of health: ${note.node} may not be alive`;
+    case 'query-own-rules':
+      return msg`a prepared query has its own rules and may fail over to other datacenters`;
+    case 'udp-limit':
+      return msg`a UDP query without EDNS gets at most ${note.limit} of these ${note.records} records (udp_answer_limit); each query may get others`;
+    case 'record-limit':
+      return msg`a DNS answer has at most ${note.limit} addresses (a_record_limit)`;
+  }
+}
+
+export const NAME_PROBLEMS: Readonly<Record<NameProblem, Message>> = {
+  empty: msg`there is no name to look up`,
+  'too-long': msg`a name has at most 253 characters`,
+  'bad-form': msg`this is not a valid DNS name`,
+  'no-kind': msg`this name does not specify a service, a node or a prepared query`,
+  'other-kind': msg`only services, nodes and prepared queries can be looked up`,
+};

@@ -1,0 +1,79 @@
+/** Messages about restores and restore drills. */
+import { ago, type Language, type Message, msg } from '../text/index.js';
+import type { DrillReport, PlannedRestore, Restored } from './types.js';
+
+/** The parts of a topology that a restore is described with. */
+interface Target {
+  readonly id: string;
+  readonly name: string;
+  readonly secure: { readonly acl: boolean; readonly tls: boolean };
+  readonly datacenters: readonly {
+    readonly name: string;
+    readonly nodes: readonly { readonly role: string }[];
+  }[];
+}
+
+/** Describes the data that a restore replaces and the snapshot that replaces it. @param cluster the target of the restore */
+export function restoreText(
+  cluster: Target,
+  { datacenter, content, record, to }: PlannedRestore,
+  now: number,
+  language: Language,
+): { readonly lines: readonly Message[]; readonly notes: readonly Message[] } {
+  const of = record?.cluster;
+  const clients = cluster.datacenters.some(
+    ({ name, nodes }) => name === datacenter && nodes.some(({ role }) => role === 'client'),
+  );
+  return {
+    lines: [
+      record === null
+        ? msg`Snapshot with index ${content.index}.`
+        : msg`Snapshot of ${record.cluster.name}, ${record.datacenter}, taken ${ago(record.takenAt, now, language)} (${record.takenAt}), index ${content.index}, Consul ${record.consul || '?'}.`,
+      msg`It replaces all keys, services, sessions, ACLs and settings in ${datacenter} of ${cluster.name}. The current state is saved first.`,
+      ...(cluster.secure.acl
+        ? [msg`Raftyard’s own tokens stay valid. Application tokens revert to those in the snapshot.`]
+        : []),
+      ...(cluster.secure.tls && clients
+        ? [
+            msg`If the snapshot has a different Connect CA, the client agents are restarted to get new certificates.`,
+          ]
+        : []),
+      ...(to === null
+        ? []
+        : [
+            msg`The snapshot, with all its keys, is sent to ${to.host} (${to.address}, host key ${to.hostKey === '' ? '?' : to.hostKey}).`,
+          ]),
+    ],
+    notes: [
+      ...(record === null
+        ? [
+            msg`This archive has no Raftyard .json file next to it, so its Consul version and datacenter are unknown.`,
+          ]
+        : []),
+      ...(of !== undefined && of.id !== cluster.id ? [msg`It is a snapshot of another cluster.`] : []),
+    ],
+  };
+}
+
+/** Describes Consul's data after a restore. */
+export function restoredText(
+  { content }: PlannedRestore,
+  { before, found, notes }: Restored,
+): readonly Message[] {
+  const keys = content.records?.['KVS'] ?? (content.records === null ? '?' : 0);
+  return [
+    msg`Restored. The previous state is saved in ${before.path}`,
+    ...(found === null
+      ? []
+      : [msg`Keys in Consul: ${found.keys}; in the snapshot: ${keys}.`, msg`Services: ${found.services}`]),
+    ...notes,
+  ];
+}
+
+/** Returns the result of a drill in one sentence. */
+export function drillVerdict({ good, returned }: DrillReport): Message {
+  if (good) return msg`All compared data was restored.`;
+  return returned.length === 0
+    ? msg`Raftyard cannot read all of this snapshot, so the restored data was not compared.`
+    : msg`Some data was not restored.`;
+}

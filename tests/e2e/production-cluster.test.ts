@@ -1,0 +1,183 @@
+/** A production cluster in daily use, and in the background with a real notification server. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, expect } from 'vitest';
+import { afterEarlierTests } from '../integration/steps.js';
+import { rangeDocument, rootScript } from '../integration/support.js';
+import { notifications } from './desktop.js';
+import { appOnRange } from './fixture.js';
+
+const LONG = { timeout: 120_000, interval: 500 };
+let desktop: Awaited<ReturnType<typeof notifications>>;
+const it = appOnRange(async () => {
+  desktop = await notifications();
+  return {
+    env: desktop.env,
+    args: ['--password-store=basic'],
+    end: desktop.close,
+    user: 'op',
+    change: (text) => `${text.replace(/^name: .*/m, 'name: shop')}label: production\n`,
+  };
+});
+const on = async (host: string, script: string): Promise<string> =>
+  await rootScript(await rangeDocument(), host, script);
+const kv = (command: string): Promise<string> => on('docker01', `docker exec consul01 consul kv ${command}`);
+/** Logins of the app on all hosts. */
+const logins = async (): Promise<number> =>
+  (
+    await Promise.all(
+      ['docker01', 'docker02', 'docker03'].map((host) =>
+        on(host, 'cat /proc/[0-9]*/cmdline 2>/dev/null; true'),
+      ),
+    )
+  )
+    .join()
+    .match(/: op \[priv\]/g)?.length ?? 0;
+beforeEach(afterEarlierTests);
+
+it('is raised only after its name is typed', async ({ page, plan, main }) => {
+  await plan.make();
+  await plan.confirmAll();
+  await plan.applyButton.click();
+  const name = page.getByTestId('production-name');
+  await name.fill('shoe');
+  await name.press('Enter');
+  await name.press('Escape');
+  expect(await plan.ended()).toBe('cancelled');
+  expect(await on('docker01', 'docker ps -aq; ls /opt')).toBe('');
+  await plan.applyButton.click();
+  await name.fill('shop');
+  await name.press('Enter');
+  expect(await plan.ended()).toBe('done');
+  await main.healthy();
+});
+
+it('has a key edited, overwrites nobody unseen, and takes the edit back', async ({
+  page,
+  main,
+  services,
+}) => {
+  const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  await kv('put -flags=18446744073709551615 app/web/colour red');
+  await main.show('Services');
+  await services.tab('Key/value');
+  await page.getByRole('searchbox').fill('COL');
+  await click('app/web/colour');
+  const unasked =
+    await page.evaluate(`raftyard.invoke('kv:plan', { datacenter: 'dc1', request: { kind: 'set', key: 'x', text: '', seen: null } })
+    .then(({ value: { id } }) => raftyard.invoke('kv:write', { id }))`);
+  expect(unasked).toMatchObject({ error: { code: 'usage' } });
+  await click('Read-only');
+  await click('Edit…');
+  await page.getByRole('textbox', { name: 'Value' }).fill('蓝');
+  await click('Review change');
+  await page.getByText('-red').waitFor();
+  await kv('put -flags=18446744073709551615 app/web/colour green');
+  await click('Write 1 change');
+  await click('Compare again');
+  await page.getByText('has changed since you last viewed it').waitFor();
+  expect(await kv('get app/web/colour')).toBe('green');
+  await click('Write 1 change');
+  await page.getByTestId('kv-value').getByText('蓝').waitFor();
+  expect(await kv('get -detailed app/web/colour')).toContain('18446744073709551615');
+  for (const name of ['Your edits', 'Undo…', 'Write 1 change']) await click(name);
+  await page.getByTestId('kv-value').getByText('green').waitFor();
+});
+
+it('imports keys, exports them as Consul does, and names who holds a lock', async ({ app, page, file }) => {
+  const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  const path = join(file.folder, 'keys.json');
+  writeFileSync(
+    path,
+    JSON.stringify(
+      Array.from({ length: 150 }, (_, flags) => ({ key: `many/${flags}`, flags, value: '/wA=' })),
+    ),
+  );
+  await app.answerOpenDialog(path);
+  await app.answerSaveDialog(path);
+  for (const name of ['Import…', 'Write 150 changes', 'Export folder…']) await click(name);
+  await page.getByText('Exported to').waitFor();
+  expect(readFileSync(path, 'utf8').trim()).toBe(await kv('export'));
+  expect(await kv('get -base64 many/149')).toBe('/wA=');
+  for (const name of ['Your edits', 'Undo…', 'Write 150 changes'])
+    await page.getByRole('button', { name }).first().click();
+  await page.getByTestId('production-name').fill('shop');
+  await page.keyboard.press('Enter');
+  await expect.poll(() => kv('get -keys'), LONG).toBe('app/');
+  const { ID } = JSON.parse(
+    await on('docker02', `curl -s -X PUT -d '{"Name":"cron"}' http://127.0.0.1:8500/v1/session/create`),
+  );
+  await kv(`put -acquire -session=${ID} app/lock mine`);
+  await click('Sessions and locks');
+  await page.getByRole('row', { name: /cron node2 .* app\/lock/ }).waitFor();
+  await page.keyboard.press('Escape');
+});
+
+it('has charts of its servers and members', async ({ page, services }) => {
+  await services.tab('Metrics');
+  await expect
+    .poll(() => page.getByTestId('chart-memoryMiB').textContent(), LONG)
+    .toMatch(/(node\d[\d.]+){3}/);
+  await expect.poll(() => page.getByTestId('chart-members').textContent(), LONG).toContain('alive3failed0');
+});
+
+it('is watched over one connection, and over none on battery or asleep', async ({ app, page }) => {
+  await app.electron.evaluate(({ Tray }) => {
+    const set = Tray.prototype.setContextMenu;
+    // A tray cannot be asked for its menu.
+    Tray.prototype.setContextMenu = function (menu) {
+      process.env['TRAY'] = menu?.items.map(({ label }) => label).join();
+      set.call(this, menu);
+    };
+  });
+  await app.menu('close-document');
+  const card = page.getByTestId('known-cluster');
+  await card.getByText('not watched').waitFor();
+  await card.getByRole('switch').click();
+  await expect
+    .poll(() => card.textContent(), LONG)
+    .toMatch(/production healthy.*Leadernode\d.*Can lose1 server/);
+  await expect.poll(logins, LONG).toBe(1);
+  for (const [pause, resume] of [
+    ['on-battery', 'on-ac'],
+    ['suspend', 'resume'],
+  ] as const) {
+    await app.electron.evaluate(({ powerMonitor }, event) => powerMonitor.emit(event), pause);
+    await card.getByText('paused').waitFor();
+    await expect.poll(logins, LONG).toBe(0);
+    await app.electron.evaluate(({ powerMonitor }, event) => powerMonitor.emit(event), resume);
+    await card.getByText('Leader').waitFor();
+  }
+});
+
+it('tells of a dead server without a window, and a click opens the problems', async ({ app }) => {
+  // At most one notification, that this Consul is out of support, although the watch started three times.
+  expect((await desktop.read()).length).toBeLessThan(2);
+  await app.electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close());
+  await on('docker01', 'docker kill consul01');
+  await expect.poll(desktop.shown, LONG).toBe(1);
+  expect(await app.electron.evaluate(() => process.env['TRAY'])).toContain('shop: unhealthy');
+  const [page] = await Promise.all([app.electron.waitForEvent('window'), desktop.click()]);
+  await page
+    .getByTestId(/^problem-/)
+    .filter({ hasText: 'node1' })
+    .first()
+    .waitFor(LONG);
+  expect((await desktop.read()).join()).toContain('node1');
+});
+
+it('ends when it is told to quit, also after a question about unsaved changes', async ({ app }) => {
+  const page = await app.electron.firstWindow();
+  await page.getByRole('combobox', { name: 'Label' }).fill('staging');
+  await page.getByTestId('label').getByText('staging').waitFor();
+  // Requests arrive in order: after this one, the main process knows of the edit.
+  await page.evaluate("raftyard.invoke('app:info')");
+  await app.electron.evaluate((electron) => electron.app.quit());
+  await page.getByTestId('discard').waitFor();
+  await page
+    .getByTestId('discard')
+    .click()
+    .catch(() => undefined);
+  await app.ended();
+});

@@ -1,0 +1,235 @@
+/** Verifies that the cluster works for the application, and then that Raftyard reports the same. */
+import type { ClusterStatus } from '../../src/main/cluster/types.js';
+import { until } from '../until.js';
+import { Agent } from './agent.js';
+import { type Application, ENV_FILE, SERVICE } from './application.js';
+import type { Node, Operator } from './operator.js';
+
+/** How long Consul may take to spread a change. It covers one round of the leader's reconciliation, which runs every minute. */
+const SETTLE_MS = 90_000;
+/** How often `status` is asked again because the leader changed while it ran. */
+const ELECTIONS = 3;
+const ALIVE = 1;
+const FAILED = 4;
+
+export interface Member {
+  readonly Name: string;
+  readonly Addr: string;
+  readonly Status: number;
+}
+
+/** Returns the members that an agent counts as alive, and as failed. */
+export async function membersOf(agent: Agent): Promise<{ alive: Member[]; failed: Member[] }> {
+  const members = await agent.get<Member[]>('agent/members');
+  return {
+    alive: members.filter(({ Status }) => Status === ALIVE),
+    failed: members.filter(({ Status }) => Status === FAILED),
+  };
+}
+
+/** Repeats a check until it no longer throws. */
+export const eventually = (what: string, check: () => Promise<unknown>): Promise<void> =>
+  until(what, SETTLE_MS, async () => {
+    await check();
+    return true;
+  });
+
+/** @throws Error unless both lists have the same entries, in any order */
+function expectSame(what: string, found: readonly string[], wanted: readonly string[]): void {
+  const [is, should] = [found, wanted].map((list) => list.toSorted().join(', '));
+  if (is !== should) throw new Error(`${what}: found [${is}], expected [${should}]`);
+}
+
+const placeOf = ({ name, machine }: Node): string => `${name} at ${machine.address}`;
+const raftAddressOf = ({ machine }: Node): string => `${machine.address}:8300`;
+
+export class Verifier {
+  #round = 0;
+
+  private constructor(
+    readonly operator: Operator,
+    readonly application: Application,
+    /** Reads the Raft configuration. Raftyard does not know this token, and it has to last as well. */
+    private readonly ownToken: string,
+  ) {}
+
+  /** Creates the verifier's own policy and token, as an administrator would. */
+  static async appoint(
+    operator: Operator,
+    application: Application,
+    administrator: Agent,
+  ): Promise<Verifier> {
+    await administrator.put('acl/policy', { Name: 'judge', Rules: 'operator = "read"' });
+    const { SecretID } = await administrator.put<{ SecretID: string }>('acl/token', {
+      Description: 'The judge of the lifecycle test',
+      Policies: [{ Name: 'judge' }],
+    });
+    return new Verifier(operator, application, SecretID);
+  }
+
+  /** @throws Error for the first failed check */
+  async judge(): Promise<void> {
+    this.#round += 1;
+    await eventually('one leader', () => this.#leader());
+    await this.#noOtherAgents();
+    await this.application.checkEnvFiles(this.operator.busy);
+    await this.#data();
+    await this.#onEachNode('the members', (agent) => this.#members(agent));
+    await this.#onEachNode('the token of the agent', (agent) => this.#agentToken(agent));
+    await this.#service();
+    const { operator } = this;
+    await Promise.all([this.#status(), operator.expect(0, 'plan', operator.file, '--detailed-exitcode')]);
+  }
+
+  async #onEachNode(
+    what: string,
+    check: (agent: Agent, node: Node) => Promise<unknown>,
+    nodes: readonly Node[] = this.operator.nodes,
+  ): Promise<void> {
+    await Promise.all(
+      nodes.map((node) =>
+        eventually(`${what} on ${node.name}`, () => check(this.application.on(node.machine), node)),
+      ),
+    );
+  }
+
+  /** Returns the leader that all agents follow; its voters are exactly the servers of the document. */
+  async #leader(): Promise<Node> {
+    const { nodes } = this.operator;
+    const servers = this.operator.withRole('server');
+    const answers = await Promise.all(
+      nodes.map(({ machine }) => this.application.on(machine).get<string>('status/leader')),
+    );
+    const leader = servers.find((server) => answers.every((answer) => answer === raftAddressOf(server)));
+    if (leader === undefined)
+      throw new Error(nodes.map(({ name }, index) => `${name} follows "${answers[index]}"`).join(', '));
+    const { Servers } = await new Agent(leader.machine, this.ownToken).get<{
+      Servers: { Node: string; Address: string; Voter: boolean }[];
+    }>('operator/raft/configuration');
+    expectSame(
+      'the Raft configuration',
+      Servers.map(({ Node, Address, Voter }) => `${Node} ${Address}${Voter ? '' : ' (non-voter)'}`),
+      servers.map((server) => `${server.name} ${raftAddressOf(server)}`),
+    );
+    return leader;
+  }
+
+  /** An agent on another host could lead a second cluster, and an env file there has a valid token. */
+  async #noOtherAgents(): Promise<void> {
+    for (const machine of this.operator.idle) {
+      const running = await machine.run(
+        `docker ps --format '{{.Names}}' && { ls ${ENV_FILE} 2>/dev/null || true; }`,
+      );
+      if (running !== '') throw new Error(`${machine.name} has no node, but has ${running}`);
+    }
+  }
+
+  /** The leader has all writes at its first answer; every node takes a new one, and every server catches up. */
+  async #data(): Promise<void> {
+    const { application } = this;
+    let found: ReadonlySet<string> = new Set();
+    await eventually('a consistent read', async () => {
+      found = await application.read((await this.#leader()).machine, 'consistent');
+    });
+    application.verify(found);
+    await this.#onEachNode('a write', ({ machine }) => application.write(machine));
+    await this.#onEachNode(
+      'the copy of the data',
+      async ({ machine }) => application.verify(await application.read(machine, 'stale')),
+      this.operator.withRole('server'),
+    );
+  }
+
+  async #members(agent: Agent): Promise<void> {
+    const { alive, failed } = await membersOf(agent);
+    expectSame(
+      'members',
+      [
+        ...alive.map(({ Name, Addr }) => `${Name} at ${Addr}`),
+        ...failed.map(({ Name }) => `${Name} (failed)`),
+      ],
+      this.operator.nodes.map(placeOf),
+    );
+  }
+
+  /** An agent with a rejected token stops updating the catalog only at its next full sync, minutes later. */
+  async #agentToken({ machine }: Agent): Promise<void> {
+    const settings = JSON.parse(await machine.run('cat /opt/consul/.secret/agent/secret.json')) as {
+      acl?: { tokens?: { agent?: string } };
+    };
+    const token = settings.acl?.tokens?.agent;
+    if (token === undefined) throw new Error('the agent has no token');
+    await new Agent(machine, token).get('acl/token/self?consistent');
+  }
+
+  /** Registers the service on every node with a new tag; catalog and DNS then have these instances and no others. */
+  async #service(): Promise<void> {
+    const { nodes } = this.operator;
+    const tag = `round${this.#round}`;
+    const wanted: string[] = [];
+    await this.#onEachNode('the registration', async (agent, node) => {
+      const { Config } = await agent.get<{ Config: { NodeID: string } }>('agent/self');
+      await agent.put('agent/service/register', {
+        Name: SERVICE,
+        Port: 80,
+        Tags: [tag],
+        Check: { TTL: '24h' },
+      });
+      await agent.put(`agent/check/update/service:${SERVICE}`, { Status: 'passing' });
+      // Under another ID the name is reserved, and the agent's next full sync fails.
+      wanted.push(`${placeOf(node)} ${Config.NodeID} ${tag}`);
+    });
+    await this.#onEachNode('the catalog', async (agent) => {
+      const instances = await agent.get<
+        { Node: { Node: string; Address: string; ID: string }; Service: { Tags: string[] } }[]
+      >(`health/service/${SERVICE}?passing`);
+      const found = instances.map(
+        ({ Node, Service }) => `${Node.Node} at ${Node.Address} ${Node.ID} ${Service.Tags}`,
+      );
+      expectSame('passing instances', found, wanted);
+    });
+    const addresses = nodes.map(({ machine }) => machine.address);
+    await this.#onEachNode('DNS', async (agent) =>
+      expectSame('addresses', await agent.resolve(`${tag}.${SERVICE}.service.consul`), addresses),
+    );
+  }
+
+  /** `status` is retried only if Consul shows an election while it ran. */
+  async #status(): Promise<void> {
+    for (let attempt = 1; ; attempt += 1) {
+      const before = await this.#term();
+      const { code, stdout, stderr } = await this.operator.attempt('status', this.operator.file, '--json');
+      const after = await this.#term();
+      if (before.term !== after.term && attempt <= ELECTIONS) continue;
+      const status = JSON.parse(stdout === '' ? '{}' : stdout) as Partial<ClusterStatus>;
+      if (code !== 0 || status.healthy !== true)
+        throw new Error(
+          `the cluster works, but status exited with ${code}: ${JSON.stringify(status.problems ?? stdout)} ${stderr}`,
+        );
+      const [datacenter] = status.datacenters ?? [];
+      expectSame('the leader in status', [datacenter?.leader ?? 'none'], [after.leader]);
+      expectSame(
+        'the nodes in status',
+        (datacenter?.nodes ?? []).map(
+          ({ name, address, role, status, voter }) =>
+            `${name} at ${address} ${role} ${status} ${voter === true}`,
+        ),
+        this.operator.nodes.map((node) => `${placeOf(node)} ${node.role} alive ${node.role === 'server'}`),
+      );
+      return;
+    }
+  }
+
+  /** Returns the leader and its Raft term. */
+  async #term(): Promise<{ leader: string; term: string }> {
+    let found = { leader: '', term: '' };
+    await eventually('one leader', async () => {
+      const { name, machine } = await this.#leader();
+      const { Stats } = await this.application
+        .on(machine)
+        .get<{ Stats: { raft: { term: string } } }>('agent/self');
+      found = { leader: name, term: Stats.raft.term };
+    });
+    return found;
+  }
+}

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import { watchAlerts } from '../../../src/main/features/watch/background.js';
+import type { HostConnector } from '../../../src/main/host/types.js';
+import { RaftyardError } from '../../../src/shared/errors.js';
+import { msg } from '../../../src/shared/text/index.js';
+import { threeServers } from '../plan/fixture.js';
+
+it('logs in once where it is refused, and calls that cluster not healthy', async () => {
+  const dialled: string[] = [];
+  const connector: HostConnector = {
+    close: async () => undefined,
+    connect: async ({ name }) => {
+      dialled.push(name);
+      throw new RaftyardError('auth-failed', msg`refused`);
+    },
+  };
+  const end = new AbortController();
+  const watch = watchAlerts(threeServers(), { connector, signal: end.signal }, () => undefined, {
+    onSummary: (summary) => end.abort(summary),
+  });
+  await expect(watch).rejects.toMatchObject({ code: 'cancelled' });
+  expect(end.signal.reason).toMatchObject({ healthy: false, alive: [], leaders: [], tolerates: null });
+  expect(dialled).toEqual(['docker01', 'docker02', 'docker03']);
+});

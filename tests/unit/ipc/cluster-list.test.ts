@@ -1,0 +1,29 @@
+import { join, resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { ClusterList } from '../../../src/main/features/watch/cluster-list.js';
+import { Questions } from '../../../src/main/ipc/questions.js';
+import { temporaryFolder } from '../../temporary.js';
+
+it('starts only those watches anew after an answer that have had a question', async () => {
+  const ignore = (): void => undefined;
+  const keeper = { durable: false, get: () => null, set: ignore, forget: ignore };
+  const paths = ['three-servers', 'dns'].map((name) => resolve(`assets/examples/${name}.raftyard`));
+  const signals: AbortSignal[] = [];
+  const clusterList = new ClusterList({
+    file: join(temporaryFolder('raftyard-yard-'), 'yard.json'),
+    watch: (_topology, prompts, _onAlert, { signal }) => {
+      if (signals.push(signal) === 2) void prompts.secret({ host: 'a', kind: 'password', prompt: '' });
+      return new Promise(ignore);
+    },
+    prompts: new Questions({ send: ignore }, keeper, ignore).unattended,
+    recent: () => paths,
+    onChange: ignore,
+    onAlert: ignore,
+  });
+  for (const path of paths) await clusterList.setWatched(path, true);
+  for (let answers = 0; answers < 2; answers += 1) {
+    clusterList.restartPrompted();
+    await clusterList.refresh();
+    expect(signals.map(({ aborted }) => aborted)).toEqual([false, true, false]);
+  }
+});
