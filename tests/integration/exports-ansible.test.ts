@@ -115,7 +115,7 @@ describe('ansible', () => {
       writeFileSync(yaml, readFileSync(yaml, 'utf8').replaceAll('retries: 120', 'retries: 1'));
       const ran = await play();
       expect(ran.code).not.toBe(0);
-      expect(ran.output).toMatch(/Its last words: .*unheard-of/);
+      expect(ran.output).toMatch(/Last log lines: .*unheard-of/);
     },
     200_000,
   );
@@ -126,7 +126,9 @@ describe('ansible', () => {
     directory = written(topology, 'ansible');
     const ran = await play();
     expect(ran.code).not.toBe(0);
-    expect(ran.output).toContain('A container named consul02 is there already and is not of this cluster');
+    expect(ran.output).toContain(
+      'A container named consul02 already exists and does not belong to this cluster',
+    );
     expect(Object.values(ran.recap).map(({ changed }) => changed)).toEqual([0, 0, 0]);
     expect(await rootScript(topology, 'docker01', 'docker ps -aq')).toBe('');
   }, 200_000);

@@ -69,7 +69,7 @@ async function startedByCompose(topology: Topology, name: string): Promise<void>
     await expect(engines.up(one, directory)).rejects.toThrow(/exit(ed with code)? 1/);
     expect(await rootScript(topology, name, 'docker ps -q')).toBe('');
     expect(await rootScript(topology, name, 'docker logs $(docker ps -aqf status=exited) 2>&1')).toContain(
-      'run the commands of README.md first',
+      'run the commands in README.md first',
     );
     await rootScript(topology, name, `mv /root/secret.json ${SECRET}`);
     await engines.up(one, directory);

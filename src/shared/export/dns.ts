@@ -225,7 +225,7 @@ export function bridgeRules({ dns, firewall }: DesiredNode): string[] {
       ['iptables', '-I', 'INPUT', '-i', dns.bridge, '-p', protocol].concat('--dport', '53', '-j', 'ACCEPT'),
     );
   return [
-    'firewalld lets containers reach the bridge by itself; ufw and iptables need a rule for it. firewalld 默认放行容器访问网桥;ufw 和 iptables 需要添加规则:',
+    'firewalld allows containers to reach the bridge by default; ufw and iptables need a rule. firewalld 默认放行容器访问网桥；ufw 和 iptables 需要添加规则：',
     shellBlock([
       commandLine(['ufw', 'allow', 'in', 'on', dns.bridge, 'to', 'any', 'port', '53']),
       ...['udp', 'tcp'].map(rule),
@@ -240,17 +240,17 @@ export function dnsSection(node: DesiredNode): string[] {
   return [
     '## DNS',
     dns.containers
-      ? `Consul answers DNS on port ${dns.port} of Docker’s bridge ${code(dns.bridge)}. ${code(DNS_SCRIPT)} lets containers ask it: it adds to ${code('/etc/docker/daemon.json')} and restarts the engine, and its containers with it. Containers that survive that ask Consul from their next start. One host after another, when the agent answers.`
-      : `${code(DNS_SCRIPT)} lets this host ask Consul for names below .consul, by systemd-resolved.`,
-    'agent 启动并应答后,逐台以 root 执行(容器 DNS 需重启 Docker 引擎):',
+      ? `Consul serves DNS on port ${dns.port} of Docker’s bridge ${code(dns.bridge)}. ${code(DNS_SCRIPT)} configures containers to use it: the script updates ${code('/etc/docker/daemon.json')} and restarts Docker Engine, which also restarts its containers. Containers that keep running use Consul DNS after their next restart. Run it on one host at a time, once the agent responds.`
+      : `${code(DNS_SCRIPT)} configures systemd-resolved on this host to forward .consul queries to Consul.`,
+    'agent 启动并正常响应后，以 root 身份逐台执行（容器 DNS 需重启 Docker 引擎）：',
     shellBlock([`sh ${DNS_SCRIPT}`]),
     ...(dns.upstream.length === 0
       ? [
-          'The document has no servers for other names: the script uses those of the host, and Consul itself answers for .consul only. 文档未写明其他名称的服务器:脚本使用主机当前的服务器。',
+          'The document specifies no upstream DNS servers. The script uses the host’s current servers, and Consul resolves only .consul names. 文档未指定上游 DNS 服务器，脚本将沿用主机当前的 DNS 服务器。',
         ]
       : []),
     ...bridgeRules(node),
-    'Undo it before you remove the agents. 移除 agent 之前请先恢复:',
+    'Undo these changes before you remove the agents. 移除 agent 之前请先撤销上述变更：',
     shellBlock([`sh ${DNS_SCRIPT} --undo`]),
   ];
 }

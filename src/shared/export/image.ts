@@ -10,8 +10,8 @@ const isPlain = ({ image, container }: DesiredNode): boolean =>
 
 const where = ({ image, container }: DesiredNode): string =>
   image.digest === undefined
-    ? `The image comes from ${code(registryOf(image.from))}, and goes as ${code(container.image)} on every host. 镜像来自 ${code(registryOf(image.from))}。`
-    : `The image is pinned: every host runs the one with the digest ${code(image.digest)}, from ${code(registryOf(image.from))}, as ${code(container.image)}. 镜像已按摘要固定。`;
+    ? `The image is pulled from ${code(registryOf(image.from))} and tagged ${code(container.image)} on every host. 镜像来自 ${code(registryOf(image.from))}。`
+    : `The image is pinned to the digest ${code(image.digest)}. Every host pulls it from ${code(registryOf(image.from))} and runs it as ${code(container.image)}. 镜像已按摘要固定。`;
 
 /**
  * Returns the section on the image.
@@ -29,7 +29,7 @@ export function imageSection(
     ...(node.image.user === undefined || !script
       ? []
       : [
-          `The registry requires a password for ${plainText(node.image.user)}, which is in none of these files: set ${code(REGISTRY_PASSWORD)} for the first run (it is not stored), or use ${code('docker login')} on each host. 首次运行时用环境变量 ${code(REGISTRY_PASSWORD)} 提供镜像仓库密码。`,
+          `The registry requires a password for ${plainText(node.image.user)}, which is not included in this export. Set ${code(REGISTRY_PASSWORD)} for the first run (it is not stored), or use ${code('docker login')} on each host. 首次运行时用环境变量 ${code(REGISTRY_PASSWORD)} 提供镜像仓库密码。`,
         ]),
   ];
 }

@@ -64,14 +64,14 @@ function withServices(topology: Topology): Pick<ExportInput, 'topology' | 'notes
         })),
       },
       notes: [
-        'The services of this topology are not included, because the classic style has no configuration files. Export in the robust style to include them. 传统方式没有配置文件,因此未包含服务定义;如需服务请使用稳健方式导出。',
+        'Services are not included, because the classic style has no configuration files. Export in the robust style to include them. 经典模式没有配置文件，因此未包含服务定义；如有需要，请使用稳健模式导出。',
       ],
     };
   return {
     topology,
     notes: topology.secure.acl
       ? [
-          'The services are in none of these files, since each is registered with a token: `raftyard apply` registers them once it has created the tokens. 启用 ACL 时,服务由 `raftyard apply` 在生成令牌后注册。',
+          'Services are not included, because registering them requires a token. `raftyard apply` creates the tokens and then registers the services. 启用 ACL 时，服务由 `raftyard apply` 在生成令牌后注册。',
         ]
       : [],
   };

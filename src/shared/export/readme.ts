@@ -18,12 +18,12 @@ const from = (rule: PortRule, sources: readonly string[]): string =>
   rule.from === 'any'
     ? 'anywhere'
     : sources.length === 0
-      ? 'nobody (a single host)'
+      ? 'none (single host)'
       : sources.map(code).join(', ');
 
 function portTable({ firewall }: DesiredNode): string {
   return [
-    '| port | for | from |',
+    '| Port | Purpose | Source |',
     '|---|---|---|',
     ...firewall.rules.map(
       (rule) => `| ${rule.port}/${rule.protocol} | ${rule.purpose} | ${from(rule, firewall.sources)} |`,
@@ -42,9 +42,7 @@ function openBlock(node: DesiredNode, kind: OpenableFirewall): string {
   const commands = isPacketFilter(kind)
     ? rules.map((rule) => insertShown(kind, rule))
     : openCommands(kind, rules).map(commandLine);
-  return shellBlock(
-    commands.length === 0 ? ['# nothing to open: no other host is in the cluster'] : commands,
-  );
+  return shellBlock(commands.length === 0 ? ['# no ports to open: the cluster has only one host'] : commands);
 }
 
 /** As in the tutorial, with its final check of the state. */
@@ -52,13 +50,13 @@ const DISABLE = shellBlock([...disableCommands('firewalld'), ...stateCommands('f
 
 /** Returns the section on the ports that a host needs, with the commands of the topology's firewall mode. */
 export function firewallSection(node: DesiredNode): string[] {
-  const ports = ['These ports have to be reachable on this host:', portTable(node)];
+  const ports = ['These ports must be reachable on this host:', portTable(node)];
   switch (node.firewall.mode) {
     case 'disable':
       return [
         '## Firewall (防火墙)',
-        'This topology turns the firewall off, as the tutorial does. Every port of the host is then reachable from its networks; opening only the ports below is safer.',
-        '关闭防火墙(所有端口都会暴露,更安全的做法是只开放下表中的端口):',
+        'The document disables the firewall, as the tutorial does. This exposes every port on the host; it is safer to open only the ports below.',
+        '关闭防火墙（所有端口都会暴露，更安全的做法是只开放下表中的端口）：',
         DISABLE,
         ...ports,
       ];
@@ -66,19 +64,19 @@ export function firewallSection(node: DesiredNode): string[] {
       return [
         '## Firewall (防火墙)',
         ...ports,
-        'With firewalld (not reloaded, because that removes Docker’s rules):',
-        '使用 firewalld 时执行(不要 reload,否则会清空 Docker 的规则):',
+        'With firewalld (do not reload it, because that removes Docker’s rules):',
+        '使用 firewalld 时执行（不要 reload，否则会清空 Docker 的规则）：',
         openBlock(node, 'firewalld'),
-        'With ufw / 使用 ufw 时执行:',
+        'With ufw / 使用 ufw 时执行：',
         openBlock(node, 'ufw'),
-        'With your own iptables rules; add the same rules to the file that is loaded at boot (`/etc/iptables/rules.v4`, `/etc/sysconfig/iptables`), because `iptables-save` would also write those of Docker:',
-        '自行维护 iptables 时执行;并把同样的规则加入开机加载的文件(不要用 iptables-save,否则会写入 Docker 的规则):',
+        'If you manage iptables yourself, run these commands and add the same rules to the file that is loaded at boot (`/etc/iptables/rules.v4`, `/etc/sysconfig/iptables`). Do not use `iptables-save`, which also saves Docker’s rules:',
+        '自行维护 iptables 时，请执行以下命令，并把同样的规则加入开机加载的文件（不要用 iptables-save，否则会写入 Docker 的规则）：',
         openBlock(node, 'iptables'),
       ];
     case 'leave':
       return [
         '## Firewall (防火墙)',
-        'This topology does not change the firewall. 本拓扑不改动防火墙,请自行确认以下端口可达。',
+        'The document leaves the firewall unchanged. 文档设置为不修改防火墙，请自行确认以下端口可达。',
         ...ports,
       ];
   }
@@ -87,12 +85,12 @@ export function firewallSection(node: DesiredNode): string[] {
 /** Start order in each style. */
 const ORDER: Readonly<Record<BootstrapStyle, readonly [string, string]>> = {
   robust: [
-    'Every server has the same options: start them in any order, preferably at the same time. They elect a leader once all of them are running.',
-    '所有 server 的参数相同,启动顺序任意,最好同时启动;全部启动后会选出 leader。',
+    'All servers have the same options. Start them in any order, preferably at the same time. They elect a leader once all of them are running.',
+    '所有 server 的参数相同，启动顺序任意，最好同时启动；全部启动后会选出 leader。',
   ],
   classic: [
-    'Start the bootstrap server first, then the others: they join it. A server that starts before it tries again every 30 seconds.',
-    '先启动自启动节点,再启动其他节点(它们会加入自启动节点;若先于它启动,则每 30 秒重试一次)。',
+    'Start the bootstrap server first, then the other nodes, which join it. A server that starts earlier retries every 30 seconds.',
+    '先启动引导 server，再启动其他节点加入集群。提前启动的 server 会每 30 秒重试一次。',
   ],
 };
 
@@ -110,8 +108,8 @@ export interface StartPosition {
 /** Returns which node a host runs, and its place in the start order, in English and Chinese. */
 export function startPositionLines(node: DesiredNode, { turn, of }: StartPosition): string[] {
   return [
-    `${nodeLine(node)} Turn ${turn} of ${of}.`,
-    `本机是集群 ${plainText(node.clusterName)} 的 ${node.role} 节点,启动顺序为第 ${turn} 台(共 ${of} 台)。`,
+    `${nodeLine(node)} Start order: ${turn} of ${of}.`,
+    `该主机运行集群 ${plainText(node.clusterName)} 的 ${node.role} 节点，启动顺序为第 ${turn} 台（共 ${of} 台）。`,
   ];
 }
 
@@ -129,7 +127,7 @@ export function nodeTable(nodes: readonly DesiredNode[], { linked }: TableOption
       `| ${index + 1} | ${name(node.host)} | ${code(node.advertise)} | ${plainText(node.node)} | ${node.role} | ${code(node.datacenter)} | ${code(node.container.name)} |`,
   );
   return [
-    '| # | host | address | node | role | datacenter | container |',
+    '| # | Host | Address | Node | Role | Datacenter | Container |',
     '|---|---|---|---|---|---|---|',
     ...rows,
   ].join('\n');
@@ -137,7 +135,7 @@ export function nodeTable(nodes: readonly DesiredNode[], { linked }: TableOption
 
 /** Returns the section on the order in which to start the exported nodes. */
 export function orderSection(style: BootstrapStyle, nodes: readonly DesiredNode[]): string[] {
-  return ['## Order (顺序)', ...ORDER[style], nodeTable(nodes, { linked: true })];
+  return ['## Start order (启动顺序)', ...ORDER[style], nodeTable(nodes, { linked: true })];
 }
 
 /**
@@ -152,8 +150,8 @@ export function checkSection(
   const server = nodes.find((node) => node.role === 'server') ?? nodes[0];
   if (server === undefined) return [];
   return [
-    '## Check (检查)',
-    'On any host / 在任意一台主机上:',
+    '## Verify (验证)',
+    'On any host / 在任意一台主机上：',
     shellBlock([
       `${commandLine(members(server))}   # on ${server.host}`,
       'curl http://127.0.0.1:8500/v1/status/leader',
@@ -164,10 +162,10 @@ export function checkSection(
 
 function apiLine({ api }: Topology, server: DesiredNode): string {
   if (api === 'containers')
-    return 'The HTTP API listens on each host’s loopback and Docker bridge; from elsewhere, reach it with `ssh -L 8500:127.0.0.1:8500 HOST`. HTTP API 监听本机回环地址和 Docker 网桥；其他机器可用 `ssh -L` 访问。';
+    return 'The HTTP API listens on each host’s loopback address and Docker bridge. For remote access, use `ssh -L 8500:127.0.0.1:8500 HOST`. HTTP API 监听主机的回环地址和 Docker 网桥；其他机器可用 `ssh -L` 访问。';
   return api === 'exposed'
-    ? `The HTTP API and the web UI are open on every host, for example http://${bracketed(server.advertise)}:8500/ui/ – to everyone who can reach that port. 所有主机的 8500 端口均已开放,请注意风险。`
-    : 'The HTTP API listens on each host’s loopback only; reach it with `ssh -L 8500:127.0.0.1:8500 HOST`. HTTP API 只监听本机回环地址,可用 `ssh -L` 访问。';
+    ? `The HTTP API and the web UI are open to anyone who can reach port 8500 on any host, for example at http://${bracketed(server.advertise)}:8500/ui/. 所有主机的 8500 端口均已开放，请注意风险。`
+    : 'The HTTP API listens only on each host’s loopback address. For remote access, use `ssh -L 8500:127.0.0.1:8500 HOST`. HTTP API 只监听主机的回环地址，可用 `ssh -L` 访问。';
 }
 
 /** Returns `docker exec CONTAINER consul members`. */

@@ -28,8 +28,8 @@ export function keySection(nodes: readonly DesiredNode[]): string[] {
     ...(hasPart(node, 'gossip')
       ? [
           '## Gossip key (Gossip 密钥)',
-          `Gossip is encrypted, and the key is in none of these files. All hosts use the same one. Create it once and copy it to each host as ${code(KEY_FILE)}, readable by root only; or use the one from Raftyard’s recovery kit.`,
-          '本集群的 gossip 已加密,密钥不在这些文件中;所有主机使用同一个密钥,生成一次后分发到每台主机。',
+          `Gossip is encrypted, and the key is not included in this export. All hosts use the same key. Create it once and copy it to each host as ${code(KEY_FILE)}, readable only by root. You can also use the key from Raftyard’s recovery kit.`,
+          '本集群的 gossip 已加密，密钥不在这些文件中；所有主机使用同一个密钥，生成一次后分发到每台主机。',
           shellBlock([
             `(umask 077; key=$(${commandLine(['docker', 'run', '--rm', node.container.image, 'keygen'])}) && printf '%s\\n' "$key" > ${KEY_FILE})`,
           ]),
@@ -38,11 +38,11 @@ export function keySection(nodes: readonly DesiredNode[]): string[] {
     ...(hasPart(node, 'tls')
       ? [
           '## Certificates (证书)',
-          `The agents use TLS. Their certificates are in none of these files: copy each host’s certificates to it as a folder ${code(TLS_FOLDER)}, readable by root only. Raftyard creates one for every host:`,
-          '本集群的 agent 之间使用 TLS,证书不在这些文件中;每台主机的证书放在 `tls` 文件夹,由 Raftyard 生成:',
+          `The agents use TLS. Their certificates are not included in this export. Copy each host’s certificates to a ${code(TLS_FOLDER)} directory on that host, readable only by root. This command creates a directory for every host:`,
+          '本集群的 agent 之间使用 TLS，证书不在这些文件中；每台主机的证书放在 `tls` 目录中，由 Raftyard 生成：',
           shellBlock(['raftyard secrets certificates FILE.raftyard --out certificates']),
-          `They are valid for the document’s ${code('certificateLifetime')}, by default one year, and nothing in these files renews them. Before they expire, run that command again, copy the new ones to the hosts, and reload the agents.`,
-          '证书有效期由文档中的 `certificateLifetime` 决定(默认一年),这些文件不会自动续期;请在到期前重新运行该命令,分发新证书并重新加载 agent。',
+          `The certificates are valid for the document’s ${code('certificateLifetime')} (one year by default) and are not renewed automatically. Before they expire, run that command again, copy the new certificates to the hosts, and reload the agents.`,
+          '证书有效期由文档中的 `certificateLifetime` 决定（默认一年），这些文件不会自动续期；请在到期前重新运行该命令，分发新证书并重新加载 agent。',
         ]
       : []),
     ...tokenSection(node),
@@ -80,7 +80,7 @@ export function keyCommands(node: DesiredNode): string[] {
       ? []
       : [
           `key=$(cat ${KEY_FILE})`,
-          `case \${#key} in ${KEY_LENGTHS}) ;; *) echo '${KEY_FILE} holds no key' >&2; exit 1 ;; esac`,
+          `case \${#key} in ${KEY_LENGTHS}) ;; *) echo '${KEY_FILE} does not contain a valid key' >&2; exit 1 ;; esac`,
         ]),
     `${text} | ${write}`,
     place,
@@ -101,8 +101,8 @@ export function tokenSection(node: DesiredNode): string[] {
   if (!hasPart(node, 'acl')) return [];
   return [
     '## Tokens (令牌)',
-    'ACLs are on, and every request needs a token. The cluster elects its leader and then waits: its agents have no tokens yet, so they are not in the catalog. This command creates the tokens and sets them in the agents:',
-    '本集群启用了 ACL,没有令牌就不允许任何操作。集群选出 leader 后,用以下命令生成令牌并分发给每个 agent:',
+    'ACLs are enabled, so every request requires a token. The cluster elects a leader, but the agents do not appear in the catalog until they have tokens. This command creates the tokens and assigns them to the agents:',
+    '本集群启用了 ACL，所有请求都需要令牌。集群选出 leader 后，用以下命令生成令牌并分发给每个 agent：',
     shellBlock(['raftyard apply FILE.raftyard']),
   ];
 }

@@ -28,8 +28,8 @@ export function servicesSection(
   const names = [...new Set(node.services.registered.map(({ name }) => code(name)))].join(', ');
   return [
     '## Services (服务)',
-    `The agent registers ${names} and runs the checks: they are in ${code(file)}. After a change there, reload the agent; nothing is restarted:`,
-    `服务及其健康检查写在 ${code(file)} 中;修改后执行以下命令重新读取,无需重启:`,
+    `The agent registers ${names} and runs the health checks defined in ${code(file)}. After you edit that file, reload the agent. No restart is needed:`,
+    `服务及其健康检查写在 ${code(file)} 中；修改后执行以下命令重新加载，无需重启：`,
     shellBlock([...change, commandLine(reload)]),
   ];
 }

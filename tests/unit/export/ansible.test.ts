@@ -108,7 +108,7 @@ describe('ansible', () => {
   }
 
   it('goes on where autopilot reports no health, as with Raft protocol 2, and at no other error', () => {
-    expect(healthIn('Names, one host at a time')).toMatchObject({
+    expect(healthIn('Configure DNS, one host at a time')).toMatchObject({
       'ansible.builtin.uri': { status_code: [200, 403, 404, 500], return_content: true },
       until:
         "raftyard_health.status in [200, 403, 404] or 'raft_protocol' in (raftyard_health.content | default('', true))",
@@ -116,7 +116,7 @@ describe('ansible', () => {
   });
 
   it('does not end at a server that is down where the user replaces the others anyway', () => {
-    expect(healthIn('Replace what is outdated, one host at a time')).toMatchObject({
+    expect(healthIn('Replace outdated containers, one host at a time')).toMatchObject({
       ignore_errors: '{{ raftyard_replace | default(false) | bool }}',
     });
   });

@@ -55,7 +55,7 @@ describe('config', () => {
 
   it('says which version it is for where the image names none', () => {
     expect(readmeOf(modernTopology({ image: 'acme/consul:prod' }))).toContain(
-      `for Consul ${RELEASES.at(-1)?.line}, since its image names no version`,
+      `for Consul ${RELEASES.at(-1)?.line} (the image tag has no version)`,
     );
   });
 

@@ -124,7 +124,7 @@ describe('the playbook', () => {
       tasks: Record<string, unknown>[];
     }[];
     const tasks = plays.flatMap((play) => play.tasks);
-    const pull = tasks.find(({ name }) => name === 'Pull the image where it is missing');
+    const pull = tasks.find(({ name }) => name === 'Pull the image if it is missing');
     const { argv, stdin } = (pull?.['ansible.builtin.command'] ?? {}) as { argv: string[]; stdin: string };
     expect(stdin).toContain('CONSUL_REGISTRY_PASSWORD');
     expect(pull?.['no_log']).toContain('CONSUL_REGISTRY_PASSWORD');

@@ -19,7 +19,7 @@ const SERVICES_FILE: Readonly<Record<Exclude<ExportFormat, 'prometheus'>, RegExp
   scripts: /`web`.*`\/opt\/consul\/config\/services\.json`.*docker exec consul05 consul reload/s,
   compose: /install -m 0644 config\/services\.json .*docker exec consul05 consul reload/s,
   config: /`web`.*`\/opt\/consul\/consul\.json`.*\nconsul reload/s,
-  ansible: /`config\/services\.json`.*reloads the agents/,
+  ansible: /`config\/services\.json`.*reload the agents/,
 };
 
 /** Ansible cannot be given a path with a dollar sign, nor would validation let one through. */
@@ -109,7 +109,9 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
       const { topology } = readTopology(fromTemplate('services', { name: 'a', addresses: ADDRESSES }));
       if (topology === undefined) throw new Error('the template is not valid');
       const files = exportTopology(topology, format);
-      expect(files[0]?.content).toContain('The services are in none of these files');
+      expect(files[0]?.content).toContain(
+        'Services are not included, because registering them requires a token',
+      );
       expect(files.some(({ content }) => content.includes('"web"'))).toBe(false);
     });
   },

@@ -1,7 +1,7 @@
 /** Tasks that open ports in a host's firewall, disable it, or leave it unchanged, according to the topology. */
 import { probeTask, type Task } from './tasks.js';
 
-const UFW_STATUS = probeTask('Whether ufw is active', ['ufw', 'status'], 'raftyard_ufw_state', {
+const UFW_STATUS = probeTask('Check whether ufw is active', ['ufw', 'status'], 'raftyard_ufw_state', {
   environment: { LC_ALL: 'C' },
 });
 const UFW_ACTIVE = "'Status: active' in raftyard_ufw_state.stdout | default('')";
@@ -14,9 +14,9 @@ export const OPEN_FIREWALL: Task = {
   name: 'Open the ports',
   when: "raftyard_firewall == 'open'",
   block: [
-    probeTask('Whether firewalld runs', ['firewall-cmd', '--state'], 'raftyard_firewalld_state'),
+    probeTask('Check whether firewalld is running', ['firewall-cmd', '--state'], 'raftyard_firewalld_state'),
     {
-      name: 'Rules of firewalld, now and after its next start',
+      name: 'List runtime and permanent firewalld rules',
       'ansible.builtin.command': { argv: '{{ item }}' },
       register: 'raftyard_firewalld_listed',
       changed_when: false,
@@ -30,7 +30,7 @@ export const OPEN_FIREWALL: Task = {
       when: 'raftyard_firewalld_state.rc == 0',
     },
     {
-      name: 'Open them in firewalld',
+      name: 'Open the ports in firewalld',
       'ansible.builtin.command': { cmd: '{{ item }}' },
       loop: '{{ raftyard_firewalld_commands }}',
       when: [
@@ -45,7 +45,7 @@ export const OPEN_FIREWALL: Task = {
     },
     UFW_STATUS,
     {
-      name: 'Open them in ufw',
+      name: 'Open the ports in ufw',
       'ansible.builtin.command': { cmd: '{{ item }}' },
       register: 'raftyard_ufw_opened',
       environment: { LC_ALL: 'C' },
@@ -63,12 +63,12 @@ function listed(rich: number, ports: number): string {
 }
 
 export const DISABLE_FIREWALL: Task = {
-  name: 'Turn the firewall off',
+  name: 'Disable the firewall',
   when: "raftyard_firewall == 'disable'",
   block: [
     // Stopping firewalld flushes Docker's rules (moby #28476), and only a start of Docker creates them again.
-    dockerChain('Whether Docker has rules of its own', 'raftyard_chains_before'),
-    { name: 'Services', 'ansible.builtin.service_facts': {} },
+    dockerChain('Check for Docker iptables rules', 'raftyard_chains_before'),
+    { name: 'Gather service facts', 'ansible.builtin.service_facts': {} },
     {
       name: 'Stop firewalld',
       'ansible.builtin.systemd': { name: 'firewalld.service', state: 'stopped', enabled: false },
@@ -82,9 +82,9 @@ export const DISABLE_FIREWALL: Task = {
       loop: '{{ raftyard_ufw_commands }}',
       when: UFW_ACTIVE,
     },
-    dockerChain('Whether they are still there', 'raftyard_chains_after'),
+    dockerChain('Check whether the Docker rules still exist', 'raftyard_chains_after'),
     {
-      name: 'Let Docker make its rules again',
+      name: 'Restart Docker to restore its rules',
       'ansible.builtin.systemd': { name: 'docker.service', state: 'restarted' },
       when: [
         'raftyard_firewalld_stopped is changed',

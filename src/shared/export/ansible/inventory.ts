@@ -209,7 +209,7 @@ export function inventory(input: ExportInput): string {
     },
   };
   return yamlText(value, {
-    comment: 'Hosts of a Consul cluster, and what each should be like. Written by Raftyard.',
+    comment: 'Hosts of a Consul cluster and their desired state. Written by Raftyard.',
   });
 }
 

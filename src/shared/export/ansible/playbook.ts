@@ -57,18 +57,18 @@ const STATE = [
 ].join('');
 
 const CHECK: readonly Task[] = [
-  readOnlyTask('Docker answers', ['docker', 'version'], 'raftyard_docker', [0]),
+  readOnlyTask('Check that Docker is running', ['docker', 'version'], 'raftyard_docker', [0]),
   readOnlyTask(
-    'Look for a container of that name',
+    'Inspect the existing container',
     ['docker', 'container', 'inspect', '{{ raftyard_container }}'],
     'raftyard_found',
     [0, 1],
   ),
-  { name: 'Compare it', 'ansible.builtin.set_fact': { raftyard_state: STATE } },
+  { name: 'Determine the container state', 'ansible.builtin.set_fact': { raftyard_state: STATE } },
   {
-    name: 'Leave containers alone that are not of this cluster',
+    name: 'Fail if the container does not belong to this cluster',
     'ansible.builtin.fail': {
-      msg: 'A container named {{ raftyard_container }} is there already and is not of this cluster. Rename or remove it, or give -e raftyard_replace=true to remove it now.',
+      msg: 'A container named {{ raftyard_container }} already exists and does not belong to this cluster. Rename or remove it, or pass -e raftyard_replace=true to remove it now.',
     },
     when: ["raftyard_state == 'foreign'", 'not (raftyard_replace | default(false) | bool)'],
   },
@@ -76,12 +76,12 @@ const CHECK: readonly Task[] = [
 
 const FILES: readonly Task[] = [
   {
-    name: 'Directories',
+    name: 'Create directories',
     'ansible.builtin.file': { path: '{{ item }}', state: 'directory', mode: '0755' },
     loop: '{{ raftyard_directories }}',
   },
   {
-    name: 'Start script and configuration',
+    name: 'Copy the start script and configuration',
     'ansible.builtin.copy': { src: '{{ item.src }}', dest: '{{ item.dest }}', mode: '{{ item.mode }}' },
     loop: '{{ raftyard_files }}',
     loop_control: { label: '{{ item.dest }}' },
@@ -94,7 +94,7 @@ const FILES: readonly Task[] = [
 /** Services are reloaded without a restart. */
 const RELOAD: readonly Task[] = [
   {
-    name: 'Let the agent read its services again',
+    name: 'Reload service definitions',
     'ansible.builtin.command': { argv: ['docker', 'exec', '{{ raftyard_container }}', 'consul', 'reload'] },
     when: [
       "raftyard_state == 'good'",
@@ -121,36 +121,38 @@ export function secretTemplate({ secret }: DesiredNode): string | undefined {
 /** The key is written, never shown; a host that already has it needs none. */
 const SECRETS: readonly Task[] = [
   {
-    name: 'Keys and certificates',
+    name: 'Install keys and certificates',
     when: 'raftyard_secret_file is defined',
     block: [
       probeTask(
-        'Whether the host has the key, and all that goes with it',
+        'Check for existing secrets',
         ['/bin/sh', '-c', '{{ raftyard_secret_test }}'],
         'raftyard_secret_found',
       ),
       {
-        name: 'A key that is given has to be one',
-        'ansible.builtin.fail': { msg: 'CONSUL_GOSSIP_KEY is not a key that `consul keygen` made.' },
+        name: 'Validate the gossip key',
+        'ansible.builtin.fail': {
+          msg: 'CONSUL_GOSSIP_KEY is not a valid gossip key. Generate one with `consul keygen`.',
+        },
         when: ['raftyard_secret_keyed', `${KEY} | length > 0`, `${KEY} is not match('^${KEY_PATTERN}$')`],
       },
       {
-        name: 'It has to be given the first time',
+        name: 'Require the gossip key on the first run',
         'ansible.builtin.fail': {
-          msg: 'Gossip of this cluster is encrypted, and {{ inventory_hostname }} has no key yet. Set CONSUL_GOSSIP_KEY to the key of the cluster, one that `consul keygen` made.',
+          msg: 'This cluster uses gossip encryption, and {{ inventory_hostname }} has no key yet. Set CONSUL_GOSSIP_KEY to the cluster key, generated with `consul keygen`.',
         },
         when: ['raftyard_secret_keyed', 'raftyard_secret_found.rc != 0', `${KEY} | length == 0`],
       },
       probeTask(
-        'Whether the host has its certificates',
+        'Check for existing certificates',
         ['grep', '-qs', '-e', PEM_END, '{{ raftyard_secret_directory }}/{{ item }}'],
         'raftyard_certificates_found',
         { loop: '{{ raftyard_secret_certificates }}' },
       ),
       {
-        name: 'They have to be given the first time',
+        name: 'Require certificates on the first run',
         'ansible.builtin.fail': {
-          msg: 'The agents of this cluster talk TLS, and {{ inventory_hostname }} has no certificates yet. Set CONSUL_TLS_DIR to the folder that `raftyard secrets certificates` wrote.',
+          msg: 'This cluster uses TLS, and {{ inventory_hostname }} has no certificates yet. Set CONSUL_TLS_DIR to the directory created by `raftyard secrets certificates`.',
         },
         when: [
           "raftyard_certificates_found.results | rejectattr('rc', 'equalto', 0) | list | length > 0",
@@ -158,15 +160,15 @@ const SECRETS: readonly Task[] = [
         ],
       },
       {
-        name: 'Directory that only root may enter',
+        name: 'Create the root-only secrets directory',
         'ansible.builtin.file': { path: '{{ raftyard_secret_root }}', state: 'directory', mode: '0700' },
       },
       {
-        name: 'Directory that the container mounts',
+        name: 'Create the directory that the container mounts',
         'ansible.builtin.file': { path: '{{ raftyard_secret_directory }}', state: 'directory', mode: '0755' },
       },
       {
-        name: 'Certificates',
+        name: 'Copy certificates',
         'ansible.builtin.copy': {
           src: `{{ ${TLS} }}/{{ inventory_hostname }}/{{ item }}`,
           dest: '{{ raftyard_secret_directory }}/{{ item }}',
@@ -177,7 +179,7 @@ const SECRETS: readonly Task[] = [
         when: `${TLS} | length > 0`,
       },
       {
-        name: 'What the agent is told of them',
+        name: 'Write the agent secret file',
         // A template, since Ansible would parse text that looks like JSON, and write it in another form.
         'ansible.builtin.template': {
           src: `files/{{ inventory_hostname }}/${SECRET_TEMPLATE}`,
@@ -203,7 +205,7 @@ const PULL = `IFS= read -r ${REGISTRY_PASSWORD}; export ${REGISTRY_PASSWORD}; ex
 /** Delegates to the script, which has the image's source and verifies the pinned digest. */
 const IMAGE: readonly Task[] = [
   {
-    name: 'Pull the image where it is missing',
+    name: 'Pull the image if it is missing',
     'ansible.builtin.command': {
       argv: ['/bin/sh', '-c', PULL, 'sh', '{{ raftyard_script }}'],
       stdin: `{{ ${PASSWORD} }}`,
@@ -232,18 +234,18 @@ const RUN: readonly Task[] = [
     when: "raftyard_state == 'stopped'",
   },
   {
-    name: 'Start the servers that the others join',
+    name: 'Start the bootstrap servers',
     ...START,
     when: ["raftyard_state in ['absent', 'foreign']", 'raftyard_starts_first'],
   },
-  ask('Wait until they answer', LEADER, 'raftyard_first', {
+  ask('Wait for the bootstrap servers to respond', LEADER, 'raftyard_first', {
     until: 'raftyard_first.status == 200',
     retries: 60,
     delay: 1,
     when: ["raftyard_state != 'good'", 'raftyard_starts_first', 'not ansible_check_mode'],
   }),
   {
-    name: 'Start all others, at the same time',
+    name: 'Start the remaining agents in parallel',
     ...START,
     when: ["raftyard_state in ['absent', 'foreign']", 'not raftyard_starts_first'],
   },
@@ -275,12 +277,12 @@ const waitUntilHealthy = (when: readonly string[] = []): Task =>
 /** The script itself refuses to replace a server while another one is down. */
 const REPLACE: readonly Task[] = [
   {
-    name: 'Container that is not as it should be',
+    name: 'Replace the outdated container',
     when: "raftyard_state == 'outdated'",
     block: [
-      ask('Whether the cluster has a leader', LEADER, 'raftyard_before', { failed_when: false }),
-      { name: 'Make it anew', ...START },
-      ask('Wait until it sees a leader again', LEADER, 'raftyard_after', {
+      ask('Check whether the cluster has a leader', LEADER, 'raftyard_before', { failed_when: false }),
+      { name: 'Recreate the container', ...START },
+      ask('Wait for the recreated agent to report a leader', LEADER, 'raftyard_after', {
         ...waiting("raftyard_after.json | default('') | length > 0", 120),
         when: ['not ansible_check_mode', "raftyard_before.json | default('') | length > 0"],
       }),
@@ -296,27 +298,27 @@ const REPLACE: readonly Task[] = [
 /** Shows the last log lines of an agent that does not reach quorum. In one expression, since they are text from the host. */
 const LAST_LOG_LINES: readonly Task[] = [
   probeTask(
-    'Its last words',
+    'Read the agent log',
     ['docker', 'logs', '--tail', '15', '{{ raftyard_container }}'],
     'raftyard_words',
   ),
   {
-    name: 'No quorum',
+    name: 'Report the missing quorum',
     'ansible.builtin.fail': {
-      msg: "{{ raftyard_node }} is not in a quorum of {{ raftyard_servers_expected }} servers. Its last words: {{ (raftyard_words.stdout_lines + raftyard_words.stderr_lines) | join(' / ') }}",
+      msg: "{{ raftyard_node }} is not in a quorum of {{ raftyard_servers_expected }} servers. Last log lines: {{ (raftyard_words.stdout_lines + raftyard_words.stderr_lines) | join(' / ') }}",
     },
   },
 ];
 
 const ARRIVE: readonly Task[] = [
-  ask('Every agent sees a leader', LEADER, 'raftyard_leader', {
+  ask('Wait for every agent to report a leader', LEADER, 'raftyard_leader', {
     ...waiting("raftyard_leader.json | default('') | length > 0", 120),
   }),
-  ask('All servers are Raft peers', '/v1/status/peers', 'raftyard_peers', {
+  ask('Wait until all servers are Raft peers', '/v1/status/peers', 'raftyard_peers', {
     ...waiting('raftyard_peers.json | default([]) | length == raftyard_servers_expected', 120),
   }),
   {
-    name: 'Leader',
+    name: 'Show the leader',
     'ansible.builtin.debug': {
       msg: '{{ raftyard_node }} sees the leader of {{ raftyard_datacenter }} at {{ raftyard_leader.json }}, {{ raftyard_peers.json | length }} servers',
     },
@@ -324,16 +326,16 @@ const ARRIVE: readonly Task[] = [
   },
 ];
 
-const QUORUM: readonly Task[] = [{ name: 'Quorum', block: ARRIVE, rescue: LAST_LOG_LINES }];
+const QUORUM: readonly Task[] = [{ name: 'Verify quorum', block: ARRIVE, rescue: LAST_LOG_LINES }];
 
 /** Optional, since it restarts the engine of every host. */
 const NAMES: readonly Task[] = [
   {
-    name: 'Names',
+    name: 'Configure DNS',
     when: ['raftyard_dns_script is defined', 'raftyard_dns | default(false) | bool'],
     block: [
       {
-        name: 'Script',
+        name: 'Copy the DNS script',
         'ansible.builtin.copy': {
           src: '{{ raftyard_dns_source }}',
           dest: '{{ raftyard_dns_script }}',
@@ -342,12 +344,12 @@ const NAMES: readonly Task[] = [
       },
       waitUntilHealthy(),
       {
-        name: 'Let containers ask Consul',
+        name: 'Run the DNS script',
         'ansible.builtin.command': { argv: ['/bin/sh', '{{ raftyard_dns_script }}'] },
         register: 'raftyard_dns_done',
         changed_when: "'changed: ' in raftyard_dns_done.stdout",
       },
-      ask('Every agent sees a leader again', LEADER, 'raftyard_dns_leader', {
+      ask('Wait for a leader after the DNS change', LEADER, 'raftyard_dns_leader', {
         ...waiting("raftyard_dns_leader.json | default('') | length > 0", 120),
       }),
     ],
@@ -355,7 +357,7 @@ const NAMES: readonly Task[] = [
 ];
 
 const PLAYS = [
-  { name: 'Check', hosts: 'raftyard', gather_facts: false, any_errors_fatal: true, tasks: CHECK },
+  { name: 'Check hosts', hosts: 'raftyard', gather_facts: false, any_errors_fatal: true, tasks: CHECK },
   {
     name: 'Prepare and start',
     hosts: 'raftyard',
@@ -363,16 +365,16 @@ const PLAYS = [
     tasks: [...FILES, ...SECRETS, OPEN_FIREWALL, DISABLE_FIREWALL, API_GUARD, ...IMAGE, ...RUN, ...RELOAD],
   },
   {
-    name: 'Replace what is outdated, one host at a time',
+    name: 'Replace outdated containers, one host at a time',
     hosts: 'raftyard',
     gather_facts: false,
     serial: 1,
     max_fail_percentage: 0,
     tasks: REPLACE,
   },
-  { name: 'Wait for the quorum', hosts: 'raftyard', gather_facts: false, tasks: QUORUM },
+  { name: 'Wait for quorum', hosts: 'raftyard', gather_facts: false, tasks: QUORUM },
   {
-    name: 'Names, one host at a time',
+    name: 'Configure DNS, one host at a time',
     hosts: 'raftyard',
     gather_facts: false,
     serial: 1,
@@ -384,7 +386,7 @@ const PLAYS = [
 /** Returns playbook.yaml. */
 export function playbook(): string {
   return yamlText(PLAYS, {
-    comment: 'Raises the Consul cluster of inventory.yaml. Can be run again. Written by Raftyard.',
+    comment: 'Deploys the Consul cluster in inventory.yaml. Safe to run again. Written by Raftyard.',
     bare: true,
   });
 }

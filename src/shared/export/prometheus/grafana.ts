@@ -35,16 +35,16 @@ type Panel = readonly [
 
 const [AGENT, DC] = ['{{instance}}', '{{dc}}'];
 const PANELS: readonly Panel[] = [
-  ['leaders', 'Leaders', 'none', DC, 'One in each datacenter. Without one, writes fail.'],
-  ['tolerance', 'Failure tolerance', 'none', DC, 'How many more servers may fail.'],
-  ['agents', 'Agents that answer', 'none', '{{dc}} {{role}}', 'Agents whose last scrape succeeded.'],
-  ['commit', 'Commit time', 'ms', AGENT, 'Mean time of a write. If it rises, look at disks and network.'],
-  ['contact', 'Last contact', 'ms', AGENT, 'Mean silence of followers, if any. Worry above 200 ms.'],
-  ['leadersLost', 'Leaders lost in 15 minutes', 'none', DC, 'Worry if nobody stopped the leader.'],
-  ['applied', 'Applied index', 'none', AGENT, 'Worry if a server stays behind the others.'],
-  ['received', 'RPC requests received', 'reqps', AGENT, 'What other agents ask of each server.'],
-  ['sent', 'RPC requests sent', 'reqps', AGENT, 'A sudden rise is often a program that polls in a loop.'],
-  ['memory', 'Memory', 'bytes', AGENT, 'The heap. Worry if its low points keep rising.'],
+  ['leaders', 'Leaders', 'none', DC, 'Each datacenter needs one leader to accept writes.'],
+  ['tolerance', 'Failure tolerance', 'none', DC, 'Servers that can fail without losing quorum.'],
+  ['agents', 'Agents up', 'none', '{{dc}} {{role}}', 'Agents whose last scrape succeeded.'],
+  ['commit', 'Commit time', 'ms', AGENT, 'Mean write latency. If it rises, check disks and network.'],
+  ['contact', 'Last contact', 'ms', AGENT, 'Mean time since follower contact. Investigate above 200 ms.'],
+  ['leadersLost', 'Leaders lost in 15 minutes', 'none', DC, 'Investigate unplanned leader changes.'],
+  ['applied', 'Applied index', 'none', AGENT, 'Investigate a server that keeps lagging behind.'],
+  ['received', 'RPC requests received', 'reqps', AGENT, 'Requests to each server from other agents.'],
+  ['sent', 'RPC requests sent', 'reqps', AGENT, 'A spike often indicates a polling loop.'],
+  ['memory', 'Memory', 'bytes', AGENT, 'Heap size. A rising baseline can indicate a leak.'],
   ['files', 'File descriptors in use', 'percentunit', AGENT, 'At the limit, connections fail.'],
   ['healthy', 'Autopilot health', 'none', DC, '1 while autopilot considers every server healthy.'],
 ];

@@ -20,14 +20,14 @@ import {
 function notServed({ topology, nodes }: ExportInput): string[] {
   if (!nodes.every(({ version }) => hasPrometheus(version)))
     return [
-      '**This version of Consul has no metrics for Prometheus.** 此版本的 Consul 不提供 Prometheus 指标。',
+      '**This version of Consul does not provide Prometheus metrics.** 此版本的 Consul 不提供 Prometheus 指标。',
     ];
   if (topology.prometheus === true)
     return [
-      'Adopted agents keep their own `telemetry` block. Without `disable_hostname = true` there, the names of gauges contain the host’s name: their panels stay empty, and `ConsulQuorumAtRisk` and `ConsulServerUnhealthy` never fire. 已接管的 agent 沿用自己的 `telemetry` 配置。若其中没有 `disable_hostname = true`，gauge 的名称会带上主机名，相应面板将没有数据，这两条告警也不会触发。',
+      'Adopted agents keep their own `telemetry` block. Without `disable_hostname = true` there, gauge names include the hostname, so their panels stay empty, and `ConsulQuorumAtRisk` and `ConsulServerUnhealthy` never fire. 已接管的 agent 沿用自己的 `telemetry` 配置。若其中没有 `disable_hostname = true`，gauge 的名称会带上主机名，相应面板将没有数据，这两条告警也不会触发。',
     ];
   return [
-    '**The agents do not serve these metrics yet.** Set `prometheus: true` in the document and apply it, which restarts them in turn. 请先在文档中设置 `prometheus: true` 并应用，agent 会依次重启。',
+    '**The agents do not serve these metrics yet.** Set `prometheus: true` in the document and apply it, which restarts the agents one at a time. 请先在文档中设置 `prometheus: true` 并执行变更，agent 会依次重启。',
   ];
 }
 
@@ -41,52 +41,52 @@ function credentials(topology: Topology): string[] {
   if (files.length === 0) return [];
   return [
     '## Credentials (凭据)',
-    `Not part of this export: ${files.join(', ')}. Each belongs beside every \`prometheus.yml\` that names it, readable by the user of Prometheus only. 这些文件不在导出内容中；请放在引用它的 \`prometheus.yml\` 旁边，并且只允许 Prometheus 的用户读取。`,
+    `Not part of this export: ${files.join(', ')}. Place each file next to every \`prometheus.yml\` that references it, readable only by the Prometheus user. 这些文件不在导出内容中；请放在引用它的 \`prometheus.yml\` 旁边，并且只允许运行 Prometheus 的用户读取。`,
     token && !secure.acl
       ? 'Create a token with the rule `agent_prefix "" { policy = "read" }`. 请用这条规则创建令牌。'
       : shellBlock(['raftyard secrets prometheus FILE --out credentials']),
     ...(token && api === 'exposed' && !secure.tls
-      ? ['Without `secure.tls`, the token crosses the network in the clear. 未启用 TLS 时，令牌以明文传输。']
+      ? ['Without `secure.tls`, the token is sent in plain text. 未启用 TLS 时，令牌以明文传输。']
       : []),
   ];
 }
 
 const WAN_TARGETS =
-  'With several datacenters, a host that has `advertiseWan` is scraped there. If Prometheus reaches its `advertise` address, you can put that in `prometheus.yml` instead. 有多个数据中心时，设置了 `advertiseWan` 的主机通过该地址抓取；如果 Prometheus 能访问其 `advertise` 地址，也可以在 `prometheus.yml` 中改用后者。';
+  'With several datacenters, a host that has `advertiseWan` is scraped at that address. If Prometheus can reach its `advertise` address, you can put that in `prometheus.yml` instead. 有多个数据中心时，设置了 `advertiseWan` 的主机通过该地址抓取；如果 Prometheus 能访问其 `advertise` 地址，也可以在 `prometheus.yml` 中改用后者。';
 
 const FORWARDING = [
-  '## Hosts whose API is on the loopback (API 只监听回环地址的主机)',
-  `No other machine can scrape these agents, and no port has to be opened for it: a Prometheus in agent mode on each host forwards the samples. Copy \`hosts/HOST/prometheus.yml\` there, replace ${code(RECEIVER)} in it with the address of your Prometheus server, and run:`,
-  `其他机器无法抓取这些 agent，也无需为此开放端口：由每台主机上以 agent 模式运行的 Prometheus 转发。请把该主机的文件复制过去，将其中的 ${code(RECEIVER)} 改为您的 Prometheus 服务器地址，然后运行：`,
+  '## Hosts with a loopback-only API (API 只监听回环地址的主机)',
+  `These agents cannot be scraped remotely. Instead, Prometheus runs in agent mode on each host and forwards the samples, so you do not need to open a port. Copy \`hosts/HOST/prometheus.yml\` to the host, replace ${code(RECEIVER)} in it with the address of your Prometheus server, and run:`,
+  `其他机器无法抓取这些 agent，也无需为此开放端口：由每台主机上以 agent 模式运行的 Prometheus 转发。请把该主机的文件复制过去，将其中的 ${code(RECEIVER)} 改为 Prometheus 服务器地址，然后运行：`,
   shellBlock([
     'prometheus --agent --config.file=prometheus.yml --web.listen-address=127.0.0.1:9091',
     '# Prometheus 2: --enable-feature=agent instead of --agent',
   ]),
-  'The server accepts samples from everyone who reaches it: protect it with a firewall or `--web.config.file`. 服务器会接收任何来源的样本，请用防火墙或 `--web.config.file` 加以保护。',
+  'The server accepts samples from anyone who can reach it. Protect it with a firewall or `--web.config.file`. 服务器会接收任何来源的样本，请用防火墙或 `--web.config.file` 加以保护。',
 ];
 
 function readme(input: ExportInput, forwards: boolean): string {
   const { topology, nodes } = input;
   const rows = nodes.map((node) => {
     const address = remoteAddress(topology, node);
-    return `| ${plainText(node.host)} | ${plainText(node.node)} | ${address === undefined ? 'on its own host' : `at ${code(address)}`} |`;
+    return `| ${plainText(node.host)} | ${plainText(node.node)} | ${address === undefined ? 'locally' : `at ${code(address)}`} |`;
   });
   return page([
     `# ${plainText(topology.name)}: Prometheus and Grafana`,
     ...notServed(input),
-    ['| host | node | scraped |', '|---|---|---|', ...rows].join('\n'),
+    ['| Host | Node | Scraped |', '|---|---|---|', ...rows].join('\n'),
     'Export again when nodes are added or removed. 增删节点后请重新导出。',
     ...(topology.api === 'exposed' && topology.datacenters.length > 1 ? [WAN_TARGETS] : []),
     ...credentials(topology),
     '## Prometheus',
-    `Run it in this folder, or add the entries of \`prometheus.yml\` to your own. ${code(scrapeFiles(topology).rules)} has the alerts, and series that the dashboard needs. Notifications need an Alertmanager of yours.`,
-    '在此目录中运行，或把 `prometheus.yml` 的条目并入您现有的配置。规则文件包含告警和仪表板所需的序列；发送通知需要您自己的 Alertmanager。',
+    `Run Prometheus in this directory, or merge \`prometheus.yml\` into your existing configuration. ${code(scrapeFiles(topology).rules)} contains the alerts and the recording rules that the dashboard needs. Notifications require your own Alertmanager.`,
+    '在此目录中运行，或把 `prometheus.yml` 的条目并入现有的配置。规则文件包含告警和仪表板所需的记录规则；发送通知需要自行部署 Alertmanager。',
     shellBlock([
       `prometheus --config.file=prometheus.yml${forwards ? ' --web.enable-remote-write-receiver' : ''}`,
     ]),
     ...(forwards ? FORWARDING : []),
     '## Grafana',
-    'Import the file in `grafana/dashboards`, or provision it and restart Grafana. The data source expects Prometheus on the same machine. 可以直接导入仪表板文件，也可以按下面的方式预置后重启 Grafana；数据源默认 Prometheus 在同一台机器上。',
+    'Import the file in `grafana/dashboards`, or provision it and restart Grafana. The data source expects Prometheus on the same machine. 可以直接导入仪表板文件，也可以按下面的方式预置后重启 Grafana；数据源默认连接同一台机器上的 Prometheus。',
     shellBlock([
       'cp -r grafana/provisioning /etc/grafana/',
       `install -D -m 0644 -t ${DASHBOARD_FOLDER} grafana/dashboards/*.json`,

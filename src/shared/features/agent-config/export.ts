@@ -6,9 +6,9 @@ import { checksIn } from './document-values.js';
 import { mapConfigs } from './settings.js';
 
 const CLASSIC =
-  'The settings under `config` are not included, because the classic style has no configuration files. Export in the robust style to include them. 传统方式没有配置文件,因此未包含 `config` 中的设置;如有需要请使用稳健方式导出。';
+  'The settings under `config` are not included, because the classic style has no configuration files. Export in the robust style to include them. 经典模式没有配置文件，因此未包含 `config` 中的设置；如有需要请使用稳健模式导出。';
 const CHECKS =
-  'The checks under `config` are in none of these files, since each is registered with a token: `raftyard apply` registers them. 启用 ACL 时,`config` 中的检查由 `raftyard apply` 注册。';
+  'The checks under `config` are not included, because registering them requires a token. `raftyard apply` registers them. 启用 ACL 时，`config` 中的检查由 `raftyard apply` 注册。';
 
 /** Removes every `config` in the classic style, and returns notes on what the export lacks. */
 export function withoutConfigs(topology: Topology): {

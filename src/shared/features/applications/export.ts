@@ -13,10 +13,10 @@ export function applicationNotes({ applications = [], secure, workdir }: Topolog
     (application) => `# ${applicationPolicy(application.name)}\n${applicationRules(application)}`,
   );
   return [
-    `These files do not set up the access of ${names}. Once the cluster runs, ${code('raftyard apply')} ${secure.acl ? 'creates their policies and tokens, and ' : ''}writes their env files to ${directory}; ${code('raftyard app env')} prints one.`,
-    `这些文件不会为 ${names} 配置访问权限。集群运行后,${code('raftyard apply')} 会${secure.acl ? '创建策略和令牌,并' : ''}把环境变量文件写入 ${directory};${code('raftyard app env')} 可输出其内容。`,
+    `These files do not set up access for ${names}. Once the cluster is running, ${code('raftyard apply')} ${secure.acl ? 'creates their policies and tokens, and ' : ''}writes their env files to ${directory}; ${code('raftyard app env')} prints one.`,
+    `这些文件不会为 ${names} 配置访问权限。集群运行后，${code('raftyard apply')} 会${secure.acl ? '创建策略和令牌，并' : ''}把环境变量文件写入 ${directory}；${code('raftyard app env')} 可输出其内容。`,
     ...(secure.acl
-      ? ['Their policies / 策略内容:', ['```hcl', policies.join('\n\n'), '```'].join('\n')]
+      ? ['Their policies / 策略内容：', ['```hcl', policies.join('\n\n'), '```'].join('\n')]
       : []),
   ];
 }

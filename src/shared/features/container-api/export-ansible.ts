@@ -23,23 +23,23 @@ export function guardVariables(node: DesiredNode): Record<string, unknown> {
 }
 
 export const API_GUARD: Task = {
-  name: 'Keep other machines from the API for containers',
+  name: 'Block remote access to the container API',
   when: 'raftyard_guard_script is defined',
   block: [
     {
-      name: 'Script and service',
+      name: 'Copy the script and the systemd unit',
       'ansible.builtin.copy': { src: '{{ item.src }}', dest: '{{ item.dest }}', mode: '{{ item.mode }}' },
       loop: '{{ raftyard_guard_files }}',
       loop_control: { label: '{{ item.dest }}' },
       register: 'raftyard_guard_copied',
     },
     probeTask(
-      'Whether its rules are set',
+      'Check whether the rules are installed',
       ['/bin/sh', '{{ raftyard_guard_script }}', '--check'],
       'raftyard_guard_set',
     ),
     {
-      name: 'Set them, now and at boot',
+      name: 'Start and enable the service',
       'ansible.builtin.systemd': {
         name: '{{ raftyard_guard_unit }}',
         enabled: true,

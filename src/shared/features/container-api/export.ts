@@ -26,7 +26,7 @@ export const containerRules = (
   containerApi === undefined ? [] : bridgeRules(kind, { clusterId, bridge: containerApi.bridge });
 
 const listens = (bridge: string): string =>
-  `The agent also serves its HTTP API on port ${API_PORT} of Docker’s bridge ${code(bridge)}, for the containers of its host. agent 还会在 Docker 网桥的 ${API_PORT} 端口上为本机容器提供 HTTP API。`;
+  `The agent also serves its HTTP API on port ${API_PORT} of Docker’s bridge ${code(bridge)}, for containers on the same host. agent 还会在 Docker 网桥的 ${API_PORT} 端口上为同一主机上的容器提供 HTTP API。`;
 
 const removal = (node: DesiredNode): string => {
   const { unit, script, service } = guardLayout(node.clusterId, node.workdir);
@@ -46,8 +46,8 @@ export function containerApiSection(node: DesiredNode): string[] {
   return [
     '## API for containers (供容器使用的 API)',
     listens(containerApi.bridge),
-    'Before you start the agent, install the rule that drops connections from other machines. As root, in this folder:',
-    '启动 agent 之前，请先安装拦截其他机器连接的规则。以 root 身份在本文件夹中执行：',
+    'Before you start the agent, install the rule that drops connections from other machines. Run as root in this directory:',
+    '启动 agent 之前，请先安装拦截其他机器连接的规则。以 root 身份在本目录中执行：',
     shellBlock([
       ...guardFilesOf(node).map(({ path, mode }) =>
         commandLine(['install', '-D', '-m', mode.toString(8), baseName(path), path]),
@@ -57,9 +57,9 @@ export function containerApiSection(node: DesiredNode): string[] {
     ...(firewall.mode === 'disable'
       ? []
       : [
-          'firewalld lets containers through by itself. With ufw / firewalld 默认放行容器；使用 ufw 时执行：',
+          'firewalld allows container traffic by default. With ufw / firewalld 默认放行容器；使用 ufw 时执行：',
           shellBlock(openCommands('ufw', containerRules(node, 'ufw')).map(commandLine)),
-          'With your own iptables rules / 自行维护 iptables 时执行：',
+          'If you manage iptables yourself / 自行维护 iptables 时执行：',
           shellBlock(containerRules(node, 'iptables').map((rule) => insertShown('iptables', rule))),
         ]),
     AFTER_AGENT,
@@ -73,7 +73,7 @@ export const containerApiNotes = (node: DesiredNode): string[] =>
     ? []
     : [
         listens(node.containerApi.bridge),
-        'Before the agents start, the playbook installs a systemd service that drops connections to that port from other machines. With your own iptables or nftables rules, accept the port from Docker’s bridges yourself. playbook 会在 agent 启动前安装一个 systemd 服务，拦截其他机器对该端口的连接；自行维护 iptables 或 nftables 时，请自行放行来自 Docker 网桥的该端口流量。',
+        'Before the agents start, the playbook installs a systemd service that drops connections to that port from other machines. If you manage iptables or nftables yourself, allow traffic to that port from Docker’s bridges. playbook 会在 agent 启动前安装一个 systemd 服务，拦截其他机器对该端口的连接；自行维护 iptables 或 nftables 时，请自行放行来自 Docker 网桥的该端口流量。',
         AFTER_AGENT,
         removal(node),
       ];

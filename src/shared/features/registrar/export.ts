@@ -6,5 +6,5 @@ export const registrarNotes = ({ registerContainers }: Topology): readonly strin
   registerContainers === undefined
     ? []
     : [
-        'The registrar (`registerContainers`) is not included, so labelled containers are not registered as services. `raftyard apply` adds it to a cluster that was started from these files. 导出内容不包含注册器(`registerContainers`),带标签的容器不会注册为服务;可用 `raftyard apply` 为由这些文件启动的集群添加注册器。',
+        'The registrar (`registerContainers`) is not included, so labeled containers are not registered as services. `raftyard apply` adds it to a cluster that was started from these files. 导出内容不包含注册器（`registerContainers`），带标签的容器不会注册为服务；可用 `raftyard apply` 为由这些文件启动的集群添加注册器。',
       ];

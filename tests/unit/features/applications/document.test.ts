@@ -115,7 +115,7 @@ describe('the policy', () => {
     'is in the README of the export %s',
     (format) => {
       const [readme] = exportTopology({ ...secured, applications: [shop] }, format);
-      expect(readme?.content).toContain('do not set up the access of `shop`');
+      expect(readme?.content).toContain('do not set up access for `shop`');
       expect(readme?.content).toContain(applicationRules(shop));
     },
   );
