@@ -80,15 +80,15 @@ linux:
     - tar.gz
   icon: icons/linux
   category: Development
-  synopsis: Draw, raise and watch HashiCorp Consul clusters
-  description: Draw a HashiCorp Consul cluster, raise it on real Docker hosts over SSH, watch it live and keep it healthy.
+  synopsis: Design, deploy and monitor HashiCorp Consul clusters
+  description: Design, deploy, monitor and maintain HashiCorp Consul clusters on Docker hosts over SSH.
   maintainer: Raftyard contributors <contributors@raftyard.example>
   syncDesktopName: true
   desktop:
     entry:
       GenericName: Consul cluster designer
       GenericName[zh_CN]: Consul 集群设计工具
-      Comment[zh_CN]: 绘制 Consul 集群,通过 SSH 部署到真实主机并实时查看
+      Comment[zh_CN]: 设计 Consul 集群，通过 SSH 部署到 Docker 主机并实时监视
       Keywords: consul;cluster;docker;ssh;raft;
       StartupNotify: "true"
       StartupWMClass: raftyard

@@ -28,20 +28,20 @@ async function writeTopology() {
   const file = join(root, document);
   if (existsSync(file)) {
     renameSync(file, `${file}.old`);
-    console.log(`${document} of an earlier run is now ${document}.old.`);
+    console.log(`Moved the existing ${document} to ${document}.old.`);
   }
-  await must('Writing the topology', ...raftyard('range', 'topology', '--out', document));
+  await must('Writing the document', ...raftyard('range', 'topology', '--out', document));
   appendFileSync(file, DOCUMENT_LINES);
 }
 
 async function startContainers() {
-  heading('Containers that register themselves');
+  heading('Automatic container registration');
   await showContainers(range);
   await must('Listing the containers', ...raftyard('containers', document));
 }
 
 async function onCommandLine() {
-  await must('Raising the cluster', ...raftyard('apply', document, '--yes'));
+  await must('Deploying the cluster', ...raftyard('apply', document, '--yes'));
   await startContainers();
   return await run(...raftyard('status', document));
 }
@@ -51,8 +51,8 @@ async function inTheApp(executable) {
   const flags = isRoot && process.platform === 'linux' ? ['--no-sandbox'] : [];
   // The window never applies a plan unattended that needs a confirmation, as the registrar's does.
   if (asked.has('--apply')) await onCommandLine();
-  else console.log('Apply the plan in the window; then two web containers are started.');
-  console.log('The window is open; this ends when you close it.');
+  else console.log('Apply the plan in the app. The demo then starts two web containers.');
+  console.log('The app is open. Close it to end the demo.');
   const closed = new AbortController();
   const containers = asked.has('--apply')
     ? undefined
@@ -87,33 +87,31 @@ async function inPictures(executable) {
   } finally {
     await screen.stop();
   }
-  console.log(`Pictures of the window are in ${join(root, pictures)}.`);
+  console.log(`Screenshots are in ${join(root, pictures)}.`);
   return await run(...raftyard('status', document));
 }
 
 await main(async () => {
   const started = Date.now();
   const consul = rangeConsul(process.argv);
-  heading('1/4  Set-up: npm dependencies, build, a runtime for the app');
+  heading('1/4  Setup: npm dependencies, build, Electron');
   await setUp();
   if (!cli) await installElectronPackages({ display: !hasDisplay(), fonts: !hasDisplay() });
   const runtime = cli ? undefined : await electronRuntime();
 
   heading('2/4  Three practice hosts');
   console.log(
-    'Containers on this computer, each with systemd, sshd, a Docker Engine and firewalld of its own.',
+    'Each host is a container on this computer that runs systemd, sshd, Docker Engine and firewalld.',
   );
-  console.log(
-    'They have wide privileges on it: take them down when you are done (below). The first time this',
-  );
-  console.log('installs what is missing and builds their image: some minutes.');
-  await must('The practice range', ...raftyard('range', 'up', '--hosts', '3', '--yes', ...consul));
+  console.log('The containers have broad privileges, so remove them when you are done (see below).');
+  console.log('The first run installs dependencies and builds the host image, which takes a few minutes.');
+  await must('Starting the practice range', ...raftyard('range', 'up', '--hosts', '3', '--yes', ...consul));
 
-  heading('3/4  A topology document for them');
+  heading('3/4  Topology document');
   await writeTopology();
 
-  heading('4/4  The cluster');
-  console.log(`Set-up took ${seconds(Date.now() - started)}.`);
+  heading('4/4  Cluster');
+  console.log(`Setup took ${seconds(Date.now() - started)}.`);
   const code =
     runtime === undefined
       ? await onCommandLine()
@@ -124,12 +122,12 @@ await main(async () => {
   console.log(`
 Done in ${seconds(Date.now() - started)}. Now try, in ${root}:
 
-  npm start -- ${document}                  the cluster in the app
-  bin/raftyard.js status ${document}        the cluster as Consul sees it
-  bin/raftyard.js containers ${document}    the containers of every host, with their services
-  bin/raftyard.js plan ${document}          edit the document first: what would change
-  bin/raftyard.js destroy ${document} --yes take the cluster off the hosts
-  bin/raftyard.js range down                remove the hosts and all that is on them
+  npm start -- ${document}                  open the cluster in the app
+  bin/raftyard.js status ${document}        show the cluster status
+  bin/raftyard.js containers ${document}    list containers and their services
+  bin/raftyard.js plan ${document}          preview changes after you edit the document
+  bin/raftyard.js destroy ${document} --yes remove the cluster from the hosts
+  bin/raftyard.js range down                remove the practice hosts and their data
 `);
   return code;
 });

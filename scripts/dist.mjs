@@ -9,8 +9,7 @@ import { setUp } from './lib/setup.mjs';
 
 /** Returns the electron-builder options for the update feed; without one, installed apps do not check for updates. */
 function feed({ RAFTYARD_UPDATE_URL: url, RAFTYARD_UPDATE_GITHUB: github }) {
-  if (url && github)
-    throw new Stop('Set RAFTYARD_UPDATE_URL or RAFTYARD_UPDATE_GITHUB, for there is one feed only.');
+  if (url && github) throw new Stop('Set either RAFTYARD_UPDATE_URL or RAFTYARD_UPDATE_GITHUB, not both.');
   if (url) {
     if (!/^https:\/\/\S+$/.test(url)) throw new Stop('RAFTYARD_UPDATE_URL must begin with https://');
     return ['-c.publish.provider=generic', `-c.publish.url=${url}`];
@@ -27,12 +26,12 @@ function feed({ RAFTYARD_UPDATE_URL: url, RAFTYARD_UPDATE_GITHUB: github }) {
 await main(async () => {
   const words = process.argv.slice(2);
   const publish = feed(process.env);
-  heading('1/2  Set-up: npm dependencies and build');
+  heading('1/2  Setup: npm dependencies and build');
   await setUp();
   heading('2/2  Packages');
   if (publish.length === 0) {
     console.log(
-      'No update feed is named (RAFTYARD_UPDATE_URL, RAFTYARD_UPDATE_GITHUB): without self-update.',
+      'No update feed is set (RAFTYARD_UPDATE_URL, RAFTYARD_UPDATE_GITHUB); automatic updates are disabled.',
     );
   }
   // Nothing is published unless explicitly requested.

@@ -49,7 +49,7 @@ function open(executable, words) {
       if (signal === 'SIGTRAP' || signal === 'SIGABRT') {
         fail(
           new Stop(
-            `Electron ended at once (${signal}); see above, and docs/install.md, “Linux sandbox errors”.`,
+            `Electron crashed (${signal}). See the output above and “Linux sandbox errors” in docs/install.md.`,
           ),
         );
       } else done(code ?? 0);
@@ -59,19 +59,19 @@ function open(executable, words) {
 
 await main(async () => {
   if (!hasDisplay()) {
-    throw new Stop(`There is no display to open a window on: neither DISPLAY nor WAYLAND_DISPLAY is set.
-The command line does the same without a window: bin/raftyard.js --help
-With a virtual display: xvfb-run -a npm start`);
+    throw new Stop(`No display is available: neither DISPLAY nor WAYLAND_DISPLAY is set.
+To use the command line instead: bin/raftyard.js --help
+To use a virtual display: xvfb-run -a npm start`);
   }
   await setUp();
   await installElectronPackages();
   const { executable, version, source } = await electronRuntime();
   if (source === 'npm') {
-    console.log(`This is Electron ${version} from the npm registry: for development, not for daily use.`);
+    console.log(`Using Electron ${version} from the npm registry. This build is for development only.`);
   }
   if (sandboxBlocked(executable)) {
-    console.log('This computer restricts user namespaces, which the sandbox of the app’s windows needs.');
-    console.log('Should the app end at once: docs/install.md, “Linux sandbox errors”, says what to do.');
+    console.log('This computer restricts user namespaces, which the Chromium sandbox requires.');
+    console.log('If the app exits immediately, see “Linux sandbox errors” in docs/install.md.');
   }
   // Chromium cannot use its sandbox as root; it stays enabled for all other users.
   const flags = isRoot && process.platform === 'linux' ? ['--no-sandbox'] : [];

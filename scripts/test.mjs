@@ -73,7 +73,7 @@ await main(async () => {
   const report = new TestReport();
   return await report.run(name, async () => {
     try {
-      await report.part('Set-up', async () => {
+      await report.part('Setup', async () => {
         await setUpTests(PROGRAMS, () => rangeUp(consul));
         return true;
       });
@@ -81,13 +81,13 @@ await main(async () => {
       await report.part('Unit tests', () => report.vitest('unit'));
       await report.part('Stories', () => report.vitest('story', { env: { ...ranges, ...lanes(2) } }));
       if (!all) return;
-      await report.part('On hosts', () =>
+      await report.part('Integration tests', () =>
         report.vitest('integration', { env: { ...ranges, ...lanes(3), ...extra } }),
       );
-      await report.part('In the window', () => report.vitest('e2e', { env: { ...ranges, ...lanes(2) } }));
+      await report.part('End-to-end tests', () => report.vitest('e2e', { env: { ...ranges, ...lanes(2) } }));
       await report.part('Packages', () => report.vitest('packaging'));
     } finally {
-      await report.part('Taking the practice hosts down', rangesDown);
+      await report.part('Removing the practice hosts', rangesDown);
     }
   });
 });

@@ -16,9 +16,9 @@ export function filesOf(argv, option) {
   const end = rest.findIndex((each) => each.startsWith('--'));
   const files = (end < 0 ? rest : rest.slice(0, end)).map((file) => resolve(file));
   if (files.length === 0)
-    throw new Stop(`${option} needs a file: a consul program, or an archive of docker save.`);
+    throw new Stop(`${option} requires a file: a consul binary or a docker save archive.`);
   const missing = files.find((file) => !existsSync(file));
-  if (missing !== undefined) throw new Stop(`${missing} is not there.`);
+  if (missing !== undefined) throw new Stop(`${missing} does not exist.`);
   return files;
 }
 

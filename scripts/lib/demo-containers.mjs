@@ -61,13 +61,13 @@ export async function showContainers(range) {
     );
     if (code !== 0) throw new Stop(`The web container on ${host} did not start: ${output}`);
   }
-  console.log(`${client}: a container resolves ${NAME}, and fetches the page of each address`);
+  console.log(`${client}: a container resolves ${NAME} and fetches a page from each address`);
   const answers = new Set();
   for (const deadline = Date.now() + REACH_MS; ; await sleep(500)) {
     const { output } = await run(client, `docker run --rm ${REGISTRAR_IMAGE} node -e '${FETCH}'`);
     for (const line of output.split('\n')) if (line.startsWith('Hello from')) answers.add(line);
     if (answers.size === 2) break;
-    if (Date.now() > deadline) throw new Stop(`${NAME} did not lead to both web containers:\n${output}`);
+    if (Date.now() > deadline) throw new Stop(`${NAME} did not resolve to both web containers:\n${output}`);
   }
   for (const line of [...answers].sort()) console.log(`  ${line}`);
 }

@@ -15,7 +15,7 @@ export function hasDisplay(env = process.env) {
 function number(child, said) {
   return new Promise((done, fail) => {
     let text = '';
-    const timer = setTimeout(() => fail(new Stop(`Xvfb did not start: ${said() || 'no answer'}`)), START_MS);
+    const timer = setTimeout(() => fail(new Stop(`Xvfb did not start: ${said() || 'no output'}`)), START_MS);
     const end = (settle, value) => {
       clearTimeout(timer);
       settle(value);
@@ -25,7 +25,7 @@ function number(child, said) {
       if (/^\d+\n/.test(text)) end(done, Number.parseInt(text, 10));
     });
     child.once('error', (error) => end(fail, new Stop(`Cannot run Xvfb: ${error.message}`)));
-    child.once('close', (code) => end(fail, new Stop(`Xvfb ended at once (${code}): ${said()}`)));
+    child.once('close', (code) => end(fail, new Stop(`Xvfb exited (${code}): ${said()}`)));
   });
 }
 
@@ -38,8 +38,7 @@ function number(child, said) {
  */
 export async function display(screen = SCREEN) {
   if (hasDisplay()) return { env: {}, own: false, stop: async () => {} };
-  if (!has('Xvfb'))
-    throw new Stop('There is no display, and Xvfb, which stands in for one, is not installed.');
+  if (!has('Xvfb')) throw new Stop('No display is available, and Xvfb is not installed.');
   // With -displayfd, Xvfb picks a free number itself, so concurrent instances cannot collide.
   const argv = ['-displayfd', '3', '-screen', '0', screen, '-nolisten', 'tcp', '-noreset'];
   const child = spawn('Xvfb', argv, { stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });

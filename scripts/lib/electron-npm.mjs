@@ -59,7 +59,7 @@ function runSilently(program, argv, { cwd, milliseconds = 5 * 60_000 }) {
     child.once('close', (code, signal) => {
       clearTimeout(timer);
       if (code === 0) return done();
-      if (late) return fail(new Stop(`${program} was not done within ${milliseconds / 60_000} min`));
+      if (late) return fail(new Stop(`${program} timed out after ${milliseconds / 60_000} min`));
       if (signal === 'SIGINT') return fail(new Stop('Cancelled.'));
       const lines = said.trim().split('\n').filter(Boolean);
       const cause = lines.findLast((line) => /npm error (code|E[A-Z]+|network)/i.test(line)) ?? lines[0];
@@ -87,7 +87,8 @@ async function unzip(zip, to) {
   for (const file of files) {
     const name = file.path.replace(/^Cypress\//, '');
     if (name === '' || file.type === 'Directory' || left(name)) continue;
-    if (name.split('/').includes('..')) throw new Stop(`a name in the archive leads out of it: ${name}`);
+    if (name.split('/').includes('..'))
+      throw new Stop(`an archive entry points outside the target directory: ${name}`);
     const path = join(to, name === 'Cypress' ? 'electron' : name);
     const mode = file.externalFileAttributes >>> 16;
     await mkdir(dirname(path), { recursive: true });
@@ -97,7 +98,7 @@ async function unzip(zip, to) {
     }
     await pipeline(file.stream(), createWriteStream(path));
     await chmod(path, mode & 0o111 ? 0o755 : 0o644);
-    if ((await stat(path)).size !== file.uncompressedSize) throw new Stop(`${name} was not unzipped whole`);
+    if ((await stat(path)).size !== file.uncompressedSize) throw new Stop(`${name} was not fully extracted`);
   }
 }
 
@@ -139,11 +140,11 @@ export async function npmRuntime(say) {
   await clear(cache);
   const work = await mkdtemp(join(cache, '.electron-'));
   try {
-    say(`Getting Electron ${ELECTRON}, for development and tests, from the npm registry (196 MB, once).`);
+    say(`Downloading Electron ${ELECTRON} from the npm registry for development and tests (196 MB, once).`);
     const argv = ['pack', PACKAGE, '--pack-destination', work, '--ignore-scripts', '--loglevel', 'error'];
     await runSilently('npm', argv, { cwd: work, milliseconds: DOWNLOAD_MS });
     const archive = (await readdir(work)).find((name) => name.endsWith('.tgz'));
-    if (archive === undefined) throw new Stop('npm pack left no file');
+    if (archive === undefined) throw new Stop('npm pack created no file');
     const tgz = join(work, archive);
     const hash = await sha256(tgz);
     if (hash !== SHA256) throw new Stop(`${PACKAGE} has the SHA-256 ${hash}, expected ${SHA256}`);

@@ -86,7 +86,8 @@ export async function installElectronPackages({ display = false, fonts = false }
   if (process.platform !== 'linux') return;
   const wanted = packagesFor({ display, fonts });
   if (!isDebian() || !has('dpkg-query') || !has('apt-get')) {
-    if (display && !has('Xvfb')) throw new Stop('Without a screen the app needs Xvfb; install it first.');
+    if (display && !has('Xvfb'))
+      throw new Stop('The app needs Xvfb when no display is available. Install it first.');
     return;
   }
   const missing = missingPackages(wanted);
@@ -95,7 +96,7 @@ export async function installElectronPackages({ display = false, fonts = false }
   if (!isRoot && !(display && !has('Xvfb'))) {
     // Not all of them are required to open a window, so leave it to the user; Electron reports what is missing.
     const names = missing.map(nameOf).join(' ');
-    console.log(`Should the app not open: sudo apt-get install --no-install-recommends ${names}`);
+    console.log(`If the app does not open, run: sudo apt-get install --no-install-recommends ${names}`);
     return;
   }
   await installPackages(isRoot ? await namesOf(missing) : missing.map(nameOf), 'The app’s windows');

@@ -50,7 +50,7 @@ function fromEnvironment() {
   const named = own ? 'RAFTYARD_ELECTRON' : 'ELECTRON_OVERRIDE_DIST_PATH';
   const executable = own ? resolve(own) : folder ? executableIn(resolve(folder)) : undefined;
   if (executable === undefined) return undefined;
-  if (!existsSync(executable)) throw new Stop(`${named} is set, but there is no ${executable}.`);
+  if (!existsSync(executable)) throw new Stop(`${named} is set, but ${executable} does not exist.`);
   return runtime(executable, 'environment');
 }
 
@@ -78,7 +78,7 @@ function downloadHost() {
     const url = new URL(mirror || 'https://github.com/');
     return { host: url.hostname, port: Number(url.port) || (url.protocol === 'http:' ? 80 : 443) };
   } catch {
-    throw new Stop(`ELECTRON_MIRROR is not an address: ${mirror}`);
+    throw new Stop(`ELECTRON_MIRROR is not a valid URL: ${mirror}`);
   }
 }
 
@@ -93,7 +93,7 @@ function answers({ host, port }, milliseconds) {
     };
     // A timer of our own: the socket's starts only once the name is resolved.
     const timer = setTimeout(
-      () => end(`no answer from ${host} within ${milliseconds / 1000} s`),
+      () => end(`no response from ${host} within ${milliseconds / 1000} s`),
       milliseconds,
     );
     socket.once('connect', () => end(undefined));
@@ -113,7 +113,7 @@ function install() {
       said = (said + chunk).slice(-4_000);
     });
     const timer = setTimeout(() => {
-      said = `not done within ${DOWNLOAD_MS / 60_000} min`;
+      said = `timed out after ${DOWNLOAD_MS / 60_000} min`;
       child.kill('SIGKILL');
     }, DOWNLOAD_MS);
     child.once('error', (error) => {
@@ -128,7 +128,7 @@ function install() {
 }
 
 async function download(tried, say) {
-  const what = 'the download of the electron package';
+  const what = 'the electron package download';
   if (!existsSync(join(packagePath, 'install.js'))) {
     tried.push(`${what}: the package is not installed (npm ci)`);
     return undefined;
@@ -149,22 +149,22 @@ async function download(tried, say) {
 
 async function fromNpm(tried, say) {
   if (!npmRuntimeFits()) {
-    tried.push('the runtime for development from the npm registry: there is one for Linux on x64 only');
+    tried.push('the development build from the npm registry: available only for Linux x64');
     return undefined;
   }
   try {
     return runtime(await npmRuntime(say), 'npm');
   } catch (error) {
     if (error instanceof Stop && error.message === 'Cancelled.') throw error;
-    tried.push(`the runtime for development from the npm registry: ${error.message}`);
+    tried.push(`the development build from the npm registry: ${error.message}`);
     return undefined;
   }
 }
 
-const advice = `Any of these helps:
-  - RAFTYARD_ELECTRON=/path/to/electron, where you have a runtime;
-  - ELECTRON_MIRROR=https://…, where your network has a mirror of Electron's releases;
-  - node node_modules/electron/install.js on a network that reaches github.com.`;
+const advice = `Try one of the following:
+  - Set RAFTYARD_ELECTRON=/path/to/electron to use an existing runtime.
+  - Set ELECTRON_MIRROR=https://… to use a mirror of the Electron releases.
+  - Run node node_modules/electron/install.js on a network that can reach github.com.`;
 
 /**
  * Returns the Electron runtime, downloading it if needed. Tries in order: RAFTYARD_ELECTRON (an executable) or ELECTRON_OVERRIDE_DIST_PATH
@@ -186,8 +186,6 @@ export async function electronRuntime({ forTests = false } = {}) {
     const tried = [];
     const got = (await download(tried, say)) ?? (await fromNpm(tried, say));
     if (got !== undefined) return got;
-    throw new Stop(
-      `There is no Electron to open the app with. Tried:\n  - ${tried.join('\n  - ')}\n${advice}`,
-    );
+    throw new Stop(`Cannot find or download Electron. Tried:\n  - ${tried.join('\n  - ')}\n${advice}`);
   });
 }

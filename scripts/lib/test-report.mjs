@@ -95,7 +95,7 @@ export class TestReport {
     );
     for (const file of result.testResults) {
       if (broken.includes(file))
-        this.#failures.push(entry(file.name, 'cannot be run, or its preparation failed', file.message));
+        this.#failures.push(entry(file.name, 'failed to load or set up', file.message));
       for (const test of file.assertionResults) {
         const [message] = test.failureMessages ?? [];
         if (test.status === 'failed') this.#failures.push(entry(file.name, test.fullName, message));
@@ -116,24 +116,24 @@ export class TestReport {
     try {
       await work();
     } catch (error) {
-      if (!(error instanceof PartFailed)) this.#fail('Outside of all parts', error);
+      if (!(error instanceof PartFailed)) this.#fail('Test runner', error);
     }
     if (this.#failures.length > 0) {
-      heading('What failed');
+      heading('Failures');
       for (const failure of this.#failures) console.log(failure);
     }
     const took = Date.now() - started;
     heading(`Summary of ${name}`);
     for (const part of [...this.#parts, { title: 'All', good: this.#failed === 0, took }])
-      console.log(`${part.good ? 'good  ' : 'FAILED'}  ${part.title.padEnd(28)} ${seconds(part.took)}`);
+      console.log(`${part.good ? 'passed' : 'FAILED'}  ${part.title.padEnd(28)} ${seconds(part.took)}`);
     if (this.#secondTries.length > 0) {
-      heading('What passed only at the second try');
+      heading('Passed on retry');
       for (const test of this.#secondTries) console.log(test);
     }
     try {
       this.#keep(name, took);
     } catch (error) {
-      console.error(`The times of this run are not kept: ${error.message}`);
+      console.error(`Cannot save the test timings: ${error.message}`);
     }
     console.log(`${this.#passed} passed, ${this.#failed} failed`);
     return this.#failed === 0 ? 0 : 1;

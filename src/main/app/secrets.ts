@@ -13,12 +13,12 @@ export function hasKeyring(): boolean {
   return process.platform !== 'linux' || safeStorage.getSelectedStorageBackend() !== 'basic_text';
 }
 
-/** Returns the secrets in a file; null if it cannot be read: it is then not overwritten, and secrets are kept for this run only. */
+/** Returns the secrets in a file; null if it cannot be read: it is then not overwritten, and secrets are stored for this session only. */
 function keptIn(path: string): Readonly<Record<string, string>> | null {
   try {
     return readPersistentFile(path, z.record(z.string(), z.string())) ?? {};
   } catch (error) {
-    write('error', `secrets are kept for this run only: ${String(error)}`);
+    write('error', `secrets are stored for this session only: ${String(error)}`);
     return null;
   }
 }
@@ -68,7 +68,7 @@ export class KeyringSecrets implements SecretKeeper {
     this.#kept = kept;
     if (!this.durable) return;
     writeFileAtomic(this.#path, JSON.stringify(kept), 0o600).catch((error: unknown) =>
-      write('error', `secrets cannot be kept: ${String(error)}`),
+      write('error', `cannot store secrets: ${String(error)}`),
     );
   }
 }

@@ -36,7 +36,7 @@ async function message(channel: Duplex): Promise<Buffer> {
     const length = all.length < LENGTH_BYTES ? Number.POSITIVE_INFINITY : all.readUInt16BE(0);
     if (all.length >= LENGTH_BYTES + length) return all.subarray(0, LENGTH_BYTES + length);
   }
-  throw new Error('the connection was closed before an answer came');
+  throw new Error('the connection closed before a response was received');
 }
 
 /**

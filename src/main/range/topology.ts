@@ -98,6 +98,6 @@ export function rangeTopology(name = 'default', options: RangeTopologyOptions = 
       ssh: { user, port: host.sshPort, ...login, hostKeys: [host.hostKey] },
     })),
   });
-  document.commentBefore = ` The practice range '${name}' on this computer: throw-away hosts, made by 'raftyard range up'.`;
+  document.commentBefore = ` The practice range '${name}' on this computer: disposable hosts created by 'raftyard range up'.`;
   return document.toString({ lineWidth: 0 });
 }

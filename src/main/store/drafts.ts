@@ -55,7 +55,7 @@ export class DraftStore {
   }
 
   #file(key: string): string {
-    if (!KEY.test(key)) throw new Error('no name of a draft');
+    if (!KEY.test(key)) throw new Error('invalid draft name');
     return join(this.#folder, `${key}.json`);
   }
 

@@ -149,18 +149,18 @@ function fileShown(kind: PacketFilter, rules: readonly string[], keptIn: KeptIn,
 export function openShown(kind: PacketFilter, rules: readonly string[], keptIn: KeptIn): string[] {
   return [
     ...fileShown(kind, rules, keptIn, 'added to'),
-    ...rules.map((rule) => `${insertShown(kind, rule)}   # where it is not there yet`),
+    ...rules.map((rule) => `${insertShown(kind, rule)}   # if missing`),
   ];
 }
 
 /** Returns the actions that close the rules, one per line. */
 export function closeShown(kind: PacketFilter, rules: readonly string[], keptIn: KeptIn): string[] {
   return [
-    ...fileShown(kind, rules, keptIn, 'taken out of'),
+    ...fileShown(kind, rules, keptIn, 'removed from'),
     ...rules.map((rule) => {
       if (kind === 'nftables') {
         const { chain, rest } = splitNftRule(rule);
-        return `${commandLine(['nft', 'delete', 'rule', ...chain, 'handle'])} …   # of: ${rest.join(' ')}`;
+        return `${commandLine(['nft', 'delete', 'rule', ...chain, 'handle'])} …   # rule: ${rest.join(' ')}`;
       }
       const { program, words } = splitIptablesRule(rule);
       return commandLine([program, '-w', '-D', ...words]);

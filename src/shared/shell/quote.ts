@@ -14,7 +14,7 @@ export function quote(argument: string): string {
 }
 
 function inQuotes(argument: string): string {
-  if (argument.includes('\0')) throw new TypeError('an argument cannot hold a NUL character');
+  if (argument.includes('\0')) throw new TypeError('an argument cannot contain a NUL character');
   return `'${argument.replaceAll("'", `'\\''`)}'`;
 }
 

@@ -56,8 +56,8 @@ describe('rules of iptables', () => {
     expect(opening('iptables', rules.slice(0, 2), { keptIn })).toEqual([
       '# added to /etc/iptables/rules.v4:',
       `#   -A ${rules[0]?.slice('iptables '.length)}`,
-      `iptables -w -I ${rules[0]?.slice('iptables '.length)}   # where it is not there yet`,
-      `ip6tables -w -I ${rules[1]?.slice('ip6tables '.length)}   # where it is not there yet`,
+      `iptables -w -I ${rules[0]?.slice('iptables '.length)}   # if missing`,
+      `ip6tables -w -I ${rules[1]?.slice('ip6tables '.length)}   # if missing`,
     ]);
     expect(closing('iptables', rules.slice(0, 1))).toEqual([
       `iptables -w -D ${rules[0]?.slice('iptables '.length)}`,
@@ -88,9 +88,9 @@ describe('rules of nftables', () => {
 
   it('are shown in full', () => {
     expect(closing('nftables', rules.slice(0, 1), { keptIn: { nftables: '/etc/nftables.conf' } })).toEqual([
-      '# taken out of /etc/nftables.conf:',
+      '# removed from /etc/nftables.conf:',
       `#   insert rule ${rules[0]}`,
-      `nft delete rule inet filter input handle …   # of: ${rules[0]?.slice('inet filter input '.length)}`,
+      `nft delete rule inet filter input handle …   # rule: ${rules[0]?.slice('inet filter input '.length)}`,
     ]);
   });
 });

@@ -15,7 +15,7 @@ describe('--consul of the scripts', () => {
   });
 
   it('refuses what is not there, and no file at all', () => {
-    expect(() => rangeConsul(['--consul', `${HERE}.none`])).toThrow('is not there');
-    expect(() => rangeConsul(['--consul', '--cli'])).toThrow('needs a file');
+    expect(() => rangeConsul(['--consul', `${HERE}.none`])).toThrow('does not exist');
+    expect(() => rangeConsul(['--consul', '--cli'])).toThrow('requires a file');
   });
 });

@@ -48,7 +48,7 @@ describe('the account of a test run', () => {
     vi.stubEnv('RAFTYARD_TEST_TIMES', '/nowhere/at/all');
     const report = new TestReport();
     expect(await report.run('all', fails(new Error('out of order')))).toBe(1);
-    expect(output).toContain('Outside of all parts: out of order');
+    expect(output).toContain('Test runner: out of order');
     expect(output.at(-1)).toBe('0 passed, 1 failed');
   });
 

@@ -155,7 +155,7 @@ describe('drafts', () => {
   it('have names that lead nowhere else', async () => {
     const store = new DraftStore(folder());
     for (const key of ['../x', 'a/b', '', '.', 'x'.repeat(65), 'a\u0000'])
-      await expect(store.write(key, draft)).rejects.toThrow('no name of a draft');
+      await expect(store.write(key, draft)).rejects.toThrow('invalid draft name');
   });
 
   it('that are broken are not offered, and kept aside', async () => {

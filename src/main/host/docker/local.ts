@@ -16,7 +16,7 @@ export async function localDocker(): Promise<Docker> {
         docker.ping().then(() => true),
       )) === undefined
     )
-      throw new Error(`no answer within ${ANSWER_MS / 1000} s`);
+      throw new Error(`no response within ${ANSWER_MS / 1000} s`);
     return docker;
   } catch (cause) {
     throw new RaftyardError('docker-not-running', msg`Docker Engine is not responding on this computer`, {

@@ -172,7 +172,7 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
     });
     client.on('error', fail);
     client.once('close', () =>
-      fail(Object.assign(new Error('closed before the login'), { code: 'ECONNRESET' })),
+      fail(Object.assign(new Error('connection closed before login'), { code: 'ECONNRESET' })),
     );
     client.on('error', () => undefined);
     client.connect(config);

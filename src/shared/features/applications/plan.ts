@@ -87,7 +87,7 @@ function addEnvFile(lane: Lane, draft: Draft, facts: ReachableFacts, application
         : { note: msg`Containers read it only when they are created.` }),
       needsRoot: true,
       commands: [
-        `${commandLine(['install', '-D', ...install, '/dev/stdin', path])}   # over SSH, in no argument`,
+        `${commandLine(['install', '-D', ...install, '/dev/stdin', path])}   # sent over SSH, not as an argument`,
       ],
       undo: msg`destroy removes it`,
       needs: writes.map(({ id }) => id),

@@ -62,9 +62,7 @@ export function addRegistrarRemoval(
       needsRoot: true,
       commands: [
         ...(container === undefined ? [] : [commandLine(['docker', 'stop', name])]),
-        ...(agent === 'deleted'
-          ? []
-          : ['consul services deregister -id …   # each service of the registrar']),
+        ...(agent === 'deleted' ? [] : ['consul services deregister -id …   # each registrar service']),
         ...(folder ? [commandLine(['rm', '-rf', root])] : []),
         ...(container === undefined ? [] : [commandLine(['docker', 'rm', name])]),
       ],
