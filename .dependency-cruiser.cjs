@@ -43,7 +43,7 @@ module.exports = {
     only('text', text, [text, '^src/shared/group-by']),
     only('errors-alone', '^src/shared/errors', [text]),
     only('values', '^src/shared/values/', ['^src/shared/values/', ...npm('ipaddr\\.js')]),
-    only('versions', '^src/shared/versions/', ['^src/shared/(versions|values|text)/']),
+    only('versions', '^src/shared/versions/', [ground]),
     only(
       'topology',
       ['^src/shared/topology/', feature('document')],

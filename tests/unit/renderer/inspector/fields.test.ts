@@ -7,7 +7,6 @@ import {
   isFreeName,
   linesToList,
   listToLines,
-  multiplierKind,
   nearestField,
   otherFindings,
   toleranceOf,
@@ -107,20 +106,6 @@ describe('what a number of servers survives', () => {
     expect([0, 1, 2, 3, 4, 5, 7].map((n) => toleranceOf(n).count)).toEqual([0, 0, 0, 1, 1, 2, 3]);
     expect([0, 1, 2, 3].map((n) => toleranceOf(n).kind)).toEqual(['none', 'one', 'two', 'more']);
     expect(toleranceOf(4)).toEqual({ kind: 'more', count: 1, next: 2 });
-  });
-});
-
-describe('the Raft multiplier', () => {
-  it('has a sentence for each kind, and none of its own in the classic style', () => {
-    expect([1, 2, 3, 4, 5, 10].map((n) => multiplierKind(n, 'robust'))).toEqual([
-      'fast',
-      'fast',
-      'usual',
-      'usual',
-      'slow',
-      'slow',
-    ]);
-    expect(multiplierKind(1, 'classic')).toBe('classic');
   });
 });
 

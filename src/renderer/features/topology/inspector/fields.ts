@@ -100,12 +100,6 @@ export function toleranceOf(servers: number): Tolerance {
   return { kind, count, next: count + 1 };
 }
 
-/** Returns the key of the explanation for a Raft multiplier: 1 and 2 are fast, 5 (Consul's default) and above slow. */
-export function multiplierKind(value: number, style: string): 'classic' | 'fast' | 'usual' | 'slow' {
-  if (style === 'classic') return 'classic';
-  return value <= 2 ? 'fast' : value < 5 ? 'usual' : 'slow';
-}
-
 /** Returns whether a name is not empty and not in use. */
 export function isFreeName(name: string, others: readonly (string | undefined)[]): boolean {
   return name !== '' && !others.some((other) => other?.toLowerCase() === name.toLowerCase());
