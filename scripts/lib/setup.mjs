@@ -30,7 +30,7 @@ export async function alone(work) {
       rmSync(lock, { recursive: true, force: true });
       continue;
     }
-    if (!announced) console.log('Another set-up of this folder is at work; waiting for it.');
+    if (!announced) console.log('Waiting for another setup in this directory to finish.');
     await sleep(300);
   }
   try {
@@ -73,7 +73,7 @@ function newest(path) {
 async function dependencies() {
   const installed = time(join(root, 'node_modules', '.package-lock.json'));
   if (installed > 0 && installed >= time(join(root, 'package-lock.json'))) {
-    console.log('npm dependencies are there.');
+    console.log('The npm dependencies are up to date.');
     return;
   }
   console.log('Installing the npm dependencies.');

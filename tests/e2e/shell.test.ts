@@ -45,7 +45,7 @@ describe('documents', () => {
     await page.getByText('shop.raftyard · saved').waitFor();
     const text = readFileSync(file, 'utf8');
     expect(text).not.toContain('name: node3');
-    expect(text).toContain("# The cluster's identity on its hosts.");
+    expect(text).toContain('# Identifies the cluster on its hosts.');
   });
 
   it('are opened when they are dropped onto the window', async () => {

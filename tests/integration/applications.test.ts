@@ -240,7 +240,7 @@ describe('applications', { timeout: 400_000 }, () => {
     const secret = await token();
     await consul(ENV, 'services register -name shop -id far');
     await onClient('docker stop $(docker ps -q)');
-    expect(await apply()).toMatch(/node2\s+cannot\s+be\s+asked/);
+    expect(await apply()).toMatch(/Cannot\s+reach\s+the\s+agents\s+on\s+node2/);
     expect([await isValid(secret), await instances('shop')]).toEqual([false, ['far']]);
     await apply();
     expect(await instances('shop')).toEqual([]);

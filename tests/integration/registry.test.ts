@@ -342,7 +342,7 @@ describe('an archive', () => {
   }, 120_000);
 
   describe('of which a host has layers', () => {
-    const WHOLE = 'the engine wants the whole archive';
+    const WHOLE = 'Docker Engine requires the full archive';
     /** The message about skipped layers that {@link OTHER} also has; empty if the range's Consul shares none with it. */
     let leftOut = '';
     beforeAll(async () => {
@@ -351,8 +351,7 @@ describe('an archive', () => {
       const there = JSON.parse(await inspected('docker03', OTHER, '{{json .RootFS.Layers}}')) as string[];
       const differs = layers.findIndex((layer, at) => layer !== there[at]);
       const shared = differs < 0 ? layers.length : differs;
-      if (shared > 0)
-        leftOut = `${shared} of ${layers.length} layers are on the host already and are left out`;
+      if (shared > 0) leftOut = `skipping ${shared} of ${layers.length} layers that are already on the host`;
     });
 
     /** Reloads the image on a host that has another image with the same base layers, and returns the output. */
@@ -368,7 +367,7 @@ describe('an archive', () => {
 
     it('is sent without them', async () => {
       const output = await loadedAgain();
-      if (leftOut === '') expect(output).not.toContain('left out');
+      if (leftOut === '') expect(output).not.toContain('already on the host');
       else expect(output).toContain(leftOut);
       expect(output).not.toContain(WHOLE);
       expect(readdirSync(tmpdir()).filter((name) => name.startsWith('raftyard-image-'))).toEqual([]);

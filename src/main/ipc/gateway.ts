@@ -93,12 +93,12 @@ async function answer<C extends Channel>(
   payload: unknown,
 ): Promise<Envelope<Response<C>>> {
   if (!isOurs(event, origin)) {
-    log('warn', `${channel}: refused, it does not come from our page`);
+    log('warn', `${channel}: refused, untrusted sender`);
     return refused(msg`this page is not allowed to send requests`);
   }
   const request = channels[channel].request.safeParse(payload);
   if (!request.success) {
-    log('warn', `${channel}: refused, the request is not as the contract says`);
+    log('warn', `${channel}: refused, the request does not match the contract`);
     return refused(msg`the request has an unexpected format`);
   }
   try {

@@ -39,7 +39,7 @@ describe('edits', () => {
     const assigned = assignHost(withHost, added.ref, 'edge');
     expect(draft(assigned).hosts.map((h) => h.name)).toEqual(['docker01', 'docker02', 'docker03', 'edge']);
     expect(errors(assigned)).toEqual([]);
-    expect(assigned).toContain("# The cluster's identity on its hosts.");
+    expect(assigned).toContain('# Identifies the cluster on its hosts.');
   });
 
   it('keep one bootstrap flag in a datacenter, whoever goes or changes', () => {

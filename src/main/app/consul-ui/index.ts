@@ -201,7 +201,7 @@ export class ConsulUi {
     own.webRequest.onBeforeRequest((details, answer) => {
       const inside =
         details.url.startsWith(`${CONSUL_SCHEME}://${host}/`) || /^(data|blob):/.test(details.url);
-      if (!inside) write('warn', `the Consul UI was kept from ${details.url.slice(0, 120)}`);
+      if (!inside) write('warn', `blocked Consul UI access to ${details.url.slice(0, 120)}`);
       answer({ cancel: !inside });
     });
     own.protocol.handle(CONSUL_SCHEME, (request) => this.#handle(request));

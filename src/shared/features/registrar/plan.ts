@@ -105,7 +105,9 @@ function addSettings(
       before: fileAt(facts, path) === undefined ? msg`absent` : msg`an earlier version`,
       after: msg`${path}, mode ${'600'}`,
       needsRoot: true,
-      commands: [`${install}   # ${secure.acl ? 'over SSH, in no argument' : 'content: see the file'}`],
+      commands: [
+        `${install}   # ${secure.acl ? 'sent over SSH, not as an argument' : 'content: see the file'}`,
+      ],
       undo: msg`destroy removes it`,
       needs,
     },
@@ -131,7 +133,7 @@ function addRun(lane: Lane, topology: Topology, need: Need, needs: readonly stri
         ...(replaces ? [commandLine(['docker', 'rm', '-f', container.name])] : []),
         ...(allowed === undefined
           ? []
-          : ['consul services deregister -id …   # each service of the registrar whose name is not allowed']),
+          : ['consul services deregister -id …   # each registrar service whose name is not allowed']),
         `install -D -m 644 /dev/stdin ${commandLine([registrarPaths(node.workdir).program])}   # SHA-256 ${program}`,
         commandLine(runCommand(container)),
       ],

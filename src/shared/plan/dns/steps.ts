@@ -77,11 +77,11 @@ function addEngine(lane: Lane, { node, facts }: Place, need: EngineNeed, order: 
       note: restartText(node, facts),
       needsRoot: true,
       commands: [
-        `edit ${commandLine([now.path])}   # ${line}; all else in it stays`,
+        `edit ${commandLine([now.path])}   # ${line}; other settings are kept`,
         ...(file === 'daemon-json'
-          ? ['dockerd --validate --config-file …   # where the engine knows it']
+          ? ['dockerd --validate --config-file …   # if the engine supports it']
           : []),
-        `${RESTART}   # should it fail, the file is put back and the engine started with it`,
+        `${RESTART}   # on failure, restore the file and restart the engine`,
       ],
       undo: msg`destroy restores the previous settings`,
       ...order,
@@ -117,8 +117,8 @@ export function addEngineUndo(
       needsRoot: true,
       commands: [
         existed
-          ? `edit ${commandLine([path])}   # without our entries`
-          : `rm -f ${commandLine([path])}   # only where it still is as we wrote it`,
+          ? `edit ${commandLine([path])}   # remove the entries that Raftyard added`
+          : `rm -f ${commandLine([path])}   # only if unchanged since Raftyard wrote it`,
         RESTART,
       ],
       ...order,

@@ -89,8 +89,8 @@ export function addFirewall(lane: Lane, { facts }: HostInput, need: FirewallNeed
 /** Commands that the repair of Docker's chains may need if they cannot be restored one by one. */
 export const RESTORE_CHAINS: readonly string[] = [
   'iptables -t nat -S DOCKER',
-  'systemctl restart docker   # only where the chains are gone',
-  'systemctl reset-failed docker   # only where systemd refuses, because it was started often: then again',
+  'systemctl restart docker   # only if its iptables chains are missing',
+  'systemctl reset-failed docker   # only if the systemd start limit was reached; then retry',
 ];
 
 /** Adds the repair of Docker's own chains, which firewalld flushes when it stops or starts (moby #28476). */

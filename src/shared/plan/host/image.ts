@@ -194,13 +194,13 @@ export function addImageStep(lane: Lane, { reference, image, present, archive, p
         title: msg`Load ${reference} from this computer`,
         needsRoot: true,
         commands: [
-          `cat >> ${commandLine([upload])}   # the archive, through SSH; a lost connection goes on where it stopped`,
+          `cat >> ${commandLine([upload])}   # upload the archive over SSH; resumes after a lost connection`,
           commandLine(['docker', 'load', '-i', upload]),
           ...(digest === undefined
             ? []
             : [
-                `${commandLine(['docker', 'tag'])} ID ${commandLine([reference])}   # only where the archive does not name it`,
-                `write ${proven}   # which image the digest was proven for`,
+                `${commandLine(['docker', 'tag'])} ID ${commandLine([reference])}   # only if the archive lacks this tag`,
+                `write ${proven}   # record the image whose digest was verified`,
               ]),
           commandLine(['rm', '-f', upload]),
         ],

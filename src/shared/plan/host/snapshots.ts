@@ -195,7 +195,7 @@ function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed, needs: rea
         before: digestAt(facts, token) === undefined ? msg`absent` : msg`an earlier version`,
         after: msg`${token}, mode ${'600'}`,
         needsRoot: true,
-        commands: [`install -m 600 /dev/stdin ${commandLine([token])}   # over SSH, in no argument`],
+        commands: [`install -m 600 /dev/stdin ${commandLine([token])}   # sent over SSH, not as an argument`],
         undo: msg`destroy removes it`,
         needs,
       },

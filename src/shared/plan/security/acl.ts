@@ -47,10 +47,10 @@ function addBootstrap(
       commands: [
         ...(reset
           ? [
-              `docker exec ${container} sh -c 'echo N > DATA/acl-bootstrap-reset'   # on the leader; N as Consul says`,
+              `docker exec ${container} sh -c 'echo N > DATA/acl-bootstrap-reset'   # on the leader; N is the reset index that Consul reports`,
             ]
           : []),
-        `docker exec ${container} consul acl bootstrap   # the token comes over SSH, and is shown to nobody`,
+        `docker exec ${container} consul acl bootstrap   # the token is received over SSH and is not displayed`,
         ...(reset
           ? [
               `consul acl token delete -id …   # every other token with the description “${MANAGEMENT_DESCRIPTION}”`,
@@ -209,7 +209,7 @@ export function addAgentTokens(
         before: msg`the agent does not have its current token`,
         after: msg`it registers itself in the catalog; nothing is restarted`,
         commands: [
-          `docker exec ${node.container.name} consul acl set-agent-token agent …   # over SSH, in no argument`,
+          `docker exec ${node.container.name} consul acl set-agent-token agent …   # sent over SSH, not as an argument`,
         ],
         needs,
       },

@@ -39,7 +39,7 @@ export function addRotation(
           node,
           ...words,
           commands: [
-            `docker exec ${container.name} consul keyring -${op} …   # the key goes over SSH, in no argument`,
+            `docker exec ${container.name} consul keyring -${op} …   # the key is sent over SSH, not as an argument`,
           ],
           needs: gate,
         },

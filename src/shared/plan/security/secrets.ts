@@ -312,7 +312,7 @@ export function addSecretFile(
       commands: [
         commandLine(['install', '-d', '-m', '700', secret.root]),
         commandLine(['install', '-d', '-m', '755', directory]),
-        `install -m ${secret.mode.toString(8)} /dev/stdin ${commandLine([path])}   # holds secrets of ${lane.node.clusterName}`,
+        `install -m ${secret.mode.toString(8)} /dev/stdin ${commandLine([path])}   # contains secrets for ${lane.node.clusterName}`,
       ],
       undo: msg`destroy removes it`,
       ...(more.needs === undefined ? {} : { needs: more.needs }),

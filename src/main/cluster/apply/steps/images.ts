@@ -112,7 +112,9 @@ async function layersThere(docker: Docker): Promise<string[][]> {
  */
 async function loadThroughApi(from: string, context: StepContext): Promise<string | null> {
   const { connection, signal } = context;
-  context.output('this host has no docker program: the archive goes to the engine directly\n');
+  context.output(
+    'the Docker CLI is not installed on this host; sending the archive directly to Docker Engine\n',
+  );
   const docker = await connection.docker();
   try {
     const stream = await docker.loadImage(from, { abortSignal: signal });
@@ -163,9 +165,9 @@ async function transferImage(
   const docker = await context.connection.docker();
   const smaller = await archive.without(await layersThere(docker), context.signal);
   if (smaller.left > 0) {
-    context.output(`${smaller.left} of ${smaller.of} layers are on the host already and are left out\n`);
+    context.output(`skipping ${smaller.left} of ${smaller.of} layers that are already on the host\n`);
     if ((await sendAndLoad(smaller.path, to, context)) === null) return null;
-    context.output('the engine wants the whole archive\n');
+    context.output('Docker Engine requires the full archive\n');
   }
   return await sendAndLoad(archive.path, to, context);
 }
