@@ -69,10 +69,13 @@ function windowUi({ document }: Upgrade): UpgradeUi {
   const isOpen = (): boolean => useDocument.getState().key === document;
   return {
     readDocument: async () => useDocument.getState().text,
-    editDocument,
+    editDocument: async (edit) => {
+      if (!isOpen()) throw new RaftyardError('cancelled', msg`nothing was changed`);
+      await editDocument(edit);
+    },
     change: async (change) => {
       progress({ done: change.index });
-      return isOpen() ? await planAndApply(change) : 'not-applied';
+      return isOpen() ? await planAndApply(change, isOpen) : 'not-applied';
     },
     verify: async (version) => {
       if (isOpen()) await findUpgradePath(version);
@@ -91,15 +94,17 @@ async function editDocument(edit: (text: string) => string): Promise<void> {
 }
 
 /** Plans a change and applies it. Waits for the user if the plan needs confirmation. */
-async function planAndApply({
-  kind,
-  image,
-  edited,
-  isAccepted,
-  beforeApply,
-}: UpgradeChange): ReturnType<UpgradeUi['change']> {
+async function planAndApply(
+  { kind, image, edited, isAccepted, beforeApply }: UpgradeChange,
+  isOpen: () => boolean,
+): ReturnType<UpgradeUi['change']> {
   const run = useRun.getState();
   await run.plan({ image, upgrade: kind === 'apply' });
+  // Another document was opened while planning, and must not be shown this plan.
+  if (!isOpen()) {
+    run.reset();
+    return 'not-applied';
+  }
   const { view } = useRun.getState();
   if (view === run.view) return 'not-applied';
   useRun.setState({

@@ -1,7 +1,7 @@
 /** State of checks, plans and runs, as reported by the main process. The plan itself stays in the main process. */
 
 import { create } from 'zustand';
-import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
+import { type ErrorEnvelope, RaftyardError, toEnvelope } from '../../shared/errors.js';
 import type { PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
 import type { Facts } from '../../shared/plan/facts.js';
@@ -9,7 +9,7 @@ import type { ClusterWay, UpgradeTask } from '../../shared/plan/index.js';
 import type { PlannedOperation } from '../../shared/plan/operation.js';
 import type { PlanIssue, Step } from '../../shared/plan/types.js';
 import type { ApplySummary, ProgressEvent, StepState } from '../../shared/run/types.js';
-import type { Text } from '../../shared/text/index.js';
+import { msg, type Text } from '../../shared/text/index.js';
 import { call, listen, newTask } from '../lib/ipc.js';
 import { useDocument } from './document.js';
 import { useUi } from './ui.js';
@@ -148,7 +148,7 @@ export const useRun = create<RunState & RunActions>((set, get) => {
     plan: async (options) => {
       // Options that select another operation or drop the snapshot count only when they are given.
       const { recover: _gone, image: _later, rotate: _key, resetAcl: _tokens, ...rest } = get().options;
-      const { snapshot: _dropped, rotation: _token, ...before } = rest;
+      const { snapshot: _dropped, rotation: _token, upgrade: _upgrade, ...before } = rest;
       const chosen = options ?? before;
       // The typed confirmation is valid for one plan only.
       const { withoutLeader: _typed, ...kept } = chosen;
@@ -166,8 +166,11 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       });
     },
     planAgain: async () => {
-      const { destroy, options, plan, planDestroy } = get();
-      await (destroy === null ? plan(options) : planDestroy(destroy));
+      const { destroy, options, text, plan, planDestroy } = get();
+      // After an edit, the document's image counts instead of the one that a stopped upgrade had chosen.
+      const { image: _image, upgrade, ...others } = options;
+      const isEdited = upgrade === true && text !== useDocument.getState().text;
+      await (destroy === null ? plan(isEdited ? others : options) : planDestroy(destroy));
     },
     chooseSnapshot: async (snapshot) => {
       const { destroy, options, plan, planDestroy } = get();
@@ -193,6 +196,8 @@ export const useRun = create<RunState & RunActions>((set, get) => {
           steps: Object.fromEntries(view.plan.steps.map(waiting)),
         });
         await get().beforeApply?.();
+        // The main process does not know the task yet.
+        if (get().cancelling) throw new RaftyardError('cancelled', msg`nothing was changed`);
         const summary = await call('cluster:apply', {
           task,
           plan: view.plan.id,

@@ -173,3 +173,24 @@ it('says why there is no way', async () => {
   expect(useRun.getState().error).toMatchObject({ code: 'usage' });
   expect(done).toEqual([]);
 });
+
+it('leaves alone another document that is opened while a version is planned', async () => {
+  const other = serialiseTopology(withClient);
+  await showUpgrade('1.12.9');
+  const stop = useRun.subscribe(({ phase, options }) => {
+    if (phase !== 'planning' || options.upgrade !== true) return;
+    stop();
+    useDocument.getState().open({ path: 'other.raftyard', text: other, layout: {} });
+  });
+  await startUpgrade();
+  expect([done, useDocument.getState().text, useRun.getState().view]).toEqual([ALL.slice(0, 2), other, null]);
+});
+
+it('plans with the image of the document once that is edited after a failure', async () => {
+  odd.failing = 'hashicorp/consul:1.12.9';
+  await showUpgrade('1.12.9');
+  await startUpgrade();
+  useDocument.getState().edit((text) => setField(text, ['image'], 'mirror.example/consul:1.12.9'));
+  await useRun.getState().planAgain();
+  expect(useRun.getState().options).toEqual({});
+});
