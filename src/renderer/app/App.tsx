@@ -41,10 +41,11 @@ export function App() {
 
 function Toasts() {
   const say = useSay();
+  const openDocument = useDocument((state) => state.key);
   const toasts = useToasts((state) => state.toasts);
   return (
     <div className={styles.toasts} aria-live="polite">
-      {toasts.map(({ id, kind, text, error }) => (
+      {toasts.map(({ id, kind, text, error, document }) => (
         <Notification
           key={id}
           withBorder
@@ -59,7 +60,7 @@ function Toasts() {
         >
           {text ?? say(error?.message ?? '')}
           {error?.hint !== undefined && ` ${say(error.hint)}`}
-          {error !== undefined && <HintButtons of={error} />}
+          {error !== undefined && document === openDocument && <HintButtons of={error} />}
         </Notification>
       ))}
     </div>

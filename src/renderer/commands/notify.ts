@@ -2,12 +2,15 @@
 import { create } from 'zustand';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
 import { call } from '../lib/ipc.js';
+import { useDocument } from '../stores/document.js';
 
 export interface Toast {
   readonly id: number;
   readonly kind: 'done' | 'error';
   readonly text?: string;
   readonly error?: ErrorEnvelope;
+  /** Key of the document that was open: the actions of an error's hint apply only to that one. */
+  readonly document?: string | null;
 }
 
 let next = 1;
@@ -34,7 +37,8 @@ export function notify(text: string): void {
 /** Shows an error notification until it is dismissed. Actions cancelled by the user are not reported. */
 export function notifyError(error: unknown): void {
   const envelope = toEnvelope(error);
-  if (envelope.code !== 'cancelled') add({ kind: 'error', error: envelope });
+  if (envelope.code !== 'cancelled')
+    add({ kind: 'error', error: envelope, document: useDocument.getState().key });
 }
 
 /** Runs an edit; if it throws, shows the error and leaves the document unchanged. */

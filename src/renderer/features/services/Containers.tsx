@@ -68,7 +68,7 @@ export function Containers({ liveState }: { readonly liveState: LiveState }) {
     error,
     again,
   } = useRead(
-    ['containers', text, changes],
+    ['containers', text, changes, visible],
     async (task) => ({ ...(await call('containers:list', { task, text })), at: new Date().toISOString() }),
     { enabled: visible, pollMs: AGAIN_MS, keepPrevious: true },
   );
