@@ -18,9 +18,9 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>(['host-unreachable'
 
 /** Returns the distinct combinations of severity, code and subject. */
 function issueKeys(issues: PlanContent['issues']): string[] {
-  const keys = issues
-    .filter(({ code }) => !TRANSIENT.has(code))
-    .map(({ severity, code, host, node, address }) => JSON.stringify([severity, code, host, node, address]));
+  const keys = issues.map(({ severity, code, host, node, address }) =>
+    JSON.stringify([severity, code, host, node, address]),
+  );
   return [...new Set(keys)].sort();
 }
 
@@ -37,7 +37,8 @@ export function planId(plan: PlanContent): string {
     turn,
     action,
   ]);
-  return digestOf([version, kind, clusterId, documentDigest, factsDigest, issueKeys(plan.issues), steps]);
+  const issues = issueKeys(plan.issues.filter(({ code }) => !TRANSIENT.has(code)));
+  return digestOf([version, kind, clusterId, documentDigest, factsDigest, issues, steps]);
 }
 
 /** Returns the digest of what a user approves: the document, the changes on hosts, and the issues that are more than information. */
