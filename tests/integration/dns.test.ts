@@ -126,7 +126,7 @@ describe('containers that ask Consul', () => {
     await at(0, `rm -f ${REFUSE}; systemctl daemon-reload; systemctl reset-failed docker`);
     const restart = plan.issues.find(({ code, host: on }) => code === 'engine-restart' && on === host(0));
     expect(english(restart?.message ?? '')).toContain(
-      'the restart policy would leave once stopped, so Raftyard starts it again',
+      'the restart policy would leave once stopped, so Raftyard starts each one again',
     );
     expect(summary.result).toBe('partial');
     expect(summary.failed[0]?.error.message).toContain('was restarted with the previous file');

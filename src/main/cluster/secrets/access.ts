@@ -181,7 +181,7 @@ export class SecretAccess {
     if (isOutdatedKit(secrets, there) && !force) throw outdatedKit();
     if (other && !force)
       throw new RaftyardError('conflict', msg`this computer already has different keys for this cluster`, {
-        hint: msg`To replace them with the keys in the recovery kit, run: raftyard secrets restore --force.`,
+        hint: msg`You can replace them with the keys in the recovery kit${suggest('replace-kit')}.`,
       });
     const seals = [...of].map((id = '') => [sealName(id), opened.seal] as const);
     await store.write({ ...secrets, ...Object.fromEntries(seals) });

@@ -191,7 +191,7 @@ export function restartText(node: DesiredNode, facts: ReachableFacts): Message {
   const stays = running.filter(({ returns }) => !returns).map(({ name }) => name);
   return stays.length === 0
     ? msg`Docker Engine is restarted, which also restarts ${all}.`
-    : msg`Docker Engine is restarted, which also restarts ${all}; the restart policy would leave ${stays} stopped, so Raftyard starts it again.`;
+    : msg`Docker Engine is restarted, which also restarts ${all}; the restart policy would leave ${stays} stopped, so Raftyard starts each one again.`;
 }
 
 /** Returns the warnings and notes on a host's DNS, whether or not the plan changes it. */

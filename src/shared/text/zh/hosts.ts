@@ -387,10 +387,6 @@ export const hosts: Sentences = [
   ['{0} does not use TLS', '{0} 没有启用 TLS'],
   ['Set secure.tls to true in the document first.', '请先在文档中将 secure.tls 设为 true。'],
   ['this computer already has different keys for this cluster', '本机已保存此集群的另一组密钥'],
-  [
-    'To replace them with the keys in the recovery kit, run: raftyard secrets restore --force.',
-    '如果恢复包中的才是正确的，请用 raftyard secrets restore --force 替换。',
-  ],
   // This computer's ssh
   [
     '{0} is on a security key, which only this computer’s ssh can use (ssh.client: openssh).',

@@ -206,4 +206,5 @@ export const operations: Sentences = [
   ['Show applications', '查看应用'],
   ['Show snapshots', '查看快照'],
   ['Show the plan', '查看计划'],
+  ['You can replace them with the keys in the recovery kit{0}.', '可以用恢复包中的密钥替换它们{0}。'],
 ];

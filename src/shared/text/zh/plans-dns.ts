@@ -113,7 +113,7 @@ export const planDns: Sentences = [
   ],
   ['Docker Engine is restarted, which also restarts {0}.', 'Docker Engine 会重启，{0} 也会随之重启。'],
   [
-    'Docker Engine is restarted, which also restarts {0}; the restart policy would leave {1} stopped, so Raftyard starts it again.',
+    'Docker Engine is restarted, which also restarts {0}; the restart policy would leave {1} stopped, so Raftyard starts each one again.',
     'Docker Engine 会重启，{0} 也会随之重启；{1} 按其重启策略不会自动启动，由 Raftyard 重新启动。',
   ],
   [
