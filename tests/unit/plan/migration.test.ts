@@ -63,6 +63,16 @@ describe('a migration of all servers', () => {
     expect(runsAfter(plan, stepsOfKind(plan, 'volume-remove')[0], leave)).toBe(true);
   });
 
+  it('is not blocked by an earlier node of the old host that gossip still lists as left', () => {
+    const earlier = { name: 'earlier', address: '192.0.2.1', alive: false };
+    const facts = withAgents(deployed(before), ({ members, ...agent }) =>
+      members === undefined ? agent : { ...agent, members: [...members, earlier] },
+    );
+    const plan = planApply(after, facts);
+    expect(issuesToResolve(plan)).toEqual(['confirm node-leaves']);
+    expect(stepsOfKind(plan, 'leave')).toHaveLength(1);
+  });
+
   it('opens the firewalls between old and new hosts for the run', () => {
     const plan = planApply(after, deployed(before));
     expect(

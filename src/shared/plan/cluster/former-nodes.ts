@@ -178,7 +178,14 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
 
   const members = renamedMembers(nodes, facts, agents);
   const gone: RecordedNode[] = [];
+  const isPresent = ({ name, address }: RecordedNode): boolean =>
+    gossip.some((one) => one.name === name && sameAddress(one.address, address) && (one.alive || one.failed));
+  const taken = new Set(
+    [...former.values()].filter(isPresent).map(({ address }) => canonicalAddress(address)),
+  );
   for (const node of former.values()) {
+    // Gossip lists a node that has left for days. The member and the Raft peer at its address are then its successor on that host.
+    if (!isPresent(node) && taken.has(canonicalAddress(node.address))) continue;
     const moved = names.has(node.name);
     const member = memberOf(node, agents, hosts, moved);
     if (member !== undefined) members.push(member);
