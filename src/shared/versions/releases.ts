@@ -110,7 +110,8 @@ export const FAULTS: readonly Fault[] = [
   {
     from: '2.0.4',
     to: '2.0.4',
-    reason: msg`an open issue reports connections that end with i/o deadline errors (consul #23923)`,
+    // https://github.com/hashicorp/consul/issues/23923
+    reason: msg`an open issue reports connections that end with i/o deadline errors`,
   },
 ];
 

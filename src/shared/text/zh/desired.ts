@@ -36,8 +36,8 @@ export const desired: Sentences = [
     'HTTP 响应会在 30 秒后被切断，阻塞查询也不例外',
   ],
   [
-    'an open issue reports connections that end with i/o deadline errors (consul #23923)',
-    '有尚未解决的问题报告：连接因 i/o deadline 错误而中断（consul #23923）',
+    'an open issue reports connections that end with i/o deadline errors',
+    '有尚未解决的问题报告：连接因 i/o deadline 错误而中断',
   ],
   // Upgrades
   [
