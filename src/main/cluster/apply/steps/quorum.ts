@@ -12,6 +12,7 @@ import {
 } from '../../sessions/servers.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
+import { rejoinStuckMembers } from './stuck-members.js';
 
 const DEADLINE_MS = 90_000;
 /** Shorter deadline if a server does not answer: the reachable ones have joined by then. */
@@ -126,6 +127,10 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
       reason = await missingPeers(views, leader, action).catch((error: unknown) => [
         toEnvelope(error).message,
       ]);
+      if (reason.length === 0 || at - asked >= ASK_MEMBERS_MS) {
+        asked = at;
+        await rejoinStuckMembers(views, action.members, context);
+      }
       if (reason.length === 0) return null;
     }
     const agreed = views.filter((view) => view.leader !== '').length;
