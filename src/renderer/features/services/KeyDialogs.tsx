@@ -6,7 +6,7 @@ import type { KvValue } from '../../../shared/ipc/index.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay, useTime } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
-import { useRead } from '../../lib/queries.js';
+import { POLL_MS, useRead } from '../../lib/queries.js';
 import { ErrorNote } from '../../ui/parts.js';
 import { type KeyChangeRequest, KeyReview } from './KeyReview.js';
 
@@ -165,8 +165,10 @@ function Edits({ datacenter, onRequest }: Place & { onRequest(request: KeyChange
 
 function Sessions({ datacenter, prefix }: Place) {
   const say = useSay();
-  const { data: answer, error } = useRead(['kv-sessions', datacenter, prefix], () =>
-    call('kv:sessions', { datacenter, prefix }),
+  const { data: answer, error } = useRead(
+    ['kv-sessions', datacenter, prefix],
+    () => call('kv:sessions', { datacenter, prefix }),
+    { pollMs: POLL_MS },
   );
   if (error !== null) return <ErrorNote error={error} />;
   if (answer === undefined) return <Loader size="sm" />;
