@@ -11,13 +11,16 @@ import { containerApi } from './container-api.js';
 import { containerLabels } from './container-labels.js';
 import { daily } from './daily.js';
 import { desired } from './desired.js';
+import { dockerInstall } from './docker-install.js';
 import { document } from './document.js';
 import { drift } from './drift.js';
 import { drill } from './drill.js';
+import { fleet } from './fleet.js';
 import { health } from './health.js';
 import { history } from './history.js';
 import { hosts } from './hosts.js';
 import { importing } from './import.js';
+import { inventory } from './inventory.js';
 import { lab } from './lab.js';
 import { labFaults } from './lab-faults.js';
 import { live } from './live.js';
@@ -32,6 +35,7 @@ import { planSecurity } from './plans-security.js';
 import { range } from './range.js';
 import { recover } from './recover.js';
 import { registrar } from './registrar.js';
+import { remedies } from './remedies.js';
 import { runs } from './runs.js';
 import { safetySnapshots } from './safety-snapshots.js';
 import { services } from './services.js';
@@ -83,4 +87,8 @@ export const zh: Sentences = [
   ...daily,
   ...applicationsWindow,
   ...windowTexts,
+  ...remedies,
+  ...fleet,
+  ...dockerInstall,
+  ...inventory,
 ];

@@ -1,0 +1,4 @@
+/** Large clusters: networks, limits and progress. */
+import type { Sentences } from './types.js';
+
+export const fleet: Sentences = [];

@@ -1,0 +1,4 @@
+/** Desktop integration and packages. */
+import type { Sentences } from '../types.js';
+
+export const desktop: Sentences = [];
