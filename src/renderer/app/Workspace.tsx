@@ -31,7 +31,11 @@ import styles from './App.module.css';
 import { TopBar } from './TopBar.js';
 
 const VIEW: Readonly<Record<View, () => ReactNode>> = {
+  overview: TopologyView,
   topology: TopologyView,
+  kv: ServicesView,
+  backups: TopologyView,
+  metrics: ServicesView,
   plan: PlanPage,
   services: ServicesView,
   access: AccessView,
@@ -41,7 +45,11 @@ const VIEW: Readonly<Record<View, () => ReactNode>> = {
 };
 
 const VIEW_LABELS = {
+  overview: msg`Overview`,
   topology: msg`Topology`,
+  kv: msg`Key/value`,
+  backups: msg`Backups`,
+  metrics: msg`Metrics`,
   plan: msg`Plan`,
   services: msg`Services`,
   'consul-ui': msg`Consul UI`,
@@ -80,7 +88,7 @@ export function Dialogs() {
   );
 }
 
-const ICONS: Readonly<Record<View, typeof Share2>> = {
+const ICONS: Readonly<Record<(typeof VIEWS)[number], typeof Share2>> = {
   topology: Share2,
   plan: ListChecks,
   services: Layers,

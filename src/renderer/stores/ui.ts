@@ -5,7 +5,7 @@ import type { ExportFormat } from '../../shared/export/types.js';
 import type { TemplateName } from '../../shared/topology/index.js';
 
 export const VIEWS = ['topology', 'plan', 'services', 'access', 'consul-ui', 'logs', 'export'] as const;
-export type View = (typeof VIEWS)[number];
+export type View = (typeof VIEWS)[number] | 'overview' | 'kv' | 'backups' | 'metrics';
 export type DrawerTab = 'problems' | 'events' | 'history' | 'yaml';
 
 /** Items selected on the canvas. Nodes and datacenters are identified by their index in the document. */
@@ -13,6 +13,11 @@ export type Selected =
   | { readonly kind: 'node'; readonly datacenter: number; readonly node: number }
   | { readonly kind: 'datacenter'; readonly datacenter: number }
   | { readonly kind: 'host'; readonly host: number };
+
+/** The dialogs of features, by kind. A feature adds its own by augmenting this interface with `declare module`. */
+export interface FeatureDialogs {
+  readonly destroy: { readonly kind: 'destroy' };
+}
 
 /** The open dialog, one at a time; questions of hosts are shown above it (stores/questions). */
 export type Dialog =
@@ -23,7 +28,7 @@ export type Dialog =
   | { readonly kind: 'import' }
   | { readonly kind: 'range' }
   | { readonly kind: 'templates'; readonly template?: TemplateName }
-  | { readonly kind: 'destroy' }
+  | FeatureDialogs[keyof FeatureDialogs]
   | { readonly kind: 'access'; readonly which: 'add' | 'edit' | 'remove' | 'token' }
   | { readonly kind: 'copy'; readonly original: string }
   | { readonly kind: 'unsaved'; readonly next: () => void };
