@@ -1,3 +1,4 @@
 /** The Consul capability and release tables, and queries on them. */
+export * from './advice.js';
 export * from './capabilities.js';
 export * from './releases.js';

@@ -1,0 +1,32 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { english } from '../../../src/shared/text/index.js';
+import { NEWEST_TESTED, RECOMMENDED, RELEASES, versionAdvice } from '../../../src/shared/versions/index.js';
+
+const textOf = (version: string): string => english(versionAdvice(version)?.text ?? '');
+
+it('calls exactly those release lines tested that have passed a compatibility story', () => {
+  const results: Record<string, Record<string, { passed: boolean }>> = JSON.parse(
+    readFileSync('docs/compatibility.json', 'utf8'),
+  );
+  const passed = Object.keys(results).filter((build) =>
+    Object.values(results[build] ?? {}).some((story) => story.passed),
+  );
+  const run = RELEASES.filter(({ line }) => passed.some((build) => build.startsWith(`${line}.`)));
+  expect(RELEASES.filter(({ patch }) => versionAdvice(patch)?.tested)).toEqual(run);
+  expect(run.at(-1)?.patch).toBe(NEWEST_TESTED);
+});
+
+it('recommends one version, and says that Raftyard has not been run on it', () => {
+  const recommended = RELEASES.filter(({ patch }) => versionAdvice(patch)?.recommended);
+  expect(recommended.map(({ patch }) => patch)).toEqual([RECOMMENDED]);
+  expect(textOf(RECOMMENDED)).toMatch(/^Recommended .* Raftyard has not been run on Consul 2\.0\.$/);
+});
+
+it('says that a tested version is out of support', () => {
+  expect(textOf(NEWEST_TESTED)).toMatch(/no longer receives security fixes\. Raftyard has been run on/);
+});
+
+it.each([undefined, '', 'latest'])('has no advice on %j', (version) => {
+  expect(versionAdvice(version)).toBeUndefined();
+});
