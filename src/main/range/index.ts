@@ -7,4 +7,4 @@ export { preparePracticeHosts } from './registrar-image.js';
 export { rangeNames } from './state.js';
 export { type RangeTopologyOptions, rangeTopology } from './topology.js';
 export type { RangeHost, RangeProgress, RangeStatus, RangeUpOptions } from './types.js';
-export { DEFAULT_HOSTS, MAX_HOSTS } from './types.js';
+export { DEFAULT_HOSTS } from './types.js';

@@ -4,12 +4,14 @@ import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import PQueue from 'p-queue';
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
+import { MAX_PRACTICE_HOSTS } from '../../shared/range.js';
 import { hostsIn, msg, type Text } from '../../shared/text/index.js';
 import { dockerStatus } from '../host/docker/errors.js';
 import { stopIfAborted } from '../lib/wait.js';
 import { withLock } from '../store/file-lock.js';
 import { forgetHost, trustKey } from '../store/known-hosts.js';
 import { raftyardHome } from '../store/paths.js';
+import { requireCapacity } from './capacity.js';
 import type { ConsulArchive } from './consul-images.js';
 import {
   type Engine,
@@ -22,7 +24,7 @@ import {
 import { dropGiven } from './given-consul.js';
 import { type GivenFile, readGiven } from './given-files.js';
 import { type HostPlan, pickPort, setUpHost, sideLoad, startHost, waitForHost } from './hosts.js';
-import { closeBridge, openBridge, raiseInotify, restoreInotify } from './leftovers.js';
+import { closeBridge, openBridge, restoreInotify } from './leftovers.js';
 import { bridgeName, dropStaleBridge, ensureNetwork } from './network.js';
 import { checkName, enginePath, homeId, homePath, rangePath, rangesPath } from './paths.js';
 import { prepareImages } from './prepare.js';
@@ -41,7 +43,6 @@ import { DEFAULT_SUITE, type SuiteName } from './suites.js';
 import {
   DEFAULT_HOSTS,
   HOME_LABEL,
-  MAX_HOSTS,
   RANGE_LABEL,
   type RangeProgress,
   type RangeStatus,
@@ -66,8 +67,11 @@ function message(error: unknown): Text {
 export async function rangeUp(options: RangeUpOptions = {}): Promise<RangeStatus> {
   const name = checkName(options.name ?? 'default');
   const wanted = options.hosts;
-  if (wanted !== undefined && (!Number.isInteger(wanted) || wanted < 1 || wanted > MAX_HOSTS)) {
-    throw new RaftyardError('usage', msg`a practice range has 1 to ${MAX_HOSTS} hosts, not ${wanted}`);
+  if (wanted !== undefined && (!Number.isInteger(wanted) || wanted < 1 || wanted > MAX_PRACTICE_HOSTS)) {
+    throw new RaftyardError(
+      'usage',
+      msg`a practice range has 1 to ${MAX_PRACTICE_HOSTS} hosts, not ${wanted}`,
+    );
   }
   // A file that cannot be Consul is rejected before anything is started.
   const given = await readGiven(options.consul ?? []);
@@ -84,6 +88,8 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
   const suite = suiteFor(name, options.suite, old);
   const count =
     Math.max(options.hosts ?? old?.hosts.length ?? DEFAULT_HOSTS, old?.hosts.length ?? 0) || DEFAULT_HOSTS;
+  const running = old?.engine == null ? await findRunningEngine() : await openEngine(old.engine);
+  await requireCapacity(running?.docker ?? null, name, count);
   // Created before the engine starts: removing the last other range then keeps the engine.
   await withEngineLock(
     () => mkdir(rangePath(name), { recursive: true, mode: 0o700 }).then(() => undefined),
@@ -132,7 +138,6 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
 
   emit({ title: msg`Network`, progress: 0.65 });
   state.subnet = await ensureNetwork(engine.docker, name, state.network, signal);
-  await raiseInotify(inotifyNote());
   if (engine.ours) await openBridge(bridgeName(name), state.subnet, isolated);
   await addHosts(state, count);
   await writeState(state);

@@ -12,7 +12,7 @@ export interface RangeProgress {
 export interface RangeUpOptions {
   /** Default `default`. */
   readonly name?: string;
-  /** 1..16; default 3, or the range's current number. Never shrinks a range. */
+  /** 1..64; default 3, or the range's current number. Never shrinks a range. */
   readonly hosts?: number;
   /**
    * Files with the range's Consul: programs, and archives of `docker save`. Topologies use the first. Without this and `consulImages` a
@@ -59,7 +59,6 @@ export interface RangeStatus {
   readonly hosts: readonly RangeHost[];
 }
 
-export const MAX_HOSTS = 16;
 export const DEFAULT_HOSTS = 3;
 /** Label on everything that a range creates in an engine. */
 export const RANGE_LABEL = 'raftyard.range';

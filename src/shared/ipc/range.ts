@@ -1,5 +1,6 @@
 /** Channels for the practice range. */
 import { z } from 'zod';
+import { MAX_PRACTICE_HOSTS } from '../range.js';
 import { ask } from './channel.js';
 import { consul, nothing, task } from './fields.js';
 
@@ -16,7 +17,7 @@ export const rangeChannels = {
   'range:up': ask(
     z.strictObject({
       task,
-      hosts: z.number().int().min(1).max(16).optional(),
+      hosts: z.number().int().min(1).max(MAX_PRACTICE_HOSTS).optional(),
       consul,
       consulImages: z.array(z.string().min(1).max(512)).max(8).optional(),
     }),

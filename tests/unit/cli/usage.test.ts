@@ -37,7 +37,7 @@ describe('usage', () => {
     [['import', '--host', 'root@-oProxyCommand=x'], 64],
     [['import', '--host', 'root@192.0.2.1:70000'], 64],
     [['import', '--host', 'a;b@192.0.2.1'], 64],
-    [['range', 'up', '--hosts', '17', '--yes'], 64],
+    [['range', 'up', '--hosts', '65', '--yes'], 64],
     [['range', 'up', '--hosts', '3.5', '--yes'], 64],
     [['range', 'up', '--hosts', '0', '--yes'], 64],
   ])('%j ends with %i', async (argv, code) => {

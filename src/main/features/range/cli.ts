@@ -1,6 +1,7 @@
 /** `raftyard range`: practice hosts. */
 
 import { type Command, Option } from 'commander';
+import { MAX_PRACTICE_HOSTS } from '../../../shared/range.js';
 import { msg } from '../../../shared/text/index.js';
 import {
   type Act,
@@ -29,8 +30,8 @@ export function addRangeCommands(program: Command, act: Act): void {
     .addOption(NAME())
     .option(
       '--hosts <n>',
-      msg`Number of hosts, 1 to 16 (default: 3)`.template,
-      integerOption('--hosts', 1, 16),
+      msg`Number of hosts, 1 to 64 (default: 3)`.template,
+      integerOption('--hosts', 1, MAX_PRACTICE_HOSTS),
     )
     .option(...CONSUL)
     .option(...CONSUL_IMAGE)
@@ -91,8 +92,16 @@ export function addRangeCommands(program: Command, act: Act): void {
     .addOption(choice('--firewall <mode>', msg`Firewall mode`.template, 'open', 'disable', 'leave'))
     .addOption(choice('--data <mode>', msg`Data volume type`.template, 'volume', 'anonymous'))
     .addOption(choice('--user <user>', msg`Login user`.template, 'root', 'op', 'nodocker', 'pw'))
-    .option('--servers <n>', msg`Number of servers (default: 3)`.template, integerOption('--servers', 1, 16))
-    .option('--clients <n>', msg`Number of clients (default: 0)`.template, integerOption('--clients', 0, 15))
+    .option(
+      '--servers <n>',
+      msg`Number of servers (default: 3)`.template,
+      integerOption('--servers', 1, MAX_PRACTICE_HOSTS),
+    )
+    .option(
+      '--clients <n>',
+      msg`Number of clients (default: 0)`.template,
+      integerOption('--clients', 0, MAX_PRACTICE_HOSTS - 1),
+    )
     .option(...FORCE)
     .option(...JSON_OPTION)
     .action((options: RangeTopologyCommandOptions) =>
