@@ -49,6 +49,8 @@ interface UiStore {
   readonly yamlTarget: { readonly line: number; readonly column: number } | null;
   /** Inspector field to focus, e.g. `hosts.0.address`; a new object for each request. */
   readonly focusField: { readonly path: string } | null;
+  /** Item to bring into view on the canvas; null once the canvas has shown it. */
+  readonly reveal: Selected | null;
   readonly exportFormat: ExportFormat | 'png' | 'svg';
   show(view: View): void;
   showExport(format: UiStore['exportFormat']): void;
@@ -59,6 +61,8 @@ interface UiStore {
   openSection(name: string, open: boolean): void;
   openDialog(dialog: Dialog): void;
   closeDialog(): void;
+  /** Selects an item, and shows it on the canvas. */
+  goTo(item: Selected): void;
   goToText(line: number, column: number): void;
   goToField(path: readonly (string | number)[]): void;
 }
@@ -74,6 +78,7 @@ export const useUi = create<UiStore>((set, get) => ({
   dialog: null,
   yamlTarget: null,
   focusField: null,
+  reveal: null,
   exportFormat: 'scripts',
   show: (view) => set({ view }),
   showExport: (exportFormat) => set({ view: 'export', exportFormat }),
@@ -91,6 +96,7 @@ export const useUi = create<UiStore>((set, get) => ({
   toggleInspector: () => set({ inspectorOpen: !get().inspectorOpen }),
   openDialog: (dialog) => set({ dialog }),
   closeDialog: () => set({ dialog: null }),
+  goTo: (item) => set({ view: 'topology', selection: [item], inspectorOpen: true, reveal: { ...item } }),
   goToText: (line, column) => set({ drawer: 'yaml', drawerOpen: true, yamlTarget: { line, column } }),
   goToField: (path) => {
     const [top, index, inner, node] = path;
