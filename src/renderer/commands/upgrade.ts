@@ -40,6 +40,12 @@ async function findUpgradePath(version: string): Promise<ClusterWay | null> {
   return found?.way ?? null;
 }
 
+/** Whether the dialog for choosing the target version is open. */
+export const useUpgradeDialog = create<{ readonly opened: boolean }>(() => ({ opened: false }));
+
+/** Opens the dialog for choosing the target version. */
+export const chooseUpgrade = (): void => useUpgradeDialog.setState({ opened: true });
+
 /** Shows the upgrade path to a Consul version on the plan page. */
 export async function showUpgrade(version: string): Promise<void> {
   useUi.getState().show('plan');

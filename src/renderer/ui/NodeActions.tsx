@@ -1,146 +1,91 @@
-import { ActionIcon, Button, Group, Modal, TextInput, Tooltip } from '@mantine/core';
+import { ActionIcon, Button, Group, Menu, Modal, TextInput, Tooltip } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
-import { Play, RotateCw, Square, Wrench } from 'lucide-react';
+import { Crown, Play, RotateCw, ScrollText, Square, Wrench } from 'lucide-react';
 import { useState } from 'react';
-import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
-import { maintenanceEffect, quorumAfterLosing } from '../../shared/live/index.js';
+import { maintenanceEffect } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
+import {
+  liveNode,
+  type NodeAction,
+  type NodeName,
+  nodeActions,
+  usePendingOperation,
+} from '../commands/nodes.js';
 import { notify, notifyError } from '../commands/notify.js';
 import { useSay } from '../i18n/index.js';
 import { call, newTask } from '../lib/ipc.js';
 import { queryClient } from '../lib/queries.js';
 import { useLive } from '../stores/live.js';
-import { ErrorNote } from './parts.js';
 import styles from './parts.module.css';
 
-type Operation = 'start' | 'stop' | 'restart';
-const ICON = { start: Play, stop: Square, restart: RotateCw };
+const ICONS = { start: Play, stop: Square, restart: RotateCw, transfer: Crown, logs: ScrollText };
 
-interface NodeActionsProps {
-  readonly datacenter: string;
-  readonly node: string;
+interface NodeActionsProps extends NodeName {
+  /** Limits the buttons to these actions. By default, all are shown. */
+  readonly only?: readonly (NodeAction | 'maintenance')[];
 }
 
-const doneLabels = (node: string) => ({
-  start: msg`${node} was started.`,
-  stop: msg`${node} was stopped.`,
-  restart: msg`${node} was restarted.`,
-});
-
-const costLabels = (alive: number, voters: number) => ({
-  safe: msg`${alive} of ${voters} voters remain. Writes continue, even if one more fails.`,
-  'at-risk': msg`${alive} of ${voters} voters remain: losing one more stops writes.`,
-  stopped: msg`${alive} of ${voters} voters remain: there is no quorum, and writes stop until it is running again.`,
-});
-
-const operationLabels = (node: string) => ({
-  start: msg`Start ${node}`,
-  stop: msg`Stop ${node}`,
-  restart: msg`Restart ${node}`,
-});
-
-const VERB_LABELS = {
-  start: msg`Start`,
-  stop: msg`Stop`,
-  restart: msg`Restart`,
-};
-
-const ANYWAY_LABELS = {
-  start: msg`Start anyway`,
-  stop: msg`Stop anyway`,
-  restart: msg`Restart anyway`,
-};
-
-/**
- * Starts, stops and restarts a node's container, and shows the consequences before a stop. If the other servers report that they need this
- * server for quorum, stopping it requires a second confirmation.
- */
-export function NodeActions({ datacenter, node }: NodeActionsProps) {
+/** Renders a button for each action that is currently possible on a node. */
+export function NodeActions({ only, ...name }: NodeActionsProps) {
   const say = useSay();
   const liveState = useLive((state) => state.liveState);
-  const [asking, setAsking] = useState<Operation | null>(null);
-  const [refusal, setRefusal] = useState<ErrorEnvelope | null>(null);
-  const ask = (operation: Operation | null, why: ErrorEnvelope | null = null): void => {
-    setAsking(operation);
-    setRefusal(why);
-  };
-  const { mutate, isPending, variables } = useMutation(
-    {
-      onMutate: () => ask(null),
-      mutationFn: (request: { operation: Operation; anyway: boolean }) =>
-        call('live:operate', { task: newTask('operate'), datacenter, node, ...request }),
-      onSuccess: (_, { operation }) => notify(say(doneLabels(node)[operation])),
-      onError: (error, { operation, anyway }) => {
-        const envelope = toEnvelope(error);
-        if (envelope.code === 'blocked' && !anyway) ask(operation, envelope);
-        else notifyError(error);
-      },
-    },
-    queryClient,
-  );
-  const operate = (operation: Operation, anyway = false): void => mutate({ operation, anyway });
-  const found = liveState?.datacenters
-    .find((dc) => dc.name === datacenter)
-    ?.nodes.find((entry) => entry.name === node);
-  if (found === undefined || found.container === null || found.container === 'missing') return null;
-  const running = found.container === 'running' || found.container === 'restarting';
-  const possible: readonly Operation[] = running ? ['restart', 'stop'] : ['start'];
-  const outlook = liveState === null ? null : quorumAfterLosing(liveState, datacenter, [node]);
-  const cost =
-    outlook === null || found.role === 'client'
-      ? say(msg`Its services and checks are unavailable while it is down. The servers are not affected.`)
-      : say(costLabels(outlook.aliveAfter, outlook.voters)[outlook.writes]);
+  const pending = usePendingOperation(name.node);
+  const found = liveNode(liveState, name);
+  const actions = nodeActions(liveState, name).filter(({ action }) => only?.includes(action) ?? true);
+  if (actions.length === 0) return null;
   return (
     <Group gap={6}>
-      {possible.map((operation) => {
-        const Icon = ICON[operation];
+      {actions.map(({ action, label, title, run }) => {
+        const Icon = ICONS[action];
         return (
-          <Tooltip key={operation} label={say(operationLabels(node)[operation])}>
-            <ActionIcon
-              variant="default"
-              size="md"
-              loading={isPending && variables.operation === operation}
-              disabled={isPending}
-              aria-label={say(operationLabels(node)[operation])}
-              onClick={() => (operation === 'start' ? operate(operation) : ask(operation))}
-              data-testid={`${operation}-${node}`}
-            >
-              <Icon size={15} />
-            </ActionIcon>
-          </Tooltip>
+          <Button
+            key={action}
+            variant={action === 'start' ? 'filled' : 'default'}
+            size="compact-sm"
+            h={28}
+            leftSection={<Icon size={14} />}
+            loading={pending === action}
+            disabled={pending !== undefined && action !== 'logs'}
+            aria-label={say(title)}
+            onClick={run}
+            data-testid={`${action}-${name.node}`}
+          >
+            {say(label)}
+          </Button>
         );
       })}
-      {found.status === 'alive' && (
-        <Maintenance datacenter={datacenter} node={node} reason={found.maintenance} />
+      {found?.status === 'alive' && (only?.includes('maintenance') ?? true) && (
+        <Maintenance {...name} reason={found.maintenance} />
       )}
-      <Modal
-        opened={asking !== null}
-        onClose={() => ask(null)}
-        title={<strong>{asking === null ? '' : say(operationLabels(node)[asking])}</strong>}
-      >
-        {refusal === null ? (
-          <p className={styles.cost} data-writes={outlook?.writes}>
-            {cost}
-          </p>
-        ) : (
-          <ErrorNote error={refusal} testId="not-spared" />
-        )}
-        <Group justify="flex-end" mt="md">
-          <Button variant="default" onClick={() => ask(null)} data-autofocus>
-            {say(msg`Cancel`)}
-          </Button>
-          <Button
-            color={
-              refusal === null && (outlook?.writes === 'safe' || found.role === 'client') ? 'raft' : 'red'
-            }
-            onClick={() => asking !== null && operate(asking, refusal !== null)}
-            data-testid={refusal === null ? 'confirm-operation' : 'anyway-operation'}
-          >
-            {asking === null ? '' : say(refusal === null ? VERB_LABELS[asking] : ANYWAY_LABELS[asking])}
-          </Button>
-        </Group>
-      </Modal>
     </Group>
+  );
+}
+
+/** Renders a node's actions as menu items, followed by a divider. */
+export function NodeMenuItems(name: NodeName) {
+  const say = useSay();
+  const liveState = useLive((state) => state.liveState);
+  const pending = usePendingOperation(name.node);
+  const items = nodeActions(liveState, name).map(({ action, label, run }) => {
+    const Icon = ICONS[action];
+    return (
+      <Menu.Item
+        key={action}
+        leftSection={<Icon size={15} />}
+        disabled={pending !== undefined && action !== 'logs'}
+        onClick={run}
+      >
+        {say(label)}
+      </Menu.Item>
+    );
+  });
+  return (
+    items.length > 0 && (
+      <>
+        {items}
+        <Menu.Divider />
+      </>
+    )
   );
 }
 

@@ -14,6 +14,9 @@ export const nodeChannels = {
       anyway: z.boolean().optional(),
     }),
   ),
+  'live:transfer-leadership': ask(z.strictObject({ task, node: name })).answers<{
+    readonly leader: string;
+  }>(),
   'logs:start': ask(
     z.strictObject({
       stream: task,

@@ -58,7 +58,11 @@ async function readAgentSelf(api: ConsulApi): Promise<Self | null> {
 }
 
 /** Transfers leadership to another server before the leader stops, where Consul supports it (1.15), to avoid a time without a leader. */
-async function transferLeadership(context: GateContext, api: ConsulApi, place: NodeLocation): Promise<void> {
+export async function transferLeadership(
+  context: GateContext,
+  api: ConsulApi,
+  place: NodeLocation,
+): Promise<void> {
   const leads = async (): Promise<boolean> => addressOf(await api.leader().catch(() => '')) === place.address;
   if (!(await leads())) return;
   // A failed transfer may drop the connection, so the leader is checked in any case.

@@ -4,7 +4,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
-import { operateAgent } from './operations.js';
+import { operateAgent, transferLeader } from './operations.js';
 
 /** Returns the handlers. */
 export function nodeHandlers(cluster: ClusterOperations, tasks: Tasks, watched: () => Topology) {
@@ -14,5 +14,7 @@ export function nodeHandlers(cluster: ClusterOperations, tasks: Tasks, watched: 
         await operateAgent(cluster, watched(), node, operation, { signal, anyway });
         return undefined;
       }),
+    'live:transfer-leadership': ({ task, node }) =>
+      tasks.run(task, (signal) => transferLeader(cluster, watched(), node, signal)),
   } satisfies SomeHandlers;
 }

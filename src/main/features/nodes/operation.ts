@@ -1,14 +1,16 @@
-/** Starts, stops and restarts a node's container at the user's request. */
+/** Starts, stops and restarts a node's container, or transfers its leadership, at the user's request. */
 
 import type Docker from 'dockerode';
 import type PQueue from 'p-queue';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import type { GateContext } from '../../cluster/apply/context.js';
+import { addressOf } from '../../../shared/values/index.js';
+import { type GateContext, pollInStep } from '../../cluster/apply/context.js';
 import {
   prepareToStop,
   type StateBeforeStop,
+  transferLeadership,
   waitForAgentHealthy,
   withRollingGate,
 } from '../../cluster/apply/gate.js';
@@ -16,7 +18,7 @@ import { locked } from '../../cluster/apply/host-lock.js';
 import { serversOf } from '../../cluster/apply/server-states.js';
 import { assertRunning } from '../../cluster/apply/steps/containers.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
-import { nodeLocations } from '../../cluster/sessions/servers.js';
+import { agentApi, nodeLocations } from '../../cluster/sessions/servers.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { type ConnectionOf, type HostContext, withHosts } from '../../host/with-host.js';
@@ -40,6 +42,7 @@ const STOP_SECONDS = 20;
 /** Short, because a user is waiting, but longer than autopilot needs to detect that a server is back. */
 const SAFE_TO_STOP_MS = 5_000;
 const AGENT_HEALTHY_MS = 60_000;
+const ELECTION = { everyMs: 250, withinMs: 15_000 };
 
 const OPERATE: Readonly<Record<ContainerOperation, (container: Docker.Container) => Promise<unknown>>> = {
   start: (container) => container.start(),
@@ -179,5 +182,39 @@ export async function containerOperation(
     return needsQuorumCheck
       ? await withRollingGate(gate, node, () => lockedFor(gate, topology.id, node, why, operate))
       : await locked(connection, topology.id, why, operate);
+  });
+}
+
+/**
+ * Transfers leadership from a server to the voter that Consul selects. No agent is stopped.
+ * @returns the name of the new leader
+ * @throws RaftyardError lock-held, conflict (the node is not the leader, or still is), quorum-not-reached, and connection errors
+ */
+export async function leadershipTransfer(
+  topology: Topology,
+  node: string,
+  context: HostContext,
+  secrets: ClusterSecrets | undefined,
+): Promise<{ readonly leader: string }> {
+  const host = locateNode(topology, node).host.name;
+  return await withHosts(topology.hosts, context, async (connectionOf) => {
+    const gate = gateOf(topology, await connectionOf(host), connectionOf, { secrets }, context.signal);
+    const place = gate.nodes.get(node);
+    const api = agentApi(gate.connection, place?.container ?? '');
+    const leaderAddress = async (): Promise<string> => addressOf(await api.leader());
+    return await lockedFor(gate, topology.id, node, `transfer leadership from ${node}`, async () => {
+      if (place === undefined || (await leaderAddress()) !== place.address)
+        throw new RaftyardError('conflict', msg`${node} is not the leader`, { host });
+      await transferLeadership(gate, api, place);
+      const address = await pollInStep(gate, ELECTION, leaderAddress, (found) => found !== '');
+      if (address === '')
+        throw new RaftyardError('quorum-not-reached', msg`${node} reports no leader`, { host });
+      if (address === place.address)
+        throw new RaftyardError('conflict', msg`${node} is still the leader`, {
+          host,
+          hint: msg`Check that the other servers are healthy, then try again.`,
+        });
+      return { leader: serversOf(gate, node).find((server) => server.address === address)?.name ?? address };
+    });
   });
 }

@@ -1,10 +1,15 @@
-/** Starts, stops and restarts agents. */
+/** Starts, stops and restarts agents, and transfers leadership. */
 
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type ClusterOperations, withReadToken } from '../../cluster/index.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
-import { type ContainerOperation, containerOperation, type OperationOptions } from './operation.js';
+import {
+  type ContainerOperation,
+  containerOperation,
+  leadershipTransfer,
+  type OperationOptions,
+} from './operation.js';
 
 /** Titles of the operations on an agent. */
 const AGENT_TITLES: Readonly<Record<ContainerOperation, (node: string) => Message>> = {
@@ -33,4 +38,18 @@ export async function operateAgent(
       onEnd: (result, connection) => record.endOnLocked(result, connection),
     });
   });
+}
+
+/** Makes another server the leader: see {@link leadershipTransfer}. */
+export async function transferLeader(
+  cluster: ClusterOperations,
+  topology: Topology,
+  node: string,
+  signal: AbortSignal,
+): Promise<{ readonly leader: string }> {
+  await cluster.confirmProduction(topology, [msg`Transfer leadership from ${node}`]);
+  const secrets = await cluster.secrets.forQueries(topology);
+  return await cluster.connections.use(topology, signal, (context) =>
+    leadershipTransfer(topology, node, withReadToken(context, secrets), secrets ?? undefined),
+  );
 }

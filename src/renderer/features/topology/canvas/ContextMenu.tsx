@@ -8,7 +8,6 @@ import {
   Maximize,
   Pencil,
   Plus,
-  ScrollText,
   Trash2,
   Wand2,
 } from 'lucide-react';
@@ -19,6 +18,7 @@ import { runCommand } from '../../../commands/commands.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
+import { NodeMenuItems } from '../../../ui/NodeActions.js';
 import styles from '../topology.module.css';
 import { addItem, makeBootstrap } from './actions.js';
 import { nodeRefs } from './commands.js';
@@ -145,8 +145,10 @@ function CardItems({ data }: { readonly data: CardData }) {
   const say = useSay();
   const datacenters = useDocument((state) => state.shown.draft.datacenters);
   const { datacenter, node } = data.ref;
+  const area = datacenters[datacenter];
   return (
     <>
+      <NodeMenuItems datacenter={area?.name ?? ''} node={area?.nodes[node]?.name ?? ''} />
       <Menu.Item
         leftSection={<Pencil size={15} />}
         onClick={() => useUi.getState().goToField(['datacenters', datacenter, 'nodes', node, 'name'])}
@@ -175,9 +177,6 @@ function CardItems({ data }: { readonly data: CardData }) {
       </Menu.Item>
       <Menu.Item leftSection={<CopyPlus size={15} />} onClick={() => runCommand('duplicate')}>
         {say(msg`Duplicate`)}
-      </Menu.Item>
-      <Menu.Item leftSection={<ScrollText size={15} />} onClick={() => useUi.getState().show('logs')}>
-        {say(msg`Show its log`)}
       </Menu.Item>
     </>
   );

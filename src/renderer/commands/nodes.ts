@@ -1,0 +1,159 @@
+/** Actions on a running node, shared by its card's menu, the inspector and other views. */
+import { create } from 'zustand';
+import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
+import type { LiveNode, LiveState } from '../../shared/live/index.js';
+import { type Message, msg } from '../../shared/text/index.js';
+import { has } from '../../shared/versions/index.js';
+import { sayNow } from '../i18n/index.js';
+import { call, newTask } from '../lib/ipc.js';
+import { useDocument } from '../stores/document.js';
+import { useUi } from '../stores/ui.js';
+import { notify, notifyError } from './notify.js';
+
+export type NodeOperation = 'start' | 'stop' | 'restart' | 'transfer';
+export type NodeAction = NodeOperation | 'logs';
+
+export interface NodeName {
+  readonly datacenter: string;
+  readonly node: string;
+}
+
+export interface NodeConfirmation extends NodeName {
+  readonly operation: Exclude<NodeOperation, 'start'>;
+  /** Why the first attempt was refused; the user can override it. */
+  readonly refusal?: ErrorEnvelope;
+}
+
+interface NodeOperations {
+  /** The operation that waits for the user's confirmation. */
+  readonly confirming: NodeConfirmation | null;
+  /** Running operations by node name. */
+  readonly pending: ReadonlyMap<string, NodeOperation>;
+}
+
+const IDLE: NodeOperations = { confirming: null, pending: new Map() };
+
+export const useNodeOperations = create<NodeOperations>(() => IDLE);
+
+// Another cluster can have nodes with the same names.
+useDocument.subscribe(({ key }, before) => {
+  if (key !== before.key) useNodeOperations.setState(IDLE);
+});
+
+/** Returns the operation that is running on a node. */
+export const usePendingOperation = (node: string): NodeOperation | undefined =>
+  useNodeOperations((state) => state.pending.get(node));
+
+export const ACTION_LABELS: Readonly<Record<NodeAction, Message>> = {
+  start: msg`Start`,
+  stop: msg`Stop`,
+  restart: msg`Restart`,
+  transfer: msg`Transfer leadership`,
+  logs: msg`Logs`,
+};
+
+/** Returns the labels that include the node's name. */
+export const actionTitles = (node: string): Readonly<Record<NodeAction, Message>> => ({
+  start: msg`Start ${node}`,
+  stop: msg`Stop ${node}`,
+  restart: msg`Restart ${node}`,
+  transfer: msg`Transfer leadership from ${node}`,
+  logs: msg`Logs of ${node}`,
+});
+
+const doneLabels = (node: string) => ({
+  start: msg`${node} was started.`,
+  stop: msg`${node} was stopped.`,
+  restart: msg`${node} was restarted.`,
+});
+
+const nodesOf = (liveState: LiveState | null, datacenter: string): readonly LiveNode[] =>
+  liveState?.datacenters.find(({ name }) => name === datacenter)?.nodes ?? [];
+
+/** Returns a node's live state; undefined if it is not watched. */
+export const liveNode = (liveState: LiveState | null, { datacenter, node }: NodeName): LiveNode | undefined =>
+  nodesOf(liveState, datacenter).find(({ name }) => name === node);
+
+function possibleActions(liveState: LiveState | null, name: NodeName): readonly NodeAction[] {
+  const found = liveNode(liveState, name);
+  if (found === undefined || found.container === null || found.container === 'missing') return [];
+  if (found.container !== 'running' && found.container !== 'restarting') return ['start', 'logs'];
+  const canTransfer =
+    found.leader &&
+    has(found.version, 'endpoint', 'POST /v1/operator/raft/transfer-leader') &&
+    nodesOf(liveState, name.datacenter).some(
+      (other) => other !== found && other.voter === true && other.status === 'alive',
+    );
+  return canTransfer ? ['restart', 'stop', 'logs', 'transfer'] : ['restart', 'stop', 'logs'];
+}
+
+interface OfferedAction {
+  readonly action: NodeAction;
+  readonly label: Message;
+  /** The label with the node's name. */
+  readonly title: Message;
+  /** Runs the action, or opens its confirmation. */
+  run(): void;
+}
+
+/** Returns the actions that are currently possible on a node; none unless it has a container. */
+export function nodeActions(liveState: LiveState | null, name: NodeName): readonly OfferedAction[] {
+  return possibleActions(liveState, name).map((action) => ({
+    action,
+    label: ACTION_LABELS[action],
+    title: actionTitles(name.node)[action],
+    run: () => {
+      if (action === 'logs') showLogs(name);
+      else if (action === 'start') void operateNode(name, action);
+      else useNodeOperations.setState({ confirming: { ...name, operation: action } });
+    },
+  }));
+}
+
+/** Opens the Logs view, which shows the selected node. */
+function showLogs(name: NodeName): void {
+  const { datacenters } = useDocument.getState().shown.draft;
+  const datacenter = datacenters.findIndex((entry) => entry.name === name.datacenter);
+  const node = datacenters[datacenter]?.nodes.findIndex((entry) => entry.name === name.node) ?? -1;
+  if (node >= 0) useUi.getState().select([{ kind: 'node', datacenter, node }]);
+  useUi.getState().show('logs');
+}
+
+async function request({ datacenter, node }: NodeName, operation: NodeOperation, anyway: boolean) {
+  const task = newTask('operate');
+  if (operation === 'transfer') {
+    const { leader } = await call('live:transfer-leadership', { task, node });
+    return msg`${leader} is now the leader.`;
+  }
+  await call('live:operate', { task, datacenter, node, operation, anyway });
+  return doneLabels(node)[operation];
+}
+
+/**
+ * Runs an operation without confirmation, and reports the result. If the cluster needs the server for quorum, asks whether to continue.
+ * @param anyway skips that check
+ */
+export async function operateNode(name: NodeName, operation: NodeOperation, anyway = false): Promise<void> {
+  const { datacenter, node } = name;
+  const { getState, setState } = useNodeOperations;
+  if (getState().pending.has(node)) return;
+  const { key } = useDocument.getState();
+  const isOpen = (): boolean => useDocument.getState().key === key;
+  setState(({ pending }) => ({ pending: new Map(pending).set(node, operation) }));
+  try {
+    notify(sayNow(await request(name, operation, anyway)));
+  } catch (error) {
+    const refusal = toEnvelope(error);
+    if (
+      refusal.code === 'blocked' &&
+      !anyway &&
+      (operation === 'stop' || operation === 'restart') &&
+      isOpen()
+    )
+      setState({ confirming: { datacenter, node, operation, refusal } });
+    else notifyError(error);
+  } finally {
+    if (isOpen())
+      setState(({ pending }) => ({ pending: new Map([...pending].filter(([other]) => other !== node)) }));
+  }
+}

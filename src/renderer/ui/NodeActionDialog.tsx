@@ -1,0 +1,85 @@
+import { Button, Group, Modal } from '@mantine/core';
+import { quorumAfterLosing } from '../../shared/live/index.js';
+import { msg } from '../../shared/text/index.js';
+import {
+  ACTION_LABELS,
+  actionTitles,
+  liveNode,
+  type NodeConfirmation,
+  operateNode,
+  useNodeOperations,
+} from '../commands/nodes.js';
+import { useSay } from '../i18n/index.js';
+import { useLive } from '../stores/live.js';
+import { ErrorNote } from './parts.js';
+import styles from './parts.module.css';
+
+const costLabels = (alive: number, voters: number) => ({
+  safe: msg`${alive} of ${voters} voters remain. Writes continue, even if one more fails.`,
+  'at-risk': msg`${alive} of ${voters} voters remain: losing one more stops writes.`,
+  stopped: msg`${alive} of ${voters} voters remain: there is no quorum, and writes stop until it is running again.`,
+});
+
+const close = (): void => useNodeOperations.setState({ confirming: null });
+
+/**
+ * Shows the consequences of an operation on a node, and runs it once confirmed. If the other servers report that they need this server for
+ * quorum, stopping it requires a second confirmation.
+ */
+export function NodeActionDialog() {
+  const say = useSay();
+  const confirming = useNodeOperations((state) => state.confirming);
+  return (
+    <Modal
+      opened={confirming !== null}
+      onClose={close}
+      title={<strong>{confirming && say(actionTitles(confirming.node)[confirming.operation])}</strong>}
+    >
+      {confirming !== null && <Confirmation {...confirming} />}
+    </Modal>
+  );
+}
+
+function Confirmation({ operation, refusal, ...name }: NodeConfirmation) {
+  const say = useSay();
+  const liveState = useLive((state) => state.liveState);
+  const losesVoter = operation !== 'transfer' && liveNode(liveState, name)?.role === 'server';
+  const outlook =
+    liveState !== null && losesVoter ? quorumAfterLosing(liveState, name.datacenter, [name.node]) : null;
+  const cost =
+    operation === 'transfer'
+      ? msg`Consul selects another voter as the leader. No agent stops, but writes can pause briefly.`
+      : outlook !== null
+        ? costLabels(outlook.aliveAfter, outlook.voters)[outlook.writes]
+        : losesVoter
+          ? msg`The number of voters is unknown. Writes stop if the remaining servers have no quorum.`
+          : msg`Its services and checks are unavailable while it is down. The servers are not affected.`;
+  const refused = refusal !== undefined;
+  const anyway = operation === 'stop' ? msg`Stop anyway` : msg`Restart anyway`;
+  return (
+    <>
+      {refused ? (
+        <ErrorNote error={refusal} testId="not-spared" />
+      ) : (
+        <p className={styles.cost} data-writes={outlook?.writes}>
+          {say(cost)}
+        </p>
+      )}
+      <Group justify="flex-end" mt="md">
+        <Button variant="default" onClick={close} data-autofocus>
+          {say(msg`Cancel`)}
+        </Button>
+        <Button
+          color={refused || (losesVoter && outlook?.writes !== 'safe') ? 'red' : 'raft'}
+          onClick={() => {
+            close();
+            void operateNode(name, operation, refused);
+          }}
+          data-testid={refused ? 'anyway-operation' : 'confirm-operation'}
+        >
+          {say(refused ? anyway : ACTION_LABELS[operation])}
+        </Button>
+      </Group>
+    </>
+  );
+}
