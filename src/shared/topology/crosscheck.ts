@@ -116,10 +116,12 @@ function checkReferences(report: Report, hosts: readonly DraftHost[], nodes: rea
   };
   for (const node of nodes)
     refer(node.host, [...node.path, 'host'], (name) => msg`the host "${name}" is not listed under hosts`);
-  for (const host of hosts) {
+  // Hosts that share their jump hosts are checked once, by the one that uses most of them.
+  for (const sharing of groupBy(hosts, (host) => host.jumpPath.join('/')).values()) {
+    const host = sharing.reduce((most, other) => (other.jump.length > most.jump.length ? other : most));
     const seen = new Set<string>();
     for (const [i, name] of host.jump.entries()) {
-      const path: Path = [...host.path, 'ssh', 'jump', i];
+      const path: Path = [...host.jumpPath, i];
       if (name !== undefined && name === host.name) {
         report.add('jump-cycle', path, msg`"${show(name)}" cannot be its own jump host`);
         used.add(name);
@@ -161,7 +163,7 @@ function checkJumpCycles(report: Report, hosts: readonly DraftHost[]): void {
   }
   for (const host of waiting.keys()) {
     const message = msg`the jump hosts of "${show(host.name ?? '')}" form a loop`;
-    report.add('jump-cycle', [...host.path, 'ssh', 'jump'], message, { at: 'key' });
+    report.add('jump-cycle', host.jumpPath, message, { at: 'key' });
   }
 }
 

@@ -2,8 +2,9 @@
 import { type Document, isCollection, isMap, isScalar, isSeq, parseDocument, Scalar } from 'yaml';
 import { RaftyardError } from '../errors.js';
 import { type Message, msg } from '../text/message.js';
+import { type Expanded, expandGroups } from './client-groups.js';
 import { type Draft, draftOf } from './draft.js';
-import { writtenAt } from './lenient.js';
+import { list as listOf, writtenAt } from './lenient.js';
 import { readTopology } from './read.js';
 import { PRINT_OPTIONS } from './serialise.js';
 import { PARSE_OPTIONS, readSource, valuesOf } from './source.js';
@@ -46,12 +47,13 @@ export class TopologyDocument {
 
   /** Datacenters, nodes and hosts as they are now. @throws RaftyardError `invalid-topology` when the text is not readable YAML */
   get draft(): Draft {
-    return draftOf(this.get([]));
+    const { value, origin } = this.#expanded();
+    return draftOf(value, origin);
   }
 
   /** Returns the value at a path as written; undefined if there is none. @throws RaftyardError `invalid-topology`, as {@link draft} */
   get(path: DocumentPath): unknown {
-    return writtenAt(valuesOf(this.#parse()), path);
+    return writtenAt(this.#expanded().value, path);
   }
 
   /** Returns the text with all changes. @throws RaftyardError `invalid-topology` when an alias has lost its anchor */
@@ -72,7 +74,7 @@ export class TopologyDocument {
    *   mapping nor a list
    */
   set(path: DocumentPath, value: DocumentValue): void {
-    const document = this.#parse();
+    const document = this.#parseFor(path);
     if (isPlain(value) && this.#splice(document, path, value)) return;
     this.#edit(path, () => {
       const before = document.getIn(path, true);
@@ -95,7 +97,7 @@ export class TopologyDocument {
    * @throws RaftyardError `invalid-topology`, as {@link set}
    */
   delete(path: DocumentPath): boolean {
-    const document = this.#parse();
+    const document = this.#parseFor(path);
     return this.#edit(path, () => document.deleteIn(path));
   }
 
@@ -105,7 +107,7 @@ export class TopologyDocument {
    * @throws RaftyardError `invalid-topology`, as {@link set}
    */
   insert(path: DocumentPath, index: number, value: DocumentValue): void {
-    const document = this.#parse();
+    const document = this.#parseFor(path);
     const list = document.getIn(path, true);
     if (list === undefined || (isScalar(list) && list.value === null)) {
       this.set(path, [value]);
@@ -123,6 +125,29 @@ export class TopologyDocument {
       }
       list.items.splice(at, 0, node);
     });
+  }
+
+  #expanded(): Expanded {
+    return expandGroups(valuesOf(this.#parse()));
+  }
+
+  /** Returns the document for an edit at a path. To change one member of a client group, all members get entries of their own, in their order. */
+  #parseFor(path: DocumentPath): Document {
+    const document = this.#parse();
+    const entry = path.slice(0, path[0] === 'hosts' ? 2 : 4);
+    if (typeof entry.at(-1) !== 'number' || document.hasIn(entry)) return document;
+    const { value, origin, problems } = this.#expanded();
+    if (origin(entry) === undefined) return document;
+    if (problems[0] !== undefined) throw notEditable(problems[0].message);
+    const datacenters = listOf(writtenAt(value, ['datacenters'])).map((_, d) => ['datacenters', d]);
+    for (const at of [['hosts'], ...datacenters.map((datacenter) => [...datacenter, 'nodes'])])
+      for (const [i, member] of listOf(writtenAt(value, at)).entries())
+        if (origin([...at, i]) !== undefined)
+          document.addIn(at, document.createNode(member, { aliasDuplicateObjects: false }));
+    for (const datacenter of datacenters)
+      if (document.hasIn([...datacenter, 'clients'])) document.deleteIn([...datacenter, 'clients']);
+    this.#reshaped = true;
+    return document;
   }
 
   #parse(): Document {

@@ -3,11 +3,13 @@
  * findings are reported in one pass.
  */
 import { isImageReference } from '../values/index.js';
+import type { Expanded } from './client-groups.js';
 import { fields, list, text } from './lenient.js';
 import type { Path } from './report.js';
 import { secureFrom } from './secure-parts.js';
 import { type DraftService, draftServices } from './services-draft.js';
 import { SETTINGS } from './settings.js';
+import { inheritedSsh } from './shared-ssh.js';
 import type { Role, Secure } from './types.js';
 
 export interface DraftNode {
@@ -20,6 +22,8 @@ export interface DraftNode {
   readonly bootstrap: boolean;
   readonly container: string | undefined;
   readonly services: readonly DraftService[];
+  /** Set for a member of a client group, which has no entry of its own in the text. */
+  readonly grouped?: true;
 }
 
 export interface DraftDatacenter {
@@ -38,6 +42,8 @@ export interface DraftHost {
   readonly token: string | undefined;
   readonly port: number;
   readonly jump: readonly (string | undefined)[];
+  /** Where `jump` is written: at the host, or in the shared settings. */
+  readonly jumpPath: Path;
 }
 
 export interface Draft {
@@ -79,8 +85,8 @@ function draftNode(value: unknown, path: Path, datacenter: number): DraftNode {
 const imageOf = (written: string | undefined): string | undefined =>
   written !== undefined && isImageReference(written) ? written : undefined;
 
-/** Returns the readable parts of any value. */
-export function draftOf(value: unknown): Draft {
+/** Returns the readable parts of any value; `origin` recognizes the members of client groups. */
+export function draftOf(value: unknown, origin?: Expanded['origin']): Draft {
   const top = fields(value);
   return {
     image: imageOf(text(top['image'])),
@@ -94,12 +100,15 @@ export function draftOf(value: unknown): Draft {
     datacenters: list(top['datacenters']).map((item, d) => {
       const f = fields(item);
       const path: Path = ['datacenters', d];
-      const nodes = list(f['nodes']).map((n, i) => draftNode(n, [...path, 'nodes', i], d));
+      const nodes = list(f['nodes']).map((n, i): DraftNode => {
+        const node = draftNode(n, [...path, 'nodes', i], d);
+        return origin?.(node.path) === undefined ? node : { ...node, grouped: true };
+      });
       return { path, name: text(f['name']), nodes };
     }),
     hosts: list(top['hosts']).map((item, h) => {
       const f = fields(item);
-      const ssh = fields(f['ssh']);
+      const ssh = inheritedSsh(fields(top['ssh']), f);
       const port = ssh['port'];
       return {
         path: ['hosts', h],
@@ -111,6 +120,7 @@ export function draftOf(value: unknown): Draft {
         token: text(f['token']),
         port: typeof port === 'number' ? port : 22,
         jump: list(ssh['jump']).map(text),
+        jumpPath: fields(f['ssh'])['jump'] === undefined ? ['ssh', 'jump'] : ['hosts', h, 'ssh', 'jump'],
       };
     }),
   };

@@ -5,6 +5,7 @@
 import { RaftyardError } from '../errors.js';
 import { replaceApplicationHost } from '../features/applications/document-edits.js';
 import { msg } from '../text/message.js';
+import { expandGroups } from './client-groups.js';
 import { type DocumentPath, type DocumentValue, edit, TopologyDocument } from './document.js';
 import { type Draft, type DraftDatacenter, type DraftNode, defaultContainer } from './draft.js';
 import { fields, writtenAt } from './lenient.js';
@@ -90,6 +91,9 @@ function flagFirstServer(document: TopologyDocument, datacenter: number): void {
   if (node >= 0) flag(document, { datacenter, node });
 }
 
+/** A new node is inserted after these, before the members of client groups. */
+const writtenNodes = ({ nodes }: DraftDatacenter): DraftNode[] => nodes.filter((node) => !node.grouped);
+
 const namesOf = (named: readonly { readonly name: string | undefined }[]) => named.map(({ name }) => name);
 
 function insertDatacenter(document: TopologyDocument, name?: string): number {
@@ -118,7 +122,7 @@ function nodeAdder(document: TopologyDocument): (given: NewNode) => { ref: NodeR
       2,
     ),
   };
-  const roles = draft.datacenters.map((dc) => dc.nodes.map((n) => n.role));
+  const roles = draft.datacenters.map((dc) => writtenNodes(dc).map((n) => n.role));
   return ({ datacenter = 0, role, name = free[role].next().value, host = idle.shift(), ...given }) => {
     const { path } = datacenterAt(draft, datacenter);
     const on = host ?? free.host.next().value;
@@ -193,7 +197,9 @@ export function moveNodes(
   if (going.length === 0) return { text, refs: [] };
   const document = TopologyDocument.open(text);
   const [{ draft }, written] = [document, document.get([])];
-  const first = datacenterAt(draft, datacenter).nodes.length;
+  datacenterAt(draft, datacenter);
+  deleteNodes(document, going);
+  const first = writtenNodes(datacenterAt(document.draft, datacenter)).length;
   for (const ref of going) {
     const value = writtenAt(written, nodeAt(draft, ref).path);
     if (typeof value !== 'object' || value === null || Array.isArray(value)) {
@@ -202,13 +208,13 @@ export function moveNodes(
     const { bootstrap: _flag, ...rest } = value as Record<string, DocumentValue>;
     document.insert(['datacenters', datacenter, 'nodes'], END, rest);
   }
-  deleteNodes(document, going);
   flagFirstServer(document, datacenter);
   return { text: document.toString(), refs: going.map((_, i) => ({ datacenter, node: first + i })) };
 }
 
 /** Returns the value at a path as written; undefined if there is none. */
-export const valueAt = (text: string, path: DocumentPath): unknown => writtenAt(readSource(text).value, path);
+export const valueAt = (text: string, path: DocumentPath): unknown =>
+  writtenAt(expandGroups(readSource(text).value).value, path);
 
 /** Adds several nodes as {@link addNode} does, on free hosts or new entries. */
 export function addNodes(
@@ -230,11 +236,11 @@ export function addDatacenter(text: string, name?: string): { text: string; data
 export const removeDatacenter = (text: string, datacenter: number): string =>
   edit(text, (document) => document.delete(['datacenters', datacenter]));
 
-function hostValue(host: HostFields): Record<string, DocumentValue> {
+function hostValue(host: HostFields, sharedPort: unknown): Record<string, DocumentValue> {
   const { name, address, advertise, advertiseWan, user, port, identity, password, sudoPassword, jump } = host;
   const ssh: Record<string, DocumentValue> = {
     ...(user === undefined || user === '' ? {} : { user }),
-    ...(port === undefined || port === 22 ? {} : { port }),
+    ...(port === undefined || port === (sharedPort ?? 22) ? {} : { port }),
     ...(identity === undefined || identity === '' ? {} : { identity }),
     ...(password === undefined || password === '' ? {} : { password }),
     ...(sudoPassword === undefined || sudoPassword === '' ? {} : { sudoPassword }),
@@ -252,8 +258,8 @@ function hostValue(host: HostFields): Record<string, DocumentValue> {
 /** Appends hosts to the inventory; secrets only as references (`prompt`, `env:`, `file:`). */
 export function addHosts(text: string, hosts: readonly HostFields[]): string {
   return edit(text, (document) => {
-    const at = document.draft.hosts.length;
-    for (const [i, host] of hosts.entries()) document.insert(['hosts'], at + i, hostValue(host));
+    const sharedPort = document.get(['ssh', 'port']);
+    for (const host of hosts) document.insert(['hosts'], END, hostValue(host, sharedPort));
   });
 }
 
@@ -280,9 +286,9 @@ export function renameHost(text: string, host: number, name: string): string {
     if (old === undefined) return;
     for (const node of nodesOf(draft)) if (node.host === old) document.set([...node.path, 'host'], name);
     replaceApplicationHost(document, old, name);
-    for (const [h, other] of draft.hosts.entries())
+    for (const other of draft.hosts)
       for (const [j, jump] of other.jump.entries())
-        if (jump === old) document.set(['hosts', h, 'ssh', 'jump', j], name);
+        if (jump === old) document.set([...other.jumpPath, j], name);
   });
 }
 

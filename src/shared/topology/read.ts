@@ -8,6 +8,7 @@ import { msg } from '../text/message.js';
 import { isIpAddress, MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
 import { checkAgentOptions } from './agent-options.js';
 import { checkCertificateLifetime } from './certificate-lifetime.js';
+import { expandGroups } from './client-groups.js';
 import { crossCheck } from './crosscheck.js';
 import { checkDns } from './dns.js';
 import { type Draft, defaultContainer, draftOf } from './draft.js';
@@ -20,10 +21,12 @@ import { checkServices } from './services.js';
 import { servicesFrom } from './services-shape.js';
 import { readSettings } from './setting-kinds.js';
 import { SETTINGS } from './settings.js';
+import { inheritedSsh } from './shared-ssh.js';
 import { readSource, type Source } from './source.js';
 import { show } from './text.js';
 import type { Finding } from './types.js';
 import { DOCUMENT_VERSION, type Host, type ReadResult, type SshSettings, type Topology } from './types.js';
+import { withTypingCauses } from './typing-slips.js';
 
 type WrittenHost = WrittenDocument['hosts'][number];
 
@@ -62,7 +65,7 @@ export function defaultAdvertise(address: string): string {
   return isIpAddress(address) ? address : '';
 }
 
-function hostFrom(written: WrittenHost): Host {
+function hostFrom(written: WrittenHost, shared: WrittenDocument['ssh']): Host {
   return {
     name: written.name,
     address: written.address,
@@ -70,7 +73,7 @@ function hostFrom(written: WrittenHost): Host {
     ...(written.advertiseWan === undefined ? {} : { advertiseWan: written.advertiseWan }),
     ...(written.httpApi === undefined ? {} : { httpApi: written.httpApi }),
     ...(written.token === undefined ? {} : { token: written.token }),
-    ssh: sshSettings(written.ssh),
+    ssh: sshSettings(inheritedSsh(shared, written)),
   };
 }
 
@@ -92,7 +95,7 @@ function topologyFrom(written: WrittenDocument): Topology {
         ...servicesFrom(node.services),
       })),
     })),
-    hosts: written.hosts.map(hostFrom),
+    hosts: written.hosts.map((host) => hostFrom(host, written.ssh)),
   };
 }
 
@@ -129,7 +132,26 @@ function refuseVersion(value: unknown, report: Report): boolean {
  * Never throws; `topology` is present only without errors, with all defaults filled in. At most 201 findings, the last of which is the
  * number of omitted ones.
  */
-export const readTopology = (text: string): ReadResult => checkSource(readSource(text));
+export function readTopology(text: string): ReadResult {
+  const { topology, findings } = readExpanded(text);
+  return { ...(topology === undefined ? {} : { topology }), findings };
+}
+
+function readExpanded(text: string): ReadResult & Pick<Source, 'value' | 'readable'> & { draft: Draft } {
+  const source = readSource(text);
+  const { value, problems, origin } = expandGroups(source.value);
+  for (const { code, path, message } of problems) source.report.add(code, path, message);
+  source.report.redirect(origin);
+  const draft = draftOf(value, origin);
+  const result = checkSource({ ...source, value }, draft);
+  return {
+    ...result,
+    findings: withTypingCauses(text, result.findings),
+    value,
+    readable: source.readable,
+    draft,
+  };
+}
 
 function isOversized(value: unknown): boolean {
   const sizes = list(fields(value)['datacenters']).map(
@@ -139,7 +161,7 @@ function isOversized(value: unknown): boolean {
 }
 
 /** Validates an already parsed text; findings are added to its report. */
-export function checkSource({ value, report, readable }: Source): ReadResult {
+function checkSource({ value, report, readable }: Source, draft: Draft): ReadResult {
   if (!readable || refuseVersion(value, report)) return { findings: report.findings() };
   if (isOversized(value)) {
     report.add(
@@ -151,7 +173,6 @@ export function checkSource({ value, report, readable }: Source): ReadResult {
     return { findings: report.findings() };
   }
   const written = checkShape(value, report);
-  const draft = draftOf(value);
   crossCheck(draft, report);
   checkRisks(draft, report);
   checkAgentOptions(value, report);
@@ -170,7 +191,7 @@ export function checkSource({ value, report, readable }: Source): ReadResult {
 export interface DocumentModel {
   /** False if the text is not a readable YAML mapping, or has too many datacenters or nodes: the other parts are then empty. */
   readonly readable: boolean;
-  /** Values as written, without defaults; for forms. */
+  /** Values as written, without defaults and with the members of client groups; for forms. */
   readonly value: Readonly<Record<string, unknown>>;
   /** Datacenters, nodes and hosts, as far as readable. */
   readonly draft: Draft;
@@ -181,16 +202,14 @@ export interface DocumentModel {
 
 /** Parses a text for an editor. Never throws. */
 export function readModel(text: string): DocumentModel {
-  const source = readSource(text);
-  const { value, readable } = source;
-  const { topology, findings } = checkSource(source);
+  const { value, readable, draft, topology, findings } = readExpanded(text);
   const mapping = typeof value === 'object' && value !== null && !Array.isArray(value);
   // An editor must not try to draw it.
   if (isOversized(value)) return { readable: false, value: {}, draft: draftOf(undefined), findings };
   return {
     readable: readable && mapping,
     value: mapping ? (value as Record<string, unknown>) : {},
-    draft: draftOf(value),
+    draft,
     findings,
     ...(topology === undefined ? {} : { topology }),
   };

@@ -38,11 +38,23 @@ export class Report {
   readonly #findings: Finding[] = [];
   #dropped = 0;
   #errors = 0;
+  #origin: (path: Path) => Path | undefined = () => undefined;
+  readonly #seen = new Set<string>();
 
   constructor(private readonly locate: Locate = () => undefined) {}
 
+  /** Reports findings about generated parts at the path that they come from, and only once. */
+  redirect(origin: (path: Path) => Path | undefined): void {
+    this.#origin = origin;
+  }
+
   /** `message` may be a function, so that expensive suggestions are computed only for findings that are kept. */
-  add(code: string, path: Path, message: Message | (() => Message), options: FindingOptions = {}): void {
+  add(code: string, given: Path, message: Message | (() => Message), options: FindingOptions = {}): void {
+    const origin = this.#origin(given);
+    const path = origin ?? given;
+    const key = `${code} ${path.join('/')}`;
+    if (origin !== undefined && this.#seen.has(key)) return;
+    this.#seen.add(key);
     const severity = options.severity ?? 'error';
     if (severity === 'error') this.#errors++;
     if (this.#findings.length >= MAX_FINDINGS) {

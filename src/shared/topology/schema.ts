@@ -6,6 +6,7 @@ import { application, applicationKeys } from '../features/applications/document.
 import { registrarOptions } from '../features/registrar/document.js';
 import { isMessage, type Message, msg } from '../text/message.js';
 import { MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
+import { DEFAULT_GROUP_NAME, GROUP_CONTAINER } from './client-groups.js';
 import * as rule from './fields.js';
 import { writtenAt } from './lenient.js';
 import type { Path, Report } from './report.js';
@@ -33,6 +34,8 @@ const ssh = z.strictObject({
   jump: z.array(text(rule.hostEntryName)).max(8).optional().describe('Jump hosts from `hosts`, in order.'),
 });
 
+const sharedSsh = ssh.omit({ hostKeys: true });
+
 const host = z.strictObject({
   name: text(rule.hostEntryName).describe('Name in this document.'),
   address: text(rule.sshAddress).describe('IP address, DNS name, or alias in `~/.ssh/config`.'),
@@ -44,7 +47,7 @@ const host = z.strictObject({
     .optional()
     .meta({ description: 'HTTP API of an adopted agent.', default: '127.0.0.1:8500' }),
   token: secret.optional().describe('Reference to an ACL token for an adopted agent.'),
-  ssh: ssh.optional().describe('How to log in.'),
+  ssh: ssh.optional().describe('How to log in. Each key overrides the top-level `ssh`.'),
 });
 
 const node = z.strictObject({
@@ -63,9 +66,27 @@ const node = z.strictObject({
   services: z.array(service).max(1000).optional().describe('Services that this agent registers.'),
 });
 
+const clientGroup = z.strictObject({
+  addresses: z
+    .array(z.string())
+    .min(1)
+    .max(MAX_HOSTS)
+    .describe('IP addresses and ranges such as `10.0.0.[11:40]`; each is a host with a client.'),
+  name: text(rule.nodeName).optional().meta({
+    description: 'Prefix of the node and host names, as in `client-10-0-0-11`.',
+    default: DEFAULT_GROUP_NAME,
+  }),
+  container: text(rule.containerName)
+    .optional()
+    .meta({ description: 'Container name.', default: GROUP_CONTAINER }),
+  ...node.pick({ agentOptions: true, config: true, services: true }).shape,
+  ssh: sharedSsh.optional().describe('Overrides the top-level `ssh`.'),
+});
+
 const datacenter = z.strictObject({
   name: text(rule.datacenterName).describe('Lower-case letters, digits, `-` and `_`.'),
   nodes: z.array(node).min(1).max(MAX_HOSTS).describe('Consul agents.'),
+  clients: z.array(clientGroup).max(256).optional().describe('Groups of clients that are configured alike.'),
 });
 
 export const documentSchema = z.strictObject({
@@ -75,6 +96,7 @@ export const documentSchema = z.strictObject({
     pattern: '^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$',
   }),
   ...shapeOf(SETTINGS),
+  ssh: sharedSsh.optional().describe('SSH settings for all hosts.'),
   datacenters: z.array(datacenter).min(1).max(MAX_DATACENTERS).describe('Datacenters and their nodes.'),
   hosts: z.array(host).min(1).max(MAX_HOSTS).describe('Machines that run nodes or serve as jump hosts.'),
 });
@@ -99,11 +121,14 @@ export function knownKeys(path: Path): readonly string[] {
     'datacenters/#/nodes/#/services/#': service.shape,
     'datacenters/#/nodes/#/services/#/checks/#': check.shape,
     'datacenters/#/nodes/#/services/#/check': check.shape,
+    'datacenters/#/clients/#': clientGroup.shape,
+    'datacenters/#/clients/#/ssh': sharedSsh.shape,
+    ssh: sharedSsh.shape,
     'hosts/#': host.shape,
     'hosts/#/ssh': ssh.shape,
   };
   const pattern = path.map((s) => (typeof s === 'number' ? '#' : s)).join('/');
-  return Object.keys(shapes[pattern] ?? {});
+  return Object.keys(shapes[pattern] ?? shapes[pattern.replace('/clients/', '/nodes/')] ?? {});
 }
 
 const MAPPING = msg`must be a mapping (key: value)`;

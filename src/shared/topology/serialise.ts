@@ -57,17 +57,30 @@ export function writeHost(host: Host): Record<string, unknown> {
   };
 }
 
+/** Parts of a document that a topology does not keep, since reading expands them. */
+interface Shorthands {
+  /** SSH settings for all hosts. */
+  readonly ssh?: object;
+  /** Client groups of the first datacenter. */
+  readonly clients?: readonly object[];
+}
+
 /**
  * Returns a new document for a topology; reading it returns the same topology. To change a document written by a user, use {@link
  * TopologyDocument}, which keeps comments.
  */
-export function serialiseTopology(topology: Topology): string {
+export function serialiseTopology(topology: Topology, { ssh = {}, clients = [] }: Shorthands = {}): string {
   const document = new Document(
     {
       raftyard: DOCUMENT_VERSION,
       id: topology.id,
       ...writeSettings(SETTINGS, topology),
-      datacenters: topology.datacenters.map((d) => ({ name: d.name, nodes: d.nodes.map(writeNode) })),
+      ...unless(Object.keys(ssh).length === 0, 'ssh', ssh),
+      datacenters: topology.datacenters.map(({ name, nodes }, i) => ({
+        name,
+        nodes: nodes.map(writeNode),
+        ...unless(i > 0 || clients.length === 0, 'clients', clients),
+      })),
       hosts: topology.hosts.map(writeHost),
     },
     // Equal lists (agent options of two nodes) must not become YAML anchors and aliases.

@@ -18,6 +18,7 @@ import { type Message, msg } from '../text/message.js';
 import { MAX_HOSTS, MAX_TEXT } from '../values/index.js';
 import { type Path, type Place, Report } from './report.js';
 import { hasControlCharacters, show, tooMany } from './text.js';
+import { acceptSpellings } from './typing-slips.js';
 
 /** Time and memory grow with the number of tokens, not of characters. A node with its host and a pinned key has about 70. */
 const MAX_TOKENS = 1_000_000;
@@ -93,7 +94,8 @@ function parse(text: string): Parsed {
   function* tokens() {
     const parser = new Parser(lines.addNewLine);
     lines.addNewLine(0);
-    for (const lexeme of new Lexer().lex(text)) {
+    // The lexer does not take a lone CR for a line end.
+    for (const lexeme of new Lexer().lex(text.replace(/\r(?!\n)/g, '\n'))) {
       // Each escape sequence can be an error of its own.
       count += lexeme.startsWith('"') ? lexeme.split('\\').length : 1;
       if (count > MAX_TOKENS) return;
@@ -148,13 +150,13 @@ export function readSource(text: string): Source {
   const reader = new Reader(report, placeOf);
   reader.problems(document.errors, document.warnings);
   if (report.hasErrors) return { document, value: undefined, report, readable: false };
-  const value = reader.read(document.contents, [], 0);
+  const value = acceptSpellings(reader.read(document.contents, [], 0));
   return { document, value, report, readable: true };
 }
 
 /** Returns the plain values of a document that is being edited. */
 export const valuesOf = (document: Document): unknown =>
-  new Reader(new Report(), () => ({ line: 1, column: 1 })).read(document.contents, [], 0);
+  acceptSpellings(new Reader(new Report(), () => ({ line: 1, column: 1 })).read(document.contents, [], 0));
 
 const startOf = (node: unknown): number | undefined => {
   const range = (node as { range?: readonly number[] | null } | null | undefined)?.range;

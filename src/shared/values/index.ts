@@ -8,5 +8,6 @@ export * from './image.js';
 export { MAX_DATACENTERS, MAX_HOSTS, MAX_TEXT } from './limits.js';
 export * from './names.js';
 export * from './quorum.js';
+export * from './ranges.js';
 export * from './secret-reference.js';
 export * from './version.js';
