@@ -1,0 +1,105 @@
+/** Lists with one host or more on each line: addresses, /etc/hosts, ssh command lines, and Ansible's INI format. */
+import { msg } from '../../text/message.js';
+import { show } from '../../topology/text.js';
+import { expandRanges, isHostName, isIpAddress, MAX_HOSTS, parseLogin } from '../../values/index.js';
+import { Inventory } from './ansible.js';
+import { error, type Item, roleOf } from './entries.js';
+import { fromSshCommand, shellWords } from './ssh.js';
+
+const SECTION = /^\[([^\s\]:]+)(?::([a-z]+))?\]$/i;
+
+/** Returns whether a word is an IP address or a range of them, with or without user and port. */
+export function isIpTarget(word: string): boolean {
+  const words = expandRanges(word, MAX_HOSTS);
+  return isIpAddress(parseLogin(Array.isArray(words) ? (words[0] ?? '') : word)?.address ?? '');
+}
+
+const notUnderstood = (line: number): Item =>
+  error(
+    line,
+    msg`expected an address such as 10.0.0.1, root@host:22 or 10.0.0.[11:40], with an optional name`,
+  );
+
+/** Reads a line of several words or cells. What is not certain to be a user is never taken for one. */
+function fromWords(line: number, content: string): Item[] {
+  const isRow = /[,;|]/.test(content) || /^[^\t ]*[^\d\t ][^\t ]*\t.*\t/.test(content);
+  const all = content
+    .split(/[\s,;|]+/)
+    .map((word) => word.replace(/^["']|["']$/g, ''))
+    .filter((word) => word !== '');
+  // A bullet or row number.
+  const words = /^([-*•]|\d{1,4}[.)]?)$/.test(all[0] ?? '') ? all.slice(1) : all;
+  const certain = words.filter((word) => isIpTarget(word) || word.includes('@'));
+  if (certain.length === words.length || (certain.length === 0 && words.every((word) => /\w\.\w/.test(word))))
+    return words.map((address) => ({ line, address }));
+  const address = certain[0] ?? words.find((word) => /\w\.\w/.test(word));
+  if (address === undefined || certain.length > 1 || words.indexOf(address) > 1) return [notUnderstood(line)];
+  const others = words.filter((word) => word !== address);
+  const port = others.find((word) => /^\d+$/.test(word));
+  const role = others.length > 1 || isRow ? others.findLast((word) => roleOf(word) !== undefined) : undefined;
+  const [name, ...more] = others.filter((word) => word !== port && word !== role);
+  // In /etc/hosts, further words are aliases.
+  if (!isRow && words[0] === address && others.every(isHostName) && port === undefined)
+    return [{ line, address, name, role: roleOf(role) }];
+  const [user] = more;
+  const isUser = more.length === 1 && (user === 'root' || (words.length === 4 && words[3] === port));
+  if (more.length > 0 && !isUser)
+    return [
+      error(
+        line,
+        msg`cannot tell what "${show(user ?? '')}" is; add a header row such as name,address,user,port`,
+      ),
+    ];
+  return [
+    name === 'root' && user === undefined
+      ? { line, address, user: name, port }
+      : { line, address, name, user, port, role: roleOf(role) },
+  ];
+}
+
+function variablesOf(words: readonly string[]): Map<string, string> | undefined {
+  const pairs = words.map((word) => /^([\w.-]+)=(.*)$/.exec(word));
+  return pairs.includes(null) ? undefined : new Map(pairs.map((pair) => [pair?.[1] ?? '', pair?.[2] ?? '']));
+}
+
+/** Two addresses on every line are more likely the public and the private one of a host than two hosts. */
+function refusePairs(items: Item[]): Item[] {
+  const counts = new Map<number, number>();
+  for (const item of items) if ('address' in item) counts.set(item.line, (counts.get(item.line) ?? 0) + 1);
+  if (counts.size < 2 || [...counts.values()].some((count) => count !== 2)) return items;
+  const message = msg`this line has two addresses; put each host on its own line, or add the header row address,advertise`;
+  return [...counts.keys()].map((line) => error(line, message));
+}
+
+export function readLines(text: string): Item[] {
+  const inventory = new Inventory();
+  const plain: Item[] = [];
+  let [group, kind] = ['ungrouped', 'hosts'];
+  for (const [index, raw] of text.split('\n').entries()) {
+    const line = index + 1;
+    const content = raw
+      .replace(/(^|\s)#.*$|^\s*(;|\/\/|```).*$/, '')
+      .trim()
+      .replace(/^\$ +/, '');
+    if (/^[\s,;|-]*$/.test(content)) continue;
+    const section = SECTION.exec(content.replace(/\s+;.*$/, ''));
+    const words = shellWords(content);
+    const [first = '', ...rest] = words;
+    const variables = variablesOf(rest);
+    if (section !== null) {
+      [, group = '', kind = 'hosts'] = section;
+      if (!['hosts', 'vars', 'children'].includes(kind))
+        inventory.report(error(line, msg`unknown section type "${show(kind)}"; expected vars or children`));
+    } else if (kind === 'children') inventory.group(first).parents.add(group);
+    else if (kind === 'vars') {
+      const [, key, value = ''] = /^([\w.-]+)\s*=\s*(.*)$/.exec(content) ?? [];
+      if (key === undefined) inventory.report(error(line, msg`expected a variable, as in ansible_user=root`));
+      else inventory.group(group).variables.set(key, value.replace(/^(["'])(.*)\1$/, '$2'));
+    } else if (kind !== 'hosts') continue;
+    else if (/^ssh(\.exe)?$/.test(first) && rest.length > 0) plain.push(...fromSshCommand(line, rest));
+    else if (variables !== undefined && !/[,;|=]/.test(first))
+      inventory.addHosts(line, first, group, variables);
+    else plain.push(...(content.includes('=') ? [notUnderstood(line)] : fromWords(line, content)));
+  }
+  return [...refusePairs(plain), ...inventory.items()].sort((a, b) => a.line - b.line);
+}

@@ -1,0 +1,90 @@
+/** Writes a new document for a list of hosts. */
+import { groupBy } from '../../group-by.js';
+import {
+  FULLY_SECURED,
+  type HostFields,
+  NOT_SECURED,
+  newTopology,
+  type Role,
+  serialiseTopology,
+} from '../../topology/index.js';
+import { compactRanges, isDnsLabel, isIpAddress } from '../../values/index.js';
+import { defaultApi } from '../container-api/document.js';
+
+export const DEFAULT_SERVERS = 3;
+/** Fewer clients than this get entries of their own, which are easier to edit. */
+const SMALLEST_GROUP = 5;
+const SSH_KEYS = ['user', 'port', 'identity', 'password', 'sudoPassword'] as const;
+
+type SourceHost = HostFields & { readonly role?: Role; readonly isNamed?: boolean };
+type Login = Pick<HostFields, (typeof SSH_KEYS)[number]>;
+
+export interface NewDocument {
+  readonly name: string;
+  readonly hosts: readonly SourceHost[];
+  /** Number of servers, unless the hosts have roles. */
+  readonly servers?: number;
+  /** Default: the recommended version. */
+  readonly image?: string;
+  /** Default: true. */
+  readonly secure?: boolean;
+  /** SSH settings of the hosts that have none of their own. */
+  readonly ssh?: Login;
+}
+
+/** Returns the role of each host. If the list names no server, the first hosts without a role become servers. */
+export function rolesOf(hosts: readonly Pick<SourceHost, 'role'>[], servers = DEFAULT_SERVERS): Role[] {
+  let left = hosts.some(({ role }) => role === 'server') ? 0 : servers;
+  return hosts.map(({ role }) => role ?? (left-- > 0 ? 'server' : 'client'));
+}
+
+const loginOf = (host: Login, keep: (key: keyof Login) => boolean): Login =>
+  Object.fromEntries(
+    SSH_KEYS.flatMap((key) =>
+      host[key] !== undefined && host[key] !== '' && keep(key) ? [[key, host[key]]] : [],
+    ),
+  );
+
+/** Returns the text of a document with a new ID. Settings that all hosts have are written once, and many unnamed clients as groups. */
+export function documentFromHosts({ name, servers, image, secure = true, ...given }: NewDocument): string {
+  const roles = rolesOf(given.hosts, servers);
+  const common = loginOf(given.hosts[0] ?? {}, (key) =>
+    given.hosts.every((host) => host[key] === given.hosts[0]?.[key]),
+  );
+  const ssh = { ...loginOf(given.ssh ?? {}, () => true), ...common };
+  const hosts = given.hosts.map((host, i) => ({
+    ...host,
+    role: roles[i],
+    ssh: loginOf(host, (key) => host[key] !== ssh[key]),
+  }));
+  const alike = hosts.filter(
+    (host) =>
+      host.role === 'client' && host.isNamed === false && isIpAddress(host.address) && !host.advertise,
+  );
+  const groups = [...groupBy(alike, (host) => JSON.stringify(host.ssh)).values()].filter(
+    ({ length }) => length >= SMALLEST_GROUP,
+  );
+  const grouped = new Set(groups.flat());
+  const written = (['server', 'client'] as const).flatMap((role) =>
+    hosts.filter((host) => host.role === role && !grouped.has(host)),
+  );
+  const topology = newTopology({
+    name,
+    ...(image === undefined ? {} : { image }),
+    api: defaultApi({ acl: secure }, 'robust'),
+    secure: secure ? FULLY_SECURED : NOT_SECURED,
+    servers: roles.filter((role) => role === 'server').length,
+    hosts: written,
+  });
+  // Like Consul, name nodes after their hosts, if the list has names that DNS can resolve.
+  const useNames = written.every((host) => host.isNamed === true && isDnsLabel(host.name));
+  const datacenters = topology.datacenters.map((datacenter) => ({
+    ...datacenter,
+    nodes: datacenter.nodes.map((node) => (useNames ? { ...node, name: node.host } : node)),
+  }));
+  const clients = groups.map((members) => ({
+    addresses: compactRanges(members.map(({ address }) => address)),
+    ...(Object.keys(members[0]?.ssh ?? {}).length === 0 ? {} : { ssh: members[0]?.ssh }),
+  }));
+  return serialiseTopology({ ...topology, datacenters }, { ssh, clients });
+}

@@ -1,0 +1,110 @@
+/** Host lists in JSON or YAML: Ansible inventories, the output of `ansible-inventory --list`, and Terraform outputs. */
+import { LineCounter, parseDocument } from 'yaml';
+import { msg } from '../../text/message.js';
+import { type Fields, fields, list } from '../../topology/lenient.js';
+import { show } from '../../topology/text.js';
+import { Inventory, type Variables } from './ansible.js';
+import { error, type Item, lineFinder } from './entries.js';
+import { isTerraformOutput, readOutputs } from './terraform.js';
+
+type LineOf = (word: string) => number;
+
+const GROUP_KEYS = ['hosts', 'children', 'vars'];
+const MAX_DEPTH = 32;
+
+function variablesOf(value: unknown): Variables {
+  return new Map(
+    Object.entries(fields(value)).flatMap(([key, given]): [string, string][] => {
+      // ansible-inventory wraps the strings that a plugin returned, and encrypted ones.
+      const plain = fields(given)['__ansible_unsafe'] ?? fields(given)['__ansible_vault'] ?? given;
+      return plain === null || typeof plain === 'object' ? [] : [[key, String(plain)]];
+    }),
+  );
+}
+
+/** The YAML format has mappings where the JSON format has lists of names. */
+function namedEntries(value: unknown): [string, unknown][] {
+  if (typeof value === 'string') return value.split(/\s+/).map((name) => [name, undefined]);
+  return Array.isArray(value)
+    ? list(value).map((name) => [String(name), undefined])
+    : Object.entries(fields(value));
+}
+
+function readInventory({ _meta, ...groups }: Fields, lineOf: LineOf): Item[] {
+  const inventory = new Inventory();
+  const hostVariables = fields(fields(_meta)['hostvars']);
+  const readGroup = (name: string, value: unknown, depth: number): void => {
+    const { hosts, children, vars, ...unknown } = Array.isArray(value)
+      ? fields({ hosts: value })
+      : fields(value);
+    for (const key of Object.keys(unknown))
+      inventory.report(
+        error(lineOf(key), msg`unexpected "${show(key)}" in a group; expected hosts, children or vars`),
+      );
+    for (const [key, text] of variablesOf(vars)) inventory.group(name).variables.set(key, text);
+    for (const [host, own] of namedEntries(hosts))
+      inventory.addHosts(lineOf(host), host, name, variablesOf(own ?? hostVariables[host]));
+    for (const [child, group] of depth < MAX_DEPTH ? namedEntries(children) : []) {
+      inventory.group(child).parents.add(name);
+      readGroup(child, group, depth + 1);
+    }
+  };
+  for (const [name, group] of Object.entries(groups)) readGroup(name, group, 0);
+  return inventory.items();
+}
+
+/** Returns whether the first line with content is that of a JSON or YAML document. */
+export function isStructured(text: string): boolean {
+  const first = /^[ \t]*([^#\s].*)$/m.exec(text)?.[1]?.trim() ?? '';
+  return /^(\{|\[\s*($|["{[])|---$|%YAML|[\w.-]+:\s*(#.*|&\w+)?$|- +\w+: |(plugin|raftyard): )/.test(first);
+}
+
+function parse(text: string): { value: unknown } | Item {
+  const lineCounter = new LineCounter();
+  try {
+    // JSON may be indented with tabs, which YAML forbids.
+    return { value: JSON.parse(text) };
+  } catch {
+    const document = parseDocument(text, {
+      merge: true,
+      uniqueKeys: false,
+      prettyErrors: false,
+      lineCounter,
+      logLevel: 'silent',
+    });
+    const [first] = document.errors;
+    if (first === undefined) return { value: document.toJS() };
+    return error(lineCounter.linePos(first.pos[0]).line, msg`this is not valid JSON or YAML`);
+  }
+}
+
+export function readStructured(text: string): Item[] {
+  let parsed: ReturnType<typeof parse>;
+  try {
+    parsed = parse(text);
+  } catch {
+    // Too many aliases, or too deep.
+    return [error(1, msg`this is not valid JSON or YAML`)];
+  }
+  if (!('value' in parsed)) return [parsed];
+  const lineOf = lineFinder(text);
+  const top = fields(parsed.value);
+  if (typeof top['plugin'] === 'string')
+    return [
+      error(
+        lineOf('plugin'),
+        msg`this file configures an inventory plugin; use the output of ansible-inventory --list`,
+      ),
+    ];
+  if (isTerraformOutput(top))
+    return readOutputs(
+      Object.entries(top).map(([name, output]) => [
+        name,
+        fields(output)['sensitive'] === true ? undefined : fields(output)['value'],
+      ]),
+      lineOf,
+    );
+  const isInventory =
+    '_meta' in top || Object.values(top).some((group) => GROUP_KEYS.some((key) => key in fields(group)));
+  return isInventory ? readInventory(top, lineOf) : readOutputs([['', parsed.value]], lineOf);
+}
