@@ -91,7 +91,7 @@ export function setupOperations({
     ...historyHandlers(cluster, tasks),
     ...importHandlers(cluster, tasks),
     ...secretHandlers(cluster, dialogs),
-    ...snapshotHandlers(cluster, tasks),
+    ...snapshotHandlers(cluster, tasks, dialogs),
     ...applicationHandlers(cluster, tasks),
     ...registrarHandlers(cluster, tasks),
     ...dailyHandlers(cluster, tasks),

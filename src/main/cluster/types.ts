@@ -17,6 +17,8 @@ export interface UseCaseContext {
   readonly journalDir: string;
   /** Shown as the holder of the lock on the hosts: `user@computer`. */
   readonly holder: string;
+  /** Preflight skips the clients on other hosts than these. */
+  readonly limit?: readonly string[] | undefined;
 }
 
 export interface ApplyOptions {

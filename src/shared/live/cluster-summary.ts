@@ -30,6 +30,10 @@ export interface KnownCluster {
   readonly watch: 'off' | 'on' | 'battery' | 'asleep';
   /** null unless the cluster is being watched, so that stale data is never shown as current. */
   readonly summary: ClusterSummary | null;
+  /** Outcome and ISO 8601 time of the last deployment or destroy from this computer; absent if there was none, and while it is watched. */
+  readonly lastRun?:
+    | { readonly outcome: 'applied' | 'destroyed' | 'incomplete'; readonly at: string }
+    | undefined;
   /** Why it cannot be watched. */
   readonly error: Text | null;
 }

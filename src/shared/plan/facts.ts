@@ -386,6 +386,8 @@ export interface UnreachableFacts {
   readonly host: string;
   readonly reachable: false;
   readonly error: ErrorEnvelope;
+  /** The plan is limited to other hosts, so this one was not contacted. */
+  readonly skipped?: true;
 }
 
 export type HostFacts = ReachableFacts | UnreachableFacts;

@@ -365,6 +365,8 @@ export interface Plan {
   readonly clusterName: string;
   readonly documentDigest: string;
   readonly factsDigest: string;
+  /** The document has more than 32 hosts: checks cover a sample of peers, and the digests are computed in parts. */
+  readonly large?: true;
   readonly issues: readonly PlanIssue[];
   readonly steps: readonly Step[];
 }

@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ClusterOperations } from '../../../src/main/cluster/index.js';
 import { snapshotHandlers } from '../../../src/main/features/snapshots/ipc.js';
 import * as snapshots from '../../../src/main/features/snapshots/operations.js';
+import type { Dialogs } from '../../../src/main/ipc/dialogs.js';
 import { Questions, type SecretKeeper } from '../../../src/main/ipc/questions.js';
 import { Tasks } from '../../../src/main/ipc/tasks.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
@@ -60,7 +61,7 @@ describe('a task', () => {
       }),
     ];
     for (const spy of spies) onTestFinished(() => spy.mockRestore());
-    const handlers = snapshotHandlers({} as ClusterOperations, tasks);
+    const handlers = snapshotHandlers({} as ClusterOperations, tasks, {} as Dialogs);
     const text = serialiseTopology(topology);
     await handlers['snapshots:plan-restore']({ task: 'plan', text, name: 'docker01:a.snap' });
     const request = { task: 'restore', archive: '/a.snap', cluster: topology.name, breakLock: false };

@@ -64,7 +64,8 @@ export class Planner {
     secrets: KeptSecrets,
     imageArchive: string | undefined,
   ): Promise<PlannedChange> {
-    const facts = await this.facts(topology, context, secrets);
+    const limit = change.kind === 'apply' ? change.options.limit : undefined;
+    const facts = await this.facts(topology, { ...context, limit }, secrets);
     const legacy = await unsupportedTokens(topology, facts, () => legacyTokens(topology, context, secrets));
     const journal = new Journal(context.journalDir, topology.id);
     const runs = mergedRuns([journal.runs()]);

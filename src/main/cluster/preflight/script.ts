@@ -67,7 +67,7 @@ for protocol in tcp tcp6 udp udp6; do
 done`;
 
 const SECTION = 'section() { sed "s/^/$1=/"; }';
-const PRINT_STATE = `echo "state=$(head -c 262144 -- "$state" | base64 | tr -d '\\n')"`;
+const PRINT_STATE = `echo "state=$(head -c 2097152 -- "$state" | base64 | tr -d '\\n')"`;
 const PRINT_DISK = "df -Pk /var/lib/docker /var/lib /var / 2>/dev/null | sed -n '2s/^/df=/p'";
 
 /**

@@ -7,6 +7,7 @@ import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { topologyOf } from '../../cluster/topology-of.js';
+import type { Dialogs } from '../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { twinServices } from '../range/ipc.js';
@@ -16,7 +17,7 @@ import * as snapshots from './operations.js';
 import { listSnapshots, readSnapshot } from './store/index.js';
 
 /** Returns the handlers. */
-export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks) {
+export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, _dialogs: Dialogs) {
   /** The renderer confirms the planned restore and never sends an archive itself. `place`: the archive's location. */
   let held: {
     readonly topology: Topology;

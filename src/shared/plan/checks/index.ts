@@ -191,26 +191,29 @@ export function checkHosts(
   { adopt = false, archive = false }: { readonly adopt?: boolean; readonly archive?: boolean } = {},
 ): HostCheck[] {
   const rows: HostCheck[] = [];
-  const nodes = topology.datacenters.flatMap((datacenter) => datacenter.nodes);
+  const nodes = groupBy(
+    topology.datacenters.flatMap((datacenter) => datacenter.nodes),
+    ({ host }) => host,
+  );
   const named = namedNodes(topology, facts);
-  const desired = desiredNodes(topology, discoveredSettings(topology, facts));
+  const desired = groupBy(desiredNodes(topology, discoveredSettings(topology, facts)), ({ host }) => host);
   for (const host of topology.hosts) {
     const found = facts[host.name];
     const add: Subject['add'] = (check, severity, message, hint) =>
       rows.push({ host: host.name, check, severity, message, ...(hint === undefined ? {} : { hint }) });
     if (found === undefined) continue;
     if (!found.reachable) {
-      addProblem(add, 'reachable', found.error);
+      if (found.skipped !== true) addProblem(add, 'reachable', found.error);
       continue;
     }
-    const node = nodes.find((entry) => entry.host === host.name);
+    const node = nodes.get(host.name)?.[0];
     const { state } = found.workdir;
     const subject: Subject = {
       topology,
       facts: found,
       node,
       advertise: host.advertise,
-      desired: desired.find((entry) => entry.host === host.name),
+      desired: desired.get(host.name)?.[0],
       adopted: adopt || (state?.adopted === true && state.clusterId === topology.id),
       archive,
       add,

@@ -75,6 +75,8 @@ export interface PlanOptions {
   readonly keepData?: boolean | undefined;
   /** The cluster's name, typed by the user to allow recreating agents without a leader to confirm that they are safe to stop. */
   readonly withoutLeader?: string | undefined;
+  /** Hosts to change besides those of the servers; absent: all. */
+  readonly limit?: readonly string[] | undefined;
 }
 
 export interface NodeOptions extends PlanOptions {

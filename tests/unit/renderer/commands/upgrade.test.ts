@@ -1,8 +1,10 @@
 /** The window's upgrade, with the real handlers and operations of the main process on a stand-in cluster. */
+
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { deployHandlers } from '../../../../src/main/features/deploy/ipc.js';
 import { snapshotHandlers } from '../../../../src/main/features/snapshots/ipc.js';
 import { upgradeHandlers } from '../../../../src/main/features/upgrade/ipc.js';
+import type { Dialogs } from '../../../../src/main/ipc/dialogs.js';
 import { HeldPlans } from '../../../../src/main/ipc/held-plans.js';
 import { Tasks } from '../../../../src/main/ipc/tasks.js';
 import {
@@ -40,7 +42,7 @@ beforeEach(async () => {
   const handlers: Record<string, (request: never) => unknown> = {
     ...deployHandlers(cluster, tasks, new HeldPlans()),
     ...upgradeHandlers(cluster, tasks),
-    ...snapshotHandlers(cluster, tasks),
+    ...snapshotHandlers(cluster, tasks, {} as Dialogs),
     'document:save': ({ path }: { readonly path: string }) => {
       if (full) throw new RaftyardError('io', msg`no space left on device`);
       return { path };
