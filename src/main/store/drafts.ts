@@ -114,24 +114,38 @@ async function nameOf({ path, text }: Draft): Promise<string> {
 /** Stores layouts by cluster id, so that a cluster keeps its layout when its file moves. */
 export class LayoutStore {
   readonly #folder: string;
+  /** Writes run in order, so that the last move is the one that stays. */
+  #writing: Promise<void> = Promise.resolve();
 
   constructor(folder: string) {
     this.#folder = join(folder, 'layouts');
   }
 
-  async #file(text: string): Promise<string | null> {
-    const id = await clusterIdOf(text);
-    return id === null ? null : join(this.#folder, `${id}.json`);
+  #file(id: string): string {
+    return join(this.#folder, `${id}.json`);
   }
 
   async read(text: string): Promise<Layout> {
-    const file = await this.#file(text);
-    return file === null ? {} : readJson(file, layoutSchema, {});
+    const id = await clusterIdOf(text);
+    await this.#writing;
+    return id === null ? {} : readJson(this.#file(id), layoutSchema, {});
   }
 
+  /** Stores the layout of a document's cluster: see {@link writeFor}. */
   async write(text: string, layout: Layout): Promise<void> {
-    const file = await this.#file(text);
-    if (file !== null && Object.keys(layout).length > 0)
-      await writeFileAtomic(file, JSON.stringify(layout), 0o600);
+    const id = await clusterIdOf(text);
+    if (id !== null) await this.writeFor(id, layout);
+  }
+
+  /** Stores a cluster's layout; an empty one restores the automatic arrangement. */
+  writeFor(id: string, layout: Layout): Promise<void> {
+    const file = this.#file(id);
+    const write = this.#writing.then(() =>
+      Object.keys(layout).length === 0
+        ? rm(file, { force: true })
+        : writeFileAtomic(file, JSON.stringify(layout), 0o600),
+    );
+    this.#writing = write.catch(() => undefined);
+    return write;
   }
 }

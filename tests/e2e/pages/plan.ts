@@ -50,8 +50,10 @@ export class PlanPage extends Screen {
     await new MainPage(this).show('Topology');
     await this.page.locator('.react-flow__pane').click({ position: { x: 8, y: 8 } });
     await new InspectorPage(this).open('upkeep');
+    await this.page.getByTestId('choose-upgrade').click();
     await this.page.getByTestId('upgrade-to').click();
-    await this.page.getByRole('option', { name: version, exact: true }).click();
+    await this.page.getByRole('option', { name: version }).click();
+    await this.page.getByTestId('upgrade-show').click();
     await this.upgrade.waitFor({ timeout: 60_000 });
   }
 

@@ -153,7 +153,10 @@ export async function containerOperation(
     const needsQuorumCheck = operation !== 'start' && info.State.Running && !anyway;
     const change = async (before: StateBeforeStop): Promise<boolean> => {
       try {
-        await OPERATE[operation](container);
+        // Docker refuses to start a paused container.
+        await (operation === 'start' && info.State.Paused
+          ? container.unpause()
+          : OPERATE[operation](container));
       } catch (error) {
         if (dockerStatus(error) === 304) return false;
         throw dockerError(host, FAILED[operation](name), error);

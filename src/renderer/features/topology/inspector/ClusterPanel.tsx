@@ -4,6 +4,7 @@ import { SETTINGS, writtenAt } from '../../../../shared/topology/index.js';
 import type { Fields } from '../../../../shared/topology/lenient.js';
 import { allowsSnapshots } from '../../../../shared/topology/settings.js';
 import { UNCHANGED } from '../../../../shared/topology/settings-groups.js';
+import { versionNamed } from '../../../../shared/values/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { documentName, useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
@@ -17,9 +18,8 @@ import { Panel } from './Panel.js';
 import { Section, Settings } from './Section.js';
 import { SecureFields } from './SecureFields.js';
 import { SettingField, SettingFields } from './SettingField.js';
-import { Snapshots } from './Snapshots.js';
-import { isChanged, SECTIONS, type SectionName, settingAt } from './settings.js';
-import { Upgrade } from './Upgrade.js';
+import { isChanged, SECTIONS, type SectionName } from './settings.js';
+import { BackupsLink, UpgradeButton } from './TaskLinks.js';
 
 const FIELDS = [
   'name',
@@ -48,10 +48,7 @@ function sectionsOf(document: Fields): Record<SectionName, SectionContent> {
     const on = Object.entries(parts).filter(([part]) => writtenAt(document, [key, part]) === true);
     return on.length === 0 ? [msg`Off`] : on.map(([, label]) => label);
   };
-  const changed = (section: SectionName, name: (key: string) => Text): Text[] => {
-    const keys = SECTIONS[section].filter((key) => isChanged(document, [key]));
-    return keys.length === 0 ? [msg`Default`] : keys.map(name);
-  };
+  const configured = SECTIONS.config.filter((key) => isChanged(document, [key]));
   const daily = allowsSnapshots(document) ? Number(asText(document['dailySnapshots'])) : 0;
   const snapshots = plural(daily, msg`1 daily snapshot`, msg`${daily} daily snapshots`);
   return {
@@ -75,15 +72,18 @@ function sectionsOf(document: Fields): Record<SectionName, SectionContent> {
       summary: [registrationSummary(document['registerContainers'])],
       before: <RegistrarFields />,
     },
-    config: { summary: changed('config', (key) => key), before: <ClusterConfigFields /> },
-    data: { summary: [chosen('data'), ...(daily > 0 ? [snapshots] : [])], after: <Snapshots /> },
+    config: {
+      summary: configured.length === 0 ? [msg`Default`] : configured,
+      before: <ClusterConfigFields />,
+    },
+    data: { summary: [chosen('data'), ...(daily > 0 ? [snapshots] : [])], after: <BackupsLink /> },
     autopilot: {
       summary: [isChanged(document, ['autopilot']) ? msg`Custom settings` : UNCHANGED],
       before: <Autopilot />,
     },
     upkeep: {
-      summary: changed('upkeep', (key) => settingAt([key])?.field?.label ?? key),
-      before: <Upgrade />,
+      summary: [versionNamed(asText(document['image'])) ?? msg`unknown version`],
+      before: <UpgradeButton />,
     },
   };
 }

@@ -55,7 +55,7 @@ const TITLES: Record<SectionName, Message> = {
   containers: msg`Containers`,
   config: msg`Configuration`,
   image: msg`Image`,
-  start: msg`Start`,
+  start: msg`Bootstrap{#section}`,
   network: msg`Network`,
   security: msg`Security`,
   dns: msg`DNS`,

@@ -1,0 +1,54 @@
+/** Buttons among the cluster's settings that lead to the tasks that belong to them. */
+import { Button } from '@mantine/core';
+import { clusterPresence } from '../../../../shared/live/index.js';
+import { msg } from '../../../../shared/text/index.js';
+import { chooseUpgrade } from '../../../commands/upgrade.js';
+import { useSay } from '../../../i18n/index.js';
+import { useDocument } from '../../../stores/document.js';
+import { hasAgents, useLive } from '../../../stores/live.js';
+import { useUi } from '../../../stores/ui.js';
+import { Connect } from '../../../ui/parts.js';
+import styles from './inspector.module.css';
+import { useSetting } from './Section.js';
+
+/** Offers to upgrade a running cluster. */
+export function UpgradeButton() {
+  const say = useSay();
+  const valid = useDocument((state) => state.model.topology !== undefined);
+  const runs = useLive(hasAgents);
+  const setting = useSetting(say(msg`Upgrade Consul`));
+  const unseen = useLive((live) => !live.watching && clusterPresence(live) !== 'absent');
+  if (!valid || (!runs && !unseen)) return null;
+  return (
+    <div {...setting}>
+      <div className={styles.labelRow}>
+        <span className={styles.label}>{say(msg`Upgrade Consul`)}</span>
+      </div>
+      {runs ? (
+        <Button variant="default" size="xs" fullWidth onClick={chooseUpgrade} data-testid="choose-upgrade">
+          {say(msg`Choose a target version`)}
+        </Button>
+      ) : (
+        <Connect size="xs" fullWidth variant="default" />
+      )}
+    </div>
+  );
+}
+
+/** Links to the Backups view. */
+export function BackupsLink() {
+  const say = useSay();
+  const label = say(msg`Back up and restore snapshots`);
+  return (
+    <div {...useSetting(label, say(msg`Backups`))}>
+      <button
+        type="button"
+        className={styles.link}
+        onClick={() => useUi.getState().show('backups')}
+        data-testid="show-backups"
+      >
+        {label}
+      </button>
+    </div>
+  );
+}
