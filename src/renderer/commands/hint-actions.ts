@@ -4,20 +4,16 @@ import { useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { showPlan } from './commands.js';
 import { importCa, restoreKit, saveKit } from './keys.js';
+import { chooseUpgrade } from './upgrade.js';
 
 export interface HintButton {
   readonly label: Message;
-  run(): void;
-}
-
-function showSettings(section: string): void {
-  const ui = useUi.getState();
-  ui.openSection(section, true);
-  ui.goToField([]);
+  /** The button shows that it is busy until a returned promise settles. */
+  run(): Promise<void> | void;
 }
 
 const plan = { label: msg`Show the plan`, run: () => showPlan() };
-const snapshots = { label: msg`Show snapshots`, run: () => showSettings('data') };
+const snapshots = { label: msg`Show snapshots`, run: () => useUi.getState().show('backups') };
 const applications = { label: msg`Show applications`, run: () => useUi.getState().show('access') };
 
 /** null: the view that shows the hint has its own control for it, or the app prompts when it needs to. */
@@ -63,13 +59,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'snapshot-list': snapshots,
   'snapshot-restore': snapshots,
   'snapshot-restore-other': null,
-  status: {
-    label: msg`Show problems`,
-    run: () => {
-      useUi.getState().show('topology');
-      useUi.getState().openDrawer('problems');
-    },
-  },
-  upgrade: { label: msg`Show upgrades`, run: () => showSettings('upkeep') },
+  status: { label: msg`Show problems`, run: () => useUi.getState().show('overview') },
+  upgrade: { label: msg`Upgrade…`, run: chooseUpgrade },
   vault: null,
 };

@@ -3,7 +3,7 @@ import { useMemo } from 'react';
 import { create } from 'zustand';
 import type { HostTest } from '../../shared/ipc/index.js';
 import { hostReach, type LiveState } from '../../shared/live/index.js';
-import type { HostCheck } from '../../shared/plan/checks/index.js';
+import { failedLogin, type HostCheck } from '../../shared/plan/checks/types.js';
 import { msg } from '../../shared/text/index.js';
 import { useDocument } from './document.js';
 import { useLive } from './live.js';
@@ -20,16 +20,25 @@ export function noteHostTest({ host, error }: HostTest): void {
   const login: HostCheck =
     error === undefined
       ? { host, check: 'reachable', severity: 'ok', message: msg`The connection test passed` }
-      : {
-          host,
-          check: 'reachable',
-          severity: 'blocker',
-          message: msg`${error.message}`,
-          ...(error.hint === undefined ? {} : { hint: msg`${error.hint}` }),
-        };
+      : failedLogin(host, error);
   useHostChecks.setState(({ checks }) => ({
     checks: [...checks.filter((one) => one.host !== host || !isLogin(one)), login],
   }));
+}
+
+const LOGIN_FIELDS: Partial<Record<NonNullable<HostCheck['cause']>, readonly string[]>> = {
+  'auth-failed': ['ssh', 'user'],
+  'host-key-unknown': ['ssh', 'hostKeys'],
+  'host-key-changed': ['ssh', 'hostKeys'],
+  'host-key-revoked': ['ssh', 'hostKeys'],
+  'sudo-denied': ['ssh', 'sudoPassword'],
+};
+
+/** Returns the field that can correct a failed check, as a path below the host's entry; empty if the host itself must be changed. */
+export function fieldOfCheck({ check, cause = 'host-unreachable' }: HostCheck): readonly string[] {
+  if (check === 'reachable') return LOGIN_FIELDS[cause] ?? ['address'];
+  if (check === 'address') return ['advertise'];
+  return check === 'root' ? ['ssh', 'sudoPassword'] : [];
 }
 
 /** Keeps the results up to date. Returns a function that unsubscribes. */

@@ -1,6 +1,10 @@
 import { Button } from '@mantine/core';
-import { actionsOf, type HintAction, type Text } from '../../shared/text/index.js';
-import { HINT_BUTTONS } from '../commands/hint-actions.js';
+import { useState } from 'react';
+import { type Remedy, suggestedBy } from '../../shared/live/index.js';
+import type { HintAction, Text } from '../../shared/text/index.js';
+import type { HintButton } from '../commands/hint-actions.js';
+import { notifyError } from '../commands/notify.js';
+import { buttonOf } from '../commands/remedies.js';
 import { useSay } from '../i18n/index.js';
 import { useDocument } from '../stores/document.js';
 import { useRun } from '../stores/run.js';
@@ -14,29 +18,65 @@ interface HintButtonsProps {
 }
 
 /** Shows a button for each action that a finding suggests. */
-export function HintButtons({ of: { message, hint = '' }, except = [] }: HintButtonsProps) {
-  const say = useSay();
+export function HintButtons({ of, except = [] }: HintButtonsProps) {
+  return <RemedyButtons remedies={suggestedBy(of).filter(({ action }) => !except.includes(action))} />;
+}
+
+interface RemedyButtonsProps {
+  readonly remedies: readonly Remedy[];
+  /** Emphasizes the first button. */
+  readonly urgent?: boolean;
+}
+
+/** Remedies that only open a page, and so work during a run. */
+const NAVIGATION: ReadonlySet<Remedy['kind']> = new Set(['log', 'place', 'host', 'service', 'page']);
+
+/** Shows a button for each remedy. */
+export function RemedyButtons({ remedies, urgent = false }: RemedyButtonsProps) {
   const busy = useRun((state) => state.phase !== 'idle');
   const hasDocument = useDocument((state) => state.key !== null);
-  const buttons = actionsOf([message, hint]).flatMap((name) => {
-    const button = HINT_BUTTONS[name];
-    return button === null || except.includes(name) ? [] : [{ name, ...button }];
+  const buttons = remedies.flatMap((remedy) => {
+    const button = buttonOf(remedy);
+    const id = remedy.kind === 'hint' ? `hint-${remedy.action}` : `remedy-${remedy.kind}`;
+    return button === null ? [] : [{ id, button, disabled: busy && !NAVIGATION.has(remedy.kind) }];
   });
   if (buttons.length === 0 || !hasDocument) return null;
   return (
     <div className={styles.hintButtons}>
-      {buttons.map(({ name, label, run }) => (
-        <Button
-          key={name}
-          size="compact-xs"
-          variant="default"
-          disabled={busy}
-          onClick={run}
-          data-testid={`hint-${name}`}
-        >
-          {say(label)}
-        </Button>
+      {buttons.map((one, index) => (
+        <RemedyButton key={one.id} {...one} filled={urgent && index === 0} />
       ))}
     </div>
+  );
+}
+
+interface RemedyButtonProps {
+  readonly id: string;
+  readonly button: HintButton;
+  readonly disabled: boolean;
+  readonly filled: boolean;
+}
+
+function RemedyButton({ id, button, disabled, filled }: RemedyButtonProps) {
+  const say = useSay();
+  const [running, setRunning] = useState(false);
+  const run = async (): Promise<void> => {
+    const work = button.run();
+    if (work === undefined) return;
+    setRunning(true);
+    await work.catch(notifyError);
+    setRunning(false);
+  };
+  return (
+    <Button
+      size="compact-xs"
+      variant={filled ? 'filled' : 'default'}
+      disabled={disabled}
+      loading={running}
+      onClick={() => void run()}
+      data-testid={id}
+    >
+      {say(button.label)}
+    </Button>
   );
 }

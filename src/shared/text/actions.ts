@@ -64,13 +64,10 @@ export function actionsOf(text: MessageValue): HintAction[] {
   return [...new Set(values.flatMap(actionsOf))];
 }
 
-/** The window cannot do these, so it shows their commands too. */
-const COMMAND_LINE_ONLY: ReadonlySet<HintAction> = new Set(['replace-kit']);
-
 /** Returns a text as the window shows it: without the commands of its actions. */
 export function withoutCommands(text: Text): Text {
   const strip = (value: MessageValue): MessageValue => {
-    if (isAction(value)) return COMMAND_LINE_ONLY.has(value.action) ? value : '';
+    if (isAction(value)) return '';
     if (isList(value)) return value.map(strip);
     return isMessage(value) ? withoutCommands(value) : value;
   };

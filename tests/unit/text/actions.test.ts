@@ -38,10 +38,4 @@ describe('a hint with actions', () => {
       'Restore the recovery kit of this cluster, or create new tokens.',
     );
   });
-
-  it('keeps the command of an action that the window does not have', () => {
-    expect(english(withoutCommands(msg`${suggest('replace-kit')}${suggest('apply')}`))).toBe(
-      ' (raftyard secrets restore --force KIT)',
-    );
-  });
 });

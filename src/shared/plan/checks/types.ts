@@ -32,6 +32,8 @@ export interface HostCheck {
   readonly message: Message;
   /** Suggested action, in one sentence. */
   readonly hint?: Message;
+  /** Why the login failed; only for the check `reachable`. */
+  readonly cause?: ErrorEnvelope['code'];
 }
 
 export interface Subject {
@@ -52,3 +54,13 @@ export interface Subject {
 /** Adds a blocker with the message of an error that occurred on the host. */
 export const addProblem = (add: Subject['add'], check: CheckName, { message, hint }: ErrorEnvelope): void =>
   add(check, 'blocker', msg`${message}`, hint === undefined ? undefined : msg`${hint}`);
+
+/** Returns the check of a host that could not be reached or refused the login. */
+export const failedLogin = (host: string, { code, message, hint }: ErrorEnvelope): HostCheck => ({
+  host,
+  check: 'reachable',
+  severity: 'blocker',
+  message: msg`${message}`,
+  ...(hint === undefined ? {} : { hint: msg`${hint}` }),
+  cause: code,
+});

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { healthOf } from '../../../../src/renderer/app/health.js';
+import { healthOf } from '../../../../src/renderer/ui/health.js';
 import { emptyObservation, type LiveProblem, problem } from '../../../../src/shared/live/index.js';
 import { english, msg } from '../../../../src/shared/text/index.js';
 import { healthy, liveStateOf, NAMES, planned } from '../../live/fixture.js';

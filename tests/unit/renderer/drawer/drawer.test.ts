@@ -1,11 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { nodeNamed } from '../../../../src/renderer/commands/remedies.js';
 import {
   entriesOf,
   type Milestone,
   milestonesBetween,
 } from '../../../../src/renderer/features/topology/drawer/events.js';
-import { inOrder, nodeNamed, pathLabel } from '../../../../src/renderer/features/topology/drawer/problems.js';
+import { groupFindings } from '../../../../src/renderer/stores/problems.js';
 import type { RunState } from '../../../../src/renderer/stores/run.js';
+import { pathLabel } from '../../../../src/renderer/ui/problem-text.js';
 import type { LiveEvent } from '../../../../src/shared/live/index.js';
 import { msg } from '../../../../src/shared/text/index.js';
 import { type Finding, fromTemplate, readModel, setField } from '../../../../src/shared/topology/index.js';
@@ -44,13 +46,13 @@ describe('the list of problems', () => {
       message: msg`is not valid here`,
       path: [],
     });
-    const order = inOrder([
+    const order = groupFindings([
       finding('a', 'warning'),
       finding('b', 'error'),
       finding('c', 'warning'),
       finding('d', 'error'),
     ]);
-    expect(order.map(({ code }) => code)).toEqual(['b', 'd', 'a', 'c']);
+    expect(order.map(([{ code }]) => code)).toEqual(['b', 'd', 'a', 'c']);
   });
 });
 

@@ -1,24 +1,17 @@
 import { ActionIcon, Tabs } from '@mantine/core';
-import { ChevronDown, CircleAlert, FileText, Radio, TriangleAlert } from 'lucide-react';
+import { ChevronDown } from 'lucide-react';
 import { lazy, Suspense } from 'react';
-import type { LiveProblem } from '../../../../shared/live/index.js';
-import type { HostCheck } from '../../../../shared/plan/checks/index.js';
-import { causeOf, english, groupSimilar, msg } from '../../../../shared/text/index.js';
-import type { Finding } from '../../../../shared/topology/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import { useSay, useTime } from '../../../i18n/index.js';
-import { useDocument } from '../../../stores/document.js';
-import { useFailedChecks } from '../../../stores/host-problems.js';
 import { useLive } from '../../../stores/live.js';
+import { useProblems } from '../../../stores/problems.js';
 import { type DrawerTab, useUi } from '../../../stores/ui.js';
 import { EventText, eventLine, RichText } from '../../../ui/events.js';
-import { HintButtons } from '../../../ui/HintButtons.js';
-import { CHECK_NAMES } from '../../../ui/labels.js';
+import { ProblemList } from '../../../ui/ProblemList.js';
 import { Connect, Dot, EmptyState } from '../../../ui/parts.js';
-import { SimilarFindings } from '../../../ui/SimilarFindings.js';
 import styles from './drawer.module.css';
 import { entriesOf, milestoneMessage, useMilestones } from './events.js';
 import { History } from './History.js';
-import { inOrder, nodeNamed, pathLabel } from './problems.js';
 
 /** Loaded on demand: the editor is large, and many users never open it. */
 const Yaml = lazy(() => import('./Yaml.js'));
@@ -30,9 +23,7 @@ const isTab = (value: string | null): value is DrawerTab =>
 export function Drawer() {
   const say = useSay();
   const { drawer, openDrawer, toggleDrawer } = useUi();
-  const problems = useDocument((state) => state.model.findings.length);
-  const live = useLive((state) => state.liveState?.problems.length ?? 0);
-  const failed = useFailedChecks().length;
+  const { count } = useProblems();
   return (
     <Tabs
       value={drawer}
@@ -42,7 +33,7 @@ export function Drawer() {
     >
       <Tabs.List aria-label={say(msg`Problems, events, history and YAML`)}>
         <Tabs.Tab value="problems" data-testid="tab-problems">
-          {say(msg`Problems ${problems + live + failed}`)}
+          {say(msg`Problems ${count}`)}
         </Tabs.Tab>
         <Tabs.Tab value="events" data-testid="tab-events">
           {say(msg`Events`)}
@@ -83,13 +74,10 @@ export function Drawer() {
   );
 }
 
-/** Lists errors and risks: live ones from Consul, failed host checks, and findings in the document. */
 function Problems() {
   const say = useSay();
-  const findings = useDocument((state) => state.model.findings);
-  const live = useLive((state) => state.liveState?.problems);
-  const failed = useFailedChecks();
-  if (findings.length + failed.length === 0 && (live === undefined || live.length === 0))
+  const { count, problems, pending } = useProblems();
+  if (count + problems.length + pending.length === 0)
     return (
       <EmptyState
         title={say(msg`No problems`)}
@@ -97,121 +85,9 @@ function Problems() {
       />
     );
   return (
-    <ul className={styles.list} data-testid="problems">
-      {groupSimilar(live ?? [], causeOf).map(([problem, ...others]) => (
-        <LiveRow key={JSON.stringify(problem)} problem={problem} others={others} />
-      ))}
-      {groupSimilar(failed, causeOf).map(([check, ...others]) => (
-        <CheckRow
-          key={`${check.host}/${check.check}/${english(check.message)}`}
-          check={check}
-          others={others}
-        />
-      ))}
-      {inOrder(findings).map((finding) => (
-        <FindingRow
-          key={`${finding.code}/${finding.path.join('.')}/${finding.line}/${finding.column}/${english(finding.message)}`}
-          finding={finding}
-        />
-      ))}
-    </ul>
-  );
-}
-
-const SEVERITY_LABELS = {
-  error: msg`Error`,
-  warning: msg`Warning`,
-};
-
-function FindingRow({ finding }: { readonly finding: Finding }) {
-  const say = useSay();
-  const draft = useDocument((state) => state.model.draft);
-  const { goToField, goToText } = useUi();
-  const { severity, path, line, column, code } = finding;
-  const Icon = severity === 'error' ? CircleAlert : TriangleAlert;
-  const toText = (): void => goToText(line ?? 1, column ?? 1);
-  const place = pathLabel(draft, path);
-  return (
-    <li className={styles.problem} data-severity={severity} data-testid={`finding-${code}`}>
-      <button
-        type="button"
-        className={styles.problemMain}
-        onClick={() => (path.length === 0 ? toText() : goToField(path))}
-        title={say(msg`Go to the problem`)}
-      >
-        <Icon
-          size={15}
-          className={styles.problemIcon}
-          aria-label={say(SEVERITY_LABELS[severity])}
-          role="img"
-        />
-        <span className={styles.problemText}>{say(finding.message)}</span>
-        {place !== '' && <span className={styles.place}>{place}</span>}
-      </button>
-      {line !== undefined && (
-        <button type="button" className={styles.toYaml} onClick={toText} title={say(msg`Show in YAML`)}>
-          <FileText size={13} aria-hidden /> {say(msg`line ${line}`)}
-        </button>
-      )}
-    </li>
-  );
-}
-
-/** Shows a failed host check; leads to the host's form. */
-function CheckRow({ check, others }: { readonly check: HostCheck; readonly others: readonly HostCheck[] }) {
-  const say = useSay();
-  const { host, message, hint } = check;
-  const index = useDocument((state) => state.shown.draft.hosts.findIndex(({ name }) => name === host));
-  return (
-    <li className={styles.problem} data-severity="error" data-testid={`check-${host}-${check.check}`}>
-      <button
-        type="button"
-        className={styles.problemMain}
-        onClick={() => useUi.getState().goToField(['hosts', index])}
-        title={say(msg`Go to the problem`)}
-      >
-        <CircleAlert size={15} className={styles.problemIcon} aria-label={say(msg`Error`)} role="img" />
-        <span className={styles.problemText}>
-          {say(message)}
-          {hint === undefined ? null : <span className={styles.cause}>{say(hint)}</span>}
-        </span>
-        <span className={styles.place}>{`${host} · ${say(CHECK_NAMES[check.check])}`}</span>
-      </button>
-      <SimilarFindings others={others} />
-    </li>
-  );
-}
-
-function LiveRow({
-  problem,
-  others,
-}: {
-  readonly problem: LiveProblem;
-  readonly others: readonly LiveProblem[];
-}) {
-  const say = useSay();
-  const draft = useDocument((state) => state.shown.draft);
-  const select = useUi((state) => state.select);
-  const target = nodeNamed(draft, problem);
-  const { code, severity, message, hint } = problem;
-  return (
-    <li className={styles.problem} data-severity={severity} data-testid={`problem-${code}`}>
-      <button
-        type="button"
-        className={styles.problemMain}
-        disabled={target === null}
-        onClick={() => target !== null && select([target])}
-      >
-        <Radio size={15} className={styles.problemIcon} aria-label={say(msg`Live`)} role="img" />
-        <span className={styles.problemText}>
-          {say(message)}
-          {hint === undefined ? null : <span className={styles.cause}>{say(hint)}</span>}
-        </span>
-        <span className={styles.place}>{say(msg`Live`)}</span>
-      </button>
-      <HintButtons of={problem} />
-      <SimilarFindings others={others} />
-    </li>
+    <div className={styles.list}>
+      <ProblemList />
+    </div>
   );
 }
 

@@ -1,0 +1,117 @@
+/** The button of each remedy. Only starting agents and ending maintenance act immediately; the others open a plan, a dialog or a page. */
+import { type LiveProblem, type NodeRef, namesOr, type Remedy } from '../../shared/live/index.js';
+import { msg } from '../../shared/text/index.js';
+import type { Draft } from '../../shared/topology/index.js';
+import { sayNow } from '../i18n/index.js';
+import { call, newTask } from '../lib/ipc.js';
+import { useApp } from '../stores/app.js';
+import { useDocument } from '../stores/document.js';
+import { useLive } from '../stores/live.js';
+import { type Selected, useUi } from '../stores/ui.js';
+import { runCommand } from './commands.js';
+import { HINT_BUTTONS, type HintButton } from './hint-actions.js';
+import { operateNode } from './nodes.js';
+import { notify } from './notify.js';
+import { watch } from './watch.js';
+
+const STARTS_AT_ONCE = 8;
+
+const PAGE_LABELS = {
+  services: msg`Show services`,
+  metrics: msg`Show metrics`,
+  logs: msg`Show logs`,
+  'consul-ui': msg`Open the Consul UI`,
+};
+
+async function startAgents(nodes: readonly NodeRef[]): Promise<void> {
+  const { key } = useDocument.getState();
+  const queue = [...nodes];
+  const work = async (): Promise<void> => {
+    // Another cluster can have nodes with the same names.
+    for (let next = queue.shift(); next && useDocument.getState().key === key; next = queue.shift())
+      await operateNode(next, 'start');
+  };
+  await Promise.all(Array.from({ length: STARTS_AT_ONCE }, work));
+}
+
+async function endMaintenance(node: string, service: string | undefined): Promise<void> {
+  const instances = (useLive.getState().liveState?.services ?? [])
+    .flatMap((one) => (one.name === service ? one.instances : []))
+    .filter((one) => one.node === node && one.maintenance !== undefined);
+  for (const target of service === undefined ? [{}] : instances.map(({ id }) => ({ service: id }))) {
+    await call('live:maintenance', { task: newTask('maintenance'), node, ...target, on: false, reason: '' });
+    const what = 'service' in target ? msg`${service ?? ''} on ${node}` : node;
+    notify(sayNow(msg`${what} is out of maintenance.`));
+  }
+}
+
+/** Returns the node, host or datacenter that a problem refers to; null if the document does not contain it. */
+export function nodeNamed(
+  draft: Draft,
+  { datacenter, node, host }: Pick<LiveProblem, 'datacenter' | 'node' | 'host'>,
+): Selected | null {
+  if (node === undefined && host !== undefined) {
+    const index = draft.hosts.findIndex((entry) => entry.name === host);
+    return index < 0 ? null : { kind: 'host', host: index };
+  }
+  const place = draft.datacenters.findIndex((entry) => entry.name === datacenter);
+  if (place < 0) return null;
+  if (node === undefined) return { kind: 'datacenter', datacenter: place };
+  const index = draft.datacenters[place]?.nodes.findIndex((entry) => entry.name === node) ?? -1;
+  return index < 0 ? null : { kind: 'node', datacenter: place, node: index };
+}
+
+function showPlace(place: Pick<LiveProblem, 'datacenter' | 'node'>): void {
+  const found = nodeNamed(useDocument.getState().shown.draft, place);
+  if (found === null) useUi.getState().show('topology');
+  else useUi.getState().goTo(found);
+}
+
+function editHost(host: string, field: readonly string[]): void {
+  const found = nodeNamed(useDocument.getState().shown.draft, { datacenter: '', host });
+  useUi.getState().goToField(found?.kind === 'host' ? ['hosts', found.host, ...field] : []);
+}
+
+/** Returns the button of a remedy; null if the app has none. */
+export function buttonOf(remedy: Remedy): HintButton | null {
+  switch (remedy.kind) {
+    case 'start': {
+      const names = remedy.nodes.map(({ node }) => node);
+      return {
+        label: msg`Start ${namesOr(names, msg`${names.length} agents`)}`,
+        run: () => startAgents(remedy.nodes),
+      };
+    }
+    case 'end-maintenance':
+      return { label: msg`End maintenance`, run: () => endMaintenance(remedy.node, remedy.service) };
+    case 'log':
+      return {
+        label: msg`Logs of ${remedy.node}`,
+        run: () => {
+          showPlace(remedy);
+          useUi.getState().show('logs');
+        },
+      };
+    case 'place':
+      return { label: msg`Show ${remedy.node ?? remedy.datacenter}`, run: () => showPlace(remedy) };
+    case 'host':
+      return { label: msg`Edit ${remedy.host}`, run: () => editHost(remedy.host, remedy.field ?? []) };
+    case 'service':
+      return { label: msg`Show ${remedy.service}`, run: () => useUi.getState().show('services') };
+    case 'page':
+      return { label: PAGE_LABELS[remedy.page], run: () => useUi.getState().show(remedy.page) };
+    case 'back-up':
+      return { label: msg`Back up now`, run: () => useUi.getState().show('backups') };
+    case 'check-hosts':
+      return { label: msg`Check hosts`, run: () => runCommand('check-hosts') };
+    case 'reconnect':
+      return { label: msg`Reconnect`, run: watch };
+    // A new watch prompts for the passphrase again.
+    case 'unlock':
+      return useApp.getState().info?.secrets === 'keyring'
+        ? null
+        : { label: msg`Unlock the vault…`, run: watch };
+    case 'hint':
+      return HINT_BUTTONS[remedy.action];
+  }
+}

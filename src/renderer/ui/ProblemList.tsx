@@ -1,0 +1,232 @@
+import { ChevronDown, CircleAlert, FileText, Info, PencilLine, TriangleAlert } from 'lucide-react';
+import { type ReactNode, useState } from 'react';
+import {
+  type Diagnosis,
+  type LiveProblem,
+  namesOr,
+  pendingSubject,
+  type Remedy,
+  suggestedBy,
+} from '../../shared/live/index.js';
+import type { HostCheck } from '../../shared/plan/checks/index.js';
+import { english, type Message, moreSimilar, msg } from '../../shared/text/index.js';
+import type { Finding } from '../../shared/topology/index.js';
+import { useSay } from '../i18n/index.js';
+import { useDocument } from '../stores/document.js';
+import { fieldOfCheck } from '../stores/host-problems.js';
+import { useProblems } from '../stores/problems.js';
+import { useUi } from '../stores/ui.js';
+import { RemedyButtons } from './HintButtons.js';
+import { CHECK_NAMES } from './labels.js';
+import { pathLabel, useSentence } from './problem-text.js';
+import styles from './problems.module.css';
+
+const KINDS = {
+  error: { Icon: CircleAlert, label: msg`Error` },
+  warning: { Icon: TriangleAlert, label: msg`Warning` },
+  note: { Icon: Info, label: msg`Note` },
+  pending: { Icon: PencilLine, label: msg`Pending change` },
+};
+const MAX_DETAILS = 50;
+
+/** Lists the problems of the open document and its cluster, each with its remedy. Renders nothing if there are none. */
+export function ProblemList() {
+  const { problems, pending, failedChecks, findings } = useProblems();
+  if (problems.length + pending.length + failedChecks.length + findings.length === 0) return null;
+  const live = (isError: boolean): ReactNode =>
+    problems
+      .filter(({ severity }) => (severity === 'error') === isError)
+      .map((diagnosis) => <LiveRow key={diagnosis.key} diagnosis={diagnosis} />);
+  return (
+    <ul className={styles.list} data-testid="problems">
+      {live(true)}
+      {failedChecks.map((checks) => (
+        <CheckRow
+          key={`${checks[0].host}/${checks[0].check}/${english(checks[0].message)}`}
+          checks={checks}
+        />
+      ))}
+      {findings.map((group) => (
+        <FindingRow key={findingKey(group[0])} findings={group} />
+      ))}
+      {live(false)}
+      {pending.length > 0 && <PendingRow pending={pending} />}
+    </ul>
+  );
+}
+
+interface RowProps<T> {
+  readonly kind: keyof typeof KINDS;
+  readonly testId: string;
+  /** The sentence and its buttons. */
+  readonly children: ReactNode;
+  /** Shown on demand. */
+  readonly details: readonly T[];
+  renderDetail(detail: T): ReactNode;
+}
+
+function Row<T>({ kind, testId, children, details, renderDetail }: RowProps<T>) {
+  const say = useSay();
+  const [open, setOpen] = useState(false);
+  const { Icon, label } = KINDS[kind];
+  return (
+    <li className={styles.problem} data-severity={kind} data-testid={testId}>
+      <Icon size={15} className={styles.icon} aria-label={say(label)} role="img" />
+      <div className={styles.line}>{children}</div>
+      {details.length > 0 && (
+        <button type="button" className={styles.link} aria-expanded={open} onClick={() => setOpen(!open)}>
+          {say(msg`Details`)} <ChevronDown size={13} aria-hidden />
+        </button>
+      )}
+      {open && details.length > 0 && (
+        <ul className={styles.details} data-testid="details">
+          {details.slice(0, MAX_DETAILS).map((detail, index) => (
+            <li key={index}>{renderDetail(detail)}</li>
+          ))}
+          {details.length > MAX_DETAILS && <li>{say(moreSimilar(details.length - MAX_DETAILS))}</li>}
+        </ul>
+      )}
+    </li>
+  );
+}
+
+interface Detail {
+  readonly message?: Message | undefined;
+  readonly hint?: Message | undefined;
+}
+
+function DetailText({ message, hint }: Detail) {
+  const sentence = useSentence();
+  return (
+    <>
+      {message !== undefined && <div>{sentence(message)}</div>}
+      {hint !== undefined && <div className="muted">{sentence(hint)}</div>}
+    </>
+  );
+}
+
+interface TextRowProps extends Pick<RowProps<Detail>, 'kind' | 'testId' | 'details'> {
+  readonly summary: Message;
+  readonly remedies: readonly Remedy[];
+}
+
+function TextRow({ summary, remedies, details, ...row }: TextRowProps) {
+  const sentence = useSentence();
+  const [only] = details;
+  // Do not repeat the summary.
+  const rest =
+    details.length === 1 && only?.message === summary ? [{ ...only, message: undefined }] : details;
+  return (
+    <Row
+      {...row}
+      details={rest.filter(({ message, hint }) => (message ?? hint) !== undefined)}
+      renderDetail={({ message, hint }) => <DetailText message={message} hint={hint} />}
+    >
+      <span className={styles.text}>{sentence(summary)}</span>
+      <RemedyButtons remedies={remedies} urgent={row.kind === 'error'} />
+    </Row>
+  );
+}
+
+function LiveRow({ diagnosis }: { readonly diagnosis: Diagnosis }) {
+  const { code, severity, summary, remedies, manual, problems } = diagnosis;
+  const details = problems.map(({ message, hint }, index) => ({
+    message,
+    hint: manual === undefined || index > 0 ? hint : msg`${manual} ${hint ?? ''}`,
+  }));
+  return (
+    <TextRow
+      kind={severity}
+      testId={`problem-${code}`}
+      summary={summary}
+      remedies={remedies}
+      details={details}
+    />
+  );
+}
+
+function CheckRow({ checks }: { readonly checks: readonly [HostCheck, ...HostCheck[]] }) {
+  const [first, ...others] = checks;
+  const { host, check } = first;
+  const details = checks.map((one) => ({
+    message: msg`${one.host} failed the ${CHECK_NAMES[one.check]} check: ${one.message}`,
+    hint: one === first ? one.hint : undefined,
+  }));
+  const message = details[0]?.message ?? first.message;
+  const edit: Remedy = { kind: 'host', host, field: fieldOfCheck(first) };
+  const again: Remedy = { kind: 'check-hosts' };
+  return (
+    <TextRow
+      kind="error"
+      testId={`check-${host}-${check}`}
+      summary={others.length === 0 ? message : msg`${message} (${others.length} more like this)`}
+      remedies={[...suggestedBy(first), ...(edit.field?.length === 0 ? [again, edit] : [edit, again])]}
+      details={details}
+    />
+  );
+}
+
+function PendingRow({ pending }: { readonly pending: readonly LiveProblem[] }) {
+  const subjects = [...new Map(pending.map(pendingSubject).map((one) => [english(one), one])).values()];
+  return (
+    <TextRow
+      kind="pending"
+      testId="pending-changes"
+      summary={msg`Not applied yet: ${namesOr(subjects, msg`${subjects.slice(0, 2)} and others`)}`}
+      remedies={[{ kind: 'hint', action: 'apply' }]}
+      details={pending}
+    />
+  );
+}
+
+const findingKey = ({ code, path, line, column, message }: Finding): string =>
+  `${code}/${path.join('.')}/${line}/${column}/${english(message)}`;
+
+function FindingRow({ findings }: { readonly findings: readonly [Finding, ...Finding[]] }) {
+  const [first, ...others] = findings;
+  return (
+    <Row
+      kind={first.severity}
+      testId={`finding-${first.code}`}
+      details={others}
+      renderDetail={(finding) => (
+        <div className={styles.line}>
+          <FindingLinks finding={finding} more={0} />
+        </div>
+      )}
+    >
+      <FindingLinks finding={first} more={others.length} />
+    </Row>
+  );
+}
+
+/** Shows a finding in the document, with links to its field and its line. @param more number of similar findings */
+function FindingLinks({ finding, more }: { readonly finding: Finding; readonly more: number }) {
+  const say = useSay();
+  const sentence = useSentence();
+  const { path, line, column, message } = finding;
+  const place = useDocument((state) => pathLabel(state.model.draft, path));
+  const toText = (): void => {
+    useUi.getState().show('topology');
+    useUi.getState().goToText(line ?? 1, column ?? 1);
+  };
+  const text = more === 0 ? message : msg`${message} (${more} more like this)`;
+  return (
+    <>
+      <button
+        type="button"
+        className={styles.text}
+        onClick={() => (path.length === 0 ? toText() : useUi.getState().goToField(path))}
+        title={say(msg`Go to the problem`)}
+      >
+        {place !== '' && <span className={styles.place}>{place} </span>}
+        {sentence(text)}
+      </button>
+      {line !== undefined && (
+        <button type="button" className={styles.link} onClick={toText} title={say(msg`Show in YAML`)}>
+          <FileText size={13} aria-hidden /> {say(msg`line ${line}`)}
+        </button>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,78 @@
+/** The cluster's health in a few words. */
+import {
+  type ClusterDiagnosis,
+  clusterPresence,
+  hasMembers,
+  type LastObservation,
+} from '../../shared/live/index.js';
+import { msg, plural } from '../../shared/text/index.js';
+import { type Say, useSay, useTime } from '../i18n/index.js';
+import { useLive } from '../stores/live.js';
+import { diagnosisOf, isDeploying } from '../stores/problems.js';
+import { useRun } from '../stores/run.js';
+import type { Tone } from './parts.js';
+
+export interface Health {
+  readonly tone: Tone;
+  readonly text: string;
+  /** When it was read; absent if that is not known, or part of the text. */
+  readonly asOf?: string;
+}
+
+/**
+ * Returns the cluster's most severe state; it is healthy only if *Problems* has no error. Pending changes and the health checks of
+ * applications do not count.
+ * @param time formats a time
+ */
+export function healthOf(
+  live: LastObservation & { readonly watching: boolean },
+  say: Say,
+  time: (at: string) => string,
+  { problems, pending }: ClusterDiagnosis = diagnosisOf(live.liveState),
+): Health {
+  const { liveState, watching } = live;
+  // An absent cluster is a current result, not stale data.
+  if (clusterPresence(live) === 'absent') return { tone: 'muted', text: say(msg`not running`) };
+  if (liveState === null) {
+    const unwatched = live.hostPresence === 'present' ? msg`not connected` : msg`not connected yet`;
+    return { tone: 'muted', text: say(watching ? msg`connecting…` : unwatched) };
+  }
+  const unapplied = pending.filter(({ code }) => code === 'container-not-running' || code === 'stale');
+  const added = new Set(unapplied.map(({ node }) => node));
+  const datacenters = liveState.datacenters.filter(({ name }) =>
+    unapplied.every(({ code, datacenter }) => code !== 'stale' || datacenter !== name),
+  );
+  const nodes = datacenters.flatMap((dc) =>
+    dc.nodes.filter((node) => node.inTopology && !added.has(node.name)),
+  );
+  if (nodes.every(({ status }) => status === 'none')) return { tone: 'muted', text: say(msg`connecting…`) };
+  if (liveState.staleSince !== null)
+    return hasMembers(liveState)
+      ? { tone: 'warn', text: say(msg`stale since ${time(liveState.staleSince)}`) }
+      : { tone: 'bad', text: say(msg`no server responds`) };
+  const asOf = say(msg`as of ${time(liveState.asOf)}`);
+  const alive = nodes.filter((node) => node.status === 'alive' && node.container !== 'exited').length;
+  const leaders = datacenters.map((dc) => dc.leader);
+  if (leaders.includes(null) || problems.some(({ code }) => code === 'quorum-lost'))
+    return { tone: 'bad', text: say(msg`No leader · writes have stopped`), asOf };
+  if (alive < nodes.length)
+    return { tone: 'warn', text: say(msg`Degraded · ${alive} of ${nodes.length} alive`), asOf };
+  const old = datacenters.find((dc) => dc.staleSince !== null);
+  if (old !== undefined) return { tone: 'warn', text: say(msg`${old.name} does not respond`), asOf };
+  const cut = liveState.wan.find(({ state }) => state === 'cut');
+  if (cut !== undefined && problems.some(({ code }) => code === 'wan-cut'))
+    return { tone: 'warn', text: say(msg`Disconnected · ${cut.a} and ${cut.b}`), asOf };
+  const errors = problems.filter(({ severity }) => severity === 'error').length;
+  if (errors > 0)
+    return { tone: 'warn', text: say(plural(errors, msg`1 problem`, msg`${errors} problems`)), asOf };
+  const only = leaders.length === 1 ? leaders[0] : undefined;
+  const text = only == null ? say(msg`Healthy`) : say(msg`Healthy · leader ${only}`);
+  return { tone: 'good', text, asOf };
+}
+
+/** Returns the health of the open document's cluster. */
+export function useHealth(): Health {
+  const say = useSay();
+  const health = healthOf(useLive(), say, useTime());
+  return useRun(isDeploying) ? { tone: 'accent', text: say(msg`deploying…`) } : health;
+}

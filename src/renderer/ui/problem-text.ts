@@ -1,0 +1,40 @@
+/** Formats the texts of problems. */
+import { isMessage, type MessageValue, type Text } from '../../shared/text/index.js';
+import type { Draft } from '../../shared/topology/index.js';
+import { type Say, useLanguage, useSay } from '../i18n/index.js';
+
+/** Programs whose names keep their case. */
+const PROGRAM = /^(sshd?|sudo|systemd|firewalld|iptables|nftables|ufw|dockerd)\b/;
+
+/** Returns whether a text begins with an ordinary word, rather than with a name or a key of the document. */
+function beginsWithWord(text: MessageValue | undefined): boolean {
+  if (!isMessage(text)) return false;
+  if (text.template.startsWith('{0}')) return beginsWithWord(text.values[0]);
+  return /^[a-z]+ /.test(text.template) && !PROGRAM.test(text.template);
+}
+
+/** Capitalizes a rendered finding. Findings begin in lower case, because the command line prints them after a prefix. */
+export const asSentence = (text: Text, rendered: string): string =>
+  beginsWithWord(text) ? rendered.charAt(0).toUpperCase() + rendered.slice(1) : rendered;
+
+/** Returns a function that renders a finding as a sentence of its own. */
+export function useSentence(): Say {
+  const say = useSay();
+  return useLanguage() === 'en' ? (text) => asSentence(text, say(text)) : say;
+}
+
+/** Formats a document path: `node2 · host`, `docker01 · ssh.port`; an item without a name is shown by its number: `#2`. */
+export function pathLabel(draft: Draft, path: readonly (string | number)[]): string {
+  const [top, index, inner, node, ...rest] = path;
+  if (typeof index !== 'number') return path.join('.');
+  const named = (name: string | undefined, place: number): string =>
+    name === undefined || name === '' ? `#${place + 1}` : name;
+  const join = (name: string, field: readonly (string | number)[]): string =>
+    field.length === 0 ? name : `${name} · ${field.join('.')}`;
+  if (top === 'hosts') return join(named(draft.hosts[index]?.name, index), path.slice(2));
+  if (top !== 'datacenters') return path.join('.');
+  const datacenter = draft.datacenters[index];
+  if (inner === 'nodes' && typeof node === 'number')
+    return join(named(datacenter?.nodes[node]?.name, node), rest);
+  return join(named(datacenter?.name, index), path.slice(2));
+}

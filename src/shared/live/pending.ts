@@ -1,0 +1,55 @@
+/** Separates edits that have not been applied yet from failures. Pure. */
+import { msg, type Text } from '../text/index.js';
+import type { LiveProblem, LiveState } from './types.js';
+
+/** What the document contributes to a diagnosis. */
+export interface Edits {
+  /** The host of each node. */
+  readonly hostOf: ReadonlyMap<string, string>;
+  /** Returns whether a member that is not in the document was removed from it. */
+  wasRemoved(node: string, address: string): boolean;
+  /** Problems that are expected because a setting was changed since the last apply. */
+  readonly expected: ReadonlySet<LiveProblem['code']>;
+}
+
+/** Returns a test for problems that only mean that the document is ahead of the cluster. */
+export function isPendingChange(liveState: LiveState, edits: Edits): (problem: LiveProblem) => boolean {
+  const nodes = new Map(liveState.datacenters.flatMap((one) => one.nodes.map((node) => [node.name, node])));
+  // A node that Consul does not know is new. One that is alive without a container still runs on its previous host.
+  const isNew = (name: string | undefined): boolean => {
+    const node = nodes.get(name ?? '');
+    if (node?.container !== 'missing') return false;
+    return (
+      node.status === 'alive' || (node.voter !== true && node.status !== 'failed' && node.status !== 'left')
+    );
+  };
+  const isNewDatacenter = (name: string): boolean =>
+    liveState.datacenters.some((one) => one.name === name && one.nodes.every((node) => isNew(node.name)));
+  const onlyNewLinks = (from: string): boolean =>
+    liveState.wan.every(
+      ({ a, b, state }) => a !== from || state !== 'cut' || isNewDatacenter(a) || isNewDatacenter(b),
+    );
+  return ({ code, node = '', datacenter }) => {
+    switch (code) {
+      case 'service-missing':
+      case 'node-differs':
+        return true;
+      case 'container-not-running':
+        return isNew(node);
+      case 'not-in-topology':
+        return edits.wasRemoved(node, nodes.get(node)?.address ?? '');
+      case 'stale':
+        return isNewDatacenter(datacenter);
+      case 'wan-cut':
+        return onlyNewLinks(datacenter);
+      default:
+        return edits.expected.has(code);
+    }
+  };
+}
+
+/** Returns the part of the cluster that a pending change affects: `service web on client1`. */
+export function pendingSubject({ code, service, node, host, datacenter }: LiveProblem): Text {
+  if (code === 'not-in-topology') return msg`the removal of ${node ?? ''}`;
+  return service === undefined ? (node ?? host ?? datacenter) : msg`service ${service} on ${node ?? ''}`;
+}

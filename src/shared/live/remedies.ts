@@ -1,0 +1,105 @@
+/** What the user can do about each problem of a running cluster. Pure. */
+import { actionsOf, type HintAction, type Message, msg, type Text } from '../text/index.js';
+import type { LiveProblem, LiveProblemCode } from './types.js';
+
+/** An action that resolves a problem, or leads to the place where it can be resolved. */
+export type Remedy =
+  | { readonly kind: 'start'; readonly nodes: readonly NodeRef[] }
+  | { readonly kind: 'end-maintenance'; readonly node: string; readonly service?: string }
+  | ({ readonly kind: 'log' } & NodeRef)
+  | { readonly kind: 'place'; readonly datacenter: string; readonly node?: string }
+  /** @param field path below the host's entry in the document */
+  | { readonly kind: 'host'; readonly host: string; readonly field?: readonly string[] }
+  | { readonly kind: 'service'; readonly service: string; readonly datacenter: string }
+  | { readonly kind: 'page'; readonly page: 'services' | 'metrics' | 'logs' | 'consul-ui' }
+  | { readonly kind: 'back-up' | 'check-hosts' | 'reconnect' | 'unlock' }
+  | Suggested;
+
+interface Suggested {
+  readonly kind: 'hint';
+  readonly action: HintAction;
+}
+
+export interface NodeRef {
+  readonly datacenter: string;
+  readonly node: string;
+}
+
+/** The actions for a problem, best first; or why Raftyard has none. */
+type Rule = ((problem: LiveProblem) => readonly Remedy[]) | { readonly manual: Message };
+
+const PLAN: Remedy = { kind: 'hint', action: 'apply' };
+
+const log = ({ datacenter, node }: LiveProblem): Remedy =>
+  node === undefined ? { kind: 'page', page: 'logs' } : { kind: 'log', datacenter, node };
+
+const place = ({ node, service, datacenter }: LiveProblem): Remedy => {
+  if (service !== undefined) return { kind: 'service', service, datacenter };
+  return { kind: 'place', datacenter, ...(node === undefined ? {} : { node }) };
+};
+
+/** Returns the actions that the message and the hint of a finding suggest. */
+export const suggestedBy = (finding: {
+  readonly message: Text;
+  readonly hint?: Text | undefined;
+}): Suggested[] =>
+  actionsOf([finding.message, finding.hint ?? '']).map((action) => ({ kind: 'hint', action }));
+
+const host = (problem: LiveProblem): Remedy[] => [
+  { kind: 'check-hosts' },
+  problem.host === undefined ? place(problem) : { kind: 'host', host: problem.host },
+];
+
+const endMaintenance = (problem: LiveProblem): Remedy[] => {
+  const { node = '', service } = problem;
+  return [{ kind: 'end-maintenance', node, ...(service === undefined ? {} : { service }) }, place(problem)];
+};
+
+/** A plan diagnoses what it cannot repair, so it is the fallback if a hint suggests nothing else. */
+const suggestedOrPlan = (problem: LiveProblem): readonly Remedy[] => {
+  const suggested = suggestedBy(problem);
+  return suggested.length > 0 ? suggested : [PLAN];
+};
+
+/** The rule for each problem on its own. `diagnose` puts better actions first if it knows the cause, such as starting stopped agents. */
+export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
+  stale: (problem) => [{ kind: 'check-hosts' }, log(problem)],
+  'no-leader': (problem) => [log(problem), PLAN],
+  'leader-disputed': (problem) => [log(problem), PLAN],
+  'quorum-lost': (problem) => [log(problem), PLAN, { kind: 'hint', action: 'recover' }],
+  'quorum-at-risk': (problem) => [place(problem)],
+  'token-needed': () => [{ kind: 'unlock' }, { kind: 'hint', action: 'restore-kit' }],
+  unreadable: (problem) => [{ kind: 'reconnect' }, log(problem)],
+  unchecked: (problem) =>
+    problem.hint === undefined ? [{ kind: 'reconnect' }] : [{ kind: 'unlock' }, ...suggestedBy(problem)],
+  returned: suggestedOrPlan,
+  'host-unreachable': host,
+  'docker-unavailable': host,
+  'container-not-running': (problem) => [log(problem), PLAN],
+  'node-failed': (problem) => [log(problem), place(problem)],
+  'node-unreachable': (problem) => [log(problem), place(problem)],
+  'node-left': (problem) => [PLAN, log(problem)],
+  'node-missing': (problem) => [PLAN, log(problem)],
+  'not-joined': (problem) => [log(problem), PLAN],
+  'not-a-voter': (problem) => [log(problem)],
+  'not-in-topology': () => [PLAN],
+  'check-critical': (problem) => [place(problem)],
+  'service-missing': () => [PLAN],
+  'wan-cut': (problem) => [PLAN, log(problem)],
+  'node-id-differs': suggestedOrPlan,
+  'node-differs': suggestedOrPlan,
+  'token-rejected': suggestedOrPlan,
+  'certificate-expired': suggestedOrPlan,
+  'certificate-ends': suggestedOrPlan,
+  'registrar-down': suggestedOrPlan,
+  'registrar-lagging': () => [{ kind: 'page', page: 'services' }, PLAN],
+  'autopilot-unhealthy': () => [{ kind: 'page', page: 'metrics' }],
+  'version-unsupported': () => [{ kind: 'hint', action: 'upgrade' }],
+  'snapshot-old': () => [{ kind: 'back-up' }],
+  'services-truncated': () => [{ kind: 'page', page: 'consul-ui' }],
+  'node-maintenance': endMaintenance,
+  'service-maintenance': endMaintenance,
+  'port-open': () => [PLAN],
+  'clock-apart': { manual: msg`Raftyard does not change the clocks of hosts.` },
+  'disk-filling': { manual: msg`Raftyard does not delete other files on a host.` },
+};

@@ -1,0 +1,242 @@
+import { describe, expect, it } from 'vitest';
+import {
+  buildLiveState,
+  type ContainerState,
+  diagnose,
+  type Edits,
+  emptyObservation,
+  type LiveProblem,
+  type LiveState,
+  type ObservedCheck,
+  type ObservedCluster,
+  type PlannedCluster,
+  type PlannedNode,
+  pendingSubject,
+  problem,
+  statusOf,
+  updateDatacenter,
+  updateServer,
+  withLeader,
+  withMemberList,
+} from '../../../src/shared/live/index.js';
+import { english, msg } from '../../../src/shared/text/index.js';
+import { healthy, leaderAt, liveStateOf, member, NAMES, planned } from './fixture.js';
+
+const ALL = [...NAMES, 'node4'];
+const edits: Edits = {
+  hostOf: new Map(ALL.map((name) => [name, `host-${name}`])),
+  wasRemoved: () => false,
+  expected: new Set(),
+};
+
+/** The cluster after gossip has noticed that some agents are down. */
+function without(down: readonly string[], container: ContainerState | null = 'exited'): ObservedCluster {
+  const servers = NAMES.filter((name) => !down.includes(name));
+  const leader = servers.length > 1 ? leaderAt(servers[0] ?? '') : '';
+  const members = ALL.map((name) => member(name, down.includes(name) ? 'failed' : 'alive'));
+  let seen = healthy();
+  for (const name of NAMES)
+    seen = updateServer(seen, 'dc1', name, (view) =>
+      down.includes(name)
+        ? { ...view, answering: false }
+        : withMemberList(withLeader(view, leader, 1500), members, 1500),
+    );
+  return {
+    ...seen,
+    containers: { ...seen.containers, ...Object.fromEntries(down.map((name) => [name, container])) },
+    hosts: seen.hosts.map((host) =>
+      container === null && down.includes(host.name.slice(5)) ? { ...host, problem: 'no route' } : host,
+    ),
+  };
+}
+
+const critical = (node: string): ObservedCheck => ({
+  node,
+  id: 'web-http',
+  name: 'HTTP',
+  status: 'critical',
+  output: 'connection refused',
+  service: 'web',
+  serviceId: 'web',
+});
+const withChecks = (seen: ObservedCluster, ...checks: ObservedCheck[]): ObservedCluster =>
+  updateDatacenter(seen, 'dc1', (datacenter) => ({ ...datacenter, checks }));
+
+const causes = (liveState: LiveState, context = edits) =>
+  diagnose(liveState, context).problems.map((one) => ({
+    ...one,
+    summary: english(one.summary),
+    actions: one.remedies.map((remedy) => (remedy.kind === 'hint' ? remedy.action : remedy.kind)),
+  }));
+const start = (...nodes: string[]) => ({
+  kind: 'start',
+  nodes: nodes.map((node) => ({ datacenter: 'dc1', node })),
+});
+
+describe('an outage', () => {
+  it('of stopped servers is one problem, which starting them resolves', () => {
+    const liveState = liveStateOf(without(['node1', 'node3']));
+    const [outage, ...others] = causes(liveState);
+    expect(others).toEqual([]);
+    expect(outage?.summary).toBe('dc1 has lost quorum: node1 and node3 are stopped');
+    expect(outage?.remedies[0]).toEqual(start('node1', 'node3'));
+    expect(outage?.actions).not.toContain('recover');
+    expect(outage?.problems).toEqual(liveState.problems);
+  });
+
+  it('of all servers starts all of them', () => {
+    expect(causes(liveStateOf(without(NAMES)))).toMatchObject([
+      {
+        summary: 'no server of dc1 responds: node1, node2 and node3 are stopped',
+        remedies: [start(...NAMES), { kind: 'log' }],
+      },
+    ]);
+  });
+
+  it('of unreachable hosts offers the recovery last', () => {
+    expect(causes(liveStateOf(without(['node2', 'node3'], null)))).toMatchObject([
+      {
+        summary: 'dc1 has lost quorum: host-node2 and host-node3 are unreachable',
+        actions: ['check-hosts', 'host', 'recover'],
+      },
+    ]);
+  });
+
+  it('offers no recovery while the servers are starting', () => {
+    expect(causes(liveStateOf(without(['node2', 'node3'], 'running')))).toMatchObject([
+      { code: 'quorum-lost', actions: ['log', 'place'] },
+    ]);
+  });
+
+  it('of removed containers is not a pending change', () => {
+    const liveState = liveStateOf(without(['node2', 'node3'], 'missing'));
+    expect(causes(liveState)).toMatchObject([{ code: 'quorum-lost', actions: ['apply', 'recover'] }]);
+    expect(diagnose(liveState, edits).pending).toEqual([]);
+  });
+});
+
+describe('an agent that is down', () => {
+  it('explains the lower failure tolerance, its checks and autopilot', () => {
+    const found = [problem('autopilot-unhealthy', { datacenter: 'dc1' }, msg`unhealthy`)];
+    const liveState = liveStateOf({ ...withChecks(without(['node3']), critical('node3')), found });
+    expect(liveState.problems).toHaveLength(4);
+    expect(causes(liveState)).toMatchObject([
+      { summary: 'node3 is stopped; losing one more server stops writes', remedies: [start('node3'), {}] },
+    ]);
+  });
+
+  it('is explained by its unreachable host', () => {
+    expect(causes(liveStateOf(without(['node4'], null)))).toMatchObject([
+      { code: 'host-unreachable', summary: 'host-node4 is unreachable: no route' },
+    ]);
+  });
+
+  it('leads to its log first if that shows why it exits', () => {
+    const cause = { message: msg`node4 cannot start`, hint: msg`Free the port.` };
+    expect(causes(liveStateOf({ ...without(['node4']), causes: { node4: cause } }))).toMatchObject([
+      { summary: 'node4 cannot start', actions: ['log', 'apply', 'start'] },
+    ]);
+  });
+
+  it('does not hide an unrelated problem', () => {
+    const found = [problem('disk-filling', { datacenter: 'dc1', host: 'host-node4' }, msg`full`)];
+    expect(causes(liveStateOf({ ...without(['node4']), found })).map(({ code }) => code)).toEqual([
+      'container-not-running',
+      'disk-filling',
+    ]);
+  });
+
+  it('is one problem for a thousand stopped clients', () => {
+    const base = liveStateOf(healthy());
+    const [dc1] = base.datacenters;
+    const client = dc1?.nodes.at(-1);
+    if (dc1 === undefined || client === undefined) throw new Error('the fixture has no client');
+    const nodes = Array.from({ length: 1000 }, (_, n) => ({
+      ...client,
+      name: `c${n}`,
+      container: 'exited' as const,
+    }));
+    const problems = nodes.map(({ name: node }) =>
+      problem('container-not-running', { datacenter: 'dc1', node }, msg`${node} has stopped`),
+    );
+    expect(causes({ ...base, datacenters: [{ ...dc1, nodes }], problems })).toMatchObject([
+      { summary: '1000 agents are stopped', remedies: [start(...nodes.map(({ name }) => name)), {}] },
+    ]);
+  });
+});
+
+it('reports the failing checks of a service as one warning, while status still fails', () => {
+  const liveState = liveStateOf(withChecks(healthy(), critical('node2'), critical('node4')));
+  expect(causes(liveState)).toMatchObject([
+    {
+      severity: 'warning',
+      summary: 'service web is failing its health check on node2 and node4',
+      remedies: [{ kind: 'service', service: 'web', datacenter: 'dc1' }],
+    },
+  ]);
+  expect(statusOf(liveState).healthy).toBe(false);
+});
+
+it('explains the outdated checks of an agent by its rejected token', () => {
+  const found = [problem('token-rejected', { datacenter: 'dc1', node: 'node4' }, msg`rejected`)];
+  expect(causes(liveStateOf({ ...withChecks(healthy(), critical('node4')), found }))).toMatchObject([
+    { code: 'token-rejected', problems: [{}, { code: 'check-critical' }] },
+  ]);
+});
+
+describe('an edit that is not applied yet', () => {
+  const nodes = planned.datacenters[0]?.nodes ?? [];
+  const added: PlannedNode = { name: 'node5', role: 'server', address: '10.0.0.5', host: 'host-node5' };
+  const edited = (next: readonly PlannedNode[]): PlannedCluster => ({
+    ...planned,
+    datacenters: [{ name: 'dc1', nodes: next }],
+  });
+  const outcome = (document: PlannedCluster, seen: ObservedCluster, context = edits) => {
+    const liveState = buildLiveState(document, seen, null, 2000);
+    const { problems, pending } = diagnose(liveState, context);
+    expect(statusOf(liveState).healthy).toBe(false);
+    return { problems: problems.map(({ code }) => code), pending: pending.map(pendingSubject).map(english) };
+  };
+
+  it('adds a service', () => {
+    const document = edited(
+      nodes.map((node) => (node.name === 'node4' ? { ...node, services: ['web'] } : node)),
+    );
+    const seen = updateDatacenter(healthy(), 'dc1', (datacenter) => ({ ...datacenter, instances: [] }));
+    expect(outcome(document, seen)).toEqual({ problems: [], pending: ['service web on node4'] });
+  });
+
+  it('adds a node', () => {
+    const seen = { ...healthy(), containers: { ...healthy().containers, node5: 'missing' as const } };
+    expect(outcome(edited([...nodes, added]), seen)).toEqual({ problems: [], pending: ['node5'] });
+  });
+
+  it('adds a datacenter', () => {
+    const document = { ...planned, datacenters: [...planned.datacenters, { name: 'dc2', nodes: [added] }] };
+    const { datacenters, containers } = healthy();
+    const empty = emptyObservation(document, 0);
+    const seen: ObservedCluster = {
+      ...empty,
+      datacenters: [...datacenters, ...empty.datacenters.slice(1)],
+      containers: { ...containers, node5: 'missing' },
+      wanViews: [{ from: 'dc1', members: [] }],
+    };
+    expect(outcome(document, seen)).toEqual({ problems: [], pending: ['dc2', 'dc1'] });
+  });
+
+  it('removes a node, unlike a member that was never in the document', () => {
+    const document = edited(nodes.slice(0, 3));
+    expect(outcome(document, healthy(), { ...edits, wasRemoved: (node) => node === 'node4' })).toEqual({
+      problems: [],
+      pending: ['the removal of node4'],
+    });
+    expect(outcome(document, healthy())).toEqual({ problems: ['not-in-topology'], pending: [] });
+  });
+
+  it('enables the registrar, unlike a registrar that has died', () => {
+    const found: LiveProblem[] = [problem('registrar-down', { datacenter: 'dc1', node: 'node4' }, msg`down`)];
+    const seen = { ...healthy(), found };
+    expect(outcome(planned, seen, { ...edits, expected: new Set(['registrar-down']) }).problems).toEqual([]);
+    expect(outcome(planned, seen).problems).toEqual(['registrar-down']);
+  });
+});

@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest';
+import { buttonOf } from '../../../src/renderer/commands/remedies.js';
+import { fieldOfCheck } from '../../../src/renderer/stores/host-problems.js';
+import { diagnosisOf } from '../../../src/renderer/stores/problems.js';
+import { asSentence } from '../../../src/renderer/ui/problem-text.js';
+import type { ErrorEnvelope } from '../../../src/shared/errors.js';
+import { type LiveProblemCode, problem, REMEDIES, type Remedy } from '../../../src/shared/live/index.js';
+import { failedLogin } from '../../../src/shared/plan/checks/types.js';
+import { english, type Message, msg } from '../../../src/shared/text/index.js';
+import { healthy, liveStateOf } from '../live/fixture.js';
+
+const CODES = Object.keys(REMEDIES) as LiveProblemCode[];
+const PLACES = [{}, { node: 'node4' }, { host: 'host-node4' }, { node: 'node4', service: 'web' }];
+const labels = (remedies: readonly Remedy[]): string[] =>
+  remedies.flatMap((remedy) => buttonOf(remedy) ?? []).map(({ label }) => english(label));
+
+it.each(CODES)('%s has a button, or a reason why it has none', (code) => {
+  for (const place of PLACES) {
+    const found = [problem(code, { datacenter: 'dc1', ...place }, msg`broken`)];
+    const { problems, pending } = diagnosisOf(liveStateOf({ ...healthy(), found }));
+    // The list offers the plan for all pending changes.
+    expect(problems.length + pending.length).toBe(1);
+    for (const { remedies, manual } of problems) {
+      expect(labels(remedies)).toHaveLength(remedies.length);
+      expect(remedies.length > 0).toBe(manual === undefined);
+    }
+  }
+});
+
+it('leaves only clocks and disks to the user', () => {
+  expect(CODES.filter((code) => 'manual' in REMEDIES[code])).toEqual(['clock-apart', 'disk-filling']);
+});
+
+it('names the agents that a button starts, or counts them', () => {
+  const start = (...nodes: string[]): Remedy => ({
+    kind: 'start',
+    nodes: nodes.map((node) => ({ datacenter: 'dc1', node })),
+  });
+  expect(labels([start('a'), start('a', 'c'), start('a', 'b', 'c'), start('a', 'b', 'c', 'd')])).toEqual([
+    'Start a',
+    'Start a and c',
+    'Start a, b and c',
+    'Start 4 agents',
+  ]);
+});
+
+it('leads from a failed login to the field that can correct it', () => {
+  const fieldFor = (code: ErrorEnvelope['code']): string =>
+    fieldOfCheck(failedLogin('docker01', { code, message: 'failed', retryable: false })).join('.');
+  expect(fieldFor('timeout')).toBe('address');
+  expect(fieldFor('auth-failed')).toBe('ssh.user');
+  expect(fieldFor('host-key-changed')).toBe('ssh.hostKeys');
+});
+
+it('capitalizes a problem unless it begins with a name', () => {
+  const shown = (text: Message): string => asSentence(text, english(text));
+  expect(shown(msg`${msg`the disk is full`}: ${'0 GiB'}`)).toBe('The disk is full: 0 GiB');
+  expect(shown(msg`${'node1'} is stopped`)).toBe('node1 is stopped');
+  expect(shown(msg`sshd refuses it`)).toBe('sshd refuses it');
+});
