@@ -27,6 +27,8 @@ import { WelcomeDialogs } from '../features/welcome/index.js';
 import { useSay } from '../i18n/index.js';
 import { documentLabel, useDocument } from '../stores/document.js';
 import { useUi, VIEWS, type View } from '../stores/ui.js';
+import { NodeActionDialog } from '../ui/NodeActionDialog.js';
+import { UpgradeDialog } from '../ui/UpgradeDialog.js';
 import styles from './App.module.css';
 import { TopBar } from './TopBar.js';
 
@@ -83,6 +85,8 @@ export function Dialogs() {
       <HostDialogs />
       <DestroyDialog />
       <SettingsDialogs />
+      <NodeActionDialog />
+      <UpgradeDialog />
       <QuestionDialogs />
     </>
   );
