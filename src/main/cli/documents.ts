@@ -2,6 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import type { Readable } from 'node:stream';
 import { RaftyardError } from '../../shared/errors.js';
 import type { PlanOptions } from '../../shared/plan/index.js';
 import type { Plan } from '../../shared/plan/types.js';
@@ -17,17 +18,20 @@ import { InvalidTopology } from './exit.js';
 const MAX_BYTES = 64 * 1024 * 1024;
 
 /** Reads a text file. @throws RaftyardError io */
-export async function readText(file: string): Promise<string> {
+export const readText = async (file: string): Promise<string> => utf8Text(file, await readBytes(file));
+
+/** Reads a file, or a stream under that name. @throws RaftyardError io */
+export async function readBytes(file: string, stream?: Readable): Promise<Buffer> {
   try {
     const chunks: Buffer[] = [];
     let size = 0;
     // Counted while reading: pipes and devices do not report their size.
-    for await (const chunk of createReadStream(file) as AsyncIterable<Buffer>) {
+    for await (const chunk of (stream ?? createReadStream(file)) as AsyncIterable<Buffer>) {
       size += chunk.length;
       if (size > MAX_BYTES) throw new RaftyardError('io', msg`${file} is too large to read`);
       chunks.push(chunk);
     }
-    return utf8Text(file, Buffer.concat(chunks));
+    return Buffer.concat(chunks);
   } catch (error) {
     if (error instanceof RaftyardError) throw error;
     const { code } = error as NodeJS.ErrnoException;

@@ -114,7 +114,7 @@ const refused: readonly Case[] = [
   [[...HOST, 'ssh'], { user: 'a b' }, 'bad-user'],
   [[...HOST, 'ssh'], { port: 0 }, 'out-of-range'],
   [[...HOST, 'ssh'], { port: 65536 }, 'out-of-range'],
-  [[...HOST, 'ssh'], { port: '22' }, 'wrong-type'],
+  [[...HOST, 'ssh'], { port: 'ssh' }, 'wrong-type'],
   [[...HOST, 'ssh'], { hostKeys: ['ssh-ed25519 AAAA'] }, 'bad-host-key'],
   [[...HOST, 'ssh'], { hostKeys: [`ssh-rsa AAAAC3NzaC1lZDI1NTE5AAAAI${long(43)}`] }, 'bad-host-key'],
   [[...HOST, 'ssh'], { jump: ['x'] }, 'unknown-host'],

@@ -84,7 +84,7 @@ describe('the version', () => {
     expect(result.topology).toBeUndefined();
   });
 
-  it.each(['"1"', '0', '-1', '1.5x', 'true', '[1]'])('%s is none', (version) => {
+  it.each(['"one"', '0', '-1', '1.5x', 'true', '[1]'])('%s is none', (version) => {
     expect(codes(GOOD.replace('raftyard: 1', `raftyard: ${version}`))).toEqual(['bad-version']);
   });
 

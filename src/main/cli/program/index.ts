@@ -12,6 +12,7 @@ import { addExportCommand } from '../../features/export/cli.js';
 import { addHistoryCommand } from '../../features/history/cli.js';
 import { addImageCommands } from '../../features/images/cli.js';
 import { addImportCommand } from '../../features/import/cli.js';
+import { addInitCommand } from '../../features/init/cli.js';
 import { addLabCommand } from '../../features/lab/cli.js';
 import { addLookupCommand } from '../../features/lookup/cli.js';
 import { addMaintenanceCommand } from '../../features/maintenance/cli.js';
@@ -41,7 +42,14 @@ const HELP_COMMAND = ['help [command]', msg`Show help for a command`.template] a
 
 /** The commands of all features, in the groups and the order of the help. */
 const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => void)[]])[] = [
-  [msg`Deployment commands`, addValidateCommand, addDeployCommands, addRehearseCommand, addImportCommand],
+  [
+    msg`Deployment commands`,
+    addInitCommand,
+    addValidateCommand,
+    addDeployCommands,
+    addRehearseCommand,
+    addImportCommand,
+  ],
   [
     msg`Monitoring commands`,
     addStatusCommand,

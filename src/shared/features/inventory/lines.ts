@@ -22,7 +22,7 @@ const notUnderstood = (line: number): Item =>
 
 /** Reads a line of several words or cells. What is not certain to be a user is never taken for one. */
 function fromWords(line: number, content: string): Item[] {
-  const isRow = /[,;|]/.test(content) || /^[^\t ]*[^\d\t ][^\t ]*\t.*\t/.test(content);
+  const isRow = /[,;|]/.test(content);
   const all = content
     .split(/[\s,;|]+/)
     .map((word) => word.replace(/^["']|["']$/g, ''))
@@ -39,22 +39,17 @@ function fromWords(line: number, content: string): Item[] {
   const role = others.length > 1 || isRow ? others.findLast((word) => roleOf(word) !== undefined) : undefined;
   const [name, ...more] = others.filter((word) => word !== port && word !== role);
   // In /etc/hosts, further words are aliases.
-  if (!isRow && words[0] === address && others.every(isHostName) && port === undefined)
+  if (!isRow && words[0] === address && name !== 'root' && others.every(isHostName) && port === undefined)
     return [{ line, address, name, role: roleOf(role) }];
-  const [user] = more;
-  const isUser = more.length === 1 && (user === 'root' || (words.length === 4 && words[3] === port));
+  const isUser =
+    more.length === 1 && (more[0] === 'root' || (words.length === 4 && words[3] === port && name !== 'root'));
+  // The message quotes nothing, since the extra word may be a password.
   if (more.length > 0 && !isUser)
     return [
-      error(
-        line,
-        msg`cannot tell what "${show(user ?? '')}" is; add a header row such as name,address,user,port`,
-      ),
+      error(line, msg`cannot tell what the columns are; add a header row such as name,address,user,port`),
     ];
-  return [
-    name === 'root' && user === undefined
-      ? { line, address, user: name, port }
-      : { line, address, name, user, port, role: roleOf(role) },
-  ];
+  const login = name === 'root' ? { user: name } : { name, user: more[0] };
+  return [{ line, address, ...login, port, role: roleOf(role) }];
 }
 
 function variablesOf(words: readonly string[]): Map<string, string> | undefined {

@@ -112,7 +112,13 @@ export function readTable(text: string): Item[] | undefined {
         score: isProse || /^# /.test(cells[0] ?? '') ? 0 : headerScore(cells),
       };
     }),
-  ).sort((a, b) => b.score - a.score);
+  )
+    // Single spaces also split headers such as IP ADDRESS, so they separate only if nothing else does.
+    .map((header) => ({
+      ...header,
+      rank: header.separator === ' +' ? Math.min(header.score, 1.5) : header.score,
+    }))
+    .sort((a, b) => b.rank - a.rank);
   if (best === undefined || best.score === 0) return undefined;
   const columns = best.cells.map(columnOf);
   const mayUseName = !columns.some((column) => ADDRESSES.includes(column));
