@@ -33,6 +33,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'image-archive': null,
   import: { label: msg`Import the cluster…`, run: () => useUi.getState().openDialog({ kind: 'import' }) },
   'import-ca': { label: msg`Use your own CA…`, run: importCa },
+  'install-docker': { label: msg`Install Docker…`, run: () => showPlan({ installDocker: true }) },
   'keep-data': null,
   maintenance: { label: msg`Show the nodes`, run: () => useUi.getState().show('topology') },
   'make-kit': { label: msg`Export recovery kit…`, run: saveKit },

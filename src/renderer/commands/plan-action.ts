@@ -10,6 +10,7 @@ const actionLabels = (count: number, name: string) => ({
   upgrade: msg`Upgrade ${name}`,
   images: msg`Transfer the images`,
   'key-rotation': msg`Rotate the gossip key`,
+  'docker-install': msg`Install Docker`,
   'token-reset': msg`Reset the ACL tokens`,
 });
 

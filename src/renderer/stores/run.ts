@@ -148,7 +148,13 @@ export const useRun = create<RunState & RunActions>((set, get) => {
     plan: async (options) => {
       // Options that select another operation or drop the snapshot count only when they are given.
       const { recover: _gone, image: _later, rotate: _key, resetAcl: _tokens, ...rest } = get().options;
-      const { snapshot: _dropped, rotation: _token, upgrade: _upgrade, ...before } = rest;
+      const {
+        snapshot: _dropped,
+        rotation: _token,
+        upgrade: _upgrade,
+        installDocker: _done,
+        ...before
+      } = rest;
       const chosen = options ?? before;
       // The typed confirmation is valid for one plan only.
       const { withoutLeader: _typed, ...kept } = chosen;
@@ -187,7 +193,7 @@ export const useRun = create<RunState & RunActions>((set, get) => {
     apply: async (breakLock) => {
       const { view } = get();
       if (view === null) return null;
-      return await during('applying', async (task) => {
+      const ended = await during('applying', async (task) => {
         const waiting = (step: Step): [string, StepRun] => [step.id, { state: 'waiting', output: '' }];
         set({
           summary: null,
@@ -206,6 +212,9 @@ export const useRun = create<RunState & RunActions>((set, get) => {
         set({ summary });
         return summary;
       });
+      // Only now can the hosts be inspected in full. The new plan is shown, not run.
+      if (view.operation === 'docker-install' && ended?.result === 'done') await get().plan();
+      return ended;
     },
     retry: async () => {
       const { text, confirmed, planAgain, apply } = get();

@@ -18,6 +18,7 @@ export const options = z.strictObject({
   rotate: z.boolean().optional(),
   rotation: z.strictObject({ application: name, step: z.enum(['begin', 'finish']) }).optional(),
   resetAcl: z.boolean().optional(),
+  installDocker: z.boolean().optional(),
   minQuorum: z.boolean().optional(),
   keepData: z.boolean().optional(),
   snapshot: z.boolean().optional(),

@@ -87,6 +87,8 @@ export interface PlanOptionsInput {
   readonly rotation?: Rotation | undefined;
   /** Create a new management token, and any other missing tokens. */
   readonly resetAcl?: boolean | undefined;
+  /** Install Docker on the hosts that have none. */
+  readonly installDocker?: boolean | undefined;
   /** Set autopilot's MinQuorum according to the number of servers. */
   readonly minQuorum?: boolean | undefined;
   /** Keep the data volumes of nodes that leave. */

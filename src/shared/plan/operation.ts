@@ -1,7 +1,16 @@
 /** The names under which changes to a cluster are offered, confirmed and recorded. Pure. */
 
 /** Operations that run a plan. */
-const PLANNED = ['apply', 'destroy', 'recovery', 'upgrade', 'images', 'key-rotation', 'token-reset'] as const;
+const PLANNED = [
+  'apply',
+  'destroy',
+  'recovery',
+  'upgrade',
+  'images',
+  'key-rotation',
+  'token-reset',
+  'docker-install',
+] as const;
 
 /** Operations on a single agent. */
 export const ON_AGENT = ['start', 'stop', 'restart', 'maintenance', 'deregister'] as const;

@@ -18,6 +18,7 @@ const COMMANDS = {
   'image-archive': '--image-archive',
   import: 'raftyard import',
   'import-ca': 'raftyard secrets ca FILE --cert ca.pem --key ca-key.pem',
+  'install-docker': 'raftyard apply --install-docker',
   'keep-data': 'raftyard apply --keep-data',
   maintenance: 'raftyard maintenance',
   'make-kit': 'raftyard secrets kit',

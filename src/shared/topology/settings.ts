@@ -2,9 +2,11 @@
  * The top-level keys of a document, in the order in which they are written. A declaration here defines the key's schema, its type in
  * `Topology`, its inspector field and its entry in the reference. After a change, run `npm run reference`.
  */
+
 import { z } from 'zod';
 import { configSetting, DEFAULT_LOG_LIMIT, logLimit } from '../features/agent-config/document.js';
 import { application, applicationsFrom, writeApplication } from '../features/applications/document.js';
+import { installDockerSetting } from '../features/docker-install/document.js';
 import { registerContainersSetting } from '../features/registrar/document.js';
 import { msg } from '../text/message.js';
 import { LABELS } from '../values/index.js';
@@ -68,6 +70,7 @@ export const SETTINGS = {
     description: 'Docker image of Consul. A digest (`@sha256:…`) pins it, and is verified on every host.',
   }),
   pull: pullSetting,
+  installDocker: installDockerSetting,
   bootstrap: choice({
     default: 'robust',
     always: true,

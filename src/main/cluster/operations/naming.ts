@@ -30,6 +30,7 @@ const PURPOSES: Readonly<Record<PlannedOperation, (cluster: string) => Message>>
   upgrade: (cluster) => msg`This upgrades Consul in ${cluster}.`,
   images: (cluster) => msg`This copies images to the hosts of ${cluster}.`,
   'key-rotation': (cluster) => msg`This rotates the gossip key of ${cluster}.`,
+  'docker-install': (cluster) => msg`This installs Docker on hosts of ${cluster}.`,
   'token-reset': (cluster) => msg`This resets the ACL tokens of ${cluster}.`,
 };
 

@@ -25,6 +25,7 @@ const resultLabels = (name: string) => ({
   upgrade: msg`Consul was upgraded`,
   images: msg`The images are on the hosts`,
   'key-rotation': msg`The gossip key was rotated`,
+  'docker-install': msg`Docker was installed`,
   'token-reset': msg`The ACL tokens were reset`,
   partial: msg`Partly done`,
   failed: msg`Failed{#run}`,

@@ -226,6 +226,7 @@ const TITLES = {
   upgrade: msg`Upgrade plan`,
   images: msg`Image transfer plan`,
   'key-rotation': msg`Key rotation plan`,
+  'docker-install': msg`Docker installation plan`,
   'token-reset': msg`Token reset plan`,
 };
 

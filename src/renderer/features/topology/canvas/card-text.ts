@@ -16,7 +16,8 @@ interface StatusLine {
   readonly key?: keyof typeof NO_STATUS;
 }
 
-const STEP_PROGRESS: Record<StepKind, Message> = {
+const STEP_PROGRESS: Record<StepKind | 'docker-install', Message> = {
+  'docker-install': msg`installing Docker…`,
   directory: msg`creating its directory…`,
   file: msg`writing files…`,
   'firewall-open': msg`opening ports…`,

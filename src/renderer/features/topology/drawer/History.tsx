@@ -80,6 +80,7 @@ const HISTORY_OPERATION_LABELS = {
   upgrade: msg`Upgrade`,
   images: msg`Image transfer`,
   'key-rotation': msg`Key rotation`,
+  'docker-install': msg`Docker installation`,
   'token-reset': msg`Token reset`,
   restore: msg`Restore`,
   start: msg`Start`,
