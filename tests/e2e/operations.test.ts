@@ -358,7 +358,7 @@ describe('a cluster that somebody else made', () => {
     const other = await RunningApp.launch({ env: { HOME: home }, stranger: true });
     try {
       const { page: second } = other;
-      await second.getByText('From running hosts').click();
+      await second.getByTestId('welcome-import').click();
       await second.getByRole('tab', { name: 'From SSH config' }).click();
       await second.getByRole('button', { name: 'Select all shown' }).click();
       await second.getByTestId('import-go').click();

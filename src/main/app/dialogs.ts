@@ -40,7 +40,9 @@ export function systemDialogs(window: () => BrowserWindow, language: () => Langu
       });
       return canceled || filePaths.length === 0 ? null : filePaths;
     },
-    openKeys: () => first({ properties: ['openFile'], filters: [{ name: 'JSON', extensions: ['json'] }] }),
+    // Consul gives neither file an extension.
+    openKeys: () => first({ properties: ['openFile'] }),
+    openSnapshot: () => first({ properties: ['openFile'] }),
     chooseFolder: () => first({ properties: ['openDirectory', 'createDirectory'] }),
     saveTopology: (defaultPath) => save({ defaultPath, filters: [topologies()] }),
     saveAs: (defaultPath, extension) =>

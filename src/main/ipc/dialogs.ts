@@ -12,6 +12,8 @@ export interface Dialogs {
   openCa(): Promise<readonly string[] | null>;
   /** A file written by `consul kv export`. */
   openKeys(): Promise<string | null>;
+  /** A snapshot archive, plain or encrypted. */
+  openSnapshot(): Promise<string | null>;
   chooseFolder(): Promise<string | null>;
   saveAs(suggestedName: string, extension: string): Promise<string | null>;
 }

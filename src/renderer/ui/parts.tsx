@@ -250,18 +250,21 @@ export function AllowChanges({ until, testId, onAllow }: AllowChangesProps) {
   const language = useLanguage();
   const locked = until === null;
   return (
-    <Button
-      size="compact-sm"
-      variant={locked ? 'default' : 'filled'}
-      color={locked ? 'gray' : 'orange'}
-      leftSection={locked ? <Lock size={13} /> : <LockOpen size={13} />}
-      title={say(
-        locked ? msg`Allow changes on this page for fifteen minutes` : msg`Switch back to read-only`,
-      )}
-      onClick={() => void onAllow(locked).catch(notifyError)}
-      data-testid={testId}
-    >
+    <span className={styles.allow} data-locked={locked}>
+      {locked ? <Lock size={13} aria-hidden /> : <LockOpen size={13} aria-hidden />}
       {locked ? say(msg`Read-only`) : say(msg`Changes allowed until ${shortTimeText(until, language)}`)}
-    </Button>
+      <Button
+        size="compact-sm"
+        ml={4}
+        variant={locked ? 'filled' : 'default'}
+        title={say(
+          locked ? msg`Allow changes on this page for fifteen minutes` : msg`Switch back to read-only`,
+        )}
+        onClick={() => void onAllow(locked).catch(notifyError)}
+        data-testid={testId}
+      >
+        {say(locked ? msg`Allow changes` : msg`Lock`)}
+      </Button>
+    </span>
   );
 }

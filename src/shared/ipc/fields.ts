@@ -48,10 +48,11 @@ export const bucket = z.strictObject({
   url: path,
   accessKeyId: name,
   secretAccessKey: name,
+  sessionToken: z.string().min(1).max(8192).exactOptional(),
   region: name.exactOptional(),
 });
-/** A snapshot of a cluster, by its name in a list: never a path. */
-export const snapshot = { task, text: documentText, name: name.regex(/^[^/\\]+$/) };
+/** A snapshot, by its name in the cluster's list, or by the ID of a file that the user chose: never a path. */
+export const snapshot = { task, text: documentText, name: name.regex(/^[^/\\]+$/), file: task.optional() };
 export const prefix = z.string().max(4096);
 /** Consul's largest value, in base64. */
 export const value = z.string().max(700_000).nullable();

@@ -13,7 +13,7 @@ import { EXIT } from '../../cli/exit.js';
 import { table } from '../../cli/print/style.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import * as snapshots from './operations.js';
-import { kitOf, pruneSnapshots, readSnapshot, recordOf } from './store/index.js';
+import { kitOf, readSnapshot, recordOf } from './store/index.js';
 
 export interface SaveOptions extends VaultOptions {
   readonly out?: string;
@@ -84,21 +84,15 @@ export async function saveSnapshot(app: App, file: string, options: SaveOptions)
   const topology = await loadTopology(file);
   const { datacenter, stale, encrypt, out, keep, bucket } = options;
   const access = bucket === undefined ? undefined : accessTo(app, bucket);
-  if (keep !== undefined && out !== undefined)
-    throw new RaftyardError(
-      'usage',
-      msg`--keep applies to snapshots in the Raftyard data directory and cannot be used with --out`,
-    );
   const request = { datacenter, stale, encrypt, ...(out === undefined ? {} : { out: resolve(out) }) };
   const cluster = await app.cluster();
   const { secrets } = cluster;
   // Open the vault explicitly: a cluster without ACLs would not, and its recovery kit is stored next to the snapshot.
   if (options.vaultPassphraseFile !== undefined || options.vaultPassphraseFd !== undefined)
     await secrets.of(topology, { create: false });
-  const saved = await snapshots.save(cluster, topology, request, app.signal);
-  const uploaded = access && (await snapshots.upload(cluster, topology, saved.path, access, app.signal));
-  const deleted = keep === undefined ? [] : await pruneSnapshots(topology.id, saved.datacenter, keep);
-  if (app.json) app.result<'snapshot save'>({ ...saved, uploaded, deleted });
+  const saved = await snapshots.backUp(cluster, topology, { ...request, keep, access }, app.signal);
+  const { uploaded, deleted } = saved;
+  if (app.json) app.result<'snapshot save'>(saved);
   else {
     const size = sizeText(saved.size);
     app.out.line(msg`Saved ${saved.datacenter} of ${topology.name}, ${size}, index ${saved.index}:`);

@@ -1,5 +1,8 @@
 /** Request handlers for the cluster's snapshots. */
 
+import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Request } from '../../../shared/ipc/index.js';
 import type { PlannedRestore } from '../../../shared/snapshots/index.js';
@@ -10,6 +13,7 @@ import { topologyOf } from '../../cluster/topology-of.js';
 import type { Dialogs } from '../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
+import { fileName } from '../export/ipc.js';
 import { twinServices } from '../range/ipc.js';
 import { drill } from '../rehearsal/drill.js';
 import { isOnHost } from './on-hosts.js';
@@ -17,37 +21,66 @@ import * as snapshots from './operations.js';
 import { listSnapshots, readSnapshot } from './store/index.js';
 
 /** Returns the handlers. */
-export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, _dialogs: Dialogs) {
+export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialogs: Dialogs) {
   /** The renderer confirms the planned restore and never sends an archive itself. `place`: the archive's location. */
   let held: {
     readonly topology: Topology;
     readonly place: string;
     readonly planned: PlannedRestore;
   } | null = null;
-  /** Runs a task on a snapshot of the document's cluster: other clusters may have one of the same name. */
+  /** Paths of the files that the user chose, by ID: the renderer cannot name any other file. */
+  const chosen = new Map<string, string>();
+  /** Locates a snapshot of the document's cluster: other clusters may have one of the same name. */
+  const placeOf = async ({ id }: Topology, name: string, file: string | undefined): Promise<string> => {
+    if (file === undefined && isOnHost(name)) return name;
+    const place =
+      file === undefined
+        ? (await listSnapshots(id)).find((one) => one.name === name)?.path
+        : chosen.get(file);
+    if (place === undefined) throw new RaftyardError('io', msg`there is no snapshot ${name}`);
+    return place;
+  };
   const onSnapshot = <T>(
-    { task, text, name }: Request<'snapshots:verify'>,
+    { task, text, name, file }: Request<'snapshots:verify'>,
     work: (topology: Topology, place: string, signal: AbortSignal) => Promise<T>,
   ): Promise<T> =>
     tasks.run(task, async (signal) => {
       const topology = topologyOf(text);
-      const place = isOnHost(name)
-        ? name
-        : (await listSnapshots(topology.id)).find((one) => one.name === name)?.path;
-      if (place === undefined) throw new RaftyardError('io', msg`there is no snapshot ${name}`);
-      return await work(topology, place, signal);
+      return await work(topology, await placeOf(topology, name, file), signal);
     });
+  /** Asks for a new file; null if the dialog is dismissed. */
+  const newFile = async (stem: string, encrypt: boolean | undefined): Promise<string | null> => {
+    const name = `${fileName(stem)}.snap`;
+    const path = await (encrypt === true
+      ? dialogs.saveAs(`${name}.enc`, 'enc')
+      : dialogs.saveAs(name, 'snap'));
+    if (path !== null && existsSync(path))
+      throw new RaftyardError('conflict', msg`${path} already exists`, {
+        hint: msg`Snapshots are never overwritten. Choose another file name.`,
+      });
+    return path;
+  };
   return {
+    'snapshots:choose-file': async () => {
+      const path = await dialogs.openSnapshot();
+      if (path === null) return null;
+      const file = randomUUID();
+      chosen.set(file, path);
+      return { name: basename(path).replaceAll('\\', '-'), file };
+    },
     'snapshots:list': async ({ cluster: id, text }) =>
       text === undefined
         ? { snapshots: await listSnapshots(id), unread: [] }
         : await snapshots.find(cluster, topologyOf(text)),
-    'snapshots:download': ({ task, text, name, bucket: access }) =>
-      tasks.run(task, (signal) =>
-        access === undefined
-          ? snapshots.download(cluster, topologyOf(text), name, {}, signal)
-          : snapshots.fromBucket(cluster, topologyOf(text), name, { access }, signal),
-      ),
+    'snapshots:download': ({ task, text, name, toFile, encrypt, bucket: access }) =>
+      tasks.run(task, async (signal) => {
+        const topology = topologyOf(text);
+        const out = toFile === true ? await newFile(name.replace(/\.snap(\.enc)?$/, ''), encrypt) : undefined;
+        if (out === null) return null;
+        return await (access === undefined
+          ? snapshots.download(cluster, topology, name, { out, encrypt }, signal)
+          : snapshots.fromBucket(cluster, topology, name, { out, access }, signal));
+      }),
     'snapshots:upload': (asked) =>
       onSnapshot(asked, (topology, place, signal) =>
         snapshots.upload(cluster, topology, place, asked.bucket, signal),
@@ -73,19 +106,26 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, _dial
       }),
     'snapshots:delete': (asked) =>
       onSnapshot(
-        asked,
+        { ...asked, file: undefined },
         async (topology, place, signal) => void (await snapshots.remove(cluster, place, topology, signal)),
       ),
-    'snapshots:save': ({ task, text, datacenter }) =>
-      tasks.run(task, (signal) => snapshots.save(cluster, topologyOf(text), { datacenter }, signal)),
-    'snapshots:plan-restore': ({ task, text, name }) =>
+    'snapshots:save': ({ task, text, toFile, ...request }) =>
       tasks.run(task, async (signal) => {
         const topology = topologyOf(text);
-        const here = (await listSnapshots(topology.id)).find((one) => one.name === name);
-        const { path: place } = here ?? (await snapshots.download(cluster, topology, name, {}, signal));
+        const stem = `${topology.name}-${new Date().toISOString().slice(0, 19)}Z`;
+        const out = toFile === true ? await newFile(stem, request.encrypt) : undefined;
+        return out === null ? null : await snapshots.backUp(cluster, topology, { ...request, out }, signal);
+      }),
+    'snapshots:plan-restore': ({ datacenter, ...asked }) =>
+      onSnapshot(asked, async (topology, found, signal) => {
+        const place = isOnHost(found)
+          ? (await snapshots.download(cluster, topology, found, {}, signal)).path
+          : found;
         const planned = await snapshots.open(cluster, place, topology, signal, (archive) =>
-          snapshots.planRestore(cluster, topology, archive, undefined, signal),
+          snapshots.planRestore(cluster, topology, archive, datacenter, signal),
         );
+        // The user may have chosen another snapshot meanwhile.
+        signal.throwIfAborted();
         held = { topology, place, planned };
         return planned;
       }),

@@ -34,6 +34,7 @@ import {
   kitOf,
   kitPath,
   newSnapshotPath,
+  pruneSnapshots,
   recordOf,
   type SnapshotKeys,
 } from './store/index.js';
@@ -68,6 +69,34 @@ export async function save(
   return await cluster.connections.use(topology, signal, (context) =>
     saveSnapshot(topology, { ...request, keys }, context, secrets),
   );
+}
+
+export interface BackupRequest extends SnapshotRequest {
+  /** Number of the datacenter's latest snapshots to keep in the store; absent: all. */
+  readonly keep?: number | undefined;
+  /** Also copies the snapshot to this bucket. */
+  readonly access?: BucketAccess | undefined;
+}
+
+/**
+ * Saves a snapshot and uploads it. Older ones are deleted only after both have succeeded.
+ * @throws RaftyardError usage; errors of {@link save} and {@link upload}
+ */
+export async function backUp(
+  cluster: ClusterOperations,
+  topology: Topology,
+  { keep, access, ...request }: BackupRequest,
+  signal: AbortSignal,
+): Promise<SavedSnapshot & { readonly uploaded: string | undefined; readonly deleted: readonly string[] }> {
+  if (keep !== undefined && request.out !== undefined)
+    throw new RaftyardError(
+      'usage',
+      msg`--keep applies to snapshots in the Raftyard data directory and cannot be used with --out`,
+    );
+  const saved = await save(cluster, topology, request, signal);
+  const uploaded = access && (await upload(cluster, topology, saved.path, access, signal));
+  const deleted = keep === undefined ? [] : await pruneSnapshots(topology.id, saved.datacenter, keep);
+  return { ...saved, uploaded, deleted };
 }
 
 /** Returns the snapshots on this computer and on the servers' hosts. @throws RaftyardError io, cancelled */

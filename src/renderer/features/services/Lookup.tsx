@@ -16,9 +16,9 @@ import { copyText } from '../../commands/notify.js';
 import { useSay, useTime } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
+import { agentOf, useDatacenter } from '../../stores/datacenter.js';
+import { PathLine } from '../../ui/DatacenterBar.js';
 import { EmptyState, ErrorNote } from '../../ui/parts.js';
-import { PathLine } from './DatacenterBar.js';
-import { agentOf, useDatacenter } from './datacenter.js';
 import styles from './lookup.module.css';
 
 /** Keeps the name while other tabs are open. */

@@ -13,7 +13,9 @@ import {
 import { msg, plural } from '../../../shared/text/index.js';
 import { useSay, useTime } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
+import { usePages } from '../../stores/pages.js';
 import { Maintenance } from '../../ui/NodeActions.js';
+import page from '../../ui/page.module.css';
 import { Dot, EmptyState } from '../../ui/parts.js';
 import {
   changesOf,
@@ -46,17 +48,20 @@ const HEALTH_LABELS = {
 export function ServiceBrowser({ liveState, datacenter }: ServiceBrowserProps) {
   const say = useSay();
   const [query, setQuery] = useState('');
-  const [chosen, setChosen] = useState<string | null>(null);
+  const chosen = usePages((state) => state.service);
   const services = useMemo(
     () => filterServices(liveState, { query, datacenter }),
     [liveState, query, datacenter],
   );
-  const service = services.find((entry) => serviceKey(entry) === chosen) ?? services[0];
+  const service =
+    services.find(
+      ({ name, datacenter: place }) => name === chosen?.name && (chosen.datacenter ?? place) === place,
+    ) ?? services[0];
   const many = liveState.datacenters.length > 1;
   return (
-    <div className={styles.split}>
-      <div className={styles.side}>
-        <div className={styles.filters}>
+    <div className={page.split}>
+      <div className={page.side}>
+        <div className={page.filters}>
           <TextInput
             aria-label={say(msg`Search services, tags, nodes`)}
             placeholder={say(msg`Search services, tags, nodes`)}
@@ -65,18 +70,20 @@ export function ServiceBrowser({ liveState, datacenter }: ServiceBrowserProps) {
             onChange={(event) => setQuery(event.currentTarget.value)}
           />
         </div>
-        <ul className={styles.list} aria-label={say(msg`Services`)}>
+        <ul className={page.list} aria-label={say(msg`Services`)}>
           {services.map((entry) => (
             <li key={serviceKey(entry)}>
               <button
                 type="button"
                 className="list-button"
                 aria-current={entry === service ? 'true' : undefined}
-                onClick={() => setChosen(serviceKey(entry))}
+                onClick={() =>
+                  usePages.setState({ service: { name: entry.name, datacenter: entry.datacenter } })
+                }
                 data-testid={`service-${entry.name}`}
               >
                 <Dot tone={TONE[serviceHealth(entry)]} />
-                <span className={styles.rowName}>{entry.name}</span>
+                <span className={page.rowName}>{entry.name}</span>
                 <Flaps service={entry} />
                 {many && <span className="muted">{entry.datacenter}</span>}
                 <span className="muted">
@@ -110,7 +117,7 @@ export function ServiceBrowser({ liveState, datacenter }: ServiceBrowserProps) {
 function ServiceDetail({ service }: { readonly service: LiveService }) {
   const say = useSay();
   return (
-    <section className={styles.detail} aria-label={service.name}>
+    <section className={page.detail} aria-label={service.name}>
       <h2>
         {service.name} <span className="muted">{service.datacenter}</span>
       </h2>
@@ -143,7 +150,7 @@ function Instance({ datacenter, service, instance }: InstanceProps) {
   const say = useSay();
   const health = worst(instance.checks);
   return (
-    <article className={styles.instance}>
+    <article className={page.card}>
       <header>
         <Dot tone={TONE[health]} />
         <strong>{instance.node}</strong>
@@ -154,7 +161,7 @@ function Instance({ datacenter, service, instance }: InstanceProps) {
             {tag}
           </Badge>
         ))}
-        <span className={styles.state}>{say(HEALTH_LABELS[health])}</span>
+        <span className={page.state}>{say(HEALTH_LABELS[health])}</span>
         {!isServersOwn(service, instance) && (
           <Maintenance
             datacenter={datacenter}
@@ -185,7 +192,7 @@ function CheckRow({ name, check, children }: CheckRowProps) {
     <div className={styles.check}>
       <Dot tone={TONE[check.status]} size={7} />
       <span>{name}</span>
-      <span className={styles.state}>{say(HEALTH_LABELS[check.status])}</span>
+      <span className={page.state}>{say(HEALTH_LABELS[check.status])}</span>
       {check.output !== '' && <pre>{check.output}</pre>}
       {children}
     </div>
@@ -244,7 +251,7 @@ export function HealthTable({ liveState }: { readonly liveState: LiveState }) {
   if (nodes.length === 0)
     return <EmptyState icon={<HeartPulse size={26} />} title={say(msg`No checks known`)} />;
   return (
-    <section className={styles.scroll} aria-label={say(msg`Health`)} data-testid="health-table">
+    <section className={page.scroll} aria-label={say(msg`Health`)} data-testid="health-table">
       {nodes.map((node) => (
         <NodeChecks key={`${node.datacenter}/${node.name}`} node={node} />
       ))}
@@ -255,12 +262,12 @@ export function HealthTable({ liveState }: { readonly liveState: LiveState }) {
 function NodeChecks({ node }: { readonly node: NodeHealth }) {
   const say = useSay();
   return (
-    <article className={styles.instance} data-testid={`health-${node.name}`}>
+    <article className={page.card} data-testid={`health-${node.name}`}>
       <header>
         <Dot tone={TONE[node.health]} />
         <strong>{node.name}</strong>
         <span className="muted">{node.datacenter}</span>
-        <span className={styles.state}>{say(HEALTH_LABELS[node.health])}</span>
+        <span className={page.state}>{say(HEALTH_LABELS[node.health])}</span>
         <Maintenance datacenter={node.datacenter} node={node.name} reason={node.maintenance} />
       </header>
       {node.checks.map(({ service, check }) => (

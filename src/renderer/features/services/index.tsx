@@ -1,74 +1,97 @@
-import { SegmentedControl } from '@mantine/core';
-import { lazy, Suspense, useState } from 'react';
-import {
-  clusterPresence,
-  type Hop,
-  type LiveDatacenter,
-  type LiveState,
-} from '../../../shared/live/index.js';
-import { msg, numberText, plural } from '../../../shared/text/index.js';
-import { useLanguage, useSay } from '../../i18n/index.js';
+import { Button, SegmentedControl } from '@mantine/core';
+import { Plus } from 'lucide-react';
+import { clusterPresence, type Hop, type LiveState } from '../../../shared/live/index.js';
+import { msg } from '../../../shared/text/index.js';
+import { addService } from '../../commands/pages.js';
+import { useSay } from '../../i18n/index.js';
+import { agentOf, useDatacenter } from '../../stores/datacenter.js';
+import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
+import { usePageDialog, usePages } from '../../stores/pages.js';
+import { useUi } from '../../stores/ui.js';
+import { DatacenterBar, PathLine } from '../../ui/DatacenterBar.js';
+import { PageBar } from '../../ui/PageBar.js';
 import { ErrorNote, NotWatching, Stale } from '../../ui/parts.js';
+import { AddServiceDialog } from './AddServiceDialog.js';
 import { Containers } from './Containers.js';
-import { DatacenterBar, PathLine } from './DatacenterBar.js';
-import { agentOf, useDatacenter, useReading, withReading } from './datacenter.js';
-import { KvBrowser } from './KvBrowser.js';
 import { LookupPanel } from './Lookup.js';
+import { useReading, withReading } from './reading.js';
 import { HealthTable, ServiceBrowser } from './ServiceBrowser.js';
-import styles from './services.module.css';
 
-/** Loaded on demand: the first screen does not need the chart library. */
-const Metrics = lazy(async () => {
-  const { Metrics: component } = await import('./Metrics.js');
-  return { default: component };
-});
+const TABS = [
+  ['services', msg`Catalog`],
+  ['containers', msg`Containers`],
+  ['health', msg`Health`],
+  ['look-up', msg`Look up`],
+] as const;
 
-type Tab = 'services' | 'containers' | 'health' | 'kv' | 'raft' | 'metrics' | 'look-up';
-
-/** Shows Consul's data: services with their checks, keys, the Raft configuration, and name lookups. */
+/** Shows the services with their checks, the containers behind them, and name lookups. */
 export function ServicesView() {
-  const liveState = useLive((state) => state.liveState);
-  const absent = useLive((state) => clusterPresence(state) === 'absent');
-  return liveState === null || absent ? <NotWatching /> : <Known live={liveState} />;
+  const say = useSay();
+  const live = useLive((state) => (clusterPresence(state) === 'absent' ? null : state.liveState));
+  const topology = useDocument((state) => state.model.topology);
+  const tab = usePages((state) => state.servicesTab);
+  const adding = usePageDialog('add-service') !== null;
+  return (
+    <div className="view">
+      <Stale />
+      <PageBar
+        title={msg`Services`}
+        actions={
+          <>
+            {live !== null && tab !== 'containers' && (
+              <DatacenterBar liveState={live} all={tab !== 'look-up'} asks={tab === 'look-up'} />
+            )}
+            <Button
+              variant="default"
+              leftSection={<Plus size={14} />}
+              disabled={topology === undefined}
+              onClick={addService}
+              data-testid="add-service"
+            >
+              {say(msg`Add service…`)}
+            </Button>
+          </>
+        }
+      >
+        {live !== null && (
+          <SegmentedControl
+            aria-label={say(msg`View`)}
+            value={tab}
+            onChange={(value) => usePages.setState({ servicesTab: value as typeof tab })}
+            data={TABS.map(([value, label]) => ({ value, label: say(label) }))}
+          />
+        )}
+      </PageBar>
+      {live === null ? (
+        <NotWatching />
+      ) : tab === 'containers' ? (
+        <Containers liveState={live} />
+      ) : tab === 'look-up' ? (
+        <LookupPanel liveState={live} />
+      ) : (
+        <Catalog live={live} byNode={tab === 'health'} />
+      )}
+      {adding && topology !== undefined && (
+        <AddServiceDialog topology={topology} onClose={useUi.getState().closeDialog} />
+      )}
+    </div>
+  );
 }
 
-function Known({ live }: { readonly live: LiveState }) {
-  const say = useSay();
-  const [tab, setTab] = useState<Tab>('services');
+/** Shows the checks of the selected datacenter, by service or by node. */
+function Catalog({ live, byNode }: { readonly live: LiveState; readonly byNode: boolean }) {
   const { datacenter, agent } = useDatacenter();
   const asked = agentOf(live, agent);
   const several = live.datacenters.length > 1;
   // If the datacenter is not the agent's own, the agent's servers forward the request.
   const forwarded =
     several && datacenter !== '' && asked !== null && asked.datacenter !== datacenter ? asked.node : null;
-  const shows = tab === 'services' || tab === 'health';
-  const { reading, error } = useReading(datacenter, shows ? forwarded : null);
+  const { reading, error } = useReading(datacenter, forwarded);
   const liveState = withReading(live, datacenter, forwarded === null ? null : reading);
-  const place = datacenter === '' ? (live.datacenters[0]?.name ?? '') : datacenter;
   return (
-    <div className="view">
-      <Stale />
-      <div className={styles.bar}>
-        <SegmentedControl
-          aria-label={say(msg`View`)}
-          value={tab}
-          onChange={(value) => setTab(value as Tab)}
-          data={[
-            { value: 'services', label: say(msg`Services`) },
-            { value: 'containers', label: say(msg`Containers`) },
-            { value: 'health', label: say(msg`Health`) },
-            { value: 'kv', label: say(msg`Key/value`) },
-            { value: 'raft', label: say(msg`Raft`) },
-            { value: 'metrics', label: say(msg`Metrics`) },
-            { value: 'look-up', label: say(msg`Look up`) },
-          ]}
-        />
-        {tab !== 'raft' && tab !== 'metrics' && tab !== 'containers' && (
-          <DatacenterBar liveState={live} all={shows} asks={tab === 'look-up'} />
-        )}
-      </div>
-      {shows && several && (
+    <>
+      {several && (
         <Paths
           live={live}
           datacenter={datacenter}
@@ -76,21 +99,13 @@ function Known({ live }: { readonly live: LiveState }) {
           forwarded={forwarded !== null}
         />
       )}
-      {shows && error !== null && <ErrorNote error={error} />}
-      {tab === 'services' && <ServiceBrowser liveState={liveState} datacenter={datacenter} />}
-      {tab === 'containers' && <Containers liveState={live} />}
-      {tab === 'health' && <HealthTable liveState={liveState} />}
-      {tab === 'kv' && (
-        <KvBrowser key={place} datacenter={place} through={several ? (asked?.node ?? null) : null} />
+      {error !== null && <ErrorNote error={error} />}
+      {byNode ? (
+        <HealthTable liveState={liveState} />
+      ) : (
+        <ServiceBrowser liveState={liveState} datacenter={datacenter} />
       )}
-      {tab === 'raft' && <RaftTable liveState={live} />}
-      {tab === 'metrics' && (
-        <Suspense>
-          <Metrics liveState={live} />
-        </Suspense>
-      )}
-      {tab === 'look-up' && <LookupPanel liveState={live} />}
-    </div>
+    </>
   );
 }
 
@@ -111,87 +126,4 @@ function Paths({ live, datacenter, path, forwarded }: PathsProps) {
     return node === undefined || !wanted ? [] : [{ kind: 'agent', node, role: 'server', datacenter: name }];
   });
   return read.map((hop) => <PathLine key={hop.datacenter} path={[hop]} />);
-}
-
-/** Shows the leader's Raft configuration with the log position of each server. */
-function RaftTable({ liveState }: { readonly liveState: LiveState }) {
-  return (
-    <div className={styles.scroll}>
-      {liveState.datacenters.map((datacenter) => (
-        <Datacenter key={datacenter.name} datacenter={datacenter} />
-      ))}
-    </div>
-  );
-}
-
-const COLUMN_LABELS = {
-  node: msg`Server`,
-  address: msg`Address`,
-  role: msg`Role`,
-  protocol: msg`Protocol`,
-  contact: msg`Last contact`,
-  log: msg`Log index`,
-  applied: msg`Applied`,
-  id: msg`Node ID`,
-};
-
-function Datacenter({ datacenter }: { readonly datacenter: LiveDatacenter }) {
-  const say = useSay();
-  const { quorum, raft, nodes } = datacenter;
-  const language = useLanguage();
-  const number = (value: number | undefined): string => numberText(value, language);
-  return (
-    <section className={styles.raft} aria-label={datacenter.name}>
-      <h2>
-        {datacenter.name}{' '}
-        <span className="muted">
-          {quorum === null
-            ? say(msg`This version of Consul does not report voters.`)
-            : say(
-                plural(
-                  quorum.tolerates,
-                  msg`${quorum.alive} of ${quorum.voters} voters alive · ${quorum.needed} needed · tolerates 1 more failure`,
-                  msg`${quorum.alive} of ${quorum.voters} voters alive · ${quorum.needed} needed · tolerates ${quorum.tolerates} more failures`,
-                ),
-              )}
-        </span>
-      </h2>
-      {raft === null ? (
-        <p className="muted">
-          {say(msg`This version of Consul does not report its Raft configuration (requires 0.7 or later).`)}
-        </p>
-      ) : (
-        <table className={styles.table} data-testid={`raft-${datacenter.name}`}>
-          <thead>
-            <tr>
-              {(['node', 'address', 'role', 'protocol', 'contact', 'log', 'applied', 'id'] as const).map(
-                (column) => (
-                  <th key={column} scope="col">
-                    {say(COLUMN_LABELS[column])}
-                  </th>
-                ),
-              )}
-            </tr>
-          </thead>
-          <tbody>
-            {raft.map((server) => {
-              const progress = nodes.find((node) => node.name === server.node)?.raft;
-              return (
-                <tr key={server.id}>
-                  <th scope="row">{server.node}</th>
-                  <td className="mono">{server.address}</td>
-                  <td>{say(server.leader ? msg`leader` : server.voter ? msg`voter` : msg`non-voter`)}</td>
-                  <td>{server.protocol === '' ? '–' : server.protocol}</td>
-                  <td>{progress?.lastContactMs === undefined ? '–' : `${progress.lastContactMs} ms`}</td>
-                  <td>{number(progress?.lastIndex)}</td>
-                  <td>{number(progress?.appliedIndex)}</td>
-                  <td className="mono">{server.id}</td>
-                </tr>
-              );
-            })}
-          </tbody>
-        </table>
-      )}
-    </section>
-  );
 }

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { crumbs, lastPart, pretty } from '../../../../src/renderer/features/kv/kv-paths.js';
 import {
   filterServices,
   nodesByHealth,
   serviceHealth,
   worst,
 } from '../../../../src/renderer/features/services/health.js';
-import { crumbs, lastPart, pretty } from '../../../../src/renderer/features/services/kv-paths.js';
 import type { CheckStatus, LiveService, LiveState } from '../../../../src/shared/live/index.js';
 
 const check = (status: CheckStatus) => ({ id: status, name: status, status, output: '' });

@@ -11,8 +11,9 @@ import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
+import layout from '../../ui/page.module.css';
 import { ErrorNote } from '../../ui/parts.js';
-import styles from './services.module.css';
+import styles from './kv.module.css';
 
 export type KeyChangeRequest = Request<'kv:plan'>['request'];
 
@@ -145,10 +146,10 @@ function Difference({ change }: { readonly change: KeyChange }) {
     Math.floor((content?.base64.replace(/=+$/, '').length ?? 0) * 0.75),
   );
   return (
-    <section className={styles.instance}>
+    <section className={layout.card}>
       <header>
         <strong className="mono">{cleaned(key)}</strong>
-        <span className={styles.state}>
+        <span className={layout.state}>
           {say(before === null ? msg`new` : after === null ? msg`deleted` : msg`changed`)} ·{' '}
           {say(msg`${from} → ${to} bytes`)}
           {after !== null &&

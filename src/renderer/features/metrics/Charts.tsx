@@ -1,19 +1,16 @@
 /** Charts of the last hour, each with an explanation and its warning signs. */
 
-import { Button, Select, useComputedColorScheme } from '@mantine/core';
+import { Select, useComputedColorScheme } from '@mantine/core';
 import { useElementSize } from '@mantine/hooks';
 import { useEffect, useMemo, useState } from 'react';
 import UPlot from 'uplot';
 import { notifyError } from '../../commands/notify.js';
 import { call } from '../../lib/ipc.js';
-import { useDocument } from '../../stores/document.js';
-import { useUi } from '../../stores/ui.js';
 import 'uplot/dist/uPlot.min.css';
 import {
   type Chart,
   columnsOf,
   type LiveDatacenter,
-  type LiveState,
   OF_CLIENTS,
   OF_DATACENTERS,
   OF_NODES,
@@ -22,10 +19,11 @@ import {
 import { msg, numberText, shortTimeText } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
-import styles from './services.module.css';
+import styles from './metrics.module.css';
 
 const HEIGHT = 150;
 const MIN_S = 120;
+const DIGIT_PX = 7;
 /** Options in addition to the nodes; node names contain no spaces, so these cannot collide. */
 const [SERVERS, CLIENTS] = [' servers', ' clients'];
 const NODE_COLOURS = ['accent', 'development', 'flag', 'own', 'link', 'text', 'bad'];
@@ -49,32 +47,9 @@ interface Line {
   readonly colour: string;
 }
 
-export function Metrics({ liveState }: { readonly liveState: LiveState }) {
-  const say = useSay();
-  const scraped = useDocument((state) => state.model.topology?.prometheus === true);
-  const { showExport, goToField } = useUi.getState();
-  return (
-    <div className={styles.scroll}>
-      {liveState.datacenters.map((datacenter) => (
-        <Datacenter key={datacenter.name} datacenter={datacenter} />
-      ))}
-      <p className="muted">
-        {say(
-          msg`Sampled every ten seconds while this window is connected and visible, and kept for an hour. A gap means that no data was read or reported.`,
-        )}
-      </p>
-      <div>
-        <Button
-          variant="default"
-          size="xs"
-          onClick={() => (scraped ? showExport('prometheus') : goToField(['prometheus']))}
-        >
-          {say(scraped ? msg`Export for Prometheus and Grafana…` : msg`Keep them longer with Prometheus…`)}
-        </Button>
-      </div>
-    </div>
-  );
-}
+/** Fits the axis to its longest label. uPlot first asks without labels. */
+const axisWidth = (_: UPlot, labels: readonly string[] | null): number =>
+  16 + DIGIT_PX * Math.max(3, ...(labels ?? []).map(({ length }) => length));
 
 const STATE_LABELS = {
   elections: msg`new leaders`,
@@ -85,7 +60,8 @@ const STATE_LABELS = {
   critical: msg`critical`,
 };
 
-function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: LiveDatacenter }) {
+/** Shows the charts of a datacenter, for its servers or for chosen nodes. */
+export function Charts({ datacenter: { name, nodes } }: { readonly datacenter: LiveDatacenter }) {
   const say = useSay();
   const all = useLive((state) => state.samples);
   const [choice, setChoice] = useState(SERVERS);
@@ -124,9 +100,9 @@ function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: Live
     ];
   }, [shown, ofClients, say]);
   return (
-    <section className={styles.raft} aria-label={name}>
-      <div className={styles.chartsHead}>
-        <h2>{name}</h2>
+    <>
+      <div className={styles.head}>
+        <h3>{say(msg`Last hour`)}</h3>
         <Select
           size="xs"
           searchable
@@ -153,7 +129,7 @@ function Datacenter({ datacenter: { name, nodes } }: { readonly datacenter: Live
           <Figure key={one.chart} {...one} samples={samples} />
         ))}
       </div>
-    </section>
+    </>
   );
 }
 
@@ -244,7 +220,7 @@ function Figure({
             incrs: [60, 120, 300, 600, 1200, 1800],
             values: (_, ticks) => ticks.map(time),
           },
-          { ...axis, size: chart === 'appliedIndex' ? 72 : 44, values: (_, ticks) => ticks.map(number) },
+          { ...axis, size: axisWidth, values: (_, ticks) => ticks.map(number) },
         ],
         series: [
           {},

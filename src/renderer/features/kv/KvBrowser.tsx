@@ -1,7 +1,7 @@
 import { Anchor, Breadcrumbs, Button, Group, Loader, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { Copy, Folder, KeyRound } from 'lucide-react';
-import { useEffect, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import { cleaned } from '../../../shared/clean.js';
 import type { KvValue } from '../../../shared/ipc/index.js';
 import { msg } from '../../../shared/text/index.js';
@@ -9,11 +9,14 @@ import { copyText, notify, notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
 import { POLL_MS, useRead } from '../../lib/queries.js';
+import { usePages } from '../../stores/pages.js';
+import { PathLine } from '../../ui/DatacenterBar.js';
+import { PageBar } from '../../ui/PageBar.js';
+import page from '../../ui/page.module.css';
 import { AllowChanges, EmptyState, ErrorNote } from '../../ui/parts.js';
-import { PathLine } from './DatacenterBar.js';
 import { type KeyDialog, KeyDialogs } from './KeyDialogs.js';
+import styles from './kv.module.css';
 import { crumbs, lastPart, pretty } from './kv-paths.js';
-import styles from './services.module.css';
 
 const SMALL = { size: 'compact-sm', variant: 'default' } as const;
 
@@ -21,13 +24,14 @@ interface KvBrowserProps {
   readonly datacenter: string;
   /** Node whose agent is queried; null: a server of the datacenter. */
   readonly through: string | null;
+  /** Selects the datacenter. */
+  readonly chooser: ReactNode;
 }
 
 /** Browses Consul's key/value store as folders. Read-only until the user allows changes. */
-export function KvBrowser({ datacenter, through }: KvBrowserProps) {
+export function KvBrowser({ datacenter, through, chooser }: KvBrowserProps) {
   const say = useSay();
-  const [prefix, setPrefix] = useState('');
-  const [key, setKey] = useState<string | null>(null);
+  const { prefix, key } = usePages((state) => state.kv);
   const [typed, setTyped] = useState('');
   const [search] = useDebouncedValue(typed, 250);
   const [dialog, setDialog] = useState<KeyDialog | null>(null);
@@ -56,15 +60,17 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
     const path = await call('kv:export', { datacenter, prefix });
     if (path !== null) notify(say(msg`Exported to ${path}`));
   };
-  const go = (next: string): void => {
-    setPrefix(next);
-    setKey(null);
-  };
+  const go = (next: string): void => usePages.setState({ kv: { prefix: next, key: null } });
+  const select = (next: string): void => usePages.setState({ kv: { prefix, key: next } });
   return (
     <>
-      {listing !== null && <PathLine path={listing.path} />}
-      <Group gap={8} className={styles.bar}>
-        <AllowChanges until={until} onAllow={allow} testId="kv-changes" />
+      <PageBar
+        title={msg`Key/value`}
+        actions={<AllowChanges until={until} onAllow={allow} testId="kv-changes" />}
+      >
+        {chooser}
+      </PageBar>
+      <div className={styles.tools}>
         <Button {...SMALL} disabled={locked} onClick={() => setDialog({ kind: 'edit', value: null })}>
           {say(msg`New key…`)}
         </Button>
@@ -80,7 +86,8 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
         <Button {...SMALL} onClick={() => setDialog({ kind: 'sessions' })}>
           {say(msg`Sessions and locks`)}
         </Button>
-      </Group>
+      </div>
+      {listing !== null && <PathLine path={listing.path} />}
       {dialog !== null && (
         <KeyDialogs
           dialog={dialog}
@@ -90,9 +97,9 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
           lock={locked ? <AllowChanges until={until} onAllow={allow} testId="kv-changes-again" /> : null}
         />
       )}
-      <div className={styles.split}>
-        <div className={styles.side}>
-          <div className={styles.filters}>
+      <div className={page.split}>
+        <div className={page.side}>
+          <div className={page.filters}>
             <TextInput
               type="search"
               size="xs"
@@ -113,7 +120,7 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
             </Breadcrumbs>
           </div>
           {error !== null && <ErrorNote error={error} />}
-          <ul className={styles.list} aria-label={say(msg`Keys`)} aria-busy={loading}>
+          <ul className={page.list} aria-label={say(msg`Keys`)} aria-busy={loading}>
             {listing?.keys.map((entry) => {
               const folder = entry.endsWith('/');
               const Icon = folder ? Folder : KeyRound;
@@ -123,10 +130,10 @@ export function KvBrowser({ datacenter, through }: KvBrowserProps) {
                     type="button"
                     className="list-button"
                     aria-current={entry === key ? 'true' : undefined}
-                    onClick={() => (folder ? go(entry) : setKey(entry))}
+                    onClick={() => (folder ? go(entry) : select(entry))}
                   >
                     <Icon size={14} aria-hidden className="muted" />
-                    <span className={`${styles.rowName} mono`}>
+                    <span className={`${page.rowName} mono`}>
                       {cleaned(search === '' ? lastPart(entry) : entry.slice(prefix.length))}
                     </span>
                   </button>
@@ -172,7 +179,7 @@ function KvValueView({ name, value, locked, open }: ValueProps) {
   const say = useSay();
   const shown = value === null ? null : (value.text ?? value.base64);
   return (
-    <section className={styles.detail} aria-label={name}>
+    <section className={page.detail} aria-label={name}>
       <h2 className="mono">{name}</h2>
       {value === null || shown === null ? (
         <p className="muted">{say(msg`Reading…`)}</p>

@@ -1,11 +1,11 @@
 import { Select } from '@mantine/core';
 import { ArrowRight, Route } from 'lucide-react';
 import { Fragment } from 'react';
-import { type Hop, hopText, isForwarded, type LiveState } from '../../../shared/live/index.js';
-import { msg } from '../../../shared/text/index.js';
-import { useSay } from '../../i18n/index.js';
-import { agentOf, agentsIn, useDatacenter } from './datacenter.js';
-import styles from './services.module.css';
+import { type Hop, hopText, isForwarded, type LiveState } from '../../shared/live/index.js';
+import { msg } from '../../shared/text/index.js';
+import { useSay } from '../i18n/index.js';
+import { agentOf, agentsIn, useDatacenter } from '../stores/datacenter.js';
+import styles from './page.module.css';
 
 interface DatacenterBarProps {
   readonly liveState: LiveState;

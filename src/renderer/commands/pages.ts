@@ -1,0 +1,52 @@
+/** Commands that open a page at a task or an item. None changes a cluster: each ends at a dialog or a selection. */
+import { useDatacenter } from '../stores/datacenter.js';
+import { usePages } from '../stores/pages.js';
+import { type Dialog, useUi, type View } from '../stores/ui.js';
+
+function open(view: View, dialog?: Dialog): void {
+  const ui = useUi.getState();
+  ui.show(view);
+  if (dialog !== undefined) ui.openDialog(dialog);
+}
+
+export const backUp = (): void => open('backups', { kind: 'backups', which: 'save' });
+
+/** Offers the latest snapshot first. */
+export const restoreBackup = (): void => open('backups', { kind: 'backups', which: 'restore' });
+
+export const scheduleBackups = (): void => open('backups', { kind: 'backups', which: 'schedule' });
+
+export const addService = (): void => open('services', { kind: 'add-service' });
+
+/** Adds an application, which gets a token and an env file. */
+export function connectApplication(): void {
+  usePages.setState({ accessTab: 'applications' });
+  open('access', { kind: 'access', which: 'add' });
+}
+
+export const createManagementToken = (): void => open('access', { kind: 'access', which: 'token' });
+
+/** Shows a key, or a folder if the name ends with `/`. @param datacenter default: the first */
+export function openKey(key: string, datacenter = ''): void {
+  const prefix = key.slice(0, key.lastIndexOf('/') + 1);
+  useDatacenter.setState({ datacenter });
+  usePages.setState({ kv: { prefix, key: key === prefix ? null : key } });
+  open('kv');
+}
+
+export function openService(name: string, datacenter?: string): void {
+  useDatacenter.setState({ datacenter: '' });
+  usePages.setState({ servicesTab: 'services', service: { name, datacenter } });
+  open('services');
+}
+
+export function lookUpName(): void {
+  usePages.setState({ servicesTab: 'look-up' });
+  open('services');
+}
+
+/** Shows the log of a node; without one, the merged logs of all nodes. */
+export function showLog(node?: string): void {
+  usePages.setState({ logNodes: node === undefined ? [] : [node] });
+  open('logs');
+}

@@ -1,0 +1,137 @@
+import { Button, Checkbox, Modal, NumberInput, Radio, Select, Stack } from '@mantine/core';
+import { useState } from 'react';
+import { msg, plural } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/index.js';
+import { notify } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
+import { useFocusBack } from '../../lib/focus.js';
+import { call } from '../../lib/ipc.js';
+import { useTask } from '../../lib/tasks.js';
+import { useDocument } from '../../stores/document.js';
+import { Outcome } from './SnapshotDialogs.js';
+
+interface SaveDialogProps {
+  readonly topology: Topology;
+  /** Datacenters that have no leader now. */
+  readonly leaderless: readonly string[];
+  /** Name of a snapshot on a host to download; absent: take a new one. */
+  readonly download?: string;
+  onClose(): void;
+}
+
+/** Saves a snapshot on this computer: a new one, or a copy of one on a host. */
+export function SaveDialog({ topology, leaderless, download, onClose }: SaveDialogProps) {
+  useFocusBack();
+  const say = useSay();
+  const work = useTask('snapshot');
+  const names = topology.datacenters.map(({ name }) => name);
+  const [datacenter, setDatacenter] = useState(leaderless[0] ?? names[0] ?? '');
+  const [toFile, setToFile] = useState(false);
+  const [encrypt, setEncrypt] = useState(false);
+  const [staleChoice, setStale] = useState<boolean>();
+  const [keep, setKeep] = useState<number | string>('');
+  const stale = staleChoice ?? leaderless.includes(datacenter);
+  const save = async (task: string): Promise<void> => {
+    const request = { task, text: useDocument.getState().text, toFile, encrypt };
+    const pruning = toFile || keep === '' ? {} : { keep: Number(keep) };
+    const saved =
+      download === undefined
+        ? await call('snapshots:save', { ...request, datacenter, stale, ...pruning })
+        : await call('snapshots:download', { ...request, name: download }).then(
+            (copy) => copy && { ...copy, deleted: [] },
+          );
+    if (saved === null) return;
+    notify(say(msg`The snapshot was saved to ${saved.path}`));
+    const count = saved.deleted.length;
+    if (count > 0)
+      notify(
+        say(plural(count, msg`1 older snapshot was deleted.`, msg`${count} older snapshots were deleted.`)),
+      );
+    onClose();
+  };
+  const close = work.running ? work.cancel : onClose;
+  return (
+    <Modal
+      opened
+      size={520}
+      onClose={close}
+      closeOnClickOutside={false}
+      title={
+        <strong>
+          {say(download === undefined ? msg`Back up ${topology.name}` : msg`Download ${download}`)}
+        </strong>
+      }
+    >
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          void work.run(save);
+        }}
+      >
+        <Stack gap="md">
+          <span>
+            {say(msg`A snapshot contains all keys, services and tokens of a datacenter. Keep it private.`)}
+          </span>
+          {download === undefined && names.length > 1 && (
+            <Select
+              label={say(msg`Datacenter`)}
+              data={names}
+              allowDeselect={false}
+              value={datacenter}
+              onChange={(name) => setDatacenter(name ?? datacenter)}
+            />
+          )}
+          <Radio.Group
+            label={say(msg`Save to`)}
+            value={toFile ? 'file' : 'list'}
+            onChange={(value) => setToFile(value === 'file')}
+          >
+            <Stack gap={8} mt={6}>
+              <Radio value="list" label={say(msg`The list of snapshots on this computer`)} />
+              <Radio value="file" label={say(msg`A file that you choose`)} />
+            </Stack>
+          </Radio.Group>
+          <Checkbox
+            label={say(msg`Encrypt with the recovery kit`)}
+            description={say(msg`Another computer needs the kit’s passphrase to restore it.`)}
+            checked={encrypt}
+            onChange={(event) => setEncrypt(event.currentTarget.checked)}
+          />
+          {download === undefined && (
+            <>
+              <Checkbox
+                label={say(msg`Allow a stale snapshot`)}
+                description={say(
+                  msg`Works without a leader: reads the most up-to-date server, and can miss the latest writes.`,
+                )}
+                checked={stale}
+                onChange={(event) => setStale(event.currentTarget.checked)}
+              />
+              <NumberInput
+                label={say(msg`Snapshots to keep`)}
+                description={say(msg`Deletes this datacenter’s older snapshots from this computer.`)}
+                placeholder={say(msg`All`)}
+                min={1}
+                allowDecimal={false}
+                allowNegative={false}
+                hideControls
+                disabled={toFile}
+                value={keep}
+                onChange={(value) => setKeep(Number(value) >= 1 ? value : '')}
+              />
+            </>
+          )}
+          <Outcome task={work} title={say(msg`Saving the snapshot`)} />
+        </Stack>
+        <div className="dialog-buttons">
+          <Button variant="default" onClick={close}>
+            {say(msg`Cancel`)}
+          </Button>
+          <Button type="submit" data-autofocus loading={work.running} data-testid="save-snapshot">
+            {say(download === undefined ? msg`Back up` : msg`Download`)}
+          </Button>
+        </div>
+      </form>
+    </Modal>
+  );
+}

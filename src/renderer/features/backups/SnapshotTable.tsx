@@ -1,0 +1,111 @@
+import { ActionIcon, Badge, Button, Group, Menu } from '@mantine/core';
+import { Ellipsis } from 'lucide-react';
+import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
+import { dateTimeText, type Message, msg, numberText, sizeText } from '../../../shared/text/index.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import page from '../../ui/page.module.css';
+
+export type SnapshotAction = 'restore' | 'inspect' | 'drill' | 'download' | 'upload';
+
+interface SnapshotTableProps {
+  readonly snapshots: readonly StoredSnapshot[];
+  readonly showDatacenter: boolean;
+  readonly canRestore: boolean;
+  onAction(action: SnapshotAction, name: string): void;
+}
+
+const marksOf = ({ name, stale, drill }: StoredSnapshot): Message[] => [
+  ...(name.endsWith('.enc') ? [msg`encrypted{#snapshot}`] : []),
+  ...(stale ? [msg`stale{#snapshot}`] : []),
+  ...(drill === undefined ? [] : [drill.good ? msg`drill passed` : msg`drill incomplete`]),
+];
+
+/** Lists snapshots with their actions. */
+export function SnapshotTable({ snapshots, showDatacenter, canRestore, onAction }: SnapshotTableProps) {
+  const say = useSay();
+  const language = useLanguage();
+  const columns = [
+    msg`Taken`,
+    msg`Location`,
+    ...(showDatacenter ? [msg`Datacenter`] : []),
+    msg`Index`,
+    msg`Size`,
+  ];
+  return (
+    <div className={page.frame}>
+      <table className={page.table} aria-label={say(msg`Snapshots`)} data-testid="snapshots">
+        <thead>
+          <tr>
+            {columns.map((column) => (
+              <th key={column.template} scope="col">
+                {say(column)}
+              </th>
+            ))}
+            <th scope="col">Consul</th>
+            <td />
+          </tr>
+        </thead>
+        <tbody>
+          {snapshots.map((snapshot) => {
+            const { name, path, host, takenAt, datacenter, index, size, consul } = snapshot;
+            const act = (action: SnapshotAction) => (): void => onAction(action, name);
+            return (
+              <tr key={name} data-testid="snapshot">
+                <th scope="row" title={path}>
+                  <Group gap={8} fw={550}>
+                    <time dateTime={takenAt}>{dateTimeText(takenAt, language)}</time>
+                    {marksOf(snapshot).map((mark) => (
+                      <Badge key={mark.template} size="sm" variant="default" tt="none" fw={500}>
+                        {say(mark)}
+                      </Badge>
+                    ))}
+                  </Group>
+                </th>
+                <td>{host ?? say(msg`this computer`)}</td>
+                {showDatacenter && <td>{datacenter}</td>}
+                <td>{numberText(index, language)}</td>
+                <td>{sizeText(size)}</td>
+                <td>{consul || '–'}</td>
+                <td>
+                  <Group gap={6} justify="end" wrap="nowrap">
+                    <Button
+                      size="compact-sm"
+                      variant="default"
+                      disabled={!canRestore}
+                      onClick={act('restore')}
+                      data-testid="restore"
+                    >
+                      {say(msg`Restore…`)}
+                    </Button>
+                    <Menu position="bottom-end">
+                      <Menu.Target>
+                        <ActionIcon
+                          variant="default"
+                          size={26}
+                          aria-label={say(msg`More actions for ${name}`)}
+                          data-testid="snapshot-menu"
+                        >
+                          <Ellipsis size={15} />
+                        </ActionIcon>
+                      </Menu.Target>
+                      <Menu.Dropdown>
+                        <Menu.Item onClick={act('inspect')} data-testid="inspect-snapshot">
+                          {say(msg`Verify or delete…`)}
+                        </Menu.Item>
+                        <Menu.Item onClick={act('drill')}>{say(msg`Drill…`)}</Menu.Item>
+                        {host !== undefined && (
+                          <Menu.Item onClick={act('download')}>{say(msg`Download…`)}</Menu.Item>
+                        )}
+                        <Menu.Item onClick={act('upload')}>{say(msg`Upload to S3…`)}</Menu.Item>
+                      </Menu.Dropdown>
+                    </Menu>
+                  </Group>
+                </td>
+              </tr>
+            );
+          })}
+        </tbody>
+      </table>
+    </div>
+  );
+}

@@ -1,0 +1,26 @@
+import { clusterPresence } from '../../../shared/live/index.js';
+import { agentOf, useDatacenter } from '../../stores/datacenter.js';
+import { useLive } from '../../stores/live.js';
+import { DatacenterBar } from '../../ui/DatacenterBar.js';
+import { NotWatching, Stale } from '../../ui/parts.js';
+import { KvBrowser } from './KvBrowser.js';
+
+/** Shows the KV store of one datacenter. */
+export function KvView() {
+  const liveState = useLive((state) => state.liveState);
+  const absent = useLive((state) => clusterPresence(state) === 'absent');
+  const { datacenter, agent } = useDatacenter();
+  if (liveState === null || absent) return <NotWatching />;
+  const { datacenters } = liveState;
+  const place = datacenter === '' ? (datacenters[0]?.name ?? '') : datacenter;
+  return (
+    <div className="view">
+      <Stale />
+      <KvBrowser
+        datacenter={place}
+        through={datacenters.length > 1 ? (agentOf(liveState, agent)?.node ?? null) : null}
+        chooser={<DatacenterBar liveState={liveState} all={false} asks={false} />}
+      />
+    </div>
+  );
+}

@@ -1,0 +1,37 @@
+/** The snapshots of the open cluster. */
+import { useDocument } from '../stores/document.js';
+import { useLive } from '../stores/live.js';
+import { call } from './ipc.js';
+import { useRead } from './queries.js';
+
+/** Lists the snapshots on this computer and, while connected, on the hosts; newest first. */
+export function useSnapshots() {
+  const cluster = useDocument((state) => state.model.topology?.id);
+  const connected = useLive(({ watching, liveState }) => watching && liveState !== null);
+  const enabled = cluster !== undefined;
+  const local = useRead(['snapshots', cluster], () => call('snapshots:list', { cluster: cluster ?? '' }), {
+    enabled,
+  });
+  // Listing the hosts takes a while if one is down, so the snapshots on this computer do not wait for it.
+  const all = useRead(
+    ['snapshots-with-hosts', cluster],
+    () => call('snapshots:list', { cluster: cluster ?? '', text: useDocument.getState().text }),
+    { enabled: enabled && connected },
+  );
+  const onHosts = all.data?.snapshots.filter(({ host }) => host !== undefined) ?? [];
+  return {
+    snapshots: [...(local.data?.snapshots ?? []), ...onHosts].sort((a, b) =>
+      b.takenAt.localeCompare(a.takenAt),
+    ),
+    /** Hosts that did not respond. */
+    unread: all.data?.unread ?? [],
+    /** Whether every list that can be read now has arrived. */
+    complete: local.data !== undefined && (!connected || all.data !== undefined),
+    connected,
+    error: local.error ?? all.error,
+    again: async (): Promise<void> => {
+      if (connected) void all.again();
+      await local.again();
+    },
+  };
+}
