@@ -24,7 +24,7 @@ function valuesOf(key) {
 }
 
 /** Returns the table rows of a mapping, with nested keys in dotted form. Adds its lists of mappings to `lists`. */
-function rowsOf({ properties, required = [] }, lists, prefix = '') {
+function rowsOf({ properties, required = [] }, lists, described, prefix = '') {
   const rows = [];
   for (const [description, keys] of groupByDescription(properties)) {
     const names = keys.map((name) => code(prefix + name)).join(', ');
@@ -36,11 +36,15 @@ function rowsOf({ properties, required = [] }, lists, prefix = '') {
     const [name] = keys;
     const key = properties[name];
     const fallback = key.default === undefined ? '' : code(key.default);
+    // The shared, group and host SSH settings have the same keys.
+    const isRepeated = described.has(`${names} ${description}`);
+    described.add(`${names} ${description}`);
+    if (isRepeated && prefix !== '') continue;
     rows.push([names, valuesOf(key), required.includes(name) ? 'required' : fallback, description]);
-    if (key.items?.properties !== undefined) lists.set(name, key.items);
+    if (key.items?.properties !== undefined && !isRepeated) lists.set(name, key.items);
     // A service's `check` has the keys of an entry of `checks`.
     if (key.properties !== undefined && name !== 'check')
-      rows.push(...rowsOf(key, lists, `${prefix}${name}.`));
+      rows.push(...rowsOf(key, lists, described, `${prefix}${name}.`));
   }
   return rows;
 }
@@ -56,6 +60,7 @@ function groupByDescription(properties) {
 
 function withTables(page, schema) {
   const pending = new Map([['document', schema]]);
+  const described = new Set();
   const filled = page.replace(TABLE, (_, start, name, end) => {
     const mapping = pending.get(name);
     if (mapping === undefined) throw new Error(`${PAGE}: no earlier table has a list named ${name}`);
@@ -63,7 +68,7 @@ function withTables(page, schema) {
     const rows = [
       ['Key', 'Values', 'Default', 'Description'],
       Array(4).fill('---'),
-      ...rowsOf(mapping, pending),
+      ...rowsOf(mapping, pending, described),
     ];
     return `${start}${rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}${end}`;
   });

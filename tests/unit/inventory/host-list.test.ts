@@ -179,6 +179,13 @@ all:
     ]);
   });
 
+  it('makes no server of a bastion, or of a host outside the group consul', () => {
+    expect(hosts('[bastion]\n192.0.2.1\n[web]\n10.0.0.1\n[consul]\n10.0.0.2')).toEqual([
+      'docker01 10.0.0.1 client',
+      'docker02 10.0.0.2',
+    ]);
+  });
+
   it('reports templates, other connections, jump hosts and plugins', () => {
     expect(
       problems(

@@ -26,6 +26,9 @@ const ADVERTISE = [
   'private_ip_address',
   'ip',
 ];
+/** If there is such a group, the servers are among its hosts. */
+const CONSUL_GROUP = /^consul([_-]?(cluster|instances|nodes|hosts))?$/i;
+const JUMP_GROUP = /^(bastion|jump([_-]?(host|box))?)s?$/i;
 const MAX_NESTING = 16;
 
 export class Inventory {
@@ -60,15 +63,26 @@ export class Inventory {
   /** Returns the hosts in the order of their first mention. */
   items(): Item[] {
     const roles = groupRoles([...this.#groups.keys()]);
+    const hasConsulGroup = [...this.#groups.keys()].some((group) => CONSUL_GROUP.test(group));
     const lineages = new Map<string, string[]>();
     const hosts = [...this.#hosts].flatMap(([name, host]) => {
       const key = [...host.groups].join('\n');
       const groups = lineages.get(key) ?? this.#lineage(host.groups);
       lineages.set(key, groups);
       const inherited = groups.flatMap((group) => [...this.group(group).variables]);
-      const variables = new Map([['inventory_hostname', name], ...inherited, ...host.variables]);
+      const variables = new Map(
+        [['inventory_hostname', name] as const, ...inherited, ...host.variables].map(([key, text]) => [
+          key.toLowerCase(),
+          text,
+        ]),
+      );
       const implied = groups.map((group) => roles.get(group));
-      const role = (['server', 'client'] as const).find((one) => implied.includes(one));
+      const isOutside = hasConsulGroup && !groups.some((group) => CONSUL_GROUP.test(group));
+      const role =
+        (['server', 'client'] as const).find((one) => implied.includes(one)) ??
+        (isOutside ? 'client' : undefined);
+      if ([...host.groups].every((group) => JUMP_GROUP.test(group)))
+        return [warning(host.line, msg`skipped ${show(name)}: it is a jump host`)];
       return itemsOf(host.line, name, variables, role);
     });
     return [...this.#problems, ...hosts];
@@ -98,7 +112,10 @@ function itemsOf(line: number, name: string, variables: Variables, groupRole: Ro
       .map((key) => variables.get(key))
       .find((text) => text !== undefined && text !== '')
       ?.slice(0, 1024)
-      .replace(/\{\{ *(\w+) *\}\}/g, (whole, key: string) => variables.get(key)?.slice(0, 1024) ?? whole);
+      .replace(
+        /\{\{ *(\w+) *\}\}/g,
+        (whole, key: string) => variables.get(key.toLowerCase())?.slice(0, 1024) ?? whole,
+      );
   const connection = value('ansible_connection');
   if (connection !== undefined && !SSH_CONNECTION.test(connection))
     return [warning(line, msg`skipped ${show(name)}: its connection is "${show(connection)}", not SSH`)];

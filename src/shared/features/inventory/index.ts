@@ -51,7 +51,7 @@ function readItems(given: string): Item[] {
     .normalize('NFKC')
     .replace(/[\u200b\ufeff]/g, '')
     .replace(/\r\n?/g, '\n')
-    .replace(/^```.*$/gm, '')
+    .replace(/^[ \t]*(```|\/\/).*$/gm, '')
     .replace(/[“”]/g, '"');
   if (isStructured(text)) return readStructured(text);
   const long = text.split('\n').findIndex((line) => line.length > MAX_LINE);

@@ -73,7 +73,7 @@ export function readLines(text: string): Item[] {
   for (const [index, raw] of text.split('\n').entries()) {
     const line = index + 1;
     const content = raw
-      .replace(/(^|\s)#.*$|^\s*(;|\/\/|```).*$/, '')
+      .replace(/(^|\s)#.*$|^\s*;.*$/, '')
       .trim()
       .replace(/^\$ +/, '');
     if (/^[\s,;|-]*$/.test(content)) continue;

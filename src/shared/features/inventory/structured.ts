@@ -74,7 +74,11 @@ function parse(text: string): { value: unknown } | Item {
     });
     const [first] = document.errors;
     if (first === undefined) return { value: document.toJS() };
-    return error(lineCounter.linePos(first.pos[0]).line, msg`this is not valid JSON or YAML`);
+    const message =
+      first.code === 'TAB_AS_INDENT'
+        ? msg`a tab is used for indentation; use spaces`
+        : msg`this is not valid JSON or YAML`;
+    return error(lineCounter.linePos(first.pos[0]).line, message);
   }
 }
 

@@ -21,13 +21,17 @@ const wordsOf = (name: string): string[] =>
 const OTHER =
   /^(lb|alb|nlb|elb|slb|balancer|loadbalancer|vip|nat|gateway|gw|bastion|jump|jumphost|nameservers?|netmask|mask|cidr|url|ui|endpoint|my)$/;
 const PRIVATE = /^(private|internal|priv|lan)$/;
-/** Words that say which address an output has, not which machines. */
-const KIND =
-  /^(public|external|pub|floating|elastic|eips?|private|internal|priv|lan|ips?|ipv[46]s?|v[46]|addrs?|address(es)?|list|instances?|nodes?|hosts?|vms?|)$/;
+const PUBLIC = /^(public|external|pub|floating|elastic)$/;
+/** Words that say nothing about which machines an output lists. */
+const FILLER = /^(eips?|ips?|ipv[46]s?|v[46]|addrs?|address(es)?|all|list|instances?|nodes?|hosts?|vms?|)$/;
+
+/** In `public_instance_private_ip`, the last of these words describes the address. */
+const sideAt = (words: readonly string[]): number =>
+  words.findLastIndex((word) => PRIVATE.test(word) || PUBLIC.test(word));
 
 const machinesOf = (name: string): string =>
   wordsOf(name)
-    .filter((word) => !KIND.test(word))
+    .filter((word, i, words) => i !== sideAt(words) && !FILLER.test(word))
     .join('_')
     .replace(/s$/, '');
 
@@ -76,7 +80,7 @@ function hostsIn(value: unknown, key: string, lineOf: LineOf, name?: string, dep
 function joinOutputs(outputs: readonly (readonly Found[])[], lineOf: LineOf): Item[] {
   const rank = ([first]: readonly Found[]): number => {
     const words = wordsOf(first?.key ?? '');
-    return (first?.entry.address.includes(':') ? 2 : 0) + (words.some((word) => PRIVATE.test(word)) ? 1 : 0);
+    return (first?.entry.address.includes(':') ? 2 : 0) + (PRIVATE.test(words[sideAt(words)] ?? '') ? 1 : 0);
   };
   const [main = [], ...others] = [...outputs].sort((a, b) => rank(a) - rank(b));
   const inner = others.find((output) => rank(output) === 1 && output.length === main.length);

@@ -1,0 +1,67 @@
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { afterAll, describe, expect, it } from 'vitest';
+import { allNodes, readTopology } from '../../../src/shared/topology/index.js';
+import { temporaryFolder } from '../../temporary.js';
+import { fakeIo, raftyard } from './fake-io.js';
+
+const folder = temporaryFolder('raftyard-init-');
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+function nodes(text: string): string[] {
+  const { topology } = readTopology(text);
+  return topology === undefined
+    ? []
+    : allNodes(topology).map(({ node, host }) => `${node.role} ${host.ssh.user}@${host.address}`);
+}
+
+describe('init', () => {
+  it('writes a secured document with a new ID, and does not overwrite one', async () => {
+    const out = join(folder, 'shop.raftyard');
+    const args = ['init', 'ops@10.0.0.[1:3]', '10.0.0.9', '--user', 'edge'];
+    expect((await raftyard([...args, '--out', out])).stdout).toContain('3 servers, 1 client');
+    const text = readFileSync(out, 'utf8');
+    expect(nodes(text)).toEqual([
+      'server ops@10.0.0.1',
+      'server ops@10.0.0.2',
+      'server ops@10.0.0.3',
+      'client edge@10.0.0.9',
+    ]);
+    expect(readTopology(text).topology).toMatchObject({
+      name: 'shop',
+      secure: { gossip: true, tls: true, acl: true },
+    });
+    expect((await raftyard(args)).stdout).not.toContain(readTopology(text).topology?.id);
+    expect((await raftyard([...args, '--out', out])).code).toBe(1);
+    expect(readFileSync(out, 'utf8')).toBe(text);
+  });
+
+  it('reads standard input, where roles override --servers', async () => {
+    const io = fakeIo();
+    const list = Buffer.from('\ufeffIP地址\t角色\r\n10.0.0.1\tclient\r\n10.0.0.2\tserver\r\n', 'utf16le');
+    const piped = { ...io, raw: { ...io.raw, stdin: () => Readable.from([list]) } };
+    const { stdout, stderr } = await raftyard(
+      ['init', '--hosts-from', '-', '--servers', '2', '--json'],
+      piped,
+    );
+    expect(nodes(JSON.parse(stdout).document)).toEqual(['server root@10.0.0.2', 'client root@10.0.0.1']);
+    expect(stderr).toContain('--servers is ignored');
+  });
+
+  it('names the lines that it does not understand, and writes nothing', async () => {
+    const [list, out] = [join(folder, 'hosts.txt'), join(folder, 'none.raftyard')];
+    writeFileSync(list, '10.0.0.1\n10.0.0.300\n');
+    const { code, stderr } = await raftyard(['init', '--hosts-from', list, '--out', out]);
+    expect([code, existsSync(out)]).toEqual([64, false]);
+    expect(stderr).toContain('hosts.txt:2:1 error');
+    expect((await raftyard(['init', '10.0.0.1', '--servers', '3'])).code).toBe(64);
+  });
+
+  it('reports what is still missing for a host that has only a name', async () => {
+    const { code, stdout, stderr } = await raftyard(['init', 'web.example.com']);
+    expect(code).toBe(65);
+    expect(stdout).toContain('address: web.example.com');
+    expect(stderr).toContain('advertise');
+  });
+});
