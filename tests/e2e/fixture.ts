@@ -13,6 +13,7 @@ import { ExportPage } from './pages/export.js';
 import { InspectorPage } from './pages/inspector.js';
 import { LogsPage } from './pages/logs.js';
 import { MainPage } from './pages/main.js';
+import { OverviewPage } from './pages/overview.js';
 import { PlanPage } from './pages/plan.js';
 import { QuestionDialogs } from './pages/questions.js';
 import { ServicesPage } from './pages/services.js';
@@ -38,6 +39,7 @@ interface Opened {
 interface Screens {
   readonly page: Page;
   readonly main: MainPage;
+  readonly overview: OverviewPage;
   readonly canvas: CanvasPage;
   readonly plan: PlanPage;
   readonly services: ServicesPage;
@@ -81,6 +83,7 @@ export function appOn(begin: () => AppSetup | Promise<AppSetup>, scope: 'file' |
     file: [async ({ opened }, use) => await use(opened.file), { scope: scope as 'file' }],
     page: async ({ app }, use) => await use(app.page),
     main: async ({ app }, use) => await use(new MainPage(app)),
+    overview: async ({ app }, use) => await use(new OverviewPage(app)),
     canvas: async ({ app }, use) => await use(new CanvasPage(app)),
     plan: async ({ app }, use) => await use(new PlanPage(app)),
     services: async ({ app }, use) => await use(new ServicesPage(app)),

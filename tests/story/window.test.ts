@@ -1,7 +1,9 @@
 /** The full workflow in the window: apply, watch, lose the leader, Consul's UI, export, destroy. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Locator } from 'playwright';
 import { beforeEach, describe, expect } from 'vitest';
+import { findings } from '../e2e/axe.js';
 import { appOnRange } from '../e2e/fixture.js';
 import { afterEarlierSteps } from '../integration/steps.js';
 import { rangeDocument, rootScript } from '../integration/support.js';
@@ -124,10 +126,83 @@ describe('the story of a cluster', () => {
   it('shows services, the Raft configuration and logs', async ({ page, main, logs }) => {
     await main.show('Services');
     await page.getByTestId('service-consul').waitFor();
-    await page.getByText('Raft', { exact: true }).click();
+    await main.show('Metrics');
+    await page.getByTestId('raft-dc1').waitFor();
     expect(await page.getByTestId('raft-dc1').getByRole('row').count()).toBe(4);
     await main.show('Logs');
     await logs.line(/Consul agent|agent:/).waitFor({ timeout: 30_000 });
+  });
+
+  it('has an Overview that offers what is still missing', async ({ page, main, overview }) => {
+    await main.health.click();
+    await overview.tile('tolerance').getByText('1 server can fail').waitFor({ timeout: 60_000 });
+    await overview.tile('snapshot').getByText('None yet').waitFor();
+    expect(await page.getByTestId('overview-nodes').getByText('Follower').count()).toBe(2);
+    expect(await page.getByTestId('next-save').getAttribute('data-done')).toBe('true');
+    expect(await page.getByTestId('next-snapshot').getAttribute('data-done')).toBe('false');
+    expect(await findings(page)).toEqual([]);
+  });
+
+  it('takes at most three clicks from the Overview to the confirmation of a task', async ({
+    page,
+    overview,
+  }) => {
+    const clicks: Record<string, number> = {};
+    const count = async (task: string, goal: string, button: Locator, ...more: string[]): Promise<void> => {
+      clicks[task] = await overview.clicksUntil(page.getByTestId(goal), async () => {
+        await button.click();
+        for (const id of more) await page.getByTestId(id).click();
+      });
+    };
+    const dismiss = async (): Promise<void> => {
+      await page.keyboard.press('Escape');
+      await page.getByRole('dialog').waitFor({ state: 'detached' });
+    };
+    const snapshot = overview.tile('snapshot');
+    await count('back up', 'save-snapshot', snapshot.getByRole('button', { name: 'Back up…' }));
+    await page.getByTestId('save-snapshot').click();
+    await page.getByTestId('snapshot').first().waitFor({ timeout: 60_000 });
+    await count('restore', 'restore-name', snapshot.getByRole('button', { name: 'Restore…' }));
+    await dismiss();
+    await count('upgrade', 'upgrade-start', overview.button('Upgrade…'), 'upgrade-show');
+    await count('restart an agent', 'confirm-operation', overview.button('Restart node2'));
+    await dismiss();
+    await count('read its log', 'log-lines', overview.button('Logs of node2'));
+    await count('connect an application', 'plan-application', overview.button('Connect an application…'));
+    await dismiss();
+    await count('add a service', 'add-service-submit', overview.button('Add service…'));
+    await dismiss();
+    expect(Object.entries(clicks).filter(([, number]) => number < 1 || number > 3)).toEqual([]);
+  });
+
+  it('ends an outage of stopped agents with one click', async ({ main, overview }) => {
+    const topology = await rangeDocument();
+    const stopped = topology.datacenters[0]?.nodes.filter(({ name }) => name !== 'node2') ?? [];
+    await Promise.all(
+      stopped.map(({ host, container }) => rootScript(topology, host, `docker stop -t 0 ${container}`)),
+    );
+    await main.health.filter({ hasText: /No leader|Degraded/ }).waitFor({ timeout: 60_000 });
+    const clicks = await overview.clicksUntil(overview.health.filter({ hasText: 'Healthy' }), () =>
+      overview.button('Start node1 and node3').click({ timeout: 60_000 }),
+    );
+    expect(clicks).toBe(1);
+    await overview
+      .tile('snapshot')
+      .getByText(/just now|ago/)
+      .waitFor();
+  });
+
+  it('finds a key and an action on a node with Ctrl+K', async ({ page, main }) => {
+    await rootScript(
+      await rangeDocument(),
+      'docker02',
+      'docker exec consul02 consul kv put shop/checkout/currency EUR',
+    );
+    await (await main.search('currency')).filter({ hasText: 'shop/checkout/currency' }).click();
+    await page.getByTestId('kv-value').getByText('EUR').waitFor();
+    await (await main.search('reboot node3')).filter({ hasText: 'Restart node3' }).waitFor();
+    await page.keyboard.press('Enter');
+    await page.getByRole('dialog', { name: 'Restart node3' }).getByRole('button', { name: 'Cancel' }).click();
   });
 
   it('exports the start scripts, as they are shown', async ({ app, main, exports }) => {

@@ -29,7 +29,8 @@ export async function openDocument(
     const copy = await copyNote(deps.recent, path, text);
     await deps.recent.add(path);
     deps.onRecent();
-    return { path, text, layout: await deps.layouts.read(text), ...copy };
+    const lastVisit = deps.recent.visitOf(path);
+    return { path, text, layout: await deps.layouts.read(text), ...copy, ...(lastVisit && { lastVisit }) };
   } catch (error) {
     await deps.recent.forget(path);
     deps.onRecent();
@@ -69,6 +70,20 @@ export function documentHandlers(deps: DocumentDeps) {
       deps.onRecent();
       return { path: chosen, ...copy };
     },
+    'document:remember': async (now) => {
+      await recent.remember(now);
+      return undefined;
+    },
+    'document:reopen': async () => {
+      const path = recent.lastOpen;
+      if (path === undefined || (await drafts.list()).length > 0) return null;
+      // A file that was moved or deleted leaves the list, and the first screen is shown.
+      return await openDocument(deps, path).catch(() => null);
+    },
+    'document:layout': async ({ id, layout }) => {
+      await layouts.writeFor(id, layout);
+      return undefined;
+    },
     'document:forget-recent': async ({ path }) => {
       await recent.forget(path);
       deps.onRecent();
@@ -78,7 +93,6 @@ export function documentHandlers(deps: DocumentDeps) {
       deps.onState({ dirty, path });
       if (text === null) await drafts.discard(key);
       else await drafts.write(key, { path, text, layout });
-      if (text !== null) await layouts.write(text, layout);
       return undefined;
     },
     'document:recoverable': () => drafts.list(),

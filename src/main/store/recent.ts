@@ -2,15 +2,27 @@
 import { basename, join } from 'node:path';
 import { z } from 'zod';
 import type { RecentFile } from '../../shared/ipc/index.js';
+import { type LastVisit, lastVisitSchema } from '../../shared/ipc/last-visit.js';
 import { writeFileAtomic } from './atomic.js';
 import { readJson } from './json-file.js';
 
-const schema = z.array(z.object({ path: z.string(), name: z.string(), openedAt: z.string() }));
+const schema = z.array(
+  z.object({
+    path: z.string(),
+    name: z.string(),
+    openedAt: z.string(),
+    /** The document is open, or was when the app quit. */
+    open: z.boolean().optional().catch(undefined),
+    visit: lastVisitSchema.optional().catch(undefined),
+  }),
+);
+type Entry = z.infer<typeof schema>[number];
 const LIMIT = 20;
 
 /** The documents opened last, newest first. */
 export class RecentStore {
-  #files: readonly RecentFile[];
+  #files: readonly Entry[];
+  #writing: Promise<unknown> = Promise.resolve();
   readonly #path: string;
 
   constructor(folder: string) {
@@ -22,8 +34,28 @@ export class RecentStore {
     return this.#files;
   }
 
+  /** Path of the document that was open when the app quit. */
+  get lastOpen(): string | undefined {
+    return this.#files.find(({ open }) => open === true)?.path;
+  }
+
+  visitOf(path: string): LastVisit | undefined {
+    return this.#files.find((file) => file.path === path)?.visit;
+  }
+
+  /** Records the open document, if it is in the list. null: none is open. */
+  async remember(now: { readonly path: string; readonly visit: LastVisit } | null): Promise<void> {
+    if (now === null && this.lastOpen === undefined) return;
+    await this.#write(
+      this.#files.map(({ open: _before, ...file }) =>
+        file.path === now?.path ? { ...file, open: true, visit: now.visit } : file,
+      ),
+    );
+  }
+
   async add(path: string): Promise<void> {
-    const entry = { path, name: basename(path), openedAt: new Date().toISOString() };
+    const known = this.#files.find((file) => file.path === path);
+    const entry = { ...known, path, name: basename(path), openedAt: new Date().toISOString() };
     await this.#write([entry, ...this.#files.filter((file) => file.path !== path)].slice(0, LIMIT));
   }
 
@@ -33,8 +65,13 @@ export class RecentStore {
     return this.#files;
   }
 
-  async #write(files: readonly RecentFile[]): Promise<void> {
+  /** Writes in order, so that a slow write cannot replace a later one. */
+  async #write(files: readonly Entry[]): Promise<void> {
     this.#files = files;
-    await writeFileAtomic(this.#path, `${JSON.stringify(files, null, 2)}\n`, 0o600);
+    const written = this.#writing.then(() =>
+      writeFileAtomic(this.#path, `${JSON.stringify(files, null, 2)}\n`, 0o600),
+    );
+    this.#writing = written.catch(() => undefined);
+    await written;
   }
 }

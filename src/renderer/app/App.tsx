@@ -10,7 +10,9 @@ import { useUi } from '../stores/ui.js';
 import { HintButtons } from '../ui/HintButtons.js';
 import { ERROR_TITLES } from '../ui/labels.js';
 import styles from './App.module.css';
-import { useWorkspace } from './start.js';
+import { useParts } from './parts.js';
+import { afterFirstScreen } from './start.js';
+import { Workspace } from './Workspace.js';
 
 const LabView = lazy(() => import('../features/lab/index.js'));
 
@@ -20,11 +22,12 @@ export function App() {
   const { setColorScheme } = useMantineColorScheme();
   const open = useDocument((state) => state.key !== null);
   const lab = useUi((state) => state.lab);
-  const { Workspace, Dialogs } = useWorkspace();
+  const Dialogs = useParts((parts) => parts.dialogs);
+  useEffect(afterFirstScreen, []);
   useEffect(() => setColorScheme(theme === 'system' ? 'auto' : theme), [theme, setColorScheme]);
   return (
     <>
-      {open && Workspace ? (
+      {open ? (
         <Workspace />
       ) : lab ? (
         <Suspense>

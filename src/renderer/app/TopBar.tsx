@@ -1,17 +1,22 @@
 import { Button } from '@mantine/core';
+import { Search } from 'lucide-react';
 import { clusterPresence } from '../../shared/live/index.js';
 import { changeCount, isConverged } from '../../shared/plan/index.js';
 import { msg, plural } from '../../shared/text/index.js';
 import { runCommand } from '../commands/commands.js';
 import { closeDocument } from '../commands/files.js';
-import { useSay, useTime } from '../i18n/index.js';
+import { useSay } from '../i18n/index.js';
+import { useApp } from '../stores/app.js';
 import { documentLabel, documentName, isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { canApply, isCurrent, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
+import { useVisit } from '../stores/visit.js';
+import { useHealth } from '../ui/health.js';
+import { useLastKnown } from '../ui/last-known.js';
 import { Connect, Dot, Label, Logo } from '../ui/parts.js';
 import styles from './App.module.css';
-import { healthOf } from './health.js';
+import { PendingChanges, usePendingChanges } from './PendingChanges.js';
 
 const NO_GROUPS: readonly never[] = [];
 
@@ -22,6 +27,7 @@ export function TopBar() {
   const path = useDocument((state) => state.path);
   const label = useDocument(documentLabel);
   const dirty = useDocument(isDirty);
+  const pending = usePendingChanges();
   const file = path?.split(/[\\/]/).at(-1);
   const saved = path === null ? say(msg`never saved`) : dirty ? say(msg`not saved`) : say(msg`saved`);
   return (
@@ -33,14 +39,15 @@ export function TopBar() {
       <Label label={label} />
       <span className={styles.file}>{file === undefined ? saved : `${file} · ${saved}`}</span>
       <Health />
-      <DriftNote />
-      <Actions />
+      {pending.length > 0 ? <PendingChanges changes={pending} /> : <DriftNote />}
+      <SearchButton />
+      <Actions edited={pending.length > 0} />
     </header>
   );
 }
 
 /** Renders Check hosts → Plan → Review; the next step is the filled button. A plan is run only from its own page. */
-function Actions() {
+function Actions({ edited }: { readonly edited: boolean }) {
   const say = useSay();
   const run = useRun();
   const text = useDocument((state) => state.text);
@@ -54,6 +61,7 @@ function Actions() {
     plan !== undefined && (changeCount(plan) > 0 || isConverged(plan)) ? changeCount(plan) : null;
   const busy = run.phase !== 'idle';
   const ready = canApply(run, text);
+  const running = useVisit(({ state }) => state !== null);
   if (run.phase === 'applying') {
     return (
       <div className={styles.actions}>
@@ -78,7 +86,7 @@ function Actions() {
         {say(msg`Check hosts`)}
       </Button>
       <Button
-        variant={ready ? 'default' : 'filled'}
+        variant={ready || (running && !edited) ? 'default' : 'filled'}
         loading={run.phase === 'planning'}
         disabled={!valid || busy}
         onClick={() => runCommand('plan')}
@@ -97,23 +105,56 @@ function Actions() {
   );
 }
 
-/** Shows the cluster's health and when it was read; outdated data is marked as such. */
+/** Shows the cluster's health and when it was read, or its last known state with its age. Leads to the Overview. */
 function Health() {
   const say = useSay();
-  const time = useTime();
-  const live = useLive();
-  const { tone, text, asOf } = healthOf(live, say, time);
+  const { tone, text, asOf } = useHealth();
+  const lastKnown = useLastKnown();
+  const watching = useLive((live) => live.watching);
+  const absent = useLive((live) => clusterPresence(live) === 'absent');
+  const detail = watching ? asOf : lastKnown?.age;
   return (
     <>
-      <span className={styles.health} role="status" data-testid="health">
+      <button
+        type="button"
+        className={styles.health}
+        title={say(msg`Show the Overview`)}
+        onClick={() => runCommand('view-overview')}
+        data-testid="health"
+      >
         <Dot tone={tone} />
-        <span className={styles.healthText}>
-          {text}
-          {asOf !== undefined && <span className={styles.asOf}> · {asOf}</span>}
+        <span className={styles.healthText} aria-live="polite">
+          {watching || lastKnown === null ? text : say(msg`not connected`)}
+          {detail !== undefined && (
+            <span className={styles.asOf} aria-live="off">
+              {` · ${detail}`}
+            </span>
+          )}
         </span>
-      </span>
-      {clusterPresence(live) !== 'absent' && !live.watching && <Connect size="compact-sm" variant="subtle" />}
+      </button>
+      {!absent && !watching && <Connect size="compact-sm" variant="subtle" className={styles.fixed} />}
     </>
+  );
+}
+
+/** Opens the command palette. */
+function SearchButton() {
+  const say = useSay();
+  const mac = useApp((state) => state.info?.platform === 'darwin');
+  return (
+    <button
+      type="button"
+      className={styles.search}
+      aria-label={say(msg`Search and run commands`)}
+      title={say(msg`Search and run commands`)}
+      aria-keyshortcuts={mac ? 'Meta+K' : 'Control+K'}
+      onClick={() => runCommand('find')}
+      data-testid="open-palette"
+    >
+      <Search size={15} aria-hidden />
+      <span>{say(msg`Search`)}</span>
+      <kbd>{mac ? '⌘K' : 'Ctrl+K'}</kbd>
+    </button>
   );
 }
 

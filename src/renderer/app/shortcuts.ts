@@ -12,6 +12,7 @@ const WITH_MODIFIER: Readonly<Record<string, MenuCommand>> = {
   d: 'duplicate',
   a: 'select-all',
   f: 'find',
+  k: 'find',
 };
 /** Commands that apply only on the canvas. */
 const CANVAS_ONLY: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
@@ -19,7 +20,6 @@ const CANVAS_ONLY: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
   'paste',
   'duplicate',
   'select-all',
-  'find',
   'delete',
 ]);
 
@@ -58,7 +58,7 @@ export function listenToKeys(): void {
     if (event.target instanceof Element && event.target.closest('[aria-modal="true"]') !== null) return;
     const command = commandOf(event);
     const undoing = (command === 'undo' || command === 'redo') && isChoosing(event.target);
-    if (isTyping(event.target) && !undoing) return;
+    if (isTyping(event.target) && !undoing && command !== 'find') return;
     const { view } = useUi.getState();
     if ((event.key === 'F2' || event.key === 'Enter') && view === 'topology' && editSelected(event)) return;
     if (command === null || (CANVAS_ONLY.has(command) && view !== 'topology')) return;

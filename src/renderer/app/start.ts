@@ -1,27 +1,24 @@
 /** Registers all listeners for the main process before the first screen renders. */
 
-import { create } from 'zustand';
-import type { Response } from '../../shared/ipc/index.js';
+import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
 import { listenToMenu } from '../commands/commands.js';
-import { openFile, show } from '../commands/files.js';
+import { openFile, reopen, show } from '../commands/files.js';
 import { notify, notifyError } from '../commands/notify.js';
 import { startDriftPolicy, startLivePolicy } from '../commands/watch.js';
 import { sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { listenToSettings, useApp } from '../stores/app.js';
+import { followApplied } from '../stores/applied.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { followHostChecks } from '../stores/host-problems.js';
 import { listenToLive } from '../stores/live.js';
 import { listenToQuestions } from '../stores/questions.js';
 import { discardOutOfSight, listenToRuns, unconfirmed, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
+import { followVisit } from '../stores/visit.js';
+import { loadAllParts, loadPart } from './parts.js';
 import { listenToKeys } from './shortcuts.js';
-
-/** Empty until loaded. React's `lazy` is avoided because it delays a loaded component by up to 300 ms. */
-export const useWorkspace = create<Partial<typeof import('./Workspace.js')>>(() => ({}));
-
-const loadWorkspace = async (): Promise<void> => useWorkspace.setState(await import('./Workspace.js'));
 
 /** Long enough to paint the first screen, short enough to finish before the user interacts. */
 const FIRST_SCREEN_MS = 250;
@@ -41,18 +38,36 @@ export async function startApp(): Promise<void> {
   startAutosave();
   startLivePolicy();
   startDriftPolicy();
+  followApplied();
+  useUi.subscribe(({ view, dialog }) => {
+    if (useDocument.getState().key !== null) void loadPart(view);
+    if (dialog !== null) void loadPart('dialogs');
+  });
   const [start] = await Promise.all([call('app:ready').catch(notifyError), useApp.getState().load()]);
-  if (start?.open) {
-    await loadWorkspace();
-    void firstScreen(start);
-  } else setTimeout(loadWorkspace, FIRST_SCREEN_MS);
+  await firstScreen(start?.open ?? null);
+  followVisit();
+  if (start?.open && start.applyAtOnce) void applyAtOnce();
 }
 
-/** Shows the screen that the window was started with, unless another document was requested meanwhile. */
-async function firstScreen(start: Response<'app:ready'>): Promise<void> {
-  if (start.open === null || useDocument.getState().key !== null) return;
-  show(start.open);
-  if (!start.applyAtOnce) return;
+/** Loads the rest of the window. Called once the first screen has rendered. */
+export function afterFirstScreen(): void {
+  setTimeout(loadAllParts, FIRST_SCREEN_MS);
+}
+
+/** Opens the document that the window was started with or else the last one, unless another was requested meanwhile. */
+async function firstScreen(requested: OpenedDocument | null): Promise<void> {
+  // The page is reloaded after a crash, which the same document could cause again.
+  const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+  const document =
+    requested ?? (navigation?.type === 'reload' ? null : await call('document:reopen').catch(() => null));
+  if (document === null || useDocument.getState().key !== null) return;
+  if (requested === null) reopen(document);
+  else show(document);
+  await loadPart(useUi.getState().view);
+}
+
+async function applyAtOnce(): Promise<void> {
+  await loadAllParts();
   useUi.getState().show('plan');
   await useRun.getState().plan();
   // If the plan needs confirmations, it stays on screen until the user gives them.

@@ -6,7 +6,9 @@ import { isDirty, useDocument } from '../stores/document.js';
 import { canRunHere, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { closeDocument, openFile, saveFile, showRequested } from './files.js';
+import { backUp, restoreBackup } from './pages.js';
 import { actionLabel, runDisplayedPlan } from './plan-action.js';
+import { chooseUpgrade } from './upgrade.js';
 
 type Handler = () => void;
 /** Commands of components that are mounted now, e.g. zoom of the canvas. */
@@ -45,6 +47,18 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
   apply: () => void runDisplayedPlan(),
   destroy: () => ui().openDialog({ kind: 'destroy' }),
   export: () => ui().show('export'),
+  upgrade: () => chooseUpgrade(),
+  'back-up': () => backUp(),
+  restore: () => restoreBackup(),
+  find: () => {
+    // The palette must not replace a form or cover a confirmation.
+    if (ui().dialog === null && document.querySelector('[aria-modal="true"]') === null)
+      ui().openDialog({ kind: 'palette' });
+  },
+  'view-overview': () => ui().show('overview'),
+  'view-kv': () => ui().show('kv'),
+  'view-backups': () => ui().show('backups'),
+  'view-metrics': () => ui().show('metrics'),
   'view-topology': () => ui().show('topology'),
   'view-plan': () => ui().show('plan'),
   'view-services': () => ui().show('services'),
@@ -62,6 +76,7 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
 const WITHOUT_DOCUMENT: ReadonlySet<MenuCommand> = new Set<MenuCommand>([
   'new',
   'open',
+  'find',
   'view-settings',
   'shortcuts',
   'about',

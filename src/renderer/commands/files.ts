@@ -6,6 +6,7 @@ import { documentName, isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
+import { beginVisit, lastView, wasConnected } from '../stores/visit.js';
 import { notifyError } from './notify.js';
 import { watch } from './watch.js';
 
@@ -15,14 +16,21 @@ export function show(document: OpenedDocument): void {
   useLive.getState().clear();
   useRun.getState().reset();
   useDocument.getState().open(document);
-  useUi.setState({ view: 'topology', selection: [], dialog: null, lab: false });
+  useUi.setState({ view: beginVisit(document), selection: [], reveal: null, dialog: null, lab: false });
   askAboutCopy(document.copyOf);
   if (document.connect === true) showProblems();
 }
 
+/** Shows the document that was open when the app quit, on the same page. Connects again if the app was connected and the file is unchanged. */
+export function reopen(document: OpenedDocument): void {
+  show(document);
+  const view = lastView(document);
+  if (view !== undefined) useUi.getState().show(view);
+  if (wasConnected(document)) void watch();
+}
+
 function showProblems(): void {
-  useUi.getState().show('topology');
-  useUi.getState().openDrawer('problems');
+  useUi.getState().show('overview');
   if (!useLive.getState().watching) void watch();
 }
 

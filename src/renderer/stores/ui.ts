@@ -4,8 +4,15 @@ import { create } from 'zustand';
 import type { ExportFormat } from '../../shared/export/types.js';
 import type { TemplateName } from '../../shared/topology/index.js';
 
-export const VIEWS = ['topology', 'plan', 'services', 'access', 'consul-ui', 'logs', 'export'] as const;
-export type View = (typeof VIEWS)[number] | 'overview' | 'kv' | 'backups' | 'metrics';
+/** The pages of a cluster, in the groups of the navigation: the cluster, its data, diagnosis, export. */
+export const VIEW_GROUPS = [
+  ['overview', 'topology', 'plan'],
+  ['services', 'kv', 'access', 'backups'],
+  ['metrics', 'logs', 'consul-ui'],
+  ['export'],
+] as const;
+export const VIEWS = VIEW_GROUPS.flat();
+export type View = (typeof VIEWS)[number];
 export type DrawerTab = 'problems' | 'events' | 'history' | 'yaml';
 
 /** Items selected on the canvas. Nodes and datacenters are identified by their index in the document. */
@@ -24,6 +31,7 @@ export type Dialog =
   | { readonly kind: 'settings' }
   | { readonly kind: 'shortcuts' }
   | { readonly kind: 'about' }
+  | { readonly kind: 'palette' }
   | { readonly kind: 'add-hosts'; readonly tab?: 'form' | 'paste' | 'ssh-config' }
   | { readonly kind: 'import' }
   | { readonly kind: 'range' }

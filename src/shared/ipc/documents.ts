@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { ask } from './channel.js';
 import { documentText, layout, name, nothing, path, task } from './fields.js';
+import { lastVisitSchema } from './last-visit.js';
 import type { OpenedDocument, Recoverable } from './types.js';
 
 export const documentChannels = {
@@ -16,6 +17,12 @@ export const documentChannels = {
       layout,
     }),
   ).answers<{ readonly path: string; readonly copyOf?: string } | null>(),
+  /** Records the open document and its last visit; null: no saved document is open. */
+  'document:remember': ask(z.strictObject({ path, visit: lastVisitSchema }).nullable()),
+  /** Returns the document that was open when the app quit; null if there was none, or if drafts need to be recovered first. */
+  'document:reopen': ask(nothing).answers<OpenedDocument | null>(),
+  /** Stores the positions of a cluster's cards, which are not part of its document. */
+  'document:layout': ask(z.strictObject({ id: z.string().regex(/^[0-9a-f-]{36}$/), layout })),
   'document:forget-recent': ask(z.strictObject({ path: path.optional() })),
   /** Autosave; `text: null` discards the draft. While `dirty` is set, closing the window asks for confirmation. */
   'document:draft': ask(

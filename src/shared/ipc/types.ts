@@ -11,6 +11,7 @@ import type { Plan } from '../plan/types.js';
 import type { Rehearsal } from '../run/rehearsal.js';
 import type { Message, Text } from '../text/index.js';
 import type { SshClientName } from '../topology/types.js';
+import type { LastVisit } from './last-visit.js';
 
 export type ThemeChoice = 'system' | 'light' | 'dark';
 export type LanguageChoice = 'system' | 'en' | 'zh';
@@ -62,6 +63,7 @@ export interface OpenedDocument {
   readonly recovered?: boolean;
   /** Opened from a watched cluster's status: connect to the cluster and show its problems. */
   readonly connect?: boolean;
+  readonly lastVisit?: LastVisit;
 }
 
 export interface RecentFile {

@@ -1,7 +1,20 @@
 import type { Locator } from 'playwright';
 import { Screen } from './screen.js';
 
-export type ViewName = 'Topology' | 'Plan' | 'Services' | 'Access' | 'Consul UI' | 'Logs' | 'Export';
+export const VIEW_NAMES = [
+  'Overview',
+  'Topology',
+  'Plan',
+  'Services',
+  'Key/value',
+  'Access',
+  'Backups',
+  'Metrics',
+  'Logs',
+  'Consul UI',
+  'Export',
+] as const;
+export type ViewName = (typeof VIEW_NAMES)[number];
 
 /** The frame around every view of a document: navigation rail and top bar. */
 export class MainPage extends Screen {
@@ -16,6 +29,20 @@ export class MainPage extends Screen {
 
   async show(view: ViewName): Promise<void> {
     await this.page.getByRole('navigation', { name: 'Raftyard' }).getByRole('button', { name: view }).click();
+    await this.view(view).locator('> *').first().waitFor();
+  }
+
+  /** The content area while it shows a view. */
+  view(name: ViewName): Locator {
+    return this.page.getByRole('main', { name });
+  }
+
+  /** Opens the command palette by its shortcut, types a query, and returns the results. */
+  async search(query: string): Promise<Locator> {
+    const input = this.page.getByTestId('palette-input');
+    if (!(await input.isVisible())) await this.page.keyboard.press('Control+k');
+    await input.fill(query);
+    return this.page.getByTestId('palette').getByRole('option');
   }
 
   button(name: string | RegExp): Locator {

@@ -120,6 +120,12 @@ export class SecretAccess {
     return secrets;
   }
 
+  /** Returns whether a recovery kit of the cluster was created or restored here; null if no store is open. Never prompts. */
+  async hasKit({ id }: Topology): Promise<boolean | null> {
+    const store = this.#options.keyring ?? this.#opened;
+    return store === null ? null : sealName(id) in (await store.read(sealName('')));
+  }
+
   /** Returns the secrets for a cluster's recovery kit, by name. @throws RaftyardError secrets-needed if it has none yet */
   async forKit(topology: Topology): Promise<Readonly<Record<string, string>>> {
     const store = await this.#existing();

@@ -1,0 +1,24 @@
+import { HostDialogs } from '../features/hosts/index.js';
+import { QuestionDialogs } from '../features/hosts/QuestionDialogs.js';
+import { Palette } from '../features/palette/index.js';
+import { DestroyDialog } from '../features/plan/DestroyDialog.js';
+import { SettingsDialogs } from '../features/settings/index.js';
+import { WelcomeDialogs } from '../features/welcome/index.js';
+import { NodeActionDialog } from '../ui/NodeActionDialog.js';
+import { UpgradeDialog } from '../ui/UpgradeDialog.js';
+
+/** Mounts the dialogs that belong to no page. Each one renders only while it is open. */
+export function Dialogs() {
+  return (
+    <>
+      <WelcomeDialogs />
+      <HostDialogs />
+      <DestroyDialog />
+      <SettingsDialogs />
+      <Palette />
+      <NodeActionDialog />
+      <UpgradeDialog />
+      <QuestionDialogs />
+    </>
+  );
+}

@@ -1,0 +1,85 @@
+import { Button, Popover } from '@mantine/core';
+import { PencilLine, SquareDot, SquareMinus, SquarePlus } from 'lucide-react';
+import { useDeferredValue, useMemo, useState } from 'react';
+import { msg, plural } from '../../shared/text/index.js';
+import { runCommand } from '../commands/commands.js';
+import { useSay } from '../i18n/index.js';
+import { type PendingChange, pendingChanges } from '../lib/pending-changes.js';
+import { useApplied } from '../stores/applied.js';
+import { useDocument } from '../stores/document.js';
+import { useRun } from '../stores/run.js';
+import { useVisit } from '../stores/visit.js';
+import styles from './App.module.css';
+
+const MAX_LISTED = 10;
+
+const KINDS = {
+  added: { icon: SquarePlus, label: msg`Added{#edit}` },
+  changed: { icon: SquareDot, label: msg`Changed{#edit}` },
+  removed: { icon: SquareMinus, label: msg`Removed{#edit}` },
+};
+
+/** Returns the edits to a running cluster's document that have not been applied. */
+export function usePendingChanges(): readonly PendingChange[] {
+  const running = useVisit(({ state }) => state !== null);
+  const applied = useApplied(({ topology }) => topology);
+  // Comparing a large document must not delay the edit itself.
+  const edited = useDeferredValue(useDocument(({ model }) => (running ? model.topology : undefined)));
+  return useMemo(
+    () => (running && applied && edited?.id === applied.id ? pendingChanges(applied, edited) : []),
+    [running, applied, edited],
+  );
+}
+
+/** Counts the pending changes, and lists them on a click. */
+export function PendingChanges({ changes }: { readonly changes: readonly PendingChange[] }) {
+  const say = useSay();
+  const busy = useRun((state) => state.phase !== 'idle');
+  const [opened, setOpened] = useState(false);
+  const title = say(plural(changes.length, msg`1 pending change`, msg`${changes.length} pending changes`));
+  return (
+    <Popover opened={opened} onChange={setOpened} width={340} shadow="md" radius={10} trapFocus returnFocus>
+      <Popover.Target>
+        <button
+          type="button"
+          className={`${styles.health} ${styles.pending}`}
+          onClick={() => setOpened(!opened)}
+          data-testid="pending-edits"
+        >
+          <PencilLine size={13} aria-hidden />
+          {title}
+        </button>
+      </Popover.Target>
+      <Popover.Dropdown>
+        <p className={styles.changesNote}>
+          {say(msg`These edits have not been applied to the cluster yet.`)}
+        </p>
+        <ul className={styles.changes} data-testid="pending-list">
+          {changes.slice(0, MAX_LISTED).map(({ kind, subject }, index) => {
+            const { icon: Icon, label } = KINDS[kind];
+            return (
+              <li key={index} data-kind={kind}>
+                <Icon size={15} aria-hidden />
+                <span>{say(subject)}</span>
+                <span className="muted">{say(label)}</span>
+              </li>
+            );
+          })}
+          {changes.length > MAX_LISTED && (
+            <li className="muted">{say(msg`and ${changes.length - MAX_LISTED} more`)}</li>
+          )}
+        </ul>
+        <Button
+          fullWidth
+          disabled={busy}
+          onClick={() => {
+            setOpened(false);
+            runCommand('plan');
+          }}
+        >
+          {say(msg`Review plan`)}
+        </Button>
+      </Popover.Dropdown>
+    </Popover>
+  );
+}

@@ -1,0 +1,36 @@
+/**
+ * Loads the parts of the window on demand, so that a start runs only the code of its first screen. React's `lazy` is avoided because it
+ * delays a loaded component by up to 300 ms.
+ */
+import type { ComponentType } from 'react';
+import { create } from 'zustand';
+import type { View } from '../stores/ui.js';
+
+type Part = View | 'dialogs';
+
+/** In the order in which they are loaded in the background. */
+const LOADERS: Readonly<Record<Part, () => Promise<ComponentType>>> = {
+  dialogs: async () => (await import('./Dialogs.js')).Dialogs,
+  topology: async () => (await import('../features/topology/index.js')).TopologyView,
+  overview: async () => (await import('../features/overview/index.js')).OverviewView,
+  plan: async () => (await import('../features/plan/index.js')).PlanPage,
+  services: async () => (await import('../features/services/index.js')).ServicesView,
+  kv: async () => (await import('../features/kv/index.js')).KvView,
+  access: async () => (await import('../features/access/index.js')).AccessView,
+  backups: async () => (await import('../features/backups/index.js')).BackupsView,
+  metrics: async () => (await import('../features/metrics/index.js')).MetricsView,
+  logs: async () => (await import('../features/logs/index.js')).LogsView,
+  'consul-ui': async () => (await import('../features/consul-ui/index.js')).ConsulUiView,
+  export: async () => (await import('../features/export/index.js')).ExportView,
+};
+
+export const useParts = create<Partial<Record<Part, ComponentType>>>(() => ({}));
+
+export async function loadPart(part: Part): Promise<void> {
+  if (useParts.getState()[part] === undefined) useParts.setState({ [part]: await LOADERS[part]() });
+}
+
+/** Loads every part, one at a time, so that the window stays responsive. */
+export async function loadAllParts(): Promise<void> {
+  for (const part of Object.keys(LOADERS) as Part[]) await loadPart(part);
+}

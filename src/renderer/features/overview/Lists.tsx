@@ -1,0 +1,187 @@
+/** The lists of the Overview: nodes, services and events. */
+import { Crown } from 'lucide-react';
+import type { NodeOutline, Outline } from '../../../shared/live/outline.js';
+import { type Message, msg, plural } from '../../../shared/text/index.js';
+import { addService, openService } from '../../commands/pages.js';
+import { useSay, useTime } from '../../i18n/index.js';
+import { useDocument } from '../../stores/document.js';
+import { useLive } from '../../stores/live.js';
+import { useUi } from '../../stores/ui.js';
+import { EventText, eventLine } from '../../ui/events.js';
+import { NodeActions } from '../../ui/NodeActions.js';
+import { Dot, type Tone } from '../../ui/parts.js';
+import { Action, Card } from './Card.js';
+import styles from './overview.module.css';
+
+const MAX_EVENTS = 6;
+const ROW_ACTIONS = ['start', 'restart', 'stop', 'logs'] as const;
+
+const STATES: Readonly<Record<NodeOutline['state'], readonly [Tone, Message]>> = {
+  leader: ['good', msg`Leader`],
+  follower: ['good', msg`Follower`],
+  'non-voter': ['warn', msg`Non-voter`],
+  alive: ['good', msg`Running{#node}`],
+  maintenance: ['warn', msg`In maintenance`],
+  stopped: ['bad', msg`Stopped{#node}`],
+  failed: ['bad', msg`Failed{#node}`],
+  left: ['muted', msg`Left the cluster`],
+  unreachable: ['bad', msg`Unreachable`],
+  'not-joined': ['warn', msg`Not joined`],
+  'not-deployed': ['muted', msg`Not deployed`],
+  unknown: ['muted', msg`Unknown`],
+};
+
+interface ListProps {
+  readonly state: Outline;
+  /** false: the state is the last known one, and is shown without color. */
+  readonly current: boolean;
+}
+
+function showOnCanvas({ name }: NodeOutline): void {
+  const { datacenters } = useDocument.getState().shown.draft;
+  const datacenter = datacenters.findIndex(({ nodes }) => nodes.some((entry) => entry.name === name));
+  const node = datacenters[datacenter]?.nodes.findIndex((entry) => entry.name === name);
+  if (node === undefined) useUi.getState().show('topology');
+  else useUi.getState().goTo({ kind: 'node', datacenter, node });
+}
+
+export function Nodes({ state, current }: ListProps) {
+  const say = useSay();
+  const total = state.servers + state.clients;
+  const several = state.datacenters > 1;
+  return (
+    <Card title={say(msg`Nodes`)} count={total} testId="overview-nodes">
+      <table className={styles.nodes}>
+        <thead>
+          <tr>
+            <th>{say(msg`Name`)}</th>
+            <th>{say(msg`Status`)}</th>
+            <th>{say(msg`Role`)}</th>
+            {several && <th>{say(msg`Datacenter`)}</th>}
+            <th>{say(msg`Address`)}</th>
+            <th>{say(msg`Version`)}</th>
+            <th>
+              <span className="visually-hidden">{say(msg`Actions`)}</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {state.nodes.map((node) => {
+            const [tone, label] = STATES[node.state];
+            return (
+              <tr key={`${node.datacenter}/${node.name}`} data-testid={`overview-${node.name}`}>
+                <td>
+                  <button type="button" className={styles.link} onClick={() => showOnCanvas(node)}>
+                    {node.name}
+                  </button>
+                </td>
+                <td>
+                  <span className={styles.status}>
+                    <Dot tone={current ? tone : 'muted'} /> {say(label)}
+                    {node.state === 'leader' && <Crown size={14} aria-hidden />}
+                  </span>
+                </td>
+                <td>{say(node.role === 'server' ? msg`Server` : msg`Client`)}</td>
+                {several && <td>{node.datacenter}</td>}
+                <td className="mono">{node.address}</td>
+                <td>{node.version}</td>
+                <td>
+                  {current && (
+                    <NodeActions datacenter={node.datacenter} node={node.name} only={ROW_ACTIONS} />
+                  )}
+                </td>
+              </tr>
+            );
+          })}
+        </tbody>
+      </table>
+      {total > state.nodes.length && (
+        <div className={styles.more}>
+          <Action
+            variant="subtle"
+            label={msg`Show all ${total} nodes`}
+            run={() => useUi.getState().show('topology')}
+          />
+        </div>
+      )}
+    </Card>
+  );
+}
+
+export function Services({ state: { services, serviceCount, datacenters }, current }: ListProps) {
+  const say = useSay();
+  return (
+    <Card
+      title={say(msg`Services`)}
+      count={serviceCount}
+      testId="overview-services"
+      actions={<Action label={msg`Add service…`} run={addService} />}
+    >
+      {serviceCount === 0 && <p className={styles.none}>{say(msg`No services are registered yet.`)}</p>}
+      <ul className={styles.rows}>
+        {services.map(({ name, datacenter, instances, failing }) => (
+          <li key={`${datacenter}/${name}`}>
+            <Dot tone={!current ? 'muted' : failing === 0 ? 'good' : failing < instances ? 'warn' : 'bad'} />
+            <button type="button" className={styles.link} onClick={() => openService(name, datacenter)}>
+              {name}
+            </button>
+            {datacenters > 1 && <span className="muted">{datacenter}</span>}
+            <span className={styles.end}>
+              {say(
+                failing === 0
+                  ? plural(instances, msg`1 instance`, msg`${instances} instances`)
+                  : msg`${failing} of ${instances} critical`,
+              )}
+            </span>
+          </li>
+        ))}
+      </ul>
+      {serviceCount > services.length && (
+        <div className={styles.more}>
+          <Action
+            variant="subtle"
+            label={msg`Show all ${serviceCount} services`}
+            run={() => useUi.getState().show('services')}
+          />
+        </div>
+      )}
+    </Card>
+  );
+}
+
+function showHistory(): void {
+  useUi.getState().show('topology');
+  useUi.getState().openDrawer('history');
+}
+
+export function Events({ current }: Pick<ListProps, 'current'>) {
+  const say = useSay();
+  const time = useTime();
+  const events = useLive((live) => live.events);
+  return (
+    <Card
+      title={say(msg`Recent events`)}
+      testId="overview-events"
+      actions={<Action label={msg`Run history`} run={showHistory} />}
+    >
+      {events.length === 0 && (
+        <p className={styles.none}>
+          {say(current ? msg`No events since you connected.` : msg`Events appear while you are connected.`)}
+        </p>
+      )}
+      <ul className={styles.rows}>
+        {events.slice(0, MAX_EVENTS).map((event, index) => (
+          <li key={index}>
+            <Dot tone={eventLine(event).tone} />
+            <span>
+              <EventText event={event} />
+            </span>
+            <time className={styles.end} dateTime={event.at}>
+              {time(event.at)}
+            </time>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}

@@ -1,0 +1,117 @@
+import {
+  DatabaseBackup,
+  FileBadge,
+  KeyRound,
+  LifeBuoy,
+  type LucideIcon,
+  Package,
+  ShieldCheck,
+} from 'lucide-react';
+import type { ReactNode } from 'react';
+import type { Outline } from '../../../shared/live/outline.js';
+import { isTooOld } from '../../../shared/snapshots/index.js';
+import { dateText, dateTimeText, type Message, msg, sizeText } from '../../../shared/text/index.js';
+import { showPlan } from '../../commands/commands.js';
+import { restoreKit, saveKit } from '../../commands/keys.js';
+import { backUp, connectApplication, restoreBackup } from '../../commands/pages.js';
+import { chooseUpgrade } from '../../commands/upgrade.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import type { useSnapshots } from '../../lib/snapshots.js';
+import { useDocument } from '../../stores/document.js';
+import { useRun } from '../../stores/run.js';
+import { useUi } from '../../stores/ui.js';
+import { useAge } from '../../ui/last-known.js';
+import { Action } from './Card.js';
+import { accessFact, certificateFact, type Fact, kitFact, toleranceFact, versionFact } from './facts.js';
+import type { Kit } from './kit.js';
+import styles from './overview.module.css';
+
+type Backups = ReturnType<typeof useSnapshots>;
+
+interface TilesProps {
+  readonly state: Outline;
+  readonly current: boolean;
+  readonly backups: Backups;
+  readonly kit: Kit;
+}
+
+/** Shows the six things that a cluster's owner checks, each with its action. */
+export function Tiles({ state, current, backups, kit }: TilesProps) {
+  const language = useLanguage();
+  const { tls, acl } = useDocument((document) => document.shown.draft.secure);
+  const applications = useDocument((document) => document.model.topology?.applications?.length ?? 0);
+  const busy = useRun((run) => run.phase !== 'idle');
+  const snapshot = useSnapshotFact(backups);
+  const certificate = certificateFact(state, tls, (at) => dateText(at, language));
+  const { show, goToField } = useUi.getState();
+  return (
+    <div className={styles.tiles}>
+      <Tile id="tolerance" icon={ShieldCheck} title={msg`Failure tolerance`} fact={toleranceFact(state)}>
+        <Action label={msg`Show topology`} run={() => show('topology')} />
+      </Tile>
+      <Tile id="version" icon={Package} title={msg`Consul version`} fact={versionFact(state)}>
+        <Action label={msg`Upgrade…`} disabled={!current || busy} run={chooseUpgrade} />
+      </Tile>
+      <Tile id="snapshot" icon={DatabaseBackup} title={msg`Last snapshot`} fact={snapshot}>
+        <Action label={msg`Back up…`} disabled={!current} run={backUp} />
+        <Action label={msg`Restore…`} disabled={!current} run={restoreBackup} />
+      </Tile>
+      <Tile id="access" icon={KeyRound} title={msg`Access`} fact={accessFact(acl, applications)}>
+        <Action label={msg`Connect an application…`} run={connectApplication} />
+      </Tile>
+      <Tile id="certificates" icon={FileBadge} title={msg`Certificates`} fact={certificate}>
+        {certificate.tone === undefined ? (
+          <Action label={msg`Security settings`} run={() => goToField(['secure'])} />
+        ) : (
+          <Action label={msg`Renew…`} disabled={busy} run={showPlan} />
+        )}
+      </Tile>
+      <Tile id="kit" icon={LifeBuoy} title={msg`Recovery kit`} fact={kitFact(kit, current)}>
+        {kit !== 'needless' && (
+          <>
+            <Action label={msg`Export…`} run={saveKit} />
+            <Action label={msg`Import…`} run={restoreKit} />
+          </>
+        )}
+      </Tile>
+    </div>
+  );
+}
+
+function useSnapshotFact({ snapshots: [latest], unread, complete, connected, error }: Backups): Fact {
+  const language = useLanguage();
+  const age = useAge();
+  if (latest !== undefined)
+    return {
+      value: age(latest.takenAt),
+      note: `${dateTimeText(latest.takenAt, language)} · ${sizeText(latest.size)}`,
+      ...(isTooOld(latest.takenAt, Date.now()) ? { tone: 'warn' } : {}),
+    };
+  if (!complete && error === null) return { value: '…', note: msg`Listing snapshots…` };
+  if (error !== null) return { value: msg`Unknown`, note: error.message };
+  return connected && unread.length === 0
+    ? { value: msg`None yet`, note: msg`Lost data could not be restored.`, tone: 'warn' }
+    : { value: msg`None found`, note: msg`Snapshots on some hosts were not checked.` };
+}
+
+interface TileProps {
+  readonly id: string;
+  readonly icon: LucideIcon;
+  readonly title: Message;
+  readonly fact: Fact;
+  readonly children: ReactNode;
+}
+
+function Tile({ id, icon: Icon, title, fact, children }: TileProps) {
+  const say = useSay();
+  return (
+    <section className={styles.tile} aria-label={say(title)} data-tone={fact.tone} data-testid={`tile-${id}`}>
+      <h2>
+        <Icon size={15} aria-hidden /> {say(title)}
+      </h2>
+      <strong>{say(fact.value)}</strong>
+      <p>{say(fact.note)}</p>
+      <div className={styles.buttons}>{children}</div>
+    </section>
+  );
+}

@@ -1,0 +1,88 @@
+/** The texts of the Overview's tiles. Pure. */
+import type { Outline } from '../../../shared/live/outline.js';
+import { type Message, msg, plural, type Text } from '../../../shared/text/index.js';
+import { reaches } from '../../../shared/values/index.js';
+import { isOutOfSupport, RECOMMENDED } from '../../../shared/versions/index.js';
+import type { Tone } from '../../ui/parts.js';
+import type { Kit } from './kit.js';
+
+export interface Fact {
+  readonly value: Text;
+  readonly note: Text;
+  /** Absent unless it needs attention. */
+  readonly tone?: Extract<Tone, 'warn' | 'bad'>;
+}
+
+const UNKNOWN = msg`Unknown`;
+
+/** Returns how many servers can fail before writes stop. */
+export function toleranceFact({ weakest, datacenters }: Outline): Fact {
+  if (weakest === null) return { value: UNKNOWN, note: msg`The servers have not reported their voters.` };
+  const { name, voters, alive, needed, tolerates } = weakest;
+  const counts = msg`${alive} of ${voters} voters alive; writes need ${needed}.`;
+  const note = datacenters > 1 ? msg`${name}: ${counts}` : counts;
+  if (alive < needed) return { value: msg`Quorum lost`, note, tone: 'bad' };
+  if (tolerates > 0)
+    return { value: plural(tolerates, msg`1 server can fail`, msg`${tolerates} servers can fail`), note };
+  return { value: msg`No server can fail`, note, tone: 'warn' };
+}
+
+/** Returns the running versions, and whether an upgrade is due. */
+export function versionFact({ versions }: Outline): Fact {
+  const [oldest] = versions;
+  if (oldest === undefined) return { value: UNKNOWN, note: msg`No agent has reported its version.` };
+  if (versions.length > 1)
+    return {
+      value: `${oldest} – ${versions.at(-1)}`,
+      note: msg`Agents run different versions.`,
+      tone: 'warn',
+    };
+  if (isOutOfSupport(oldest) === true)
+    return { value: oldest, note: msg`Community support has ended.`, tone: 'warn' };
+  return {
+    value: oldest,
+    note:
+      reaches(oldest, RECOMMENDED) === false
+        ? msg`Recommended: ${RECOMMENDED}`
+        : msg`All agents run this version.`,
+  };
+}
+
+/** Returns when the first server certificate expires. @param date formats a timestamp */
+export function certificateFact({ certificate }: Outline, tls: boolean, date: (at: string) => string): Fact {
+  if (certificate === null)
+    return tls
+      ? { value: UNKNOWN, note: msg`No server has reported its certificate.` }
+      : { value: msg`TLS is off`, note: msg`Requests between agents are not encrypted.` };
+  const ends = date(certificate.ends);
+  if (certificate.state === 'valid')
+    return { value: msg`Valid until ${ends}`, note: msg`An apply renews them when they near expiry.` };
+  const note = msg`Apply the document to renew them.`;
+  return certificate.state === 'expired'
+    ? { value: msg`Expired on ${ends}`, note, tone: 'bad' }
+    : { value: msg`Expire on ${ends}`, note, tone: 'warn' };
+}
+
+/** Returns the state of the recovery kit. @param current whether the cluster is being watched */
+export function kitFact(kit: Kit, current: boolean): Fact {
+  const facts: Record<Kit, Fact> = {
+    needless: { value: msg`Not needed`, note: msg`This cluster has no keys or tokens.` },
+    unknown: {
+      value: UNKNOWN,
+      note: current ? msg`The vault is locked or missing.` : msg`Connect to check.`,
+    },
+    missing: { value: msg`Not exported`, note: msg`This computer has no record of a kit.`, tone: 'warn' },
+    exported: { value: msg`Exported`, note: msg`Export a new one after keys change.` },
+  };
+  return facts[kit];
+}
+
+/** Returns who can use the cluster. */
+export function accessFact(acl: boolean, applications: number): Fact {
+  if (!acl) return { value: msg`ACLs are off`, note: msg`Requests need no token.` };
+  const value: Message =
+    applications === 0
+      ? msg`No applications yet`
+      : plural(applications, msg`1 application`, msg`${applications} applications`);
+  return { value, note: msg`Each application gets its own token.` };
+}

@@ -1,0 +1,105 @@
+import { CircleAlert, CircleCheck, CircleDashed, History, TriangleAlert } from 'lucide-react';
+import type { Outline } from '../../../shared/live/outline.js';
+import { dateTimeText, msg, plural, serversIn } from '../../../shared/text/index.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import { useSnapshots } from '../../lib/snapshots.js';
+import { useLive } from '../../stores/live.js';
+import { useProblems } from '../../stores/problems.js';
+import { useVisit } from '../../stores/visit.js';
+import { useHealth } from '../../ui/health.js';
+import { useLastKnown } from '../../ui/last-known.js';
+import { ProblemList } from '../../ui/ProblemList.js';
+import { Connect, NotWatching } from '../../ui/parts.js';
+import { Card } from './Card.js';
+import { useKit } from './kit.js';
+import { Events, Nodes, Services } from './Lists.js';
+import { NextSteps } from './NextSteps.js';
+import styles from './overview.module.css';
+import { Tiles } from './Tiles.js';
+
+/** Shows the state of a running cluster, what needs attention, and the actions of daily work. */
+export function OverviewView() {
+  const { state, current } = useVisit();
+  const watching = useLive((live) => live.watching);
+  if (state !== null) return <Running state={state} current={current} />;
+  return (
+    <div className={styles.page}>
+      <div className={`${styles.column} ${styles.filling}`}>
+        {/* Hosts that cannot be reached explain why the connection makes no progress. */}
+        {watching && <Problems />}
+        <NotWatching />
+      </div>
+    </div>
+  );
+}
+
+/** @param current false: `state` is the last known one */
+function Running({ state, current }: { readonly state: Outline; readonly current: boolean }) {
+  const backups = useSnapshots();
+  const kit = useKit();
+  return (
+    <div className={styles.page} data-testid="overview" data-current={current}>
+      <div className={styles.column}>
+        <Headline state={state} />
+        <Problems />
+        {current && state.health === 'healthy' && <NextSteps state={state} backups={backups} kit={kit} />}
+        <Tiles state={state} current={current} backups={backups} kit={kit} />
+        <Nodes state={state} current={current} />
+        <div className={styles.pair}>
+          <Services state={state} current={current} />
+          <Events current={current} />
+        </div>
+      </div>
+    </div>
+  );
+}
+
+const ICONS = {
+  good: CircleCheck,
+  warn: TriangleAlert,
+  bad: CircleAlert,
+  muted: CircleDashed,
+  accent: CircleDashed,
+};
+
+function Headline({ state }: { readonly state: Outline }) {
+  const say = useSay();
+  const language = useLanguage();
+  const health = useHealth();
+  const lastKnown = useLastKnown();
+  const watching = useLive((live) => live.watching);
+  const { servers, clients, datacenters, at } = state;
+  const Icon = lastKnown === null ? ICONS[health.tone] : History;
+  const facts = [
+    say(serversIn(servers)),
+    clients > 0 && say(plural(clients, msg`1 client`, msg`${clients} clients`)),
+    datacenters > 1 && say(msg`${datacenters} datacenters`),
+    lastKnown === null ? health.asOf : `${lastKnown.age} (${dateTimeText(at, language)})`,
+    lastKnown !== null && watching && health.text,
+  ];
+  return (
+    <header className={styles.headline} data-tone={lastKnown === null ? health.tone : 'muted'}>
+      <span className={styles.badge}>
+        <Icon size={24} aria-hidden />
+      </span>
+      <div>
+        <h1 data-testid="overview-health">{lastKnown?.health ?? health.text}</h1>
+        <p>{facts.filter(Boolean).join(' · ')}</p>
+      </div>
+      {!watching && <Connect />}
+    </header>
+  );
+}
+
+function Problems() {
+  const say = useSay();
+  const { count, problems, pending } = useProblems();
+  if (count + problems.length + pending.length === 0) return null;
+  return (
+    <Card title={say(count > 0 ? msg`Problems` : msg`Notes`)} count={count}>
+      <div className={styles.problems}>
+        <ProblemList />
+      </div>
+    </Card>
+  );
+}

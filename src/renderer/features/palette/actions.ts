@@ -1,0 +1,207 @@
+/** The palette's actions and pages. Each opens a page, a dialog or a plan; none changes a cluster by itself. */
+import { Settings, Zap } from 'lucide-react';
+import type { MenuCommand } from '../../../shared/ipc/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { runCommand, showPlan } from '../../commands/commands.js';
+import { importCa, restoreKit, saveKit } from '../../commands/keys.js';
+import { notifyError } from '../../commands/notify.js';
+import {
+  addService,
+  connectApplication,
+  createManagementToken,
+  lookUpName,
+  scheduleBackups,
+} from '../../commands/pages.js';
+import { watch } from '../../commands/watch.js';
+import { call } from '../../lib/ipc.js';
+import { useDocument } from '../../stores/document.js';
+import { useLive } from '../../stores/live.js';
+import { useRun } from '../../stores/run.js';
+import { type Dialog, type DrawerTab, useUi, VIEWS, type View } from '../../stores/ui.js';
+import { VIEW_NAMES } from '../../ui/views.js';
+import type { Entry } from './search.js';
+
+type Extras = Pick<Entry, 'unavailable' | 'suggested'>;
+
+const action = (
+  title: Message,
+  run: MenuCommand | (() => void),
+  synonyms: Message,
+  more?: Extras,
+): Entry => ({
+  group: 'action',
+  icon: Zap,
+  title,
+  synonyms,
+  run: typeof run === 'string' ? () => runCommand(run) : run,
+  ...more,
+});
+
+const dialog = (which: Dialog) => () => useUi.getState().openDialog(which);
+
+const drawer = (tab: DrawerTab) => () => {
+  useUi.getState().show('topology');
+  useUi.getState().openDrawer(tab);
+};
+
+/** Runs a command of the canvas, which registers it when it is mounted. */
+const onCanvas = (command: MenuCommand) => () => {
+  useUi.getState().show('topology');
+  requestAnimationFrame(() => requestAnimationFrame(() => runCommand(command)));
+};
+
+const setting = (title: Message, synonyms: Message, run = () => runCommand('view-settings')): Entry => ({
+  group: 'setting',
+  icon: Settings,
+  title,
+  detail: 'Raftyard',
+  synonyms,
+  run,
+});
+
+/** Returns the entries that need no document. */
+export function appEntries(): readonly Entry[] {
+  const suggested = useDocument.getState().key === null;
+  const showLogs = (): void => void call('app:reveal-logs').catch(notifyError);
+  const showGuide = (): void => void call('app:open-page', 'guide').catch(notifyError);
+  return [
+    action(msg`New cluster…`, 'new', msg`create template{#synonyms}`, { suggested }),
+    action(msg`Open…`, 'open', msg`file document load{#synonyms}`, { suggested }),
+    action(
+      msg`Import a running cluster…`,
+      dialog({ kind: 'import' }),
+      msg`adopt take over existing{#synonyms}`,
+      {
+        suggested,
+      },
+    ),
+    action(msg`Try on this computer`, dialog({ kind: 'range' }), msg`practice range demo{#synonyms}`, {
+      suggested,
+    }),
+    action(msg`Keyboard shortcuts`, 'shortcuts', msg`hotkeys help{#synonyms}`),
+    action(msg`User Guide`, showGuide, msg`help documentation manual{#synonyms}`),
+    action(msg`Show Log Files`, showLogs, msg`debug app logs{#synonyms}`),
+    action(msg`About Raftyard`, 'about', msg`app version license{#synonyms}`),
+    setting(msg`Settings`, msg`preferences options updates{#synonyms}`),
+    setting(msg`Appearance`, msg`theme dark light{#synonyms}`),
+    setting(msg`Language`, msg`English Chinese{#synonyms}`),
+    setting(msg`SSH client`, msg`OpenSSH built-in{#synonyms}`),
+    setting(msg`Passwords and passphrases`, msg`keyring clear forget{#synonyms}`),
+  ];
+}
+
+/** Returns the actions on the open cluster. Those that cannot run now are included, with the reason. */
+export function clusterActions(): readonly Entry[] {
+  const { model, shown, past, future } = useDocument.getState();
+  const { gossip, tls, acl } = shown.draft.secure;
+  const { watching } = useLive.getState();
+  const invalid = model.topology === undefined ? msg`The document has errors` : undefined;
+  const busy = invalid ?? (useRun.getState().phase === 'idle' ? undefined : msg`Another task is running`);
+  const offline = invalid ?? (watching ? undefined : msg`Connect first`);
+  const needs = (on: boolean, otherwise = invalid): Extras => ({
+    unavailable: on ? otherwise : msg`Not enabled in the security settings`,
+  });
+  const live = { unavailable: offline, suggested: true };
+  const keys = needs(gossip || tls || acl);
+  return [
+    action(msg`Connect`, () => void watch(), msg`watch monitor live{#synonyms}`, {
+      unavailable: watching ? msg`Already connected` : invalid,
+      suggested: true,
+    }),
+    action(msg`Plan{#verb}`, 'plan', msg`apply deploy changes drift diff renew certificates{#synonyms}`, {
+      unavailable: busy,
+      suggested: true,
+    }),
+    action(msg`Back up…`, 'back-up', msg`backup take save snapshot{#synonyms}`, live),
+    action(msg`Restore…`, 'restore', msg`backup snapshot roll back rollback{#synonyms}`, live),
+    action(msg`Upgrade…`, 'upgrade', msg`update Consul version{#synonyms}`, {
+      ...live,
+      unavailable: offline ?? busy,
+    }),
+    action(msg`Add service…`, addService, msg`register new health check{#synonyms}`, { suggested: true }),
+    action(
+      msg`Connect an application…`,
+      connectApplication,
+      msg`get create token ACL policy env{#synonyms}`,
+      {
+        ...needs(acl),
+        suggested: true,
+      },
+    ),
+    action(msg`Check hosts`, 'check-hosts', msg`preflight test SSH connection doctor{#synonyms}`, {
+      unavailable: busy,
+    }),
+    action(msg`Add hosts…`, dialog({ kind: 'add-hosts' }), msg`new node server client machine{#synonyms}`),
+    action(msg`Schedule snapshots…`, scheduleBackups, msg`daily automatic backup retention{#synonyms}`),
+    action(msg`Look up a name`, lookUpName, msg`DNS lookup dig resolve query{#synonyms}`),
+    action(
+      msg`Recover from lost quorum…`,
+      () => showPlan({ recover: [] }),
+      msg`outage disaster recovery no leader peers.json{#synonyms}`,
+      { unavailable: busy },
+    ),
+    action(
+      msg`Keep MinQuorum at the number of servers`,
+      () => showPlan({ minQuorum: true }),
+      msg`autopilot min-quorum{#synonyms}`,
+      { unavailable: busy },
+    ),
+    action(
+      msg`Create a management token…`,
+      createManagementToken,
+      msg`admin root ACL login{#synonyms}`,
+      needs(acl),
+    ),
+    action(
+      msg`Reset tokens…`,
+      () => showPlan({ resetAcl: true }),
+      msg`ACL revoke lost{#synonyms}`,
+      needs(acl, busy),
+    ),
+    action(
+      msg`Rotate gossip key…`,
+      () => showPlan({ rotate: true }),
+      msg`change encryption keyring{#synonyms}`,
+      needs(gossip, busy),
+    ),
+    action(msg`Export recovery kit…`, saveKit, msg`backup keys secrets{#synonyms}`, keys),
+    action(msg`Import recovery kit…`, restoreKit, msg`restore keys secrets{#synonyms}`, keys),
+    action(msg`Use your own CA…`, importCa, msg`import certificate authority TLS{#synonyms}`, needs(tls)),
+    action(msg`Show problems`, drawer('problems'), msg`errors warnings{#synonyms}`),
+    action(msg`Show events`, drawer('events'), msg`timeline activity{#synonyms}`),
+    action(msg`Run history`, drawer('history'), msg`audit who changed{#synonyms}`),
+    action(msg`Edit as YAML`, drawer('yaml'), msg`text source{#synonyms}`),
+    action(msg`Arrange Automatically`, onCanvas('auto-layout'), msg`layout canvas cards{#synonyms}`),
+    action(msg`Fit to window`, onCanvas('zoom-fit'), msg`zoom canvas{#synonyms}`),
+    ...(past.length > 0 ? [action(msg`Undo`, 'undo', msg`revert edit{#synonyms}`)] : []),
+    ...(future.length > 0 ? [action(msg`Redo`, 'redo', msg`revert edit{#synonyms}`)] : []),
+    action(msg`Save`, 'save', msg`file document{#synonyms}`),
+    action(msg`Save As…`, 'save-as', msg`file document{#synonyms}`),
+    action(msg`All clusters`, 'close-document', msg`close switch home list{#synonyms}`),
+    action(msg`Destroy…`, 'destroy', msg`delete remove uninstall cluster{#synonyms}`, { unavailable: busy }),
+  ];
+}
+
+const PAGE_SYNONYMS: Readonly<Record<View, Message>> = {
+  overview: msg`dashboard home health status{#synonyms}`,
+  topology: msg`canvas nodes diagram{#synonyms}`,
+  plan: msg`steps progress rehearse{#synonyms}`,
+  services: msg`catalog health checks containers{#synonyms}`,
+  kv: msg`KV keys values sessions locks{#synonyms}`,
+  access: msg`ACL tokens applications permissions{#synonyms}`,
+  backups: msg`snapshots restore drill S3 bucket{#synonyms}`,
+  metrics: msg`charts Raft telemetry monitoring{#synonyms}`,
+  logs: msg`agent output tail{#synonyms}`,
+  'consul-ui': msg`web browser{#synonyms}`,
+  export: msg`scripts Ansible Compose picture PNG SVG{#synonyms}`,
+};
+
+export const pageEntries = (): readonly Entry[] =>
+  VIEWS.map((view) => ({
+    group: 'page',
+    icon: VIEW_NAMES[view].icon,
+    title: VIEW_NAMES[view].label,
+    synonyms: PAGE_SYNONYMS[view],
+    suggested: true,
+    run: () => useUi.getState().show(view),
+  }));

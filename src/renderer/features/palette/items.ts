@@ -1,0 +1,158 @@
+/** The palette's entries for the things in a cluster: nodes, hosts, services, keys and settings. */
+import { Box, FileKey, HardDrive, KeyRound, Layers, Server, SlidersHorizontal, Zap } from 'lucide-react';
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { SectionName } from '../../../shared/topology/setting-kinds.js';
+import { actionTitles, nodeActions } from '../../commands/nodes.js';
+import { openKey, openService } from '../../commands/pages.js';
+import { NAMED_SETTINGS } from '../../lib/setting-labels.js';
+import { useDocument } from '../../stores/document.js';
+import { useLive } from '../../stores/live.js';
+import { useUi } from '../../stores/ui.js';
+import type { Entry } from './search.js';
+
+const ui = () => useUi.getState();
+
+const SECTION_SYNONYMS: Readonly<Record<SectionName, Message>> = {
+  image: msg`Docker image registry version pin{#synonyms}`,
+  start: msg`bootstrap start{#synonyms}`,
+  network: msg`network ports firewall{#synonyms}`,
+  security: msg`security encryption{#synonyms}`,
+  dns: msg`DNS resolver{#synonyms}`,
+  containers: msg`registrar labels{#synonyms}`,
+  config: msg`configuration{#synonyms}`,
+  data: msg`data storage backup{#synonyms}`,
+  autopilot: msg`autopilot{#synonyms}`,
+  upkeep: msg`upgrades maintenance{#synonyms}`,
+};
+
+export const settingEntries = (): readonly Entry[] =>
+  NAMED_SETTINGS.filter(({ path }) => path[0] !== 'applications').map(({ path, label, section }) => ({
+    group: 'setting',
+    icon: SlidersHorizontal,
+    title: label,
+    detail: path.join('.'),
+    ...(section && { synonyms: SECTION_SYNONYMS[section] }),
+    run: () => {
+      // The section opens even if another setting hides the field.
+      if (section !== undefined) ui().openSection(section, true);
+      ui().goToField(path);
+    },
+  }));
+
+/** Returns the datacenters, nodes and hosts of the document. */
+export function topologyEntries(): readonly Entry[] {
+  const { datacenters, hosts } = useDocument.getState().shown.draft;
+  const byName = new Map(hosts.map((host) => [host.name, host]));
+  const nodes = datacenters.flatMap((dc, datacenter): Entry[] => [
+    {
+      group: 'node',
+      icon: Box,
+      title: dc.name ?? '',
+      detail: msg`Datacenter`,
+      run: () => ui().goTo({ kind: 'datacenter', datacenter }),
+    },
+    ...dc.nodes.map(({ name = '', host = '' }, node): Entry => {
+      const { address = '', advertise = address } = byName.get(host) ?? {};
+      return {
+        group: 'node',
+        icon: Server,
+        title: name,
+        detail: [host, advertise].filter(Boolean).join(' · '),
+        synonyms: address,
+        run: () => ui().goTo({ kind: 'node', datacenter, node }),
+      };
+    }),
+  ]);
+  return [
+    ...nodes,
+    ...hosts.map(
+      ({ name = '', address = '', advertise = '' }, host): Entry => ({
+        group: 'host',
+        icon: HardDrive,
+        title: name,
+        detail: address,
+        synonyms: advertise,
+        run: () => ui().goTo({ kind: 'host', host }),
+      }),
+    ),
+  ];
+}
+
+const NODE_SYNONYMS = {
+  start: msg`agent run{#synonyms}`,
+  stop: msg`agent shut down{#synonyms}`,
+  restart: msg`agent reboot{#synonyms}`,
+  transfer: msg`leader step down{#synonyms}`,
+  logs: msg`agent output tail{#synonyms}`,
+};
+/** Actions are prepared for this many nodes: those that the query names, then the first ones. */
+const MAX_NODES = 24;
+
+/** Returns the actions on nodes. A large cluster has too many to prepare, so they depend on the query. */
+export function nodeActionEntries(query: string): readonly Entry[] {
+  const { liveState, watching } = useLive.getState();
+  const words = query.toLowerCase().match(/[\w.-]+/g) ?? [];
+  const all = useDocument
+    .getState()
+    .shown.draft.datacenters.flatMap(({ name: datacenter = '', nodes }) =>
+      nodes.map(({ name: node = '' }, index) => ({ datacenter, node, index })),
+    );
+  const named = all.filter(({ node }) => words.some((word) => node.toLowerCase().includes(word)));
+  const chosen = new Set([...named.slice(0, MAX_NODES), ...all.slice(0, MAX_NODES)]);
+  return [...chosen].flatMap(({ datacenter, node, index }): Entry[] => {
+    const entry = { group: 'action', icon: Zap } as const;
+    if (!watching)
+      return [
+        { ...entry, title: actionTitles(node).restart, unavailable: msg`Connect first`, run: () => {} },
+      ];
+    const actions = nodeActions(liveState, { datacenter, node });
+    const showNode = (): void => {
+      const at = useDocument.getState().shown.draft.datacenters.findIndex(({ name }) => name === datacenter);
+      ui().goTo({ kind: 'node', datacenter: at, node: index });
+    };
+    return [
+      ...actions.map(({ action, title, run }) => ({ ...entry, title, synonyms: NODE_SYNONYMS[action], run })),
+      ...(actions.length === 0 ? [] : [{ ...entry, title: msg`Maintenance mode of ${node}`, run: showNode }]),
+    ];
+  });
+}
+
+/** Returns the services in the catalog, those that only the document has, and the applications. */
+export function serviceEntries(): readonly Entry[] {
+  const { shown, model } = useDocument.getState();
+  const registered = useLive.getState().liveState?.services ?? [];
+  const names = new Set(registered.map(({ name }) => name));
+  const entry = { group: 'service', icon: Layers } as const;
+  return [
+    ...registered.map(({ name, datacenter }) => ({
+      ...entry,
+      title: name,
+      detail: datacenter,
+      run: () => openService(name, datacenter),
+    })),
+    ...shown.draft.datacenters.flatMap(({ nodes }) =>
+      nodes.flatMap(({ name: node = '', services }) =>
+        services.flatMap(({ name, path }) =>
+          name === undefined || names.has(name)
+            ? []
+            : { ...entry, title: name, detail: node, run: () => ui().goToField([...path, 'name']) },
+        ),
+      ),
+    ),
+    ...(model.topology?.applications ?? []).map(({ name }) => ({
+      ...entry,
+      icon: KeyRound,
+      title: name,
+      detail: msg`Application`,
+      run: () => ui().show('access'),
+    })),
+  ];
+}
+
+export const keyEntry = (key: string, datacenter: string): Entry => ({
+  group: 'key',
+  icon: FileKey,
+  title: key,
+  detail: datacenter,
+  run: () => openKey(key, datacenter),
+});

@@ -1,0 +1,106 @@
+/** The last known state of the open cluster, which the app keeps together with the open page until its next start. */
+import { create } from 'zustand';
+import { sha256Hex } from '../../shared/digest.js';
+import type { OpenedDocument } from '../../shared/ipc/index.js';
+import { clusterPresence, type LiveState } from '../../shared/live/index.js';
+import { type Outline, outlineOf } from '../../shared/live/outline.js';
+import { call } from '../lib/ipc.js';
+import { useDocument } from './document.js';
+import { useLive } from './live.js';
+import { diagnosisOf } from './problems.js';
+import { useUi, VIEWS, type View } from './ui.js';
+
+interface Visit {
+  /** The current state while the cluster is watched, otherwise the last known one; null if it has not been seen running. */
+  readonly state: Outline | null;
+  /** Whether `state` is from the current watch. */
+  readonly current: boolean;
+  readonly nextStepsHidden: boolean;
+}
+
+export const useVisit = create<Visit>(() => ({ state: null, current: false, nextStepsHidden: false }));
+
+/** How often an unchanged state is stored again, so that its age stays correct. */
+const REFRESH_MS = 30_000;
+
+const clusterId = (): string => String(useDocument.getState().shown.value['id'] ?? '').slice(0, 64);
+
+const isDegraded = (liveState: LiveState): boolean =>
+  diagnosisOf(liveState).problems.some(({ severity }) => severity === 'error');
+
+const visitOf = ({ lastVisit }: OpenedDocument) =>
+  lastVisit?.cluster === clusterId() ? lastVisit : undefined;
+
+/** Restores the last visit of the document that was just opened. Returns its first page: the Overview if its cluster was running. */
+export function beginVisit(document: OpenedDocument): View {
+  const { state = null, nextStepsHidden = false } = visitOf(document) ?? {};
+  useVisit.setState({ state, current: false, nextStepsHidden });
+  return state === null || useDocument.getState().model.topology === undefined ? 'topology' : 'overview';
+}
+
+/** Returns the page on which the open document was left; undefined for a plan, which is not kept. */
+export const lastView = (document: OpenedDocument): View | undefined =>
+  VIEWS.find((view) => view !== 'plan' && view === visitOf(document)?.view);
+
+/** Returns whether the app was connected to the hosts of exactly this text when it quit. */
+export function wasConnected(document: OpenedDocument): boolean {
+  const digest = visitOf(document)?.connected;
+  return digest != null && digest === sha256Hex(document.text);
+}
+
+/** Keeps the last known state current, and stores each change of the visit. Returns a function that unsubscribes. */
+export function followVisit(): () => void {
+  let stored = { content: '', at: 0 };
+  let hashed = { text: '', digest: '' };
+  let queued = false;
+  const store = (): void => {
+    queued = false;
+    const { path, savedText } = useDocument.getState();
+    const { state, nextStepsHidden } = useVisit.getState();
+    const connected = useLive.getState().watching && state !== null && savedText !== null;
+    if (connected && hashed.text !== savedText) hashed = { text: savedText, digest: sha256Hex(savedText) };
+    const visit = {
+      cluster: clusterId(),
+      view: useUi.getState().view,
+      connected: connected ? hashed.digest : null,
+      state,
+      nextStepsHidden,
+    };
+    const content = JSON.stringify(path && [path, { ...visit, state: state && { ...state, at: '' } }]);
+    const at = state === null ? 0 : Date.parse(state.at);
+    if (content === stored.content && at - stored.at < REFRESH_MS) return;
+    stored = { content, at };
+    // At worst, the next start shows an older state or the first screen.
+    call('document:remember', path === null ? null : { path, visit }).catch(() => undefined);
+  };
+  // Opening a document changes several stores in turn; only the result is stored.
+  const later = (): void => {
+    if (!queued) queueMicrotask(store);
+    queued = true;
+  };
+  const subscriptions = [
+    useLive.subscribe((live, before) => {
+      const { liveState, hostPresence, watching } = live;
+      if (
+        liveState === before.liveState &&
+        hostPresence === before.hostPresence &&
+        watching === before.watching
+      )
+        return;
+      const presence = clusterPresence(live);
+      const state =
+        watching && liveState !== null && presence === 'present'
+          ? outlineOf(liveState, isDegraded(liveState))
+          : null;
+      if (presence === 'absent') useVisit.setState({ state: null, current: false });
+      else useVisit.setState(state === null ? { current: false } : { state, current: true });
+    }),
+    useVisit.subscribe(later),
+    useDocument.subscribe(later),
+    useUi.subscribe(later),
+  ];
+  later();
+  return () => {
+    for (const stop of subscriptions) stop();
+  };
+}

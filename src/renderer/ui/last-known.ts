@@ -1,0 +1,31 @@
+/** The last known state of a cluster that is not being watched. */
+import type { Outline } from '../../shared/live/outline.js';
+import { ago, type Message, msg } from '../../shared/text/index.js';
+import { useLanguage, useSay } from '../i18n/index.js';
+import { useNow } from '../lib/now.js';
+import { useVisit } from '../stores/visit.js';
+
+const MINUTE_MS = 60_000;
+
+const HEALTH: Readonly<Record<Outline['health'], Message>> = {
+  healthy: msg`Healthy when last seen`,
+  degraded: msg`Degraded when last seen`,
+  'no-leader': msg`No leader when last seen`,
+  'no-response': msg`No server responded when last seen`,
+};
+
+/** Returns a function that formats the age of a timestamp, and renders again as time passes. */
+export function useAge(): (at: string) => string {
+  const say = useSay();
+  const language = useLanguage();
+  const now = useNow(true, MINUTE_MS / 2, Date.now);
+  return (at) => (now - Date.parse(at) < MINUTE_MS ? say(msg`just now`) : ago(at, now, language));
+}
+
+/** Returns the last known health and its age; null if the state is current or unknown. */
+export function useLastKnown(): { readonly health: string; readonly age: string } | null {
+  const say = useSay();
+  const age = useAge();
+  const last = useVisit(({ state, current }) => (current ? null : state));
+  return last && { health: say(HEALTH[last.health]), age: say(msg`last seen ${age(last.at)}`) };
+}

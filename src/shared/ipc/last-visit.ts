@@ -1,0 +1,43 @@
+/** What the app remembers of a document between two starts. Contains no secrets. */
+import { z } from 'zod';
+import { NODE_STATES, type Outline } from '../live/outline.js';
+
+const name = z.string().max(1024);
+const count = z.int().min(0);
+const list = <T extends z.ZodType>(item: T) => z.array(item).max(100).readonly();
+
+const outlineSchema: z.ZodType<Outline> = z.object({
+  at: z.iso.datetime(),
+  health: z.enum(['healthy', 'degraded', 'no-leader', 'no-response']),
+  datacenters: count,
+  servers: count,
+  clients: count,
+  weakest: z.object({ name, voters: count, alive: count, needed: count, tolerates: count }).nullable(),
+  versions: list(name),
+  certificate: z.object({ ends: name, state: z.enum(['valid', 'ends-soon', 'expired']) }).nullable(),
+  nodes: list(
+    z.object({
+      name,
+      datacenter: name,
+      role: z.enum(['server', 'client']),
+      address: name,
+      version: name,
+      state: z.enum(NODE_STATES),
+    }),
+  ),
+  serviceCount: count,
+  services: list(z.object({ name, datacenter: name, instances: count, failing: count })),
+});
+
+export const lastVisitSchema = z.object({
+  /** The cluster's ID: the file may describe another cluster by now. */
+  cluster: z.string().max(64),
+  view: z.string().max(32),
+  /** Digest of the document's text if the app was connected to its hosts; otherwise null. */
+  connected: z.string().max(64).nullable(),
+  /** null if the cluster has not been seen running. */
+  state: outlineSchema.nullable(),
+  nextStepsHidden: z.boolean(),
+});
+
+export type LastVisit = z.infer<typeof lastVisitSchema>;

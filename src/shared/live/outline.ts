@@ -1,0 +1,135 @@
+/** The figures of a cluster that the Overview shows, and that the app stores as its last known state. Contains no secrets. Pure. */
+import type { Quorum } from '../values/index.js';
+import type { LiveNode, LiveService, LiveState } from './types.js';
+
+const MAX_NODES = 12;
+const MAX_SERVICES = 6;
+
+export const NODE_STATES = [
+  'leader',
+  'follower',
+  'non-voter',
+  'alive',
+  'maintenance',
+  'stopped',
+  'failed',
+  'left',
+  'unreachable',
+  'not-joined',
+  'not-deployed',
+  'unknown',
+] as const;
+type NodeState = (typeof NODE_STATES)[number];
+
+export interface NodeOutline extends Pick<LiveNode, 'name' | 'role' | 'address' | 'version'> {
+  readonly datacenter: string;
+  readonly state: NodeState;
+}
+
+export interface Outline {
+  /** ISO 8601 */
+  readonly at: string;
+  readonly health: 'healthy' | 'degraded' | 'no-leader' | 'no-response';
+  readonly datacenters: number;
+  readonly servers: number;
+  readonly clients: number;
+  /** The datacenter that tolerates the fewest failures; null if the voters of any datacenter are unknown. */
+  readonly weakest: (Quorum & { readonly name: string }) | null;
+  /** Oldest first. */
+  readonly versions: readonly string[];
+  /** The server certificate that expires first. */
+  readonly certificate: { readonly ends: string; readonly state: 'valid' | 'ends-soon' | 'expired' } | null;
+  /** In document order. Of a large cluster, the nodes that need attention and then the servers. */
+  readonly nodes: readonly NodeOutline[];
+  readonly serviceCount: number;
+  /** The first few, failing ones first, without Consul's own. */
+  readonly services: readonly ReturnType<typeof serviceOutline>[];
+}
+
+/** @param known whether the datacenter's servers respond; otherwise Consul's member list is outdated */
+function stateOf(node: LiveNode, known: boolean): NodeState {
+  const { status, container, reachable, role, leader, voter, maintenance } = node;
+  if (container === 'exited' || container === 'paused') return 'stopped';
+  if (status === 'failed') return 'failed';
+  if (status === 'left' || status === 'leaving') return 'left';
+  if (status !== 'alive' && container === 'missing') return 'not-deployed';
+  if (status === 'missing') return 'not-joined';
+  if (status === 'unreachable' || reachable === false) return 'unreachable';
+  if (status === 'none' || !known) return 'unknown';
+  if (maintenance !== undefined) return 'maintenance';
+  if (role === 'client') return 'alive';
+  return leader ? 'leader' : voter === false ? 'non-voter' : 'follower';
+}
+
+const RUNNING: ReadonlySet<NodeState> = new Set(['leader', 'follower', 'alive']);
+
+function chosenNodes(nodes: readonly NodeOutline[]): NodeOutline[] {
+  const rank = ({ state, role }: NodeOutline): number =>
+    (RUNNING.has(state) ? 2 : 0) + (role === 'server' ? 0 : 1);
+  const chosen = new Set([...nodes].sort((a, b) => rank(a) - rank(b)).slice(0, MAX_NODES));
+  return nodes.filter((node) => chosen.has(node));
+}
+
+const serviceOutline = ({ name, datacenter, instances }: LiveService) => ({
+  name,
+  datacenter,
+  instances: instances.length,
+  failing: instances.filter(({ checks }) => checks.some(({ status }) => status === 'critical')).length,
+});
+
+function healthOf({ staleSince, datacenters }: LiveState, degraded: boolean): Outline['health'] {
+  if (staleSince !== null) return 'no-response';
+  if (datacenters.some(({ leader }) => leader === null)) return 'no-leader';
+  return degraded ? 'degraded' : 'healthy';
+}
+
+function certificateOf(nodes: readonly LiveNode[]): Outline['certificate'] {
+  const [first] = nodes
+    .flatMap(({ security }) =>
+      security?.certificateEnds === undefined ? [] : { ...security, ends: security.certificateEnds },
+    )
+    .sort((a, b) => a.ends.localeCompare(b.ends));
+  if (first === undefined) return null;
+  return { ends: first.ends, state: first.expired ? 'expired' : first.endsSoon ? 'ends-soon' : 'valid' };
+}
+
+/** Returns the outline of a live state; null until an agent has been queried. @param degraded whether its diagnosis has an error */
+export function outlineOf(liveState: LiveState, degraded: boolean): Outline | null {
+  const { asOf, datacenters } = liveState;
+  const members = datacenters.flatMap(({ nodes }) => nodes.filter(({ inTopology }) => inTopology));
+  if (members.every(({ status }) => status === 'none')) return null;
+  const nodes = datacenters.flatMap((datacenter) =>
+    datacenter.nodes
+      .filter(({ inTopology }) => inTopology)
+      .map((node) => ({
+        name: node.name,
+        datacenter: datacenter.name,
+        role: node.role,
+        address: node.address,
+        version: node.version,
+        state: stateOf(node, datacenter.staleSince === null),
+      })),
+  );
+  const quorums = datacenters
+    .flatMap(({ name, quorum, staleSince }) =>
+      quorum === null || staleSince !== null ? [] : { name, ...quorum },
+    )
+    .sort((a, b) => a.alive - a.needed - (b.alive - b.needed));
+  const services = liveState.services.filter(({ name }) => name !== 'consul').map(serviceOutline);
+  const servers = members.filter(({ role }) => role === 'server').length;
+  return {
+    at: asOf,
+    health: healthOf(liveState, degraded),
+    datacenters: datacenters.length,
+    servers,
+    clients: members.length - servers,
+    weakest: quorums.length === datacenters.length ? (quorums[0] ?? null) : null,
+    versions: [...new Set(members.flatMap(({ version }) => version || []))].sort((a, b) =>
+      a.localeCompare(b, 'en', { numeric: true }),
+    ),
+    certificate: certificateOf(members),
+    nodes: chosenNodes(nodes),
+    serviceCount: services.length,
+    services: services.sort((a, b) => Math.sign(b.failing) - Math.sign(a.failing)).slice(0, MAX_SERVICES),
+  };
+}

@@ -1,0 +1,76 @@
+import { expect, it } from 'vitest';
+import { emptyObservation, type LiveNode, type LiveState } from '../../../src/shared/live/index.js';
+import { outlineOf } from '../../../src/shared/live/outline.js';
+import { healthy, liveStateOf, planned } from './fixture.js';
+
+const running = liveStateOf(healthy());
+const withNodes = (change: (nodes: readonly LiveNode[]) => LiveNode[]): LiveState => ({
+  ...running,
+  datacenters: running.datacenters.map((dc) => ({ ...dc, nodes: change(dc.nodes) })),
+});
+
+it('has no outline before an agent was queried', () => {
+  expect(outlineOf(liveStateOf(emptyObservation(planned, 0)), false)).toBeNull();
+});
+
+it('outlines a healthy cluster', () => {
+  const outline = outlineOf(running, false);
+  expect(outline).toMatchObject({
+    health: 'healthy',
+    servers: 3,
+    clients: 1,
+    weakest: { name: 'dc1', tolerates: 1 },
+    versions: ['1.8.7'],
+    certificate: null,
+  });
+  expect(outline?.nodes.map(({ state }) => state)).toEqual(['leader', 'follower', 'follower', 'alive']);
+});
+
+it('shows a stopped container as stopped while Consul still lists it as alive', () => {
+  const outline = outlineOf(liveStateOf({ ...healthy(), containers: { node2: 'exited' } }), true);
+  expect([outline?.health, outline?.nodes[1]?.state]).toEqual(['degraded', 'stopped']);
+});
+
+it('claims neither a leader nor a tolerance while no server responds', () => {
+  const staleSince = running.asOf;
+  const datacenters = running.datacenters.map((dc) => ({ ...dc, staleSince }));
+  const outline = outlineOf({ ...running, staleSince, datacenters }, true);
+  expect(outline).toMatchObject({ health: 'no-response', weakest: null });
+  expect(new Set(outline?.nodes.map(({ state }) => state))).toEqual(new Set(['unknown']));
+});
+
+it('keeps the servers and the failed nodes of a large cluster', () => {
+  const large = withNodes((nodes) =>
+    nodes.flatMap((node) =>
+      node.role === 'server'
+        ? node
+        : Array.from({ length: 100 }, (_, i) => ({
+            ...node,
+            name: `c${i}`,
+            status: i === 99 ? 'failed' : 'alive',
+          })),
+    ),
+  );
+  const names = outlineOf(large, true)?.nodes.map(({ name }) => name);
+  expect(names).toHaveLength(12);
+  expect(names).toEqual(expect.arrayContaining(['node1', 'node2', 'node3', 'c99']));
+});
+
+it('orders versions by number, and reports the certificate that expires first', () => {
+  const mixed = withNodes((nodes) =>
+    nodes.map((node, i) => ({
+      ...node,
+      version: i === 0 ? '1.10.1' : '1.9.0',
+      security: {
+        gossip: true,
+        tls: true,
+        certificateEnds: `203${5 - i}-01-01T00:00:00Z`,
+        endsSoon: i === 3,
+      },
+    })),
+  );
+  expect(outlineOf(mixed, false)).toMatchObject({
+    versions: ['1.9.0', '1.10.1'],
+    certificate: { ends: '2032-01-01T00:00:00Z', state: 'ends-soon' },
+  });
+});

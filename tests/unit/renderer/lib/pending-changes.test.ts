@@ -1,0 +1,28 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { pendingChanges } from '../../../../src/renderer/lib/pending-changes.js';
+import { english } from '../../../../src/shared/text/index.js';
+import { readTopology } from '../../../../src/shared/topology/index.js';
+
+const TEXT = readFileSync('assets/examples/three-servers.raftyard', 'utf8');
+
+function changesTo(text: string): string[] {
+  const [before, after] = [TEXT, text].map((one) => readTopology(one).topology);
+  if (before === undefined || after === undefined) throw new Error('invalid document');
+  return pendingChanges(before, after).map(({ kind, subject }) => `${kind}: ${english(subject)}`);
+}
+
+it('ignores edits that change nothing on a host', () => {
+  const text = TEXT.replace('name: three servers', 'name: shop\nlabel: staging # new');
+  expect(changesTo(text.replace('user: root', 'user: op'))).toEqual([]);
+});
+
+it.each([
+  ['firewall: open', 'firewall: open\nraftMultiplier: 2', ['changed: Raft multiplier']],
+  ['consul:2.0.3', 'consul:1.21.4', ['changed: Image']],
+  ['192.0.2.12', '192.0.2.22', ['changed: Server node2']],
+  ['name: node3', 'name: node4', ['added: Server node4', 'removed: Server node3']],
+  ['consul02', 'consul02\n        services: [{ name: web, port: 80 }]', ['added: Service web on node2']],
+])('describes the edit of %j', (old, next, expected) => {
+  expect(changesTo(TEXT.replace(old, next))).toEqual(expected);
+});

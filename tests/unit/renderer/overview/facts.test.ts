@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import {
+  certificateFact,
+  type Fact,
+  toleranceFact,
+  versionFact,
+} from '../../../../src/renderer/features/overview/facts.js';
+import { type Outline, outlineOf } from '../../../../src/shared/live/outline.js';
+import { english } from '../../../../src/shared/text/index.js';
+import { quorumOf } from '../../../../src/shared/values/index.js';
+import { RECOMMENDED } from '../../../../src/shared/versions/index.js';
+import { healthy, liveStateOf } from '../../live/fixture.js';
+
+const outline = (change: Partial<Outline>) =>
+  ({ ...outlineOf(liveStateOf(healthy()), false), ...change }) as Outline;
+const shown = ({ value, tone }: Fact) => [english(value), tone];
+
+it.each([
+  [5, 5, '2 servers can fail', undefined],
+  [3, 2, 'No server can fail', 'warn'],
+  [3, 1, 'Quorum lost', 'bad'],
+])('states the tolerance of %i voters with %i alive', (voters, alive, ...expected) => {
+  expect(shown(toleranceFact(outline({ weakest: { name: 'dc1', ...quorumOf(voters, alive) } })))).toEqual(
+    expected,
+  );
+});
+
+it('warns about mixed and unsupported versions only', () => {
+  const of = (...versions: string[]) => shown(versionFact(outline({ versions })));
+  expect(of(RECOMMENDED)).toEqual([RECOMMENDED, undefined]);
+  expect(of('1.8.7')).toEqual(['1.8.7', 'warn']);
+  expect(of('1.21.4', RECOMMENDED)).toEqual([`1.21.4 – ${RECOMMENDED}`, 'warn']);
+});
+
+it('does not call TLS off because no certificate was reported', () => {
+  const of = (certificate: Outline['certificate'], tls: boolean) =>
+    shown(certificateFact(outline({ certificate }), tls, (at) => at));
+  expect(of(null, true)).toEqual(['Unknown', undefined]);
+  expect(of(null, false)).toEqual(['TLS is off', undefined]);
+  expect(of({ ends: 'May 1', state: 'expired' }, true)).toEqual(['Expired on May 1', 'bad']);
+});
