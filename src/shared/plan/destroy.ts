@@ -52,6 +52,12 @@ export function planDestroy(
   }
   for (const { node, facts: found } of formerHosts(topology, facts))
     removeNode(node, found, options, builder);
+  if (builder.steps.length > 0)
+    builder.issue({
+      severity: 'note',
+      code: 'docker-kept',
+      message: msg`Docker Engine and its images stay on the hosts, also where Raftyard installed it`,
+    });
   const saving = withSafetySnapshots(builder, topology, facts, options);
   return finishPlan('destroy', topology, facts, new PlanBuilder(saving));
 }

@@ -7,6 +7,7 @@ import type { ErrorEnvelope } from '../errors.js';
 import type { LogState } from '../features/agent-config/log.js';
 import type { ApplicationFacts } from '../features/applications/plan-types.js';
 import type { ContainerApiFacts } from '../features/container-api/plan-types.js';
+import type { InstallerFacts } from '../features/docker-install/plan-types.js';
 import type { RegistrarFacts } from '../features/registrar/plan-types.js';
 import type { OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
@@ -14,6 +15,7 @@ import type { Message } from '../text/index.js';
 import type { SecurePart } from '../topology/index.js';
 import type { AclFacts } from './acl-facts.js';
 import type { DnsFacts, DnsRecord } from './dns/facts.js';
+import type { ObstacleFacts } from './obstacle-facts.js';
 
 export type { AclFacts, TokenFacts } from './acl-facts.js';
 
@@ -246,7 +248,7 @@ export interface RestartDue {
   readonly inForce: InForce;
 }
 
-export interface ReachableFacts {
+export interface ReachableFacts extends ObstacleFacts {
   readonly host: string;
   readonly reachable: true;
   readonly latencyMs: number;
@@ -266,6 +268,7 @@ export interface ReachableFacts {
   readonly docker?: DockerFacts;
   /** Why Docker cannot be used, if `docker` is absent. */
   readonly dockerProblem?: ErrorEnvelope;
+  readonly installer?: InstallerFacts;
   readonly image?: ImageFacts;
   /** Containers that have the desired name or run a Consul image. */
   readonly containers: readonly ContainerFacts[];

@@ -3,12 +3,14 @@
 import type { ErrorCode } from '../errors.js';
 import type { ApplicationIssueCode } from '../features/applications/plan-types.js';
 import type { ContainerApiIssueCode } from '../features/container-api/plan-types.js';
+import type { DockerInstallIssueCode } from '../features/docker-install/plan-types.js';
 import type { RegistrarIssueCode } from '../features/registrar/plan-types.js';
 
 /** A host whose Docker cannot be used reports the code of that error. */
 export type IssueCode =
   | ErrorCode
   | ContainerApiIssueCode
+  | DockerInstallIssueCode
   | 'acl-off'
   | 'adopted-beyond'
   | 'adopted-data'
@@ -97,6 +99,7 @@ export type IssueCode =
   | 'node-leaves'
   | 'node-still-member'
   | 'not-ours'
+  | 'not-writable'
   | 'nothing-left'
   | 'off-too-long'
   | 'old-host'
@@ -113,6 +116,7 @@ export type IssueCode =
   | 'podman'
   | 'port-taken'
   | 'primary-leaves'
+  | 'programs-missing'
   | 'prometheus-adopted'
   | 'prometheus-token'
   | 'prometheus-version'

@@ -2,7 +2,7 @@
 import type { StepAction, StepKind } from './types.js';
 
 /** The resource that a step changes. `none`: it only checks, waits or keeps records, and does not count as a change. */
-type Changes = 'none' | 'host' | 'image' | 'container';
+type Changes = 'none' | 'host' | 'engine' | 'image' | 'container';
 
 /** A step's effect on the agent on its host. `engine`: it may restart Docker, which stops the agent unless live-restore is on. */
 type AgentEffect = 'none' | 'create' | 'start' | 'recreate' | 'restart' | 'stop' | 'engine';
@@ -41,6 +41,7 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'firewall-enable':   ['host',      'none',     'keeps',   'no',      'no',      4,    []],
   'api-guard':         ['host',      'none',     'keeps',   'no',      'no',      4,    []],
   'api-check':         ['none',      'none',     'keeps',   'no',      'no',      null, []],
+  'docker-install':    ['engine',    'none',     'keeps',   'confirm', 'no',      1,    []],
   'docker-chains':     ['host',      'engine',   'keeps',   'confirm', 'no',      null, []],
   'image-pull':        ['image',     'none',     'keeps',   'no',      'no',      4,    []],
   'image-load':        ['image',     'none',     'keeps',   'no',      'no',      4,    []],

@@ -6,6 +6,7 @@ import type { DesiredContainer } from '../desired/types.js';
 import type { ValidateAction } from '../features/agent-config/validate.js';
 import type { ApplicationAction } from '../features/applications/plan-types.js';
 import type { ContainerApiAction } from '../features/container-api/plan-types.js';
+import type { DockerInstallAction } from '../features/docker-install/plan-types.js';
 import type { RegistrarAction } from '../features/registrar/plan-types.js';
 import type { EngineDns, EngineFile } from '../shell/engine-file.js';
 import type { ManagedFirewall, OpenableFirewall } from '../shell/firewall.js';
@@ -19,6 +20,7 @@ export type Risk = 'none' | 'low' | 'medium' | 'high';
 
 export type StepAction =
   | ContainerApiAction
+  | DockerInstallAction
   | { readonly kind: 'directory'; readonly path: string }
   | { readonly kind: 'file'; readonly path: string; readonly mode: number; readonly content: string }
   | {

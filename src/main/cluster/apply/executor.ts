@@ -5,6 +5,7 @@ import { msg } from '../../../shared/text/index.js';
 import { validateConfig } from '../../features/agent-config/validate.js';
 import { deregisterServices, revokeAccess, writeEnvFile } from '../../features/applications/steps.js';
 import { checkApiAnswer, setApiGuard } from '../../features/container-api/steps.js';
+import { installDocker } from '../../features/docker-install/steps.js';
 import { checkIndex, stopServer, writePeers } from '../../features/recovery/steps.js';
 import { removeRegistrar, runRegistrar } from '../../features/registrar/steps.js';
 import { saveRunSnapshot, setSnapshotTimer } from '../../features/snapshots/steps.js';
@@ -56,6 +57,7 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
     await enableFirewall(connection, action.firewall, action, { signal: cutOff });
     return 'done';
   },
+  'docker-install': installDocker,
   'docker-chains': (_action, context) => restoreChains(context),
   'image-pull': pullImage,
   'image-load': loadImage,

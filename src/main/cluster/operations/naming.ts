@@ -11,6 +11,7 @@ import type { PlannedChange } from './types.js';
 export const OPERATION_OF_CHANGE: Readonly<Record<Change['kind'], PlannedOperation>> = {
   apply: 'apply',
   images: 'images',
+  'install-docker': 'docker-install',
   rotate: 'key-rotation',
   'reset-acl': 'token-reset',
   recover: 'recovery',

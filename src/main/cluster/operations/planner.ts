@@ -116,7 +116,7 @@ export class Planner {
 
   /** A secured cluster needs a secret store before it is created; a key rotation needs the existing secrets. */
   async secretsFor(topology: Topology, change: Change, create: boolean): Promise<KeptSecrets> {
-    if (change.kind === 'images') return undefined;
+    if (change.kind === 'images' || change.kind === 'install-docker') return undefined;
     if (change.kind === 'destroy') return await this.#secretsToDestroy(topology, change);
     // A recovery only queries the agents, so it needs no secrets without ACLs.
     if (change.kind === 'recover') return await this.secrets.forQueries(topology);

@@ -6,8 +6,10 @@
 import { SCRIPT_VALUES } from '../../../shared/plan/index.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { ENV_FILES_SCRIPT } from '../../features/applications/preflight.js';
+import { INSTALLER_SCRIPT } from '../../features/docker-install/preflight.js';
 import { FIREWALL_SCRIPT, UNIT_FUNCTIONS } from '../../host/firewall/read.js';
 import { DNS_SCRIPT } from './dns.js';
+import { OBSTACLES_FUNCTION } from './obstacles.js';
 
 /** Sections for the output of {@link FIREWALL_SCRIPT} and {@link DNS_SCRIPT}. */
 export const FIREWALL = 'firewall';
@@ -155,6 +157,7 @@ if [ -f "$workdir/.raftyard/image" ]; then head -c 300 -- "$workdir/.raftyard/im
 if [ -f "$workdir/consul-start.sh" ]; then
   grep -E '${SCRIPT_VALUES}' "$workdir/consul-start.sh" 2>/dev/null | head -n 50 | section script-value
 fi
+${INSTALLER_SCRIPT}${OBSTACLES_FUNCTION}look_at_obstacles $((count + 4)) "$state" "$resolver" /etc/docker/daemon.json /etc/default/docker "$@"
 i=0
 while [ "$i" -lt "$count" ]; do
   if [ -f "$1" ]; then

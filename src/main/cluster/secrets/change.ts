@@ -4,6 +4,7 @@ import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { applicationNamed, applicationToken } from '../../../shared/features/applications/acl.js';
 import type { Rotation } from '../../../shared/features/applications/plan-types.js';
+import { planDockerInstall } from '../../../shared/features/docker-install/plan.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import {
   type LegacyTokens,
@@ -28,6 +29,8 @@ export type Change =
     }
   /** Brings the document's image to every host, and changes nothing else. */
   | { readonly kind: 'images'; readonly options: Pick<PlanOptions, 'archive' | 'archiveKnown'> }
+  /** Installs Docker on the hosts that have none, and changes nothing else. */
+  | { readonly kind: 'install-docker' }
   /** Rotates the gossip key. */
   | { readonly kind: 'rotate' }
   /** Creates a new management token and all missing tokens. */
@@ -81,6 +84,7 @@ export function planChange(
       snapshot: change.snapshot,
       snapshotAccess,
     });
+  if (change.kind === 'install-docker') return planDockerInstall(topology, facts);
   if (change.kind === 'images') return planImages(topology, facts, change.options);
   if (change.kind === 'recover') return planRecover(topology, facts, { ...change.options, snapshotAccess });
   const options = { ...(change.kind === 'apply' ? change.options : {}), snapshotAccess };
@@ -103,7 +107,7 @@ export function planChange(
  */
 export async function makeSecretsFor(change: Change, secrets: KeptSecrets): Promise<void> {
   const { kind } = change;
-  if (kind === 'destroy' || kind === 'images' || kind === 'recover') return;
+  if (kind === 'destroy' || kind === 'images' || kind === 'install-docker' || kind === 'recover') return;
   await secrets?.admit();
   await secrets?.make();
   if (kind === 'rotate') await secrets?.makeNextKey();

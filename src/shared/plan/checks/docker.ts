@@ -1,6 +1,7 @@
 /** Preflight checks of a host's Docker Engine and of the image on it. Pure. */
 import { imageFamily } from '../../consul/index.js';
 import { desiredImage } from '../../desired/index.js';
+import { dockerHint } from '../../features/docker-install/plan-offer.js';
 import { msg, suggest } from '../../text/index.js';
 import { registryOf } from '../../values/index.js';
 import { hasImage } from '../host/image.js';
@@ -12,8 +13,9 @@ const major = (version: string): number => Number.parseInt(version, 10) || 0;
 export function docker({ facts, add }: Subject): void {
   const { docker: engine, dockerProblem } = facts;
   if (engine === undefined) {
+    const hint = dockerHint(facts);
     if (dockerProblem === undefined) add('docker', 'blocker', msg`Docker cannot be used`);
-    else addProblem(add, 'docker', dockerProblem);
+    else addProblem(add, 'docker', { ...dockerProblem, ...(hint === undefined ? {} : { hint }) });
     return;
   }
   const text = `Docker ${engine.version}, ${engine.storageDriver}`;

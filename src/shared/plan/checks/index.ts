@@ -9,6 +9,7 @@ import { discoveredSettings } from '../discovered.js';
 import type { Facts } from '../facts.js';
 import { existingContainer } from '../host/compare.js';
 import { changeableWorkdir, fileAsWorkdir, noRoot } from '../host/issues.js';
+import { workdirObstacles } from '../host/obstacles.js';
 import { portsTaken } from '../host/ports.js';
 import { dnsChecks, namedNodes } from './dns.js';
 import { docker, image } from './docker.js';
@@ -109,12 +110,15 @@ function storage({ facts, topology, add }: Subject): void {
   if (problem === undefined) add('disk', 'ok', msg`${gib} GiB free`);
   else add('disk', 'warning', problem, hint);
   const { state, exists, files, notADirectory, changeable } = facts.workdir;
+  const obstacles = workdirObstacles(topology.workdir, facts);
   if (notADirectory === true) {
     const { message, hint } = fileAsWorkdir(topology.workdir);
     add('workdir', 'blocker', message, hint);
   } else if (changeable !== undefined) {
     const { message, hint } = changeableWorkdir(topology.workdir, changeable);
     add('workdir', 'blocker', message, hint);
+  } else if (obstacles.length > 0) {
+    for (const { message, hint } of obstacles) add('workdir', 'blocker', message, hint);
   } else if (state !== undefined && state.clusterId !== topology.id) {
     add(
       'workdir',

@@ -4,6 +4,7 @@ import { imageFamily, isEnterprise, parseAgentCommand, versionOfImage } from '..
 import { backupContainerName, CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import { wantsPrometheus } from '../../desired/telemetry.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { dockerHint } from '../../features/docker-install/plan-offer.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg, suggest } from '../../text/index.js';
 import { reaches } from '../../values/index.js';
@@ -87,7 +88,7 @@ export function hostBlockers(
     block(
       problem?.code ?? 'docker-failed',
       msg`${problem?.message ?? msg`Docker cannot be used`}`,
-      msg`${problem?.hint ?? msg`See \`docker info\` on the host.`}`,
+      msg`${dockerHint(facts) ?? msg`See \`docker info\` on the host.`}`,
     );
   } else if (facts.docker.kind === 'podman') {
     block(

@@ -1,0 +1,68 @@
+/** The part of preflight that finds what would keep Raftyard from writing its files. It writes nothing itself. */
+import type { Obstacle, ObstacleFacts } from '../../../shared/plan/obstacle-facts.js';
+import type { Sections } from '../../host/firewall/sections.js';
+import { clean } from './parse.js';
+
+/** Programs that write and verify files. Without `sed` or `cat`, preflight itself cannot run. */
+const PROGRAMS = 'base64 chmod head mkdir mktemp mv rm rmdir sha256sum stat tr wc';
+
+/** Raftyard's files are small, and each is first written under a temporary name. */
+const LEAST_BYTES = 256 * 1024;
+const LEAST_INODES = 16;
+
+/**
+ * Shell function that checks files. Arguments: how many of the following ones are files, then those. Each is judged by the nearest directory above it that exists. Only root gets an
+ * answer: `test -w` then fails just for read-only file systems and immutable directories, and the reserved blocks count as free.
+ */
+export const OBSTACLES_FUNCTION = `look_at_obstacles() (
+  for program in ${PROGRAMS}; do command -v "$program" >/dev/null 2>&1 || echo "missing-program=$program"; done
+  [ "$(id -u)" = 0 ] || exit 0
+  report() { printf 'obstacle=%s\\t%s\\t%s\\n' "$1" "$file" "$2"; }
+  left=$1; shift; count=$#
+  for file do
+    [ "$left" -gt 0 ] || break
+    left=$((left - 1))
+    at=\${file%/*}
+    while [ -n "$at" ] && [ ! -e "$at" ] && [ ! -L "$at" ]; do at=\${at%/*}; done
+    at=\${at:-/}
+    if [ -d "$file" ]; then report directory "$file"
+    elif [ ! -d "$at" ]; then report not-a-directory "$at"
+    elif [ ! -w "$at" ]; then report read-only "$at"
+    elif [ -f "$file" ] && [ ! -w "$file" ]; then report read-only "$file"
+    else report space "$at"; set -- "$@" "$at"
+    fi
+  done
+  shift "$count"
+  [ $# = 0 ] || stat -f -c 'space=%S %b %f %c %d %n' -- "$@" 2>/dev/null
+)
+`;
+
+const PROBLEMS: readonly Obstacle['problem'][] = ['directory', 'not-a-directory', 'read-only'];
+
+/** Returns the directories whose file system is full. One that reports no total, as Btrfs does for inodes, has no such limit. */
+function fullDirectories(lines: readonly string[]): ReadonlySet<string> {
+  return new Set(
+    lines.flatMap((line) => {
+      const found = /^(\d+) (\d+) (\d+) (\d+) (\d+) (.+)$/.exec(line);
+      if (found === null) return [];
+      const [size = 0, blocks = 0, free = 0, inodes = 0, freeInodes = 0] = found.slice(1, 6).map(Number);
+      const full = (blocks > 0 && size * free < LEAST_BYTES) || (inodes > 0 && freeInodes < LEAST_INODES);
+      return full ? found.slice(6) : [];
+    }),
+  );
+}
+
+/** Parses the output of {@link OBSTACLES_FUNCTION}; a host without problems has neither field. */
+export function obstacleFacts(all: Sections): ObstacleFacts {
+  const full = fullDirectories(all.get('space') ?? []);
+  const obstacles = (all.get('obstacle') ?? []).flatMap((line): Obstacle[] => {
+    const [word, file = '', at = ''] = line.split('\t');
+    const problem = word === 'space' && full.has(at) ? 'full' : PROBLEMS.find((known) => known === word);
+    return problem === undefined ? [] : [{ problem, file: clean(file, 4096), at: clean(at, 4096) }];
+  });
+  const missingPrograms = PROGRAMS.split(' ').filter((name) => all.get('missing-program')?.includes(name));
+  return {
+    ...(obstacles.length === 0 ? {} : { obstacles }),
+    ...(missingPrograms.length === 0 ? {} : { missingPrograms }),
+  };
+}

@@ -1,0 +1,90 @@
+/** The step that installs Docker Engine. It runs exactly the commands that its plan shows. */
+import { RaftyardError } from '../../../shared/errors.js';
+import type { DockerInstallAction } from '../../../shared/features/docker-install/plan-types.js';
+import { SEARCH_PATH } from '../../../shared/shell/quote.js';
+import { type Message, msg, type Text } from '../../../shared/text/index.js';
+import { type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';
+import type { StepResult } from '../../cluster/apply/scheduler.js';
+import { runAsRoot } from '../../cluster/apply/steps/files.js';
+import { clean } from '../../cluster/preflight/parse.js';
+import type { ExecResult } from '../../host/types.js';
+import { ENGINE_SCRIPT } from './preflight.js';
+
+type Context = Pick<StepContext, 'connection' | 'signal' | 'cutOff' | 'progress' | 'output'>;
+
+/** A slow mirror needs minutes for some 100 MB. */
+const COMMAND_MS = 30 * 60_000;
+
+/** A package manager that is stopped halfway leaves the host damaged, so it ignores a lost connection. */
+const RUN = `${SEARCH_PATH}; LC_ALL=C; export LC_ALL; trap '' HUP PIPE; exec "$@" </dev/null`;
+
+function run(context: Context, command: readonly string[]): Promise<ExecResult> {
+  stopIfCancelled(context);
+  return context.connection.exec(['sh', '-c', RUN, 'sh', ...command], {
+    root: true,
+    signal: context.cutOff,
+    timeoutMs: COMMAND_MS,
+    onOutput: (text) => context.output(text),
+  });
+}
+
+/** Returns the end of a failed command's output. */
+function reasonOf({ code, stdout, stderr }: ExecResult): Text {
+  const lines = (stderr.trim() || stdout.trim()).split('\n').slice(-3);
+  return clean(lines.join(' '), 600) || msg`exit code ${code}`;
+}
+
+async function runOrThrow(context: Context, command: readonly string[], hint: Message): Promise<void> {
+  const result = await run(context, command);
+  if (result.code === 0) return;
+  throw new RaftyardError('command-failed', msg`cannot install Docker: ${reasonOf(result)}`, {
+    host: context.connection.host.name,
+    hint,
+  });
+}
+
+const CHECK_SOURCES = msg`Check that the host can reach its package sources, then try again.`;
+
+/** Adds Docker's repository. If it is not verified, its files are removed: they would make every later update of the host fail. */
+async function addRepository(
+  context: Context,
+  { url, prepare, files, verify }: NonNullable<DockerInstallAction['repository']>,
+): Promise<void> {
+  const { connection, cutOff } = context;
+  if (prepare !== undefined) await runOrThrow(context, prepare, CHECK_SOURCES);
+  try {
+    for (const { path, content } of files)
+      await connection.writeFile(path, content, 0o644, { parents: true, signal: cutOff });
+    const result = await run(context, verify);
+    if (result.code !== 0)
+      throw new RaftyardError(
+        'command-failed',
+        msg`${url} is unreachable or not signed with Docker’s key: ${reasonOf(result)}`,
+        {
+          host: connection.host.name,
+          hint: msg`Nothing was installed from it. Set installDocker.mirror to an unmodified mirror of download.docker.com, or use the distribution’s package.`,
+        },
+      );
+  } catch (error) {
+    await runAsRoot(connection, ['rm', '-f', ...files.map(({ path }) => path)]).catch(() => undefined);
+    throw error;
+  }
+}
+
+/**
+ * Installs and starts Docker Engine, unless the host has got an engine since it was inspected.
+ * @throws RaftyardError command-failed, docker-not-running, cancelled
+ */
+export async function installDocker(action: DockerInstallAction, context: Context): Promise<StepResult> {
+  const { connection, progress } = context;
+  const engine = await connection.script(`${SEARCH_PATH}\n${ENGINE_SCRIPT}`, [], { root: true });
+  if (engine.stdout.trim() !== '') return 'skipped';
+  progress(undefined, msg`updating the package lists`);
+  if (action.refresh !== undefined) await run(context, action.refresh);
+  if (action.repository !== undefined) await addRepository(context, action.repository);
+  progress(undefined, msg`downloading and installing the packages`);
+  await runOrThrow(context, action.install, CHECK_SOURCES);
+  await runOrThrow(context, action.start, msg`See \`journalctl -u docker\` on the host.`);
+  await connection.docker();
+  return 'done';
+}
