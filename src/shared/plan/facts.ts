@@ -14,7 +14,7 @@ import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/index.js';
 import type { SecurePart } from '../topology/index.js';
 import type { AclFacts } from './acl-facts.js';
-import type { DnsFacts, DnsRecord } from './dns/facts.js';
+import type { DnsFacts, DnsHostState } from './dns/facts.js';
 import type { ObstacleFacts } from './obstacle-facts.js';
 
 export type { AclFacts, TokenFacts } from './acl-facts.js';
@@ -180,7 +180,7 @@ export interface HostState {
   /** Enabled parts of `secure`; if absent beside `secretFiles`: gossip, written before other parts existed. */
   readonly secured?: readonly SecurePart[];
   /** DNS changes that Raftyard made; absent if none. */
-  readonly dns?: DnsRecord;
+  readonly dns?: DnsHostState;
   /** Whether Raftyard created the working directory. */
   readonly madeWorkdir: boolean;
   /** Nodes of the last applied document; on servers only, and absent in records of older Raftyard versions. */

@@ -27,6 +27,7 @@ import { documentIssues } from './document-issues.js';
 import { type Draft, findingPhase, nodeWorkOf, type Phase, phase } from './draft.js';
 import { addStaleClosing } from './host/closing.js';
 import { archiveBlocker, pullWarning } from './host/image.js';
+import { checkObstacles } from './host/obstacles.js';
 import { addServices } from './host/services.js';
 import { addTimers } from './host/snapshots.js';
 import { addSnapshots, refuseLegacyTokens, upgradeNote, versionIssues } from './host/versions.js';
@@ -313,6 +314,7 @@ export const APPLY = {
   reportConsequences,
   reportLeaderless,
   reportReturnedServers,
+  checkObstacles,
   validateConfigFirst: validateFirst,
   snapshotBeforeDataLoss,
 } satisfies Readonly<Record<string, Phase>>;

@@ -116,10 +116,10 @@ export const changingHosts = (plan: Plan): string[] => [
 /** How long to wait at the end of a run for the files stored next to snapshots to be written. */
 const BESIDE_MS = 15_000;
 
-/** Returns whether a plan changes nothing but the images on hosts: the document is then not applied yet. */
-function bringsImages({ steps }: Plan): boolean {
+/** Returns whether a plan only brings Docker or images to hosts: the document is then not applied yet. */
+function onlyPrepares({ steps }: Plan): boolean {
   const changes = steps.filter(changesHost);
-  return changes.length > 0 && changes.every((step) => traitsOf(step).changes === 'image');
+  return changes.length > 0 && changes.every((step) => ['image', 'engine'].includes(traitsOf(step).changes));
 }
 
 /**
@@ -250,7 +250,7 @@ export async function applyPlan(
         // The history must not fail a run.
         await Promise.allSettled([
           ...reached.map((host) => recordRun(connectionOf(host), statePath(topology.workdir), run)),
-          ...(plan.kind === 'apply' && !signal.aborted && !bringsImages(plan)
+          ...(plan.kind === 'apply' && !signal.aborted && !onlyPrepares(plan)
             ? [inTime(BESIDE_MS, describeSnapshots(topology, left, connectionOf, options.secrets))]
             : []),
         ]);

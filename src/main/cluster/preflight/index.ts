@@ -16,6 +16,7 @@ import type { Host, Topology } from '../../../shared/topology/types.js';
 import { canonicalAddress, isIpAddress } from '../../../shared/values/index.js';
 import { applicationFacts } from '../../features/applications/preflight.js';
 import { withContainerApi } from '../../features/container-api/preflight.js';
+import { installerFacts } from '../../features/docker-install/preflight.js';
 import { registrarFacts } from '../../features/registrar/preflight.js';
 import { parseFirewall } from '../../host/firewall/index.js';
 import { sections } from '../../host/firewall/sections.js';
@@ -33,6 +34,7 @@ import { ClockWatch } from './clock.js';
 import { dnsFacts } from './dns.js';
 import { dockerFacts, Engine } from './docker.js';
 import { withLastSeen } from './last-seen.js';
+import { obstacleFacts } from './obstacles.js';
 import * as parse from './parse.js';
 import { CLOCK_SCRIPT, DISK_SCRIPT, FIREWALL, NAMES, PREFLIGHT_SCRIPT } from './script.js';
 import { withVotes } from './voted.js';
@@ -209,6 +211,8 @@ async function hostFacts(
       ...(proven === undefined ? {} : { proven }),
       ...(restartDue === undefined ? {} : { restartDue }),
     },
+    ...installerFacts(all),
+    ...obstacleFacts(all),
     ...dns,
     ...agent,
   };

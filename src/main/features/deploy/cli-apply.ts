@@ -5,10 +5,13 @@ import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
 import { loadApplyInput } from '../../cli/documents.js';
 import { changeCluster, declined, type ExecuteOptions } from '../../cli/execute.js';
+import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import { refuseOtherName } from '../../cluster/index.js';
+import { installMissingDocker } from '../docker-install/cli-install.js';
 
 export interface ApplyCommandOptions extends ExecuteOptions, VaultOptions {
+  readonly installDocker?: boolean;
   readonly adopt?: boolean;
   readonly exposeApi?: boolean;
   /** false: save no snapshot before servers are upgraded or their data is deleted. */
@@ -37,6 +40,9 @@ export async function apply(app: App, file: string, options: ApplyCommandOptions
     throw new RaftyardError('usage', msg`this plan loads images from an archive`, {
       hint: msg`Pass the same --image-archive that was used to create the plan.`,
     });
+  const installed =
+    options.installDocker === true ? await installMissingDocker(app, topology, options) : EXIT.good;
+  if (installed !== EXIT.good) return installed;
   const outdated = (plan: Plan): boolean => input.saved !== undefined && !isStillValid(input.saved, plan);
   return await changeCluster(app, topology, options, {
     change: { kind: 'apply', options: chosen },

@@ -48,6 +48,7 @@ export function addDeployCommands(program: Command, act: Act): void {
     .option(...WITHOUT_LEADER)
     .option(...NO_SNAPSHOT)
     .option(...EXPOSE)
+    .option('--install-docker', msg`Install Docker on hosts that have none, then plan again`.template)
     .option(...ARCHIVE)
     .option(...BREAK_LOCK)
     .option(...VERBOSE)

@@ -45,12 +45,14 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
 function changeOf({
   rotate,
   resetAcl,
+  installDocker,
   recover: gone,
   image,
   upgrade,
   imageArchive: _sent,
   ...options
 }: PlanOptionsInput): Change {
+  if (installDocker === true) return { kind: 'install-docker' };
   if (image !== undefined && upgrade !== true) return { kind: 'images', options: {} };
   if (gone !== undefined)
     return { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } };

@@ -49,7 +49,7 @@ export interface DnsFacts {
 }
 
 /** DNS settings that Raftyard changed on a host, and those that it inherited from the host. */
-export interface DnsRecord {
+export interface DnsHostState {
   /** The host's resolvers, if the document names none: recorded so that a later apply uses the same ones. */
   readonly upstream: readonly string[];
   readonly search: readonly string[];

@@ -7,7 +7,7 @@ import { DOCKER_OPTS_PATH } from '../../shell/engine-file.js';
 import { firewallRules, hasRule, isOpenable } from '../../shell/firewall.js';
 import { fileOf, isPacketFilter } from '../../shell/packet-filter.js';
 import type { ReachableFacts } from '../facts.js';
-import type { DnsFacts, DnsRecord, EngineFileFacts } from './facts.js';
+import type { DnsFacts, DnsHostState, EngineFileFacts } from './facts.js';
 
 export interface EngineNeed extends EngineDns {
   readonly file: EngineFile;
@@ -19,24 +19,24 @@ export interface DnsNeed {
   /** Resolvers to set in the engine; absent if they are correct, or not ours to change. */
   readonly engine?: EngineNeed;
   /** Our engine settings to be removed. */
-  readonly engineUndo?: NonNullable<DnsRecord['engine']>;
+  readonly engineUndo?: NonNullable<DnsHostState['engine']>;
   /** File that systemd-resolved lacks. */
   readonly resolver?: { readonly path: string; readonly content: string };
-  readonly resolverUndo?: NonNullable<DnsRecord['resolver']>;
+  readonly resolverUndo?: NonNullable<DnsHostState['resolver']>;
   readonly rules: { readonly open: readonly string[]; readonly close: readonly string[] };
   /** Where to check that Consul's DNS answers; absent if nothing changes. */
   readonly check?: { readonly address: string; readonly port: number };
   /** Recorded before anything is changed. */
-  readonly record?: DnsRecord;
+  readonly record?: DnsHostState;
   /** Recorded after removals: null if nothing of ours is left; absent if nothing is removed. */
-  readonly after?: DnsRecord | null;
+  readonly after?: DnsHostState | null;
 }
 
 const same = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((entry, index) => entry === b[index]);
 
 /** Returns which file sets this engine's resolvers. */
-export function engineFile(facts: DnsFacts, recorded: DnsRecord | undefined): EngineFile {
+export function engineFile(facts: DnsFacts, recorded: DnsHostState | undefined): EngineFile {
   if (recorded?.engine !== undefined) return recorded.engine.file;
   const { dockerOpts: opts, daemonJson } = facts;
   if (opts === undefined) return 'daemon-json';
@@ -60,7 +60,7 @@ export const factsOf = (facts: DnsFacts, file: EngineFile): EngineFileFacts =>
       });
 
 /** Returns the entries that Raftyard did not add. */
-function others(facts: DnsFacts, recorded: DnsRecord | undefined): EngineDns {
+function others(facts: DnsFacts, recorded: DnsHostState | undefined): EngineDns {
   const { dns, search } = factsOf(facts, engineFile(facts, recorded));
   const ours = recorded?.engine;
   return {
@@ -117,7 +117,7 @@ function rulesOf(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts) {
 
 interface EngineChange {
   readonly need?: EngineNeed;
-  readonly record?: NonNullable<DnsRecord['engine']>;
+  readonly record?: NonNullable<DnsHostState['engine']>;
   readonly search: readonly string[];
 }
 
@@ -162,7 +162,7 @@ function engineChange(wanted: DesiredDns, facts: ReachableFacts, dns: DnsFacts):
 
 interface ResolverChange {
   readonly need?: NonNullable<DnsNeed['resolver']>;
-  readonly record?: NonNullable<DnsRecord['resolver']>;
+  readonly record?: NonNullable<DnsHostState['resolver']>;
 }
 
 function resolverChange(wanted: DesiredDns, dns: DnsFacts): ResolverChange {
@@ -177,7 +177,7 @@ function resolverChange(wanted: DesiredDns, dns: DnsFacts): ResolverChange {
   };
 }
 
-const nothing = ({ rules, engine, resolver }: DnsRecord): boolean =>
+const nothing = ({ rules, engine, resolver }: DnsHostState): boolean =>
   rules.length === 0 && engine === undefined && resolver === undefined;
 
 /** Returns the DNS changes of a host; undefined if the document does not enable DNS and nothing is recorded. */
@@ -194,14 +194,14 @@ export function dnsNeed(node: DesiredNode, facts: ReachableFacts): DnsNeed | und
   const resolverUndo =
     recorded?.resolver !== undefined && wanted?.hosts !== true ? recorded.resolver : undefined;
   const upstream = wanted === undefined || wanted.upstream.length > 0 ? [] : upstreamOf([], facts);
-  const after: DnsRecord = {
+  const after: DnsHostState = {
     upstream,
     search: engine.search,
     rules: rules.ours,
     ...(engine.record === undefined ? {} : { engine: engine.record }),
     ...(resolver.record === undefined ? {} : { resolver: resolver.record }),
   };
-  const record: DnsRecord = {
+  const record: DnsHostState = {
     ...after,
     rules: [...rules.ours, ...rules.close],
     ...(engineUndo === undefined ? {} : { engine: engineUndo }),

@@ -11,7 +11,7 @@ import { addClosing } from '../host/closing.js';
 import { statePath } from '../host/steps.js';
 import type { NodeWork } from '../host/work.js';
 import type { Step } from '../types.js';
-import type { DnsRecord } from './facts.js';
+import type { DnsHostState } from './facts.js';
 import { restartText } from './issues.js';
 import { type DnsNeed, dnsChanges, type EngineNeed } from './need.js';
 
@@ -96,7 +96,7 @@ type Order = Pick<Step, 'needs' | 'startAfter'>;
 export function addEngineUndo(
   lane: Lane,
   { node, facts }: Place,
-  { file, path, existed, dns, search }: NonNullable<DnsRecord['engine']>,
+  { file, path, existed, dns, search }: NonNullable<DnsHostState['engine']>,
   order: Order,
 ): string {
   return lane.add(
@@ -129,7 +129,7 @@ export function addEngineUndo(
 const RESOLVED_RESTART = 'systemctl restart systemd-resolved';
 
 /** Adds the step that removes our file from systemd-resolved. */
-export function addResolverUndo(lane: Lane, { path, sha256 }: NonNullable<DnsRecord['resolver']>): void {
+export function addResolverUndo(lane: Lane, { path, sha256 }: NonNullable<DnsHostState['resolver']>): void {
   lane.add(
     { kind: 'host-resolver', path, content: null, sha256 },
     {

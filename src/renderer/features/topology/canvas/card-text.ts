@@ -16,7 +16,7 @@ interface StatusLine {
   readonly key?: keyof typeof NO_STATUS;
 }
 
-const STEP_PROGRESS: Record<StepKind | 'docker-install', Message> = {
+const STEP_PROGRESS: Record<StepKind, Message> = {
   'docker-install': msg`installing Docker…`,
   directory: msg`creating its directory…`,
   file: msg`writing files…`,
