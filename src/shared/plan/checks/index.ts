@@ -14,7 +14,7 @@ import { portsTaken } from '../host/ports.js';
 import { dnsChecks, namedNodes } from './dns.js';
 import { docker, image } from './docker.js';
 import { firewall } from './firewall.js';
-import { addProblem, type HostCheck, type Subject } from './types.js';
+import { addProblem, failedLogin, type HostCheck, type Subject } from './types.js';
 import { clockOf, diskOf } from './vitals.js';
 
 export type { CheckName, CheckSeverity, HostCheck } from './types.js';
@@ -207,7 +207,7 @@ export function checkHosts(
       rows.push({ host: host.name, check, severity, message, ...(hint === undefined ? {} : { hint }) });
     if (found === undefined) continue;
     if (!found.reachable) {
-      if (found.skipped !== true) addProblem(add, 'reachable', found.error);
+      if (found.skipped !== true) rows.push(failedLogin(host.name, found.error));
       continue;
     }
     const node = nodes.get(host.name)?.[0];
