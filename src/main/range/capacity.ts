@@ -1,9 +1,10 @@
-/** Checks that the kernel has room for more practice hosts. It only reads the limits; raising them is left to the user. */
+/** Checks that the kernel has room for more practice hosts. It only reads the limits. */
 import { readFile } from 'node:fs/promises';
-import { release } from 'node:os';
 import type Docker from 'dockerode';
 import { RaftyardError } from '../../shared/errors.js';
 import { hostsIn, type Message, msg } from '../../shared/text/index.js';
+import { requireLinuxEngine } from './engine.js';
+import { raisableInotify } from './leftovers.js';
 import { homeId } from './paths.js';
 import { HOME_LABEL, RANGE_LABEL } from './types.js';
 
@@ -76,7 +77,8 @@ async function localCapacity(): Promise<Capacity> {
   const settings: Partial<Record<Setting, number>> = {};
   for (const name of SETTINGS) {
     const value = await numberIn(`/proc/sys/${name.replaceAll('.', '/')}`, /^(\d+)/);
-    if (value !== undefined) settings[name] = value;
+    const raised = name === 'fs.inotify.max_user_instances' ? await raisableInotify() : 0;
+    if (value !== undefined) settings[name] = Math.max(value, raised);
   }
   const kib = await numberIn('/proc/meminfo', /^MemAvailable:\s+(\d+) kB/m);
   return kib === undefined ? { settings } : { settings, freeBytes: kib * 1024 };
@@ -97,12 +99,12 @@ export async function requireCapacity(docker: Docker | null, range: string, host
   const own = `${homeId()} ${range}`;
   const starting = Math.max(0, hosts - (running.get(own) ?? 0));
   running.delete(own);
-  const info = (await docker?.info()) as { KernelVersion: string; MemTotal: number } | undefined;
+  const kind = docker === null ? null : await requireLinuxEngine(docker);
   // An engine in a virtual machine has its own kernel, and reports only its total memory.
   const capacity =
-    info === undefined || info.KernelVersion === release()
+    kind?.virtual !== true
       ? await localCapacity()
-      : { settings: {}, freeBytes: Math.max(0, info.MemTotal - used) };
+      : { settings: {}, freeBytes: Math.max(0, kind.memoryBytes - used) };
   const error = shortage({ hosts, starting, others: [...running.values()] }, capacity);
   if (error !== null) throw error;
 }

@@ -7,7 +7,7 @@ import { type ImageSpec, writeImageArchive } from './archive.js';
 import { ARCHITECTURE } from './given-files.js';
 import { type BuildOptions, dropOthers, recipeDigest } from './images.js';
 import { debianMirror } from './mirror.js';
-import { ensurePrograms, IMAGE_NEEDS } from './packages.js';
+import { canProvide, ensurePrograms, IMAGE_NEEDS } from './packages.js';
 import { assetPath, cachePath } from './paths.js';
 import { runOrThrow } from './process.js';
 
@@ -30,13 +30,20 @@ export interface ConsulArchive {
   readonly references: readonly string[];
 }
 
+const recipe = (): Promise<string> => recipeDigest('consul', CONSUL_ASSETS, `${CONSUL_SUITE} 1`);
+const archivePath = (digest: string): string => join(cachePath(), `consul-${digest}.tar`);
+
+/** Returns whether Debian's Consul is cached or can be built on this computer. */
+export const hasDebianConsul = async (): Promise<boolean> =>
+  existsSync(archivePath(await recipe())) || (await canProvide(IMAGE_NEEDS));
+
 /**
  * Returns the archive of Consul images that every host loads; builds it from Debian's package if it is not cached.
  * @throws RaftyardError blocked, command-failed
  */
 export async function ensureConsulArchive(options: BuildOptions): Promise<ConsulArchive> {
-  const digest = await recipeDigest('consul', CONSUL_ASSETS, `${CONSUL_SUITE} 1`);
-  const file = join(cachePath(), `consul-${digest}.tar`);
+  const digest = await recipe();
+  const file = archivePath(digest);
   const archive = { file, references: [DEBIAN_CONSUL, PROGRIUM_CONSUL] };
   if (existsSync(file)) return archive;
   await mkdir(cachePath(), { recursive: true });

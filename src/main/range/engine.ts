@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync } from 'node:fs';
+import { accessSync, closeSync, constants, existsSync, openSync } from 'node:fs';
 import { chmod, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
+import { homedir, release } from 'node:os';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { RaftyardError } from '../../shared/errors.js';
@@ -9,9 +9,10 @@ import { msg } from '../../shared/text/index.js';
 import { inTime, pollUntil } from '../lib/wait.js';
 import { withLock } from '../store/file-lock.js';
 import { recordForwarding, restoreForwarding, unmountBelow } from './leftovers.js';
-import { ENGINE_NEEDS, ensurePrograms } from './packages.js';
+import { canProvide, ENGINE_NEEDS, ensurePrograms } from './packages.js';
 import { enginePath, engineRunPath } from './paths.js';
 import { which } from './process.js';
+import { engineSockets } from './sockets.js';
 
 export interface Engine {
   readonly docker: Docker;
@@ -31,7 +32,8 @@ const ownPidFile = () => join(engineRunPath(), 'docker.pid');
 
 /** Returns the engine behind a socket; null if it does not answer within three seconds. */
 async function answers(socket: string): Promise<Docker | null> {
-  if (!existsSync(socket)) return null;
+  // Looking for a named pipe would use up one of its instances.
+  if (!socket.startsWith('//./pipe/') && !existsSync(socket)) return null;
   const docker = new Docker({ socketPath: socket });
   try {
     return (await inTime(
@@ -45,23 +47,8 @@ async function answers(socket: string): Promise<Docker | null> {
   }
 }
 
-/** Returns the sockets where this user's engine may listen, in the order of the docker command line. */
-function candidates(): string[] {
-  const host = process.env['DOCKER_HOST'];
-  if (host !== undefined && host !== '') {
-    if (!host.startsWith('unix://')) {
-      throw new RaftyardError(
-        'blocked',
-        msg`a practice range needs Docker Engine on this computer, not ${host}`,
-        {
-          hint: msg`Unset DOCKER_HOST, or point it at a local unix:// socket.`,
-        },
-      );
-    }
-    return [host.slice('unix://'.length)];
-  }
-  return ['/var/run/docker.sock', join(homedir(), '.docker', 'run', 'docker.sock')];
-}
+const candidates = (): string[] =>
+  engineSockets({ platform: process.platform, env: process.env, home: homedir() });
 
 /** Returns a running engine: the user's own, else the one that Raftyard started; null if neither answers. */
 export async function findRunningEngine(): Promise<Engine | null> {
@@ -77,6 +64,63 @@ export async function findRunningEngine(): Promise<Engine | null> {
 export async function openEngine(known: { socket: string; ours: boolean }): Promise<Engine | null> {
   const docker = await answers(known.socket);
   return docker === null ? null : { docker, ...known };
+}
+
+function isForbidden(socket: string): boolean {
+  try {
+    accessSync(socket, constants.R_OK | constants.W_OK);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EACCES';
+  }
+}
+
+/** Returns why Raftyard cannot start an engine of its own when none responds; null if it can. */
+export async function ownEngineProblem(): Promise<RaftyardError | null> {
+  if (process.platform !== 'linux')
+    return new RaftyardError('blocked', msg`practice hosts need Docker Engine, and none is running`, {
+      hint: msg`Install and start Docker Desktop, then run this again.`,
+    });
+  if (process.getuid?.() === 0) {
+    if (await canProvide(ENGINE_NEEDS)) return null;
+    return new RaftyardError('blocked', msg`practice hosts need Docker Engine, and none is running`, {
+      hint: msg`Install and start Docker Engine, then try again.`,
+    });
+  }
+  const forbidden = candidates().find(isForbidden);
+  if (forbidden !== undefined)
+    return new RaftyardError('blocked', msg`you have no permission to use Docker (${forbidden})`, {
+      hint: msg`Join the group docker (sudo usermod -aG docker $USER), and log in again.`,
+    });
+  return new RaftyardError('blocked', msg`Docker Engine is not running, and only root can start it`, {
+    hint:
+      (await which('dockerd')) === null
+        ? msg`Install and start Docker Engine, then try again.`
+        : msg`Start Docker (sudo systemctl start docker) and join the group docker, or run this as root.`,
+  });
+}
+
+/** What practice hosts depend on in an engine. */
+export interface EngineKind {
+  readonly cgroupVersion: '1' | '2';
+  /** It runs in a virtual machine, as with Docker Desktop: kernel and network are not this computer's. */
+  readonly virtual: boolean;
+  readonly memoryBytes: number;
+}
+
+/** Returns the kind of an engine. @throws RaftyardError blocked if it runs Windows containers */
+export async function requireLinuxEngine(docker: Docker): Promise<EngineKind> {
+  const info = (await docker.info()) as Partial<Record<string, unknown>>;
+  if (info['OSType'] === 'windows')
+    throw new RaftyardError('blocked', msg`Docker runs Windows containers, and practice hosts need Linux`, {
+      hint: msg`Switch Docker Desktop to Linux containers.`,
+    });
+  return {
+    cgroupVersion: info['CgroupVersion'] === '2' ? '2' : '1',
+    // In WSL 2, Docker Desktop has the same kernel as this computer, but a network of its own.
+    virtual: info['KernelVersion'] !== release() || info['OperatingSystem'] === 'Docker Desktop',
+    memoryBytes: Number(info['MemTotal']),
+  };
 }
 
 /**
@@ -103,15 +147,12 @@ export async function ensureEngine(
   }
   const running = known === null ? await findRunningEngine() : null;
   if (running !== null) return running;
+  const problem = await ownEngineProblem();
+  if (problem !== null) throw problem;
   await ensurePrograms(ENGINE_NEEDS, msg`a practice range`, {
     signal: options.signal,
     ...(options.onDetail === undefined ? {} : { onLine: options.onDetail }),
   });
-  if (process.getuid?.() !== 0) {
-    throw new RaftyardError('blocked', msg`Docker Engine is not running, and only root can start it`, {
-      hint: msg`Start Docker (sudo systemctl start docker) and join the group docker, or run this as root.`,
-    });
-  }
   return withEngineLock(() => startOwn(options.signal), options.signal);
 }
 

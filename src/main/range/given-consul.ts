@@ -30,8 +30,8 @@ export interface GivenTo {
   readonly range: string;
   /** The practice hosts' image: the version of a given Consul is read in an empty container of it. */
   readonly hostImage: string;
-  /** Debian's Consul: a given program replaces its program. */
-  readonly debian: ConsulArchive;
+  /** Debian's Consul: a given program replaces its program. null if this computer cannot build it. */
+  readonly debian: ConsulArchive | null;
 }
 
 /** An empty directory in the hosts' image. */
@@ -50,6 +50,16 @@ const notConsul = (what: Text, printed: Text): RaftyardError =>
   new RaftyardError('usage', msg`${what} is not Consul, or does not run on the practice hosts: ${printed}`, {
     hint: msg`\`consul version\` must print a version.`,
   });
+
+/** Returns the archive that a given program is added to. @throws RaftyardError blocked */
+function baseOf({ debian }: GivenTo): ConsulArchive {
+  if (debian !== null) return debian;
+  throw new RaftyardError(
+    'blocked',
+    msg`making an image from a Consul binary needs mmdebstrap, which this computer does not have`,
+    { hint: msg`Use an image from a registry, or a \`docker save\` archive.` },
+  );
+}
 
 /** Returns the layers of Debian's Consul, the base of a given program; lowest first. */
 async function debianLayers(debian: ConsulArchive): Promise<readonly string[]> {
@@ -177,14 +187,15 @@ async function libraryLayer(to: GivenTo, target: string, signal?: AbortSignal): 
 }
 
 async function makeImage(to: GivenTo, file: string, kept: string, options: BuildOptions): Promise<void> {
+  const debian = baseOf(to);
   const work = `${kept}.work`;
   await rm(work, { recursive: true, force: true });
   await mkdir(work, { recursive: true });
   try {
     const base: string[] = [];
-    for (const [index, layer] of (await debianLayers(to.debian)).entries()) {
+    for (const [index, layer] of (await debianLayers(debian)).entries()) {
       const target = join(work, `${index}.tar`);
-      await withEntry(to.debian.file, layer, (content) => pipeline(content, createWriteStream(target)));
+      await withEntry(debian.file, layer, (content) => pipeline(content, createWriteStream(target)));
       base.push(target);
     }
     const own = join(work, 'program.tar');
@@ -241,7 +252,7 @@ export async function givenArchive(
   given: GivenFile,
   options: BuildOptions,
 ): Promise<ConsulArchive> {
-  const recipe = given.kind === 'program' ? basename(to.debian.file) : 'full versions';
+  const recipe = given.kind === 'program' ? basename(baseOf(to).file) : 'full versions';
   const key = createHash('sha256')
     .update(`${recipe}\n${await fileDigest(given.file)}`)
     .digest('hex')

@@ -34,6 +34,13 @@ export async function nameservers(): Promise<string> {
   return '';
 }
 
+/** Returns resolv.conf lines for the servers behind Docker's resolver, which it lists in a comment. Windows has no resolv.conf of its own. */
+export function upstreamServers(containerResolvConf: string): string {
+  const listed = /^# ExtServers: \[(.*)\]$/m.exec(containerResolvConf)?.[1] ?? '';
+  const addresses = listed.match(/\d+(\.\d+){3}/g) ?? [];
+  return reachableServers(addresses.map((address) => `nameserver ${address}`).join('\n'));
+}
+
 export interface HostPlan {
   readonly range: string;
   readonly image: string;
@@ -41,6 +48,8 @@ export interface HostPlan {
   /** Block the hosts' outbound network access. */
   readonly isolated: boolean;
   readonly cgroupVersion: '1' | '2';
+  /** The engine runs in a virtual machine. */
+  readonly virtual: boolean;
   readonly credentials: Credentials;
 }
 
@@ -153,6 +162,14 @@ async function find(
 const WITHOUT_ROUTE =
   'while ip route del default 2>/dev/null; do :; done; test -z "$(ip route show default)"';
 
+/**
+ * Keeps a route for sshd's replies only. An engine in a virtual machine may forward published ports from an address outside the hosts'
+ * network, which a host without a default route could not answer.
+ */
+const SSH_REPLIES = `gateway=$(ip route show default | sed -n 's/^default via \\([^ ]*\\).*/\\1/p')
+[ -z "$gateway" ] || { ip route replace default via "$gateway" table 22 && ip rule add ipproto tcp sport 22 table 22; }
+`;
+
 /** Creates and starts a host, if it is missing or stopped. @throws RaftyardError docker-failed, conflict, command-failed */
 export async function startHost(docker: Docker, host: RangeStateHost, plan: HostPlan): Promise<void> {
   const found = await find(docker, host, plan.range);
@@ -164,8 +181,9 @@ export async function startHost(docker: Docker, host: RangeStateHost, plan: Host
     throw dockerError(host.name, msg`cannot start the host`, error);
   }
   // The engine restores the route whenever it starts the host.
+  const isolate = `${plan.virtual ? SSH_REPLIES : ''}${WITHOUT_ROUTE}`;
   if (plan.isolated)
-    await execInHostOrThrow(host.name, msg`isolating the host`, container, ['sh', '-c', WITHOUT_ROUTE]);
+    await execInHostOrThrow(host.name, msg`isolating the host`, container, ['sh', '-c', isolate]);
 }
 
 /** Returns whether sshd answers on the published loopback port. */
@@ -183,10 +201,11 @@ function sshAnswers(port: number): Promise<boolean> {
   });
 }
 
-/** Waits for sshd and the host's Docker Engine. @param timeoutMs for both together @throws RaftyardError timeout */
+/** Waits for systemd units, and for sshd to respond. @param timeoutMs for all together @throws RaftyardError timeout */
 export async function waitForHost(
   docker: Docker,
   host: RangeStateHost,
+  units: readonly string[],
   signal: AbortSignal | undefined,
   timeoutMs = 120_000,
 ): Promise<void> {
@@ -195,9 +214,9 @@ export async function waitForHost(
     { everyMs: 200, withinMs: timeoutMs, signal },
     async (): Promise<Text | null> => {
       try {
-        const up = await execInHost(container, ['systemctl', 'is-active', 'ssh', 'docker', 'firewalld']);
+        const up = await execInHost(container, ['systemctl', 'is-active', ...units]);
         if (up.code === 0 && (await sshAnswers(host.sshPort))) return null;
-        return `ssh, docker, firewalld: ${up.stdout.trim().replaceAll('\n', ', ')}`;
+        return `${units.join(', ')}: ${up.stdout.trim().replaceAll('\n', ', ')}`;
       } catch (error) {
         const state = await container.inspect().catch(() => null);
         if (state !== null && !state.State.Running) {
@@ -248,7 +267,9 @@ export async function setUpHost(
   const container = docker.getContainer(host.container);
   const done = await execInHost(container, ['test', '-e', SETUP_MARK]);
   if (done.code !== 0) {
-    const input = `${credentials.publicKey}\n${credentials.password}\n${await nameservers()}`;
+    const { stdout: resolver } = await execInHost(container, ['cat', '/etc/resolv.conf']);
+    const servers = (await nameservers()) || upstreamServers(resolver);
+    const input = `${credentials.publicKey}\n${credentials.password}\n${servers}`;
     await execInHostOrThrow(host.name, msg`setting up the users`, container, ['sh', '-c', SETUP], input);
   }
   const path = '/etc/ssh/ssh_host_ed25519_key.pub';

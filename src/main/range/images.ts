@@ -12,7 +12,7 @@ import { inTime } from '../lib/wait.js';
 import { withLock } from '../store/file-lock.js';
 import { tarStream } from './archive.js';
 import { debianMirror } from './mirror.js';
-import { ensurePrograms, IMAGE_NEEDS } from './packages.js';
+import { canProvide, ensurePrograms, IMAGE_NEEDS } from './packages.js';
 import { assetPath, cachePath } from './paths.js';
 import { runOrThrow } from './process.js';
 import { DEFAULT_SUITE, SUITES, type Suite, type SuiteName } from './suites.js';
@@ -24,6 +24,12 @@ export interface BuildOptions {
 
 /** A build that normally takes a minute can take more than ten on a busy computer. */
 const BUILD_MS = 45 * 60_000;
+
+/** The image that the Dockerfile starts from. */
+export const BASE_IMAGE = 'debian:bookworm';
+
+/** How long to wait for a registry if nothing else can provide an image. */
+export const SLOW_REGISTRY_MS = 15_000;
 
 const HOST_ASSETS = ['packages.txt', 'customize.sh', 'Dockerfile'];
 
@@ -37,7 +43,7 @@ export async function recipeDigest(folder: string, files: readonly string[], ext
 }
 
 /** Returns whether the engine finds an image in a registry within a few seconds, according to its own API. */
-export async function registryHas(docker: Docker, reference: string): Promise<boolean> {
+export async function registryHas(docker: Docker, reference: string, withinMs = 4_000): Promise<boolean> {
   if (process.env['RAFTYARD_RANGE_REGISTRY'] === 'off') return false;
   const asked = docker
     .getImage(reference)
@@ -46,7 +52,7 @@ export async function registryHas(docker: Docker, reference: string): Promise<bo
       () => true,
       () => false,
     );
-  return (await inTime(4_000, asked)) === true;
+  return (await inTime(withinMs, asked)) === true;
 }
 
 /** Deletes the cached files of old recipes. */
@@ -57,6 +63,24 @@ export async function dropOthers(prefix: string, keep: string): Promise<void> {
     }
   }
 }
+
+async function hostImageNames(name: SuiteName) {
+  const isDefault = name === DEFAULT_SUITE;
+  const digest = await recipeDigest('host', HOST_ASSETS, isDefault ? name : JSON.stringify(SUITES[name]));
+  const prefix = isDefault ? 'host-' : `${name}-host-`;
+  const rootfs = join(cachePath(), `${prefix}${digest}.tar`);
+  return { prefix, digest, rootfs, reference: `raftyard/range-host:${digest}` };
+}
+
+/** Returns whether the default image of the hosts is in the engine or in the cache. */
+export async function hasHostImage(docker: Docker): Promise<boolean> {
+  const { reference, rootfs } = await hostImageNames(DEFAULT_SUITE);
+  return existsSync(rootfs) || (await hasImage(docker, reference));
+}
+
+/** Without mmdebstrap there is no other way, so even a slow registry is tried, and its own error is shown. */
+const usesRegistry = async (docker: Docker): Promise<boolean> =>
+  !(await canProvide(IMAGE_NEEDS)) || (await registryHas(docker, BASE_IMAGE));
 
 /**
  * Returns the reference of the practice hosts' image in an engine, and builds the image if it is missing: from a registry if one is
@@ -70,9 +94,7 @@ export async function ensureHostImage(
 ): Promise<string> {
   const suite: Suite = SUITES[name];
   const isDefault = name === DEFAULT_SUITE;
-  const digest = await recipeDigest('host', HOST_ASSETS, isDefault ? name : JSON.stringify(suite));
-  const prefix = isDefault ? 'host-' : `${name}-host-`;
-  const reference = `raftyard/range-host:${digest}`;
+  const { prefix, digest, reference, rootfs } = await hostImageNames(name);
   if (await hasImage(docker, reference)) return reference;
   await mkdir(cachePath(), { recursive: true });
   const lock = join(cachePath(), 'host-image.lock');
@@ -81,8 +103,7 @@ export async function ensureHostImage(
     lock,
     async () => {
       if (await hasImage(docker, reference)) return reference;
-      const rootfs = join(cachePath(), `${prefix}${digest}.tar`);
-      if (!existsSync(rootfs) && isDefault && (await registryHas(docker, 'debian:bookworm'))) {
+      if (!existsSync(rootfs) && isDefault && (await usesRegistry(docker))) {
         options.onDetail(msg`from the registry`);
         await buildFromDockerfile(docker, reference, options);
         return reference;
@@ -137,7 +158,13 @@ async function sourcesOf({ release, systemdOf }: Suite): Promise<string[]> {
 
 async function makeRootfs(suite: Suite, rootfs: string, options: BuildOptions): Promise<void> {
   const lines = { signal: options.signal, onLine: options.onDetail };
-  await ensurePrograms(IMAGE_NEEDS, msg`building practice hosts without a registry`, lines);
+  await ensurePrograms(
+    IMAGE_NEEDS,
+    suite === SUITES[DEFAULT_SUITE]
+      ? msg`building practice hosts without a registry`
+      : msg`building practice hosts with Debian ${suite.release}`,
+    lines,
+  );
   const common = (await readFile(assetPath('host', 'packages.txt'), 'utf8')).trim().split(/\s+/);
   const sources = await sourcesOf(suite);
   const part = `${rootfs}.part`;
@@ -221,6 +248,7 @@ async function buildFromDockerfile(docker: Docker, reference: string, options: B
   );
   const stream = await docker.buildImage(tarStream(entries), {
     t: reference,
+    forcerm: true,
     networkmode: 'host', // our own engine has no default bridge
     ...(options.signal === undefined ? {} : { abortSignal: options.signal }),
   });

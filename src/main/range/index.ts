@@ -1,5 +1,6 @@
 /** The practice range: throw-away hosts on the local Docker Engine. */
 
+export { rangeAvailability } from './availability.js';
 export { type HostTerminal, type RangeConsole, rangeConsole } from './console.js';
 export { assetPath } from './paths.js';
 export { rangeDown, rangeStatus, rangeUp } from './range.js';

@@ -1,5 +1,5 @@
 /** Changes that a range and its engine make to the computer outside their own files, and how they are reverted. */
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { access, constants, readFile, rm, writeFile } from 'node:fs/promises';
 import { run, which } from './process.js';
 
 const FORWARDING = '/proc/sys/net/ipv4/ip_forward';
@@ -74,14 +74,36 @@ export async function restoreForwarding(file: string): Promise<void> {
 }
 
 const INOTIFY = '/proc/sys/fs/inotify/max_user_instances';
-/** The limit that earlier versions set while a range existed. */
-const INOTIFY_RAISED = 1024;
+/** A host's systemd, its services and one login use about fifteen; Linux allows root 128 by default. */
+const INOTIFY_WANTED = 1024;
 
-/** Restores the limit that an earlier version raised and recorded, unless it has been changed since. */
+/**
+ * Raises the kernel's limit of inotify instances per user, which all hosts share, and records the old value. Does nothing if it is high
+ * enough, or cannot be changed (then about eight hosts fit).
+ */
+export async function raiseInotify(note: string): Promise<void> {
+  const value = Number((await readFile(INOTIFY, 'utf8').catch(() => '')).trim());
+  if (!Number.isInteger(value) || value <= 0 || value >= INOTIFY_WANTED) return;
+  try {
+    await writeFile(INOTIFY, `${INOTIFY_WANTED}\n`);
+  } catch {
+    return;
+  }
+  await writeFile(note, `${value}\n`, { flag: 'wx' }).catch(() => undefined);
+}
+
+/** Returns the limit that {@link raiseInotify} can guarantee; 0 if this user cannot change it. */
+export const raisableInotify = (): Promise<number> =>
+  access(INOTIFY, constants.W_OK).then(
+    () => INOTIFY_WANTED,
+    () => 0,
+  );
+
+/** Restores the recorded limit, unless it has been changed since. */
 export async function restoreInotify(note: string): Promise<void> {
   const before = (await readFile(note, 'utf8').catch(() => '')).trim();
   const now = (await readFile(INOTIFY, 'utf8').catch(() => '')).trim();
-  if (/^\d+$/.test(before) && now === String(INOTIFY_RAISED)) {
+  if (/^\d+$/.test(before) && now === String(INOTIFY_WANTED)) {
     await writeFile(INOTIFY, `${before}\n`).catch(() => undefined);
   }
   await rm(note, { force: true });

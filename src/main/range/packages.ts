@@ -26,6 +26,21 @@ export function isDebianLike(osRelease: string): boolean {
   return [...value('ID'), ...value('ID_LIKE')].some((id) => id === 'debian' || id === 'ubuntu');
 }
 
+async function missingOf(needs: readonly Need[]): Promise<string[]> {
+  const found = await Promise.all(needs.map((need) => which(need.program)));
+  return needs.filter((_, index) => found[index] === null).map((need) => need.package);
+}
+
+const hasApt = async (): Promise<boolean> =>
+  isDebianLike(await readFile('/etc/os-release', 'utf8').catch(() => '')) &&
+  (await which('apt-get')) !== null;
+
+/** Returns whether the programs are installed, or {@link ensurePrograms} can install them. */
+export async function canProvide(needs: readonly Need[]): Promise<boolean> {
+  if (process.platform !== 'linux') return false;
+  return (await missingOf(needs)).length === 0 || (process.getuid?.() === 0 && (await hasApt()));
+}
+
 /**
  * Installs missing packages with apt-get.
  * @throws RaftyardError blocked if it cannot: not Linux, not Debian, or not root
@@ -35,20 +50,14 @@ export async function ensurePrograms(
   why: Message,
   options: { signal?: AbortSignal | undefined; onLine?: (line: string) => void } = {},
 ): Promise<void> {
-  const missing = async () => {
-    const found = await Promise.all(needs.map((need) => which(need.program)));
-    return needs.filter((_, index) => found[index] === null).map((need) => need.package);
-  };
+  const missing = () => missingOf(needs);
   const wanted = await missing();
   if (wanted.length === 0) return;
   const names = wanted.join(' ');
   if (process.platform !== 'linux') {
-    throw new RaftyardError('blocked', msg`${why} needs Docker Engine, and none is running`, {
-      hint: msg`Install and start Docker Desktop, then run this again.`,
-    });
+    throw new RaftyardError('blocked', msg`${why} needs programs that exist only on Linux: ${names}`);
   }
-  const debian = isDebianLike(await readFile('/etc/os-release', 'utf8').catch(() => ''));
-  if (!debian || (await which('apt-get')) === null) {
+  if (!(await hasApt())) {
     throw new RaftyardError('blocked', msg`${why} needs packages that are not installed: ${names}`, {
       hint: msg`Install the equivalents of these Debian packages, start Docker, then run this again: ${names}.`,
     });

@@ -10,9 +10,9 @@ import { msg } from '../../shared/text/index.js';
 import { parseImage } from '../../shared/values/index.js';
 import { readArchive } from '../host/index.js';
 import { withLock } from '../store/file-lock.js';
-import type { ConsulArchive } from './consul-images.js';
+import { type ConsulArchive, hasDebianConsul } from './consul-images.js';
 import { consulVersion, versionedName } from './consul-version.js';
-import { type BuildOptions, follow, hasImage, registryHas } from './images.js';
+import { type BuildOptions, follow, hasImage, registryHas, SLOW_REGISTRY_MS } from './images.js';
 import { cachePath } from './paths.js';
 
 export interface PullTo {
@@ -81,7 +81,11 @@ export async function pulledArchive(
     `${file}.lock`,
     async () => {
       if (existsSync(file)) return;
-      const pull = await registryHas(to.docker, reference);
+      const pull = await registryHas(
+        to.docker,
+        reference,
+        (await hasDebianConsul()) ? undefined : SLOW_REGISTRY_MS,
+      );
       if (!pull && !(await hasImage(to.docker, reference))) {
         throw new RaftyardError(
           'image-unavailable',

@@ -11,6 +11,7 @@ import { stopIfAborted } from '../lib/wait.js';
 import { withLock } from '../store/file-lock.js';
 import { forgetHost, trustKey } from '../store/known-hosts.js';
 import { raftyardHome } from '../store/paths.js';
+import { hasDocker, leaveImages } from './bare.js';
 import { requireCapacity } from './capacity.js';
 import type { ConsulArchive } from './consul-images.js';
 import {
@@ -18,13 +19,15 @@ import {
   ensureEngine,
   findRunningEngine,
   openEngine,
+  ownEngineProblem,
+  requireLinuxEngine,
   stopOwnEngine,
   withEngineLock,
 } from './engine.js';
 import { dropGiven } from './given-consul.js';
 import { type GivenFile, readGiven } from './given-files.js';
 import { type HostPlan, pickPort, setUpHost, sideLoad, startHost, waitForHost } from './hosts.js';
-import { closeBridge, openBridge, restoreInotify } from './leftovers.js';
+import { closeBridge, openBridge, raiseInotify, restoreInotify } from './leftovers.js';
 import { bridgeName, dropStaleBridge, ensureNetwork } from './network.js';
 import { checkName, enginePath, homeId, homePath, rangePath, rangesPath } from './paths.js';
 import { prepareImages } from './prepare.js';
@@ -86,9 +89,20 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
   };
   const old = readState(name);
   const suite = suiteFor(name, options.suite, old);
+  if (options.bare === true && old !== null && old.bare !== true)
+    throw new RaftyardError(
+      'conflict',
+      msg`the hosts of the practice range ${name} were created with Docker`,
+      {
+        hint: msg`Choose another --name for the range, or remove it first: raftyard range down --name ${name}`,
+      },
+    );
   const count =
     Math.max(options.hosts ?? old?.hosts.length ?? DEFAULT_HOSTS, old?.hosts.length ?? 0) || DEFAULT_HOSTS;
   const running = old?.engine == null ? await findRunningEngine() : await openEngine(old.engine);
+  // Checked before the range's folder exists, so that a refusal leaves nothing behind.
+  const problem = running === null && old === null ? await ownEngineProblem() : null;
+  if (problem !== null) throw problem;
   await requireCapacity(running?.docker ?? null, name, count);
   // Created before the engine starts: removing the last other range then keeps the engine.
   await withEngineLock(
@@ -114,6 +128,7 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
     hosts: [],
     ...(suite === DEFAULT_SUITE ? {} : { suite }),
     ...(options.isolated === true ? { isolated: true } : {}),
+    ...(options.bare === true ? { bare: true } : {}),
   };
   const isolated = state.isolated === true;
   state.engine = { socket: engine.socket, ours: engine.ours };
@@ -126,6 +141,7 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
     {
       range: name,
       suite,
+      bare: state.bare === true,
       chosen: keeps ? null : { files, references: options.consulImages ?? [] },
       kept: state.given ?? [],
       pull: options.pull,
@@ -138,18 +154,20 @@ async function up(name: string, options: RangeUpOptions, files: readonly GivenFi
 
   emit({ title: msg`Network`, progress: 0.65 });
   state.subnet = await ensureNetwork(engine.docker, name, state.network, signal);
+  await raiseInotify(inotifyNote());
   if (engine.ours) await openBridge(bridgeName(name), state.subnet, isolated);
   await addHosts(state, count);
   await writeState(state);
 
   emit({ title: msg`Booting the hosts`, progress: 0.7 });
-  const info = (await engine.docker.info()) as { CgroupVersion?: string };
+  const { cgroupVersion, virtual } = await requireLinuxEngine(engine.docker);
   const plan: HostPlan = {
     range: name,
     image: hostImage,
     network: state.network,
     isolated,
-    cgroupVersion: info.CgroupVersion === '2' ? '2' : '1',
+    cgroupVersion,
+    virtual,
     credentials,
   };
   await boot(engine.docker, state, plan, archives, emit, signal);
@@ -207,9 +225,10 @@ async function boot(
   let done = 0;
   const one = async (host: RangeStateHost) => {
     await startHost(docker, host, plan);
-    await waitForHost(docker, host, signal);
+    const bare = state.bare === true && !(await hasDocker(docker, host));
+    await waitForHost(docker, host, bare ? ['ssh', 'firewalld'] : ['ssh', 'docker', 'firewalld'], signal);
     host.hostKey = await setUpHost(docker, host, plan.credentials);
-    await sideLoad(docker, host, archives);
+    await (bare ? leaveImages : sideLoad)(docker, host, archives);
     done++;
     emit({
       title: msg`Booting the hosts`,

@@ -54,6 +54,8 @@ const stateSchema = z.object({
   suite: z.string().refine(isSuite).optional(),
   /** The hosts have no outbound network access. */
   isolated: z.literal(true).optional(),
+  /** The hosts were created without Docker. */
+  bare: z.literal(true).optional(),
 });
 
 /** State of a range between runs, stored as range.json in its folder. */

@@ -27,6 +27,8 @@ export interface RangeUpOptions {
   readonly suite?: SuiteName;
   /** The hosts reach each other and this computer, and nothing else; a range stays as it was created. */
   readonly isolated?: boolean;
+  /** The hosts start without Docker; a range stays as it was created. */
+  readonly bare?: boolean;
   readonly onProgress?: (progress: RangeProgress) => void;
   readonly signal?: AbortSignal;
 }

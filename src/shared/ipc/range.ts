@@ -1,10 +1,22 @@
 /** Channels for the practice range. */
 import { z } from 'zod';
+import type { ErrorEnvelope } from '../errors.js';
 import { MAX_PRACTICE_HOSTS } from '../range.js';
 import { ask } from './channel.js';
 import { consul, nothing, task } from './fields.js';
 
+/** Whether practice hosts can work on this computer; rehearsals, drills and the lab need them too. */
+export type RangeAvailability =
+  | {
+      readonly available: true;
+      /** A Consul binary can be given as a file. Images and `docker save` archives always can. */
+      readonly binaries: boolean;
+    }
+  | { readonly available: false; readonly problem: ErrorEnvelope };
+
 export const rangeChannels = {
+  /** Starts nothing. Takes up to 20 seconds if Docker has to wait for a registry. */
+  'range:availability': ask(nothing).answers<RangeAvailability>(),
   /** `consul`: the Consul image on the range's hosts. */
   'range:status': ask(nothing).answers<{
     readonly up: boolean;

@@ -123,6 +123,7 @@ describe('containerOptions', () => {
     image: 'i',
     network: 'n',
     isolated: false,
+    virtual: false,
     credentials: { publicKey: 'k', password: 'p' },
   };
 

@@ -17,6 +17,7 @@ export interface RangeUpCommandOptions extends RangeOptions {
   readonly consul?: readonly string[];
   readonly consulImage?: readonly string[];
   readonly suite?: NonNullable<RangeUpOptions['suite']>;
+  readonly bare?: boolean;
   readonly yes?: boolean;
 }
 
@@ -68,6 +69,7 @@ export async function rangeUp(app: App, options: RangeUpCommandOptions): Promise
     ...(options.consul === undefined ? {} : { consul: options.consul }),
     ...(options.consulImage === undefined ? {} : { consulImages: options.consulImage }),
     ...(options.suite === undefined ? {} : { suite: options.suite }),
+    ...(options.bare === true ? { bare: true } : {}),
   });
   app.err.setLive([]);
   if (app.json) {
@@ -76,9 +78,8 @@ export async function rangeUp(app: App, options: RangeUpCommandOptions): Promise
   }
   for (const line of rangeLines(range, app.style)) app.out.line(line);
   const named = options.name === 'default' ? '' : ` --name ${options.name}`;
-  app.notify(
-    msg`Next: raftyard range topology${named} --out practice.raftyard && raftyard apply practice.raftyard`,
-  );
+  const next = msg`Next: raftyard range topology${named} --out practice.raftyard && raftyard apply practice.raftyard`;
+  app.notify(options.bare === true ? msg`${next} --install-docker` : next);
   return EXIT.good;
 }
 

@@ -45,6 +45,7 @@ export function addRangeCommands(program: Command, act: Act): void {
         'newest',
       ),
     )
+    .option('--bare', msg`Create the hosts without Docker, to try apply --install-docker`.template)
     .option(...YES)
     .option(...JSON_LINES)
     .action((options: RangeUpCommandOptions) =>

@@ -5,7 +5,14 @@ import { type Caller, ClusterOperations } from '../../cluster/index.js';
 import type { Dialogs } from '../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
-import { preparePracticeHosts, rangeDown, rangeStatus, rangeTopology, rangeUp } from '../../range/index.js';
+import {
+  preparePracticeHosts,
+  rangeAvailability,
+  rangeDown,
+  rangeStatus,
+  rangeTopology,
+  rangeUp,
+} from '../../range/index.js';
 import { removeLeftovers } from '../../twin/leftovers.js';
 
 /** An AppImage is unmounted when its process ends. Its variables are also inherited by other programs. */
@@ -32,6 +39,7 @@ export const tidy = (): Promise<unknown> => removeLeftovers(rangeDown);
 /** Returns the handlers. */
 export function rangeHandlers(tasks: Tasks, dialogs: Pick<Dialogs, 'openConsul'>) {
   return {
+    'range:availability': rangeAvailability,
     'range:status': async () => {
       const range = await rangeStatus();
       const up = range !== null && range.hosts.length > 0 && range.hosts.every((host) => host.running);
