@@ -6,7 +6,7 @@ import type { HttpRequest } from '../../../src/main/host/types.js';
 
 const ADDRESSES = ['192.0.2.2', '192.0.2.3'];
 
-async function joined(absent: readonly string[], answer = (_path: string): number => 200) {
+async function joined(absent: readonly string[], answer = (_path: string): number => 200, acl = false) {
   const asked: string[] = [];
   const output: string[] = [];
   const place = (index: number) => ({
@@ -26,13 +26,14 @@ async function joined(absent: readonly string[], answer = (_path: string): numbe
       },
     },
     step: { node: 'node1' },
+    topology: { secure: { acl } },
     signal: new AbortController().signal,
     output: (text: string) => output.push(text),
     apply: { absent: new Set(absent), quorum: new Map() },
     nodes: new Map([1, 2, 3].map((index) => [`node${index}`, place(index)])),
   } as unknown as StepContext;
   const began = performance.now();
-  expect(await joinAgents({ kind: 'join', addresses: ADDRESSES }, context)).toBe('done');
+  expect(await joinAgents({ kind: 'join', addresses: ADDRESSES }, context)).toBe(acl ? 'skipped' : 'done');
   return { asked, output: output.join(''), ms: performance.now() - began };
 }
 
@@ -43,6 +44,10 @@ describe('joining', () => {
       ADDRESSES.map((address) => `/v1/agent/join/${address}`),
     );
     expect(output).toBe('');
+  });
+
+  it('is left to -retry-join if ACLs would deny it', async () => {
+    expect((await joined([], () => 403, true)).asked).toEqual([]);
   });
 
   it('does not wait for one that was not started, and says so', async () => {

@@ -16,6 +16,8 @@ const SILENT_MS = 5_000;
  * Source: https://developer.hashicorp.com/consul/api-docs/agent#join-agent
  */
 export async function joinAgents(action: Action<'join'>, context: StepContext): Promise<StepResult> {
+  // A join needs agent:write, and no token is valid before there is a leader. Each attempt would only add errors to the agent's log.
+  if (context.topology.secure.acl) return 'skipped';
   const { absent } = context.apply;
   const own = context.step.node ?? '';
   const datacenter = context.nodes.get(own)?.datacenter ?? '';
