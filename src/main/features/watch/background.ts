@@ -23,6 +23,17 @@ const FULL_CHECK_MS = { healthy: 10 * 60_000, unhealthy: 60_000 };
 /** A full check logs in to every host, so a flapping health check in a large cluster must not trigger them back to back. */
 const REST_PER_HOST_MS = 500;
 
+/**
+ * Returns how long a full check stays valid while the heartbeat is unchanged. A failed registrar changes nothing in Consul, so only a full
+ * check finds it.
+ */
+export function fullCheckMs({ registerContainers, hosts }: Topology, healthy: boolean): number {
+  if (!healthy) return FULL_CHECK_MS.unhealthy;
+  if (registerContainers === undefined) return FULL_CHECK_MS.healthy;
+  const rest = 4 * hosts.length * REST_PER_HOST_MS;
+  return Math.min(FULL_CHECK_MS.healthy, Math.max(FULL_CHECK_MS.unhealthy, rest));
+}
+
 export interface BackgroundWatchOptions {
   /** Alerts reported before this watch; default: none. */
   readonly alerts?: Alerts;
@@ -139,7 +150,7 @@ export async function watchAlerts(
       last = {
         heartbeat,
         at: performance.now(),
-        holdsMs: FULL_CHECK_MS[hasError(liveState.problems) ? 'unhealthy' : 'healthy'],
+        holdsMs: fullCheckMs(topology, !hasError(liveState.problems)),
       };
       const alert = alerts.next(liveState, last.at);
       onSummary?.(summariseCluster(liveState, savedAt));

@@ -15,7 +15,7 @@ import type { WatchedServer } from './server.js';
 /** Delay the first poll, so that the view loads first. */
 const FIRST_MS = 5_000;
 const POLL_MS = 60_000;
-/** While there is an error: to confirm it, and to notice its repair soon. */
+/** While there is an error or an unhealthy server: to confirm it, and to notice its repair soon. */
 const RECHECK_MS = 15_000;
 const TIMEOUT_MS = 5_000;
 
@@ -72,7 +72,8 @@ export function hostHealthPoller(topology: Topology, hooks: HostHealthHooks): Po
         health: reported.find(({ name }) => name === datacenter.name)?.health ?? null,
       }));
       update([...confirmed, ...hostAndAgentProblems(topology, found, datacenters, saved)]);
-      return suspected.size > 0 ? RECHECK_MS : POLL_MS;
+      const recovering = reported.some(({ health }) => health?.healthy === false);
+      return suspected.size > 0 || recovering ? RECHECK_MS : POLL_MS;
     },
     { longestBackoffMs: POLL_MS },
   );
