@@ -16,7 +16,7 @@ it('shows a failed host check until a connection test passes', async ({ page, ma
   await main.show('Topology');
   await page.getByText('host check failed').waitFor();
   const problem = page.getByTestId('check-docker02-reachable');
-  await problem.getByRole('button').click();
+  await problem.getByRole('button', { name: 'Edit docker02' }).click();
   await page.getByTestId('failed-check').waitFor();
   await page.getByLabel('User', { exact: true }).fill('root');
   await page.keyboard.press('Tab');
@@ -30,12 +30,27 @@ it('shows a failed host check until a connection test passes', async ({ page, ma
 it('runs a plan only from its page', async ({ app, page, main, plan }) => {
   await plan.make();
   await plan.confirmAll();
-  expect(await plan.applyButton.textContent()).toMatch(/^Apply \d+ changes$/);
+  expect(await plan.applyButton.textContent()).toBe('Deploy shop');
+  expect(await page.getByTestId('plan-headline').textContent()).toBe('Deploy shop with 3 servers');
   await main.show('Topology');
   await app.menu('apply');
   await page.getByTestId('review-plan').click();
   expect(await plan.apply()).toBe('done');
   await page.getByRole('heading', { name: 'The cluster is up' }).waitFor();
+});
+
+it('reports two stopped servers as one problem, whose button ends the outage', async ({ page, main }) => {
+  await page.getByTestId('to-overview').click();
+  const topology = await rangeDocument();
+  await Promise.all(
+    ['docker01', 'docker03'].map((host) => rootScript(topology, host, 'docker stop $(docker ps -q)')),
+  );
+  const errors = page.getByTestId('problems').locator('[data-severity="error"]');
+  await errors.getByText('dc1 has lost quorum: node1 and node3 are stopped').waitFor({ timeout: 60_000 });
+  expect(await errors.count()).toBe(1);
+  await errors.getByRole('button', { name: 'Start node1 and node3' }).click();
+  await main.healthy();
+  expect(await errors.count()).toBe(0);
 });
 
 it('discards a destroy when its page is left', async ({ app, page, main, plan }) => {

@@ -20,7 +20,7 @@ it.runIf(more.MORE)('a lost quorum is recovered from the problems panel', async 
   try {
     const problem = page.getByTestId('problem-quorum-lost');
     await page.getByTestId('tab-problems').click();
-    await problem.getByText('Missing: node2, node3').waitFor({ timeout: 90_000 });
+    await problem.getByText('docker02 and docker03 are unreachable').waitFor({ timeout: 90_000 });
     await problem.getByTestId('hint-recover').click();
     for (const name of ['node2', 'node3']) {
       const gone = page.getByTestId(`gone-${name}`);
@@ -44,7 +44,7 @@ it.runIf(more.MORE)('a lost quorum is recovered from the problems panel', async 
     return true;
   });
   await plan.make();
-  await page.getByTestId('wipe-returned').first().click();
+  await page.getByTestId('hint-wipe-returned').first().click();
   await plan.applyButton.waitFor({ timeout: 60_000 });
   expect(await plan.apply()).toBe('done');
   await plan.make();

@@ -1,9 +1,10 @@
 /** What the actions of hints do in the window. A button opens a plan or a page; it never changes a cluster by itself. */
 import { type HintAction, type Message, msg } from '../../shared/text/index.js';
-import { useRun } from '../stores/run.js';
+import { applyOptions, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { showPlan } from './commands.js';
 import { importCa, restoreKit, saveKit } from './keys.js';
+import { restoreBackup } from './pages.js';
 import { chooseUpgrade } from './upgrade.js';
 
 export interface HintButton {
@@ -13,14 +14,13 @@ export interface HintButton {
 }
 
 const plan = { label: msg`Show the plan`, run: () => showPlan() };
-const snapshots = { label: msg`Show snapshots`, run: () => useUi.getState().show('backups') };
 const applications = { label: msg`Show applications`, run: () => useUi.getState().show('access') };
 
 /** null: the view that shows the hint has its own control for it, or the app prompts when it needs to. */
 export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'accept-host-keys': null,
   'acl-reset': { label: msg`Reset tokens…`, run: () => showPlan({ resetAcl: true }) },
-  adopt: { label: msg`Plan the adoption`, run: () => showPlan({ adopt: true }) },
+  adopt: { label: msg`Adopt existing containers`, run: () => showPlan({ ...applyOptions(), adopt: true }) },
   'allow-secret-references': null,
   'app-env': applications,
   'app-finish': applications,
@@ -39,7 +39,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'make-kit': { label: msg`Export recovery kit…`, run: saveKit },
   'min-quorum': {
     label: msg`Keep MinQuorum at the number of servers`,
-    run: () => showPlan({ ...useRun.getState().options, minQuorum: true }),
+    run: () => showPlan({ ...applyOptions(), minQuorum: true }),
   },
   'no-snapshot': {
     label: msg`Plan without a snapshot`,
@@ -57,10 +57,12 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'replace-kit': null,
   'restore-kit': { label: msg`Import recovery kit…`, run: restoreKit },
   rotate: { label: msg`Rotate gossip key…`, run: () => showPlan({ rotate: true }) },
-  'snapshot-list': snapshots,
-  'snapshot-restore': snapshots,
+  'snapshot-list': { label: msg`Show snapshots`, run: () => useUi.getState().show('backups') },
+  'snapshot-restore': { label: msg`Restore…`, run: restoreBackup },
   'snapshot-restore-other': null,
+  'snapshot-stale': null,
   status: { label: msg`Show problems`, run: () => useUi.getState().show('overview') },
   upgrade: { label: msg`Upgrade…`, run: chooseUpgrade },
   vault: null,
+  'wipe-returned': { label: msg`Plan to delete its old data`, run: () => showPlan({ recover: [] }) },
 };

@@ -1,7 +1,7 @@
 /** The action that runs the displayed plan, shared by its button, the menu and the shortcut. */
 import type { PlanView } from '../../shared/ipc/index.js';
 import { type Message, msg, plural } from '../../shared/text/index.js';
-import { canRunHere, useRun } from '../stores/run.js';
+import { canRunHere, isFirstApply, useRun } from '../stores/run.js';
 
 const actionLabels = (count: number, name: string) => ({
   apply: plural(count, msg`Apply 1 change`, msg`Apply ${count} changes`),
@@ -15,8 +15,10 @@ const actionLabels = (count: number, name: string) => ({
 });
 
 /** Returns the name of the action: `Apply 3 changes`, `Destroy shop`. */
-export const actionLabel = ({ operation, changes, plan }: PlanView): Message =>
-  actionLabels(changes, plan.clusterName)[operation];
+export function actionLabel(view: PlanView): Message {
+  const name = view.plan.clusterName;
+  return isFirstApply(view) ? msg`Deploy ${name}` : actionLabels(view.changes, name)[view.operation];
+}
 
 /** Runs the plan if its page is shown and nothing else is missing; does nothing otherwise. */
 export async function runDisplayedPlan(breakLock?: boolean): Promise<void> {

@@ -1,6 +1,6 @@
 /** The button of each remedy. Only starting agents and ending maintenance act immediately; the others open a plan, a dialog or a page. */
-import { type LiveProblem, type NodeRef, namesOr, type Remedy } from '../../shared/live/index.js';
-import { msg } from '../../shared/text/index.js';
+import type { LiveProblem, NodeRef, Remedy } from '../../shared/live/index.js';
+import { msg, namesOr } from '../../shared/text/index.js';
 import type { Draft } from '../../shared/topology/index.js';
 import { sayNow } from '../i18n/index.js';
 import { call, newTask } from '../lib/ipc.js';
@@ -12,6 +12,7 @@ import { runCommand } from './commands.js';
 import { HINT_BUTTONS, type HintButton } from './hint-actions.js';
 import { operateNode } from './nodes.js';
 import { notify } from './notify.js';
+import { backUp, openService, showLog } from './pages.js';
 import { watch } from './watch.js';
 
 const STARTS_AT_ONCE = 8;
@@ -85,23 +86,23 @@ export function buttonOf(remedy: Remedy): HintButton | null {
     case 'end-maintenance':
       return { label: msg`End maintenance`, run: () => endMaintenance(remedy.node, remedy.service) };
     case 'log':
-      return {
-        label: msg`Logs of ${remedy.node}`,
-        run: () => {
-          showPlace(remedy);
-          useUi.getState().show('logs');
-        },
-      };
+      return { label: msg`Logs of ${remedy.node}`, run: () => showLog(remedy.node) };
     case 'place':
       return { label: msg`Show ${remedy.node ?? remedy.datacenter}`, run: () => showPlace(remedy) };
     case 'host':
       return { label: msg`Edit ${remedy.host}`, run: () => editHost(remedy.host, remedy.field ?? []) };
     case 'service':
-      return { label: msg`Show ${remedy.service}`, run: () => useUi.getState().show('services') };
+      return {
+        label: msg`Show ${remedy.service}`,
+        run: () => openService(remedy.service, remedy.datacenter),
+      };
     case 'page':
-      return { label: PAGE_LABELS[remedy.page], run: () => useUi.getState().show(remedy.page) };
+      return {
+        label: PAGE_LABELS[remedy.page],
+        run: () => (remedy.page === 'logs' ? showLog() : useUi.getState().show(remedy.page)),
+      };
     case 'back-up':
-      return { label: msg`Back up now`, run: () => useUi.getState().show('backups') };
+      return { label: msg`Back up…`, run: backUp };
     case 'check-hosts':
       return { label: msg`Check hosts`, run: () => runCommand('check-hosts') };
     case 'reconnect':

@@ -1,12 +1,19 @@
 /** Everything that is wrong with the open document, its hosts and its cluster. */
-import { type ClusterDiagnosis, diagnose, type Edits, type LiveState } from '../../shared/live/index.js';
+import {
+  type ClusterDiagnosis,
+  diagnose,
+  type Edits,
+  type LiveProblemCode,
+  type LiveState,
+} from '../../shared/live/index.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
 import { causeOf, groupSimilar } from '../../shared/text/index.js';
-import type { Draft, Finding } from '../../shared/topology/index.js';
+import type { Finding, Topology } from '../../shared/topology/index.js';
+import { useApplied } from './applied.js';
 import { useDocument } from './document.js';
 import { useFailedChecks } from './host-problems.js';
 import { useLive } from './live.js';
-import { type RunState, useRun } from './run.js';
+import { isFirstApply, type RunState, useRun } from './run.js';
 
 type Groups<T> = readonly (readonly [T, ...T[]])[];
 
@@ -22,16 +29,29 @@ const NOTHING: ClusterDiagnosis = { problems: [], pending: [] };
 
 /** Returns whether the first apply of a cluster is running, during which it has no leader yet. */
 export const isDeploying = ({ phase, view }: RunState): boolean =>
-  phase === 'applying' && view?.operation === 'apply' && view.hostPresence === 'absent';
+  phase === 'applying' && view !== null && isFirstApply(view);
 
-/** Returns what a diagnosis needs to know about a document. */
-export function editsOf({ hosts, datacenters }: Draft): Edits {
-  const nodes = datacenters.flatMap((datacenter) => datacenter.nodes);
-  const addresses = new Set(hosts.map(({ address, advertise }) => advertise ?? address));
+/** Returns the problems that a running cluster has until a changed setting is applied. */
+function expectedAfter(applied: Topology, edited: Topology): LiveProblemCode[] {
+  return [
+    ...(applied.registerContainers === undefined ? (['registrar-down'] as const) : []),
+    ...(applied.api === edited.api ? [] : (['port-open'] as const)),
+    ...(applied.secure.acl === edited.secure.acl ? [] : (['unchecked', 'token-rejected'] as const)),
+  ];
+}
+
+/** Returns what a diagnosis needs to know about the open document. */
+function currentEdits(): Edits {
+  const { draft, topology: edited } = useDocument.getState().shown;
+  const { topology: applied } = useApplied.getState();
+  const nodes = draft.datacenters.flatMap((datacenter) => datacenter.nodes);
+  const former = new Set(applied?.datacenters.flatMap((one) => one.nodes.map(({ name }) => name)));
+  // After a document is reopened, only the host of a removed node is left.
+  const addresses = new Set(draft.hosts.map(({ address, advertise }) => advertise ?? address));
   return {
     hostOf: new Map(nodes.map(({ name = '', host = '' }) => [name, host])),
-    wasRemoved: (_, address) => addresses.has(address),
-    expected: new Set(),
+    wasRemoved: (node, address) => former.has(node) || addresses.has(address),
+    expected: new Set(applied && edited && expectedAfter(applied, edited)),
   };
 }
 
@@ -41,7 +61,7 @@ const diagnoses = new WeakMap<LiveState, ClusterDiagnosis>();
 /** Returns the causes of the problems in a live state of the open document's cluster. */
 export function diagnosisOf(liveState: LiveState | null): ClusterDiagnosis {
   if (liveState === null || liveState.problems.length === 0) return NOTHING;
-  const known = diagnoses.get(liveState) ?? diagnose(liveState, editsOf(useDocument.getState().shown.draft));
+  const known = diagnoses.get(liveState) ?? diagnose(liveState, currentEdits());
   diagnoses.set(liveState, known);
   return known;
 }

@@ -83,7 +83,7 @@ interface RunActions {
    * document was edited, or if the user has left its page.
    */
   retry(): Promise<void>;
-  confirm(key: string, on: boolean): void;
+  confirm(keys: string | readonly string[], on: boolean): void;
   cancel(): Promise<void>;
   reset(): void;
 }
@@ -93,6 +93,13 @@ const OUTPUT_LIMIT = 64 * 1024;
 
 /** Operations whose plan is discarded when its page is left, and that always need an explicit click to run. */
 const DESTRUCTIVE: ReadonlySet<PlannedOperation> = new Set(['destroy', 'recovery', 'token-reset']);
+
+/** Returns whether a plan deploys a cluster of which nothing is on the hosts yet. */
+export const isFirstApply = ({
+  operation,
+  hostPresence,
+}: Pick<PlanView, 'operation' | 'hostPresence'>): boolean =>
+  operation === 'apply' && hostPresence === 'absent';
 
 /** Returns whether a plan destroys the cluster, overwrites its Raft state or revokes its tokens. */
 export const isDestructive = ({ operation }: PlanView): boolean => DESTRUCTIVE.has(operation);
@@ -146,16 +153,7 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       });
     },
     plan: async (options) => {
-      // Options that select another operation or drop the snapshot count only when they are given.
-      const { recover: _gone, image: _later, rotate: _key, resetAcl: _tokens, ...rest } = get().options;
-      const {
-        snapshot: _dropped,
-        rotation: _token,
-        upgrade: _upgrade,
-        installDocker: _done,
-        ...before
-      } = rest;
-      const chosen = options ?? before;
+      const chosen = options ?? applyOptions();
       // The typed confirmation is valid for one plan only.
       const { withoutLeader: _typed, ...kept } = chosen;
       await during('planning', async (task, text) => {
@@ -224,10 +222,11 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       set({ confirmed });
       if (canRunHere()) await apply();
     },
-    confirm: (key, on) =>
-      set((state) => ({
-        confirmed: on ? [...state.confirmed, key] : state.confirmed.filter((other) => other !== key),
-      })),
+    confirm: (keys, on) => {
+      const given = new Set([keys].flat());
+      const others = get().confirmed.filter((key) => !given.has(key));
+      set({ confirmed: on ? [...others, ...given] : others });
+    },
     cancel: async () => {
       const { task } = get();
       if (task === null) return;
@@ -239,6 +238,19 @@ export const useRun = create<RunState & RunActions>((set, get) => {
     },
   };
 });
+
+/** Returns the choices made for the last plan, without those that select another operation or drop the snapshot. */
+export function applyOptions(): PlanOptionsInput {
+  const {
+    recover: _gone,
+    image: _later,
+    rotate: _key,
+    resetAcl: _tokens,
+    ...rest
+  } = useRun.getState().options;
+  const { snapshot: _dropped, rotation: _token, upgrade: _upgrade, installDocker: _done, ...kept } = rest;
+  return kept;
+}
 
 /** Returns the state of a step after an event. Pure. */
 export function stepAfter(before: StepRun | undefined, event: ProgressEvent, now: number): StepRun | null {
@@ -259,14 +271,30 @@ export function stepAfter(before: StepRun | undefined, event: ProgressEvent, now
   };
 }
 
+/** Each update copies the state of all steps, so the events of a larger plan are collected first. */
+const MAX_STEPS_UNBATCHED = 200;
+const BATCH_MS = 250;
+
 /** Updates the steps of the current run with progress events from the main process. */
 export function listenToRuns(): void {
-  listen('task:progress', ({ task, event }) => {
-    const state = useRun.getState();
+  let batch: { readonly task: string; readonly event: ProgressEvent; readonly at: number }[] = [];
+  const flush = (): void => {
+    const { steps: before, stepsOf } = useRun.getState();
+    const steps = { ...before };
     // The response of a run can arrive before its last events, which still count.
-    if (task !== state.stepsOf || (event.type !== 'step' && event.type !== 'output')) return;
-    const next = stepAfter(state.steps[event.step], event, performance.now());
-    if (next !== null) useRun.setState({ steps: { ...state.steps, [event.step]: next } });
+    const own = batch.filter(({ task }) => task === stepsOf);
+    batch = [];
+    for (const { event, at } of own) {
+      if (event.type !== 'step' && event.type !== 'output') continue;
+      const next = stepAfter(steps[event.step], event, at);
+      if (next !== null) steps[event.step] = next;
+    }
+    if (own.length > 0) useRun.setState({ steps });
+  };
+  listen('task:progress', ({ task, event }) => {
+    batch.push({ task, event, at: performance.now() });
+    if ((useRun.getState().view?.plan.steps.length ?? 0) <= MAX_STEPS_UNBATCHED) flush();
+    else if (batch.length === 1) setTimeout(flush, BATCH_MS);
   });
 }
 
@@ -276,7 +304,8 @@ export const issueKey = (issue: PlanIssue): string => `${issue.severity}/${issue
 /** Returns the plan's confirmations that are not given yet. */
 export function unconfirmed(run: RunState): readonly PlanIssue[] {
   const issues = run.view?.plan.issues ?? [];
-  return issues.filter((issue) => issue.severity === 'confirm' && !run.confirmed.includes(issueKey(issue)));
+  const given = new Set(run.confirmed);
+  return issues.filter((issue) => issue.severity === 'confirm' && !given.has(issueKey(issue)));
 }
 
 /** Returns whether there is a plan that has changes, is not blocked and was not applied yet. */

@@ -3,13 +3,12 @@ import { type ReactNode, useState } from 'react';
 import {
   type Diagnosis,
   type LiveProblem,
-  namesOr,
   pendingSubject,
   type Remedy,
   suggestedBy,
 } from '../../shared/live/index.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
-import { english, type Message, moreSimilar, msg } from '../../shared/text/index.js';
+import { english, type Message, moreSimilar, msg, namesOr } from '../../shared/text/index.js';
 import type { Finding } from '../../shared/topology/index.js';
 import { useSay } from '../i18n/index.js';
 import { useDocument } from '../stores/document.js';

@@ -3,7 +3,7 @@
  * report every problem. Pure.
  */
 import { groupBy } from '../group-by.js';
-import { causeOf, groupSimilar, type Message, msg, plural, type Text } from '../text/index.js';
+import { causeOf, groupSimilar, type Message, msg, namesOr, plural } from '../text/index.js';
 import { keyOf } from './alerts.js';
 import { type Edits, isPendingChange } from './pending.js';
 import { REMEDIES, type Remedy } from './remedies.js';
@@ -53,14 +53,6 @@ const OUT_OF_SYNC: ReadonlySet<LiveProblemCode> = new Set([
 /** Also consequences of an agent that is down. */
 const WITHOUT_AGENT: ReadonlySet<LiveProblemCode> = new Set([...OUT_OF_SYNC, ...AGENT_DOWN, 'not-a-voter']);
 const CANNOT_SYNC: ReadonlySet<LiveProblemCode> = new Set(['token-rejected', 'node-id-differs']);
-const MAX_NAMED = 3;
-
-/** Returns `a`, `a and b` or `a, b and c`; `many` for more names. */
-export function namesOr(names: readonly Text[], many: Message): Text {
-  const last = names.at(-1) ?? '';
-  if (names.length > MAX_NAMED) return many;
-  return names.length > 1 ? msg`${names.slice(0, -1)} and ${last}` : last;
-}
 
 /** An agent that is down, and why. */
 interface Down {
@@ -146,7 +138,11 @@ function diagnosisOf(first: LiveProblem, others: readonly LiveProblem[]): Diagno
     code: first.code,
     severity: application ? 'warning' : first.severity,
     application,
-    summary: first.message,
+    // The tokens may be in a vault whose passphrase is being requested.
+    summary:
+      first.code === 'token-needed'
+        ? msg`reading ${first.datacenter} requires its ACL tokens`
+        : first.message,
     remedies: ownRemedies(first),
     ...(typeof rule === 'function' ? {} : { manual: rule.manual }),
     problems: [first, ...others.filter((one) => one !== first)],

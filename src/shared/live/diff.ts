@@ -131,7 +131,9 @@ function datacenterEvents(
   const drafts: Draft[] = [];
   if (old.staleSince === null && now.staleSince !== null)
     drafts.push({ kind: 'stale', from: now.staleSince });
-  if (old.staleSince !== null && now.staleSince === null)
+  // A datacenter that responds for the first time has not recovered.
+  const wasSeen = old.nodes.some(({ status }) => status !== 'none' && status !== 'unreachable');
+  if (old.staleSince !== null && now.staleSince === null && wasSeen)
     drafts.push({ kind: 'fresh', from: old.staleSince });
   const nodes = new Map(old.nodes.map((node) => [node.name, node]));
   // The first answer has no previous state to compare with.

@@ -20,6 +20,7 @@ export * from './presence.js';
 export { problem } from './problems.js';
 export { quorumAfterLosing } from './quorum.js';
 export * from './remedies.js';
+export * from './repeats.js';
 export * from './request-path.js';
 export { buildLiveState, hasChanged, servicesOf } from './state.js';
 export * from './status.js';

@@ -6,7 +6,7 @@ import type { LiveProblem, LiveProblemCode } from './types.js';
 export type Remedy =
   | { readonly kind: 'start'; readonly nodes: readonly NodeRef[] }
   | { readonly kind: 'end-maintenance'; readonly node: string; readonly service?: string }
-  | ({ readonly kind: 'log' } & NodeRef)
+  | { readonly kind: 'log'; readonly node: string }
   | { readonly kind: 'place'; readonly datacenter: string; readonly node?: string }
   /** @param field path below the host's entry in the document */
   | { readonly kind: 'host'; readonly host: string; readonly field?: readonly string[] }
@@ -30,8 +30,8 @@ type Rule = ((problem: LiveProblem) => readonly Remedy[]) | { readonly manual: M
 
 const PLAN: Remedy = { kind: 'hint', action: 'apply' };
 
-const log = ({ datacenter, node }: LiveProblem): Remedy =>
-  node === undefined ? { kind: 'page', page: 'logs' } : { kind: 'log', datacenter, node };
+const log = ({ node }: LiveProblem): Remedy =>
+  node === undefined ? { kind: 'page', page: 'logs' } : { kind: 'log', node };
 
 const place = ({ node, service, datacenter }: LiveProblem): Remedy => {
   if (service !== undefined) return { kind: 'service', service, datacenter };

@@ -1,9 +1,17 @@
 /** Summary of a plan, shown before its steps. Pure. */
-import { durationText, type Message, type MessageValue, msg, nameList } from '../text/index.js';
+import {
+  durationText,
+  type Message,
+  type MessageValue,
+  msg,
+  nameList,
+  plural,
+  serversIn,
+} from '../text/index.js';
 import { OLD_HOST } from './cluster/old-hosts.js';
 import { NO_SNAPSHOT } from './safety-snapshots.js';
 import { STEP_KINDS, type StepTraits, traitsOf } from './step-kinds.js';
-import type { Plan, StepAction, StepKind } from './types.js';
+import type { Plan, Step, StepAction, StepKind } from './types.js';
 
 export interface OutlineLine {
   readonly text: Message;
@@ -27,39 +35,70 @@ const does =
   ({ kind }: StepAction): boolean =>
     effects.includes(STEP_KINDS[kind].agent);
 
+/** Returns `3 servers and 1 client` for the steps that create containers. */
+export function agentsByRole(steps: readonly Step[]): Message {
+  const servers = steps.filter(
+    ({ action }) => action.kind === 'container-run' && action.container.command.includes('-server'),
+  ).length;
+  const count = steps.length - servers;
+  const clients = plural(count, msg`1 client`, msg`${count} clients`);
+  if (servers === 0) return clients;
+  return count === 0 ? serversIn(servers) : msg`${serversIn(servers)} and ${clients}`;
+}
+
+/** Returns the hosts or nodes of the matching steps. Steps on a node's old host do not affect the node. */
+function placesOf(
+  { steps, issues }: Plan,
+  test: (action: StepAction) => boolean,
+  name: 'host' | 'node',
+): string[] {
+  const old = name === 'node' ? issues.filter(({ code }) => code === OLD_HOST) : [];
+  const matching = steps.filter(
+    (step) => test(step.action) && !old.some(({ host, node }) => host === step.host && node === step.node),
+  );
+  return [...new Set(matching.map((step) => step[name] ?? step.host))];
+}
+
+/** Returns the agents that a plan starts, restarts and stops, and the hosts where it restarts Docker with all containers. */
+export function interruptionsOf(plan: Plan) {
+  const begun = placesOf(plan, does('create', 'start'), 'node');
+  // An old container that is being replaced has no running agent.
+  const ended = new Set(
+    placesOf(
+      plan,
+      (action) =>
+        action.kind === 'container-stop' ||
+        (action.kind === 'container-remove' && action.successor === undefined),
+      'node',
+    ),
+  );
+  const replaced = placesOf(plan, does('recreate', 'restart'), 'node');
+  const restarted = new Set([...replaced, ...begun.filter((name) => ended.has(name))]);
+  // With live-restore, which the plan reports in a note, containers are unaffected.
+  const kept = new Set(
+    plan.issues.flatMap(({ code, severity, host = '' }) =>
+      code === 'engine-restart' && severity === 'note' ? [host] : [],
+    ),
+  );
+  return {
+    started: begun.filter((name) => !restarted.has(name)),
+    restarted: [...restarted],
+    stopped: [...ended].filter((name) => !restarted.has(name)),
+    docker: placesOf(plan, isOne('engine-dns', 'engine-dns-undo'), 'host').filter((host) => !kept.has(host)),
+  };
+}
+
 /**
  * Returns what a plan starts, what it interrupts, what cannot be undone, and how long it took last time.
  * @param lastMs duration of the last run of this kind; undefined if unknown
  */
-export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly OutlineLine[] {
+export function outlineOf(plan: Plan, lastMs?: number): readonly OutlineLine[] {
+  const { steps, issues } = plan;
   const old = issues.filter(({ code }) => code === OLD_HOST);
-  // Steps on a node's old host do not affect the node.
-  const ofNodes = steps.filter(
-    (step) => !old.some(({ host, node }) => host === step.host && node === step.node),
-  );
-  const where = (test: (action: StepAction) => boolean, name: 'host' | 'node'): readonly string[] => [
-    ...new Set(
-      (name === 'node' ? ofNodes : steps).flatMap((step) =>
-        test(step.action) ? [step[name] ?? step.host] : [],
-      ),
-    ),
-  ];
-  const begun = where(does('create', 'start'), 'node');
-  // An old container that is being replaced has no running agent.
-  const ended = where(
-    (action) =>
-      action.kind === 'container-stop' ||
-      (action.kind === 'container-remove' && action.successor === undefined),
-    'node',
-  );
-  const replaced = where(does('recreate', 'restart'), 'node');
-  const restarted = [...new Set([...replaced, ...begun.filter((name) => ended.includes(name))])];
-  const others = (names: readonly string[]) => names.filter((name) => !restarted.includes(name));
-  // With live-restore, which the plan reports in a note, containers are unaffected.
-  const kept = issues.flatMap(({ code, severity, host = '' }) =>
-    code === 'engine-restart' && severity === 'note' ? [host] : [],
-  );
-  const docker = where(isOne('engine-dns', 'engine-dns-undo'), 'host').filter((host) => !kept.includes(host));
+  const where = (test: (action: StepAction) => boolean, name: 'host' | 'node') => placesOf(plan, test, name);
+  const { started, restarted, stopped, docker } = interruptionsOf(plan);
+  const created = steps.filter(({ action }) => action.kind === 'container-run');
+  const byRole = started.length > MAX_NAMED && created.length === started.length && restarted.length === 0;
   const open = where(isOne('firewall-disable'), 'host');
   const wiped = where(isOne('volume-remove'), 'node');
   const lost = where((action) => action.kind === 'snapshot-timer' && action.folder !== undefined, 'host');
@@ -75,9 +114,9 @@ export function outlineOf({ steps, issues }: Plan, lastMs?: number): readonly Ou
         ? [{ text: msg`First: ${title}.`, lasting: false }]
         : [],
     ),
-    ...line(others(begun), msg`Starts ${agentsNamed(others(begun))}.`),
+    ...line(started, msg`Starts ${byRole ? agentsByRole(created) : agentsNamed(started)}.`),
     ...line(restarted, msg`Restarts ${agentsNamed(restarted)}.`),
-    ...line(others(ended), msg`Stops ${agentsNamed(others(ended))}.`),
+    ...line(stopped, msg`Stops ${agentsNamed(stopped)}.`),
     ...line(docker, msg`Restarts Docker, with all its containers, on ${nameList(docker)}.`),
     ...line(open, msg`Turns the firewall off on ${nameList(open)}.`),
     ...line(wiped, msg`Deletes the data of ${agentsNamed(wiped)}: this cannot be undone.`, true),

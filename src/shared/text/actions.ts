@@ -36,9 +36,11 @@ const COMMANDS = {
   'snapshot-list': 'raftyard snapshot list FILE',
   'snapshot-restore': 'raftyard snapshot restore FILE *',
   'snapshot-restore-other': 'raftyard snapshot restore OTHER-FILE *',
+  'snapshot-stale': 'raftyard snapshot save --stale',
   status: 'raftyard status',
   upgrade: 'raftyard upgrade',
   vault: '--vault, --vault-passphrase-file',
+  'wipe-returned': 'raftyard recover',
 } as const;
 
 export type HintAction = keyof typeof COMMANDS;

@@ -1,5 +1,5 @@
 /** Counts with singular and plural nouns. */
-import { type Message, msg, plural } from './message.js';
+import { type Message, msg, plural, type Text } from './message.js';
 
 /** Returns `1 change` or `2 changes`. */
 export const changesIn = (n: number): Message => plural(n, msg`1 change`, msg`${n} changes`);
@@ -19,3 +19,10 @@ export const serversIn = (n: number): Message => plural(n, msg`1 server`, msg`${
 export const stepsIn = (n: number): Message => plural(n, msg`1 step`, msg`${n} steps`);
 /** Returns the message with the number of collapsed findings. */
 export const moreSimilar = (n: number): Message => msg`${n} more like this`;
+
+/** Returns `a`, `a and b` or `a, b and c`; `many` for more names. */
+export function namesOr(names: readonly Text[], many: Message): Text {
+  const last = names.at(-1) ?? '';
+  if (names.length > 3) return many;
+  return names.length > 1 ? msg`${names.slice(0, -1)} and ${last}` : last;
+}

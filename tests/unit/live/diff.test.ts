@@ -163,7 +163,7 @@ describe('what happened', () => {
       'leader-moved',
     ]);
     // The first observation is not a recovery.
-    expect(story(emptyObservation(planned, 0), seen).map((event) => event.split(' ')[0])).toEqual(['fresh']);
+    expect(story(emptyObservation(planned, 0), seen)).toEqual([]);
   });
 });
 

@@ -23,7 +23,7 @@ it('has each step once, however many hosts do it, and loses none', () => {
   expect(groups.flatMap(({ steps }) => steps)).toHaveLength(plan.steps.length);
   const shown = planLines(plan, styleIn('en', false), { verbose: false, columns: 120 });
   expect(shown.length).toBeLessThan(150);
-  expect(shown[0]).toBe('Starts 12 agents (node1 … node12).');
+  expect(shown[0]).toBe('Starts 12 servers.');
 });
 
 it('says which hosts differ', () => {

@@ -84,7 +84,13 @@ export class LiveSession {
     const topology = this.#topology;
     if (topology === null) return;
     const secrets = await ask(topology).catch(() => null);
-    if (this.#topology === topology && secrets != null) this.#secrets = secrets;
+    if (this.#topology !== topology || secrets == null) return;
+    const wasLocked = this.#secrets == null;
+    this.#secrets = secrets;
+    if (!wasLocked || this.#hidden) return;
+    // Read everything again with the token, instead of waiting for the next poll.
+    this.#watch?.pause();
+    this.#watch?.resume();
   }
 
   async stop(): Promise<void> {

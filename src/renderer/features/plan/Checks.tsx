@@ -1,10 +1,13 @@
 import { Button, Tooltip } from '@mantine/core';
 import { Check, CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useMemo, useState } from 'react';
+import { type Remedy, suggestedBy } from '../../../shared/live/index.js';
 import type { CheckName, CheckSeverity, HostCheck } from '../../../shared/plan/checks/index.js';
 import { checksByHosts } from '../../../shared/plan/index.js';
 import { causeOf, english, groupSimilar, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
+import { fieldOfCheck } from '../../stores/host-problems.js';
+import { RemedyButtons } from '../../ui/HintButtons.js';
 import { CHECK_NAMES } from '../../ui/labels.js';
 import { SimilarFindings } from '../../ui/SimilarFindings.js';
 import styles from './plan.module.css';
@@ -17,15 +20,28 @@ const ICON: Readonly<Record<CheckSeverity, typeof Check>> = {
   blocker: CircleAlert,
 };
 
+const ROWS_AT_ONCE = 50;
+
+interface ChecksProps {
+  readonly checks: readonly HostCheck[];
+  /** A plan is shown above, whose issues offer the suggested actions, and can block it although all checks pass. */
+  readonly planned: boolean;
+}
+
 /** Shows the preflight results: a table of hosts × checks, then every finding that needs attention, with its remedy. */
-export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
+export function Checks({ checks, planned }: ChecksProps) {
   const say = useSay();
   const [apart, setApart] = useState(false);
+  const [limit, setLimit] = useState(ROWS_AT_ONCE);
   const rows = useMemo(() => checksByHosts(checks, apart), [checks, apart]);
-  const names = [...new Set(checks.map((check) => check.check))];
-  const found = checks
-    .filter((check) => check.severity !== 'ok' && check.severity !== 'note')
-    .sort((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity));
+  const names = useMemo(() => [...new Set(checks.map((check) => check.check))], [checks]);
+  const found = useMemo(() => {
+    const failed = checks.filter(({ severity }) => severity !== 'ok' && severity !== 'note');
+    return groupSimilar(
+      failed.sort((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity)),
+      causeOf,
+    );
+  }, [checks]);
   return (
     <div className={styles.checks}>
       <table className={styles.matrix} data-testid="checks">
@@ -40,7 +56,7 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
           </tr>
         </thead>
         <tbody>
-          {rows.map(([own, ...others]) => (
+          {rows.slice(0, limit).map(([own, ...others]) => (
             <tr key={own[0].host}>
               <th scope="row">
                 {own[0].host}
@@ -63,13 +79,24 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
           ))}
         </tbody>
       </table>
-      {found.length === 0 ? (
+      {Math.max(rows.length, found.length) > limit && (
+        <Button
+          size="compact-sm"
+          variant="default"
+          w="fit-content"
+          onClick={() => setLimit(limit + ROWS_AT_ONCE)}
+        >
+          {say(msg`Show more hosts`)}
+        </Button>
+      )}
+      {found.length === 0 && !planned && (
         <p className={styles.allGood}>
           <Check size={16} aria-hidden /> {say(msg`No problems on any host.`)}
         </p>
-      ) : (
+      )}
+      {found.length > 0 && (
         <ul className={styles.issues} aria-label={say(msg`Findings`)}>
-          {groupSimilar(found, causeOf).map(([check, ...others]) => {
+          {found.slice(0, limit).map(([check, ...others]) => {
             const Icon = ICON[check.severity];
             return (
               <li
@@ -84,6 +111,7 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
                   </p>
                   {check.hint !== undefined && <p className="muted">{say(check.hint)}</p>}
                   <SimilarFindings others={others} />
+                  <RemedyButtons remedies={[...(planned ? [] : suggestedBy(check)), ...editOf(check)]} />
                 </div>
               </li>
             );
@@ -92,6 +120,12 @@ export function Checks({ checks }: { readonly checks: readonly HostCheck[] }) {
       )}
     </div>
   );
+}
+
+/** Leads to the field of the document that can correct a check, if there is one. */
+function editOf(check: HostCheck): readonly Remedy[] {
+  const field = fieldOfCheck(check);
+  return field.length === 0 ? [] : [{ kind: 'host', host: check.host, field }];
 }
 
 const LEVEL_LABELS = {

@@ -1,27 +1,23 @@
 import { Button, Checkbox, TextInput } from '@mantine/core';
 import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
+import { type Remedy, suggestedBy } from '../../../shared/live/index.js';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import {
-  causeOf,
-  english,
-  groupSimilar,
-  type HintAction,
-  msg,
-  subjectOf,
-} from '../../../shared/text/index.js';
+import { causeOf, english, groupSimilar, msg, nameList, subjectOf } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { issueKey, useRun } from '../../stores/run.js';
-import { HintButtons } from '../../ui/HintButtons.js';
+import { RemedyButtons } from '../../ui/HintButtons.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
+import { useSentence } from '../../ui/problem-text.js';
 import { SimilarFindings } from '../../ui/SimilarFindings.js';
 import styles from './plan.module.css';
 
 const ORDER: readonly PlanIssue['severity'][] = ['blocker', 'conflict', 'confirm', 'warning', 'note'];
+const MAX_NAMED = 30;
 const ICON = {
   blocker: CircleAlert,
   conflict: CircleAlert,
@@ -38,20 +34,30 @@ const ADOPTABLE: ReadonlySet<IssueCode> = new Set<IssueCode>([
 /** Issues that can be resolved with an image file from this computer. */
 const LOADABLE: ReadonlySet<IssueCode> = new Set<IssueCode>(['schema-1-image', 'image-unavailable']);
 
-/** Suggested actions that {@link IssueChoice} offers itself. */
-const OFFERED_BY_CHOICE: Partial<Record<IssueCode, readonly HintAction[]>> = {
-  'foreign-container': ['adopt'],
-  returned: ['recover'],
-};
+/** Returns the actions that resolve an issue. */
+function remediesOf(issue: PlanIssue): readonly Remedy[] {
+  const suggested = suggestedBy(issue);
+  const canAdopt = issue.severity === 'conflict' && ADOPTABLE.has(issue.code);
+  return canAdopt && !suggested.some(({ action }) => action === 'adopt')
+    ? [{ kind: 'hint', action: 'adopt' }, ...suggested]
+    : suggested;
+}
 
 /** Lists blocking issues, confirmations and notes, most severe first. */
 export function Issues({ issues }: { readonly issues: readonly PlanIssue[] }) {
   const say = useSay();
-  if (issues.length === 0) return null;
-  const sorted = [...issues].sort((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity));
+  const groups = useMemo(() => {
+    // Every run takes the lock, and it needs no decision.
+    const shown = issues.filter(({ code }) => code !== 'lock');
+    return groupSimilar(
+      shown.toSorted((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity)),
+      causeOf,
+    );
+  }, [issues]);
+  if (groups.length === 0) return null;
   return (
     <ul className={styles.issues} aria-label={say(msg`Plan notes`)}>
-      {groupSimilar(sorted, causeOf).map(([issue, ...others]) => (
+      {groups.map(([issue, ...others]) => (
         <IssueRow key={`${issueKey(issue)}/${english(issue.message)}`} issue={issue} others={others} />
       ))}
     </ul>
@@ -74,6 +80,7 @@ const SEVERITY_LABELS = {
 
 function IssueRow({ issue, others }: IssueProps) {
   const say = useSay();
+  const sentence = useSentence();
   const Icon = ICON[issue.severity];
   const { hint } = issue;
   return (
@@ -85,15 +92,15 @@ function IssueRow({ issue, others }: IssueProps) {
             {say(SEVERITY_LABELS[issue.severity])}
             {issue.host === undefined ? '' : ` · ${issue.host}`}
           </strong>{' '}
-          {say(issue.message)}
+          {sentence(issue.message)}
         </p>
         {hint !== undefined && <p className="muted">{say(hint)}</p>}
         <SimilarFindings others={others} />
         {issue.severity === 'confirm' && others.length > 0 && (
-          <p>{say(msg`${[issue, ...others].map(subjectOf)}`)}</p>
+          <p>{say(msg`${nameList([issue, ...others].map(subjectOf), MAX_NAMED)}`)}</p>
         )}
         <IssueChoice issue={issue} others={others} />
-        <HintButtons of={issue} except={OFFERED_BY_CHOICE[issue.code] ?? []} />
+        <RemedyButtons remedies={remediesOf(issue)} />
       </div>
     </li>
   );
@@ -105,6 +112,7 @@ function IssueChoice({ issue, others }: IssueProps) {
   const busy = phase !== 'idle';
   if (issue.severity === 'confirm') {
     const keys = [issue, ...others].map(issueKey);
+    const given = new Set(confirmed);
     return (
       <>
         {issue.code === 'node-leaves' && (
@@ -127,25 +135,10 @@ function IssueChoice({ issue, others }: IssueProps) {
               : say(msg`I have read this and confirm it for all ${keys.length}`)
           }
           disabled={busy || summary !== null}
-          checked={keys.every((key) => confirmed.includes(key))}
-          onChange={(event) => {
-            for (const key of keys) confirm(key, event.currentTarget.checked);
-          }}
+          checked={keys.every((key) => given.has(key))}
+          onChange={(event) => confirm(keys, event.currentTarget.checked)}
         />
       </>
-    );
-  }
-  if (issue.severity === 'conflict' && ADOPTABLE.has(issue.code)) {
-    return (
-      <Button
-        mt={6}
-        size="compact-xs"
-        variant="default"
-        disabled={busy}
-        onClick={() => void plan({ ...options, adopt: true })}
-      >
-        {say(msg`Adopt existing containers`)}
-      </Button>
     );
   }
   if (issue.code === 'no-leader')
@@ -168,20 +161,6 @@ function IssueChoice({ issue, others }: IssueProps) {
         disabled={busy}
         go={(typed) => plan({ recover: [...(options.recover ?? []), typed] })}
       />
-    );
-  }
-  if (issue.code === 'returned') {
-    return (
-      <Button
-        mt={6}
-        size="compact-xs"
-        color="red"
-        disabled={busy}
-        onClick={() => void plan({ recover: [] })}
-        data-testid="wipe-returned"
-      >
-        {say(msg`Plan to delete its old data`)}
-      </Button>
     );
   }
   return LOADABLE.has(issue.code) ? <ImageAlternatives /> : null;

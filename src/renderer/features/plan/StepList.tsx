@@ -1,84 +1,87 @@
-import { Badge, Progress, UnstyledButton } from '@mantine/core';
+import { Badge, Button, Progress, UnstyledButton } from '@mantine/core';
 import { Ban, Check, ChevronRight, CircleDashed, Loader, Minus, X } from 'lucide-react';
-import { useMemo, useState } from 'react';
+import { memo, useMemo, useState } from 'react';
 import { useShallow } from 'zustand/react/shallow';
 import { groupsOf, hostsOf, MAX_CASES, type StepCase, type StepGroup } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import type { StepState } from '../../../shared/run/types.js';
-import { durationText, hostsIn, msg } from '../../../shared/text/index.js';
+import { durationText, hostsIn, moreSimilar, msg, nameList, stepsIn } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useNow } from '../../lib/now.js';
 import { type StepRun, useRun } from '../../stores/run.js';
-import { Dot, ErrorNote, type Tone } from '../../ui/parts.js';
-import styles from './plan.module.css';
-import { type Lane, type LaneState, laneState, lanesOf, progressOf, runsOf, STEP_STATES } from './steps.js';
+import { ErrorNote } from '../../ui/parts.js';
+import { HostFilter } from './HostFilter.js';
+import { isHousekeeping, isRisky, PHASE_TITLES, type Section, sectionsOf } from './sections.js';
+import { laneState, lanesOf, progressOf, runsOf, STEP_STATES } from './steps.js';
+import styles from './steps.module.css';
 
-/** Shows the plan's steps. Steps common to several hosts appear once; selecting a host shows only its steps. */
-export function StepList({ plan }: { readonly plan: Plan }) {
-  const say = useSay();
+/** Shows the plan's steps by phase. Steps common to several hosts appear once; selecting a host shows only its steps. */
+export const StepList = memo(function StepList({ plan }: { readonly plan: Plan }) {
   const lanes = useMemo(() => lanesOf(plan), [plan]);
   const [chosen, choose] = useState<string | null>(null);
   const lane = lanes.find(({ host }) => host === chosen);
-  const groups = useMemo(() => groupsOf(lane?.steps ?? plan.steps), [lane, plan]);
+  const sections = useMemo(() => sectionsOf(groupsOf(lane?.steps ?? plan.steps), plan.kind), [lane, plan]);
   return (
     <div className={styles.lane}>
-      <fieldset className={styles.hosts} aria-label={say(msg`Hosts`)}>
-        {lanes.length > 1 && (
-          <button
-            type="button"
-            className={styles.host}
-            aria-pressed={lane === undefined}
-            onClick={() => choose(null)}
-          >
-            {say(msg`All hosts`)}
-          </button>
-        )}
-        {lanes.map((one) => (
-          <HostButton key={one.host} lane={one} chosen={one === lane} choose={choose} />
-        ))}
-      </fieldset>
+      <HostFilter lanes={lanes} chosen={chosen} choose={choose} />
       <ol className={styles.steps} data-testid="steps">
-        {groups.map((group, index) => (
-          <StepCard key={group.steps[0].id} group={group} number={index + 1} />
+        {sections.map((section) => (
+          <Phase key={section.groups[0].steps[0].id} section={section} alone={sections.length === 1} />
         ))}
       </ol>
     </div>
   );
-}
+});
 
-const TONE: Readonly<Record<LaneState, Tone>> = {
-  planned: 'muted',
-  waiting: 'muted',
-  running: 'accent',
-  done: 'good',
-  failed: 'bad',
-  cancelled: 'warn',
-};
+const MAX_ROUTINE = 3;
+const GROUPS_AT_ONCE = 40;
+/** Number of notes, cases and host names that an open step lists. */
+const MAX_DETAILS = 20;
 
-interface HostButtonProps {
-  readonly lane: Lane;
-  readonly chosen: boolean;
-  choose(host: string | null): void;
-}
-
-/** Shows the status of a host; clicking it filters the steps. */
-function HostButton({ lane, chosen, choose }: HostButtonProps) {
+/** Shows the steps of one phase. A long preparation without risks is collapsed, unless it is running or has failed. */
+function Phase({
+  section: { phase, groups },
+  alone,
+}: {
+  readonly section: Section;
+  readonly alone: boolean;
+}) {
   const say = useSay();
-  const state = useRun((run) => laneState(lane.steps, run.steps));
+  const steps = useMemo(() => groups.flatMap((group) => group.steps), [groups]);
+  const state = useRun((run) => laneState(steps, run.steps));
+  const shown = useRun(
+    useShallow((run) =>
+      groups.filter((group) => !isHousekeeping(group) || laneState(group.steps, run.steps) === 'failed'),
+    ),
+  );
+  const [toggled, setToggled] = useState<boolean | null>(null);
+  const [limit, setLimit] = useState(GROUPS_AT_ONCE);
+  const routine = phase === 'prepare' && !alone && shown.length > MAX_ROUTINE && !groups.some(isRisky);
+  const open = toggled ?? (!routine || state === 'running' || state === 'failed');
+  if (shown.length === 0) return null;
   return (
-    <button
-      type="button"
-      className={styles.host}
-      aria-pressed={chosen}
-      title={lane.node}
-      onClick={() => choose(chosen ? null : lane.host)}
-      data-testid={`lane-${lane.host}`}
-      data-state={state}
-    >
-      <Dot tone={TONE[state]} size={8} />
-      {lane.host}
-      <span className="visually-hidden">{say(STEP_STATES[state])}</span>
-    </button>
+    <li className={styles.phase} data-testid={`phase-${phase}`} data-state={state}>
+      <UnstyledButton className={styles.phaseHead} aria-expanded={open} onClick={() => setToggled(!open)}>
+        <ChevronRight size={14} aria-hidden className={styles.chevron} data-open={open} />
+        <span className={styles.phaseTitle}>{say(PHASE_TITLES[phase])}</span>
+        <span className={styles.where}>
+          {say(stepsIn(shown.length))}
+          {state !== 'planned' && ` · ${say(STEP_STATES[state])}`}
+        </span>
+      </UnstyledButton>
+      {open && (
+        <ol className={styles.steps}>
+          {shown.slice(0, limit).map((group) => (
+            <StepCard key={group.steps[0].id} group={group} />
+          ))}
+        </ol>
+      )}
+      {open && shown.length > limit && (
+        <Button m="xs" size="compact-xs" variant="default" onClick={() => setLimit(limit + GROUPS_AT_ONCE)}>
+          {say(msg`Show more steps`)}
+        </Button>
+      )}
+    </li>
   );
 }
 
@@ -102,14 +105,8 @@ export function StateIcon({ state }: { readonly state: StepState | 'planned' }) 
   );
 }
 
-const RISK_LABELS = {
-  low: msg`low risk`,
-  medium: msg`medium risk`,
-  high: msg`high risk`,
-};
-
-/** Shows a step of one or several hosts: the change, its risk, the equivalent commands and, while it runs, its progress. */
-function StepCard({ group, number }: { readonly group: StepGroup; readonly number: number }) {
+/** Shows a step of one or several hosts: its progress and, on demand, the change and its commands. A risky step always shows the change. */
+function StepCard({ group }: { readonly group: StepGroup }) {
   const say = useSay();
   const { steps, cases, notes, risk } = group;
   const [first] = steps;
@@ -118,6 +115,7 @@ function StepCard({ group, number }: { readonly group: StepGroup; readonly numbe
   const runs = Object.values(byId);
   const [open, setOpen] = useState(false);
   const several = steps.length > 1;
+  const risky = isRisky(group);
   const state = several ? laneState(steps, byId) : (runs[0]?.state ?? 'planned');
   const title = say(group.title);
   const failed = runs.find((run) => run.state === 'failed');
@@ -128,31 +126,25 @@ function StepCard({ group, number }: { readonly group: StepGroup; readonly numbe
       <UnstyledButton className={styles.stepHead} aria-expanded={open} onClick={() => setOpen(!open)}>
         <StateIcon state={state} />
         <span className={styles.stepTitle}>
-          <span className="visually-hidden">{`${number}. ${say(STEP_STATES[state])}: `}</span>
+          <span className="visually-hidden">{`${say(STEP_STATES[state])}: `}</span>
           {title}
         </span>
-        <span className={styles.badges}>
-          {risk !== 'none' && (
-            <Badge
-              component="span"
-              size="xs"
-              variant="light"
-              color={risk === 'low' ? 'gray' : risk === 'medium' ? 'orange' : 'red'}
-            >
-              {say(RISK_LABELS[risk])}
-            </Badge>
-          )}
-          {first.needsRoot && (
-            <Badge component="span" size="xs" variant="light" color="gray">
-              {say(msg`root`)}
-            </Badge>
-          )}
-        </span>
+        {risky && (
+          <Badge
+            component="span"
+            size="xs"
+            variant="light"
+            color={risk === 'high' ? 'red' : 'orange'}
+            flex="none"
+          >
+            {say(risk === 'high' ? msg`high risk` : msg`medium risk`)}
+          </Badge>
+        )}
         <span className={styles.where}>{several ? say(hostsIn(steps.length)) : first.host}</span>
         <Time runs={runs} />
         <ChevronRight size={14} aria-hidden className={styles.chevron} data-open={open} />
       </UnstyledButton>
-      {!open && <Cases cases={cases.slice(0, MAX_CASES)} />}
+      {!open && risky && <Cases cases={cases.slice(0, MAX_CASES)} />}
       {state === 'running' && measured && (
         <Progress
           value={progressOf(steps, byId) * 100}
@@ -162,8 +154,8 @@ function StepCard({ group, number }: { readonly group: StepGroup; readonly numbe
         />
       )}
       {message !== undefined && message !== '' && <p className={styles.message}>{say(message)}</p>}
-      {notes.map((note) => (
-        <p key={say(note)} className={styles.note}>
+      {(risky || open ? notes.slice(0, MAX_DETAILS) : []).map((note) => (
+        <p key={say(note)} className={risky ? styles.note : styles.message}>
           {say(note)}
         </p>
       ))}
@@ -219,12 +211,17 @@ function Details({ group, output }: { readonly group: StepGroup; readonly output
   return (
     <div className={styles.details}>
       {steps.length > 1 &&
-        cases.map((one) => (
+        cases.slice(0, MAX_DETAILS).map((one) => (
           <div key={one.hosts[0]}>
-            <h4>{one.hosts.join(' · ')}</h4>
+            <h4>
+              {one.hosts.length > MAX_DETAILS
+                ? say(hostsOf(one))
+                : say(msg`${nameList(one.hosts, MAX_DETAILS)}`)}
+            </h4>
             <Cases cases={[one]} />
           </div>
         ))}
+      {cases.length > MAX_DETAILS && <h4>{say(moreSimilar(cases.length - MAX_DETAILS))}</h4>}
       {(long || steps.length === 1) && (
         <>
           <h4>{`${say(msg`Before and after`)}${of}`}</h4>
@@ -233,7 +230,7 @@ function Details({ group, output }: { readonly group: StepGroup; readonly output
       )}
       {first.commands.length > 0 && (
         <>
-          <h4>{`${say(msg`Command`)}${of}`}</h4>
+          <h4>{`${say(first.needsRoot ? msg`Command, run as root` : msg`Command`)}${of}`}</h4>
           <pre>{first.commands.join('\n')}</pre>
         </>
       )}

@@ -1,7 +1,9 @@
 import { Button } from '@mantine/core';
 import { Ban, CircleCheck, TriangleAlert } from 'lucide-react';
+import { useMemo } from 'react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import type { PlanView } from '../../../shared/ipc/index.js';
+import { summaryOf } from '../../../shared/plan/summary.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
 import { changesIn, durationText, msg, nameList } from '../../../shared/text/index.js';
@@ -15,6 +17,8 @@ import { ErrorNote } from '../../ui/parts.js';
 import { ImageAlternatives } from './Issues.js';
 import styles from './plan.module.css';
 import { resultKey } from './steps.js';
+
+const MAX_PURPOSES = 5;
 
 const resultLabels = (name: string) => ({
   created: msg`The cluster is up`,
@@ -39,13 +43,15 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
   const destroyed = plan.kind === 'destroy';
   const causes = causesOf(plan.steps, summary.failed);
   const retry = useRun((run) => run.retry);
+  const result = resultKey(view, summary);
+  const purposes = useMemo(() => summaryOf(plan, 'apply', false).purposes.slice(0, MAX_PURPOSES), [plan]);
   const good = summary.result === 'done';
   const Icon = good ? CircleCheck : summary.result === 'cancelled' ? Ban : TriangleAlert;
   return (
     <section className={styles.summary} data-result={summary.result} data-testid="summary" aria-live="polite">
       <Icon size={22} aria-hidden className={styles.summaryIcon} />
       <div className={styles.issueBody}>
-        <h2>{say(resultLabels(plan.clusterName)[resultKey(view, summary)])}</h2>
+        <h2>{say(resultLabels(plan.clusterName)[result])}</h2>
         {Object.entries(summary.quorumMs ?? {}).map(([datacenter, ms]) => (
           <p key={datacenter} data-testid="time-to-quorum">
             {say(
@@ -53,7 +59,12 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
             )}
           </p>
         ))}
-        <p className="muted">{say(changesIn(summary.changed))}</p>
+        <p className="muted">
+          {[...(result === 'apply' ? purposes : []), changesIn(summary.changed)].map(say).join(' · ')}
+        </p>
+        {result === 'created' && (
+          <p>{say(msg`The Overview lists what is still to do, such as the first snapshot.`)}</p>
+        )}
         {causes.map(({ error, hosts, notBegun }) => (
           <ErrorNote key={say(error.message)} error={error} hosts={hosts} testId="cause">
             {notBegun.length > 0 && (
@@ -80,7 +91,9 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
         <div className={styles.buttons}>
           {good && !destroyed && (
             <>
-              <Button onClick={() => useUi.getState().show('topology')}>{say(msg`View live status`)}</Button>
+              <Button onClick={() => useUi.getState().show('overview')} data-testid="to-overview">
+                {say(msg`Go to Overview`)}
+              </Button>
               <Button variant="default" onClick={() => useUi.getState().show('consul-ui')}>
                 {say(msg`Open the Consul UI`)}
               </Button>

@@ -7,6 +7,7 @@ import { useRun } from '../../stores/run.js';
 import styles from './plan.module.css';
 import { StateIcon } from './StepList.js';
 import { STEP_STATES, upgradeParts } from './steps.js';
+import stepStyles from './steps.module.css';
 
 /** Shows the upgrade path and its progress. */
 export function UpgradeSection({ upgrade }: { readonly upgrade: Upgrade }) {
@@ -31,13 +32,13 @@ export function UpgradeSection({ upgrade }: { readonly upgrade: Upgrade }) {
           </Button>
         )}
       </div>
-      <div className={styles.lane}>
-        <ol className={styles.steps}>
+      <div className={stepStyles.lane}>
+        <ol className={stepStyles.steps}>
           {upgradeParts(upgrade).map(({ stop, state }) => (
-            <li key={stop?.version ?? ''} className={styles.step} data-state={state}>
-              <div className={styles.stepHead}>
+            <li key={stop?.version ?? ''} className={stepStyles.step} data-state={state}>
+              <div className={stepStyles.stepHead}>
                 <StateIcon state={state} />
-                <span className={styles.stepTitle}>
+                <span className={stepStyles.stepTitle}>
                   <span className="visually-hidden">{`${say(STEP_STATES[state])}: `}</span>
                   {stop === null
                     ? say(msg`Fetch the images for all versions on all hosts`)
@@ -45,12 +46,12 @@ export function UpgradeSection({ upgrade }: { readonly upgrade: Upgrade }) {
                 </span>
               </div>
               {stop?.changes.map((text) => (
-                <p key={say(text)} className={styles.message}>
+                <p key={say(text)} className={stepStyles.message}>
                   {say(text)}
                 </p>
               ))}
               {stop?.warnings.map((text) => (
-                <p key={say(text)} className={styles.note}>
+                <p key={say(text)} className={stepStyles.note}>
                   {say(text)}
                 </p>
               ))}

@@ -1,6 +1,6 @@
 import { Button, Progress } from '@mantine/core';
 import { ListChecks } from 'lucide-react';
-import { type ReactNode, useEffect, useRef, useState } from 'react';
+import { type ReactNode, useEffect, useMemo, useRef, useState } from 'react';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import {
   blockingIssues,
@@ -9,6 +9,7 @@ import {
   nothingPlanned,
   outlineOf,
 } from '../../../shared/plan/index.js';
+import { summaryOf } from '../../../shared/plan/summary.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { durationText, msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
@@ -18,7 +19,15 @@ import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useNow } from '../../lib/now.js';
 import { useDocument } from '../../stores/document.js';
-import { canApply, isCurrent, isDestructive, isPending, unconfirmed, useRun } from '../../stores/run.js';
+import {
+  canApply,
+  isCurrent,
+  isDestructive,
+  isFirstApply,
+  isPending,
+  unconfirmed,
+  useRun,
+} from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { EmptyState } from '../../ui/parts.js';
 import { RehearsalReport, TwinDialog } from '../../ui/Twin.js';
@@ -94,6 +103,7 @@ export function PlanPage() {
       {summary !== null && view !== null && <Summary summary={summary} view={view} />}
       {view !== null && (
         <section aria-label={say(msg`Plan`)}>
+          {summary === null && <Headline view={view} />}
           <PlanHead onDiscard={discard} />
           {summary === null && <Outline view={view} />}
           {summary === null && phase !== 'applying' && <SnapshotChoice />}
@@ -110,7 +120,7 @@ export function PlanPage() {
       {checks !== null && phase !== 'applying' && (
         <section aria-label={say(msg`Host checks`)}>
           <h2 className={styles.heading}>{say(msg`Host checks`)}</h2>
-          <Checks checks={checks} />
+          <Checks checks={checks} planned={view !== null && summary === null} />
         </section>
       )}
     </div>
@@ -138,10 +148,22 @@ function WithoutChanges({ plan }: { readonly plan: Plan }) {
   );
 }
 
+/** States what a plan is for. */
+function Headline({ view }: { readonly view: PlanView }) {
+  const say = useSay();
+  const { headline } = useMemo(() => summaryOf(view.plan, view.operation, isFirstApply(view)), [view]);
+  if (headline === null) return null;
+  return (
+    <h2 className={styles.headline} data-testid="plan-headline">
+      {say(headline)}
+    </h2>
+  );
+}
+
 /** Summarises what a plan interrupts and what cannot be undone. */
 function Outline({ view }: { readonly view: PlanView }) {
   const say = useSay();
-  const lines = outlineOf(view.plan, view.lastMs);
+  const lines = useMemo(() => outlineOf(view.plan, view.lastMs), [view]);
   if (lines.length === 0) return null;
   return (
     <ul className={styles.outline} data-testid="plan-outline">
@@ -237,14 +259,15 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
   const applying = run.phase === 'applying';
   const now = useNow(applying);
   const { view } = run;
-  if (view === null) return null;
+  const counts = useMemo(() => view && changesOn(view.plan), [view]);
+  if (view === null || counts === null) return null;
   const open = unconfirmed(run).length;
   const waiting = !applying && run.summary === null;
   return (
     <div className={styles.planHead}>
       <h2 className={styles.heading}>{say(TITLES[view.operation])}</h2>
       <span className="muted" data-testid="plan-counts">
-        {say(changesOn(view.plan))}
+        {say(counts)}
       </span>
       <span className={styles.grow}>
         {applying && (
@@ -256,7 +279,7 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
         )}
       </span>
       {applying && run.startedAt !== null && (
-        <span className={styles.time}>{durationText(now - run.startedAt)}</span>
+        <span className="muted">{durationText(now - run.startedAt)}</span>
       )}
       {waiting && open > 0 && canApply(run, text) && (
         <span className="muted">

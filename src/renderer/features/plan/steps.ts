@@ -1,4 +1,5 @@
 /** Groups the plan's steps into lanes, and computes progress and durations. */
+import { groupBy } from '../../../shared/group-by.js';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import type { UpgradePath } from '../../../shared/plan/index.js';
 import type { Plan, Step } from '../../../shared/plan/types.js';
@@ -15,9 +16,7 @@ export interface Lane {
 
 /** Returns one lane per host, in plan order. */
 export function lanesOf(plan: Plan): Lane[] {
-  const lanes = new Map<string, Step[]>();
-  for (const step of plan.steps) lanes.set(step.host, [...(lanes.get(step.host) ?? []), step]);
-  return [...lanes].map(([host, steps]) => ({
+  return [...groupBy(plan.steps, ({ host }) => host)].map(([host, steps]) => ({
     host,
     node: steps.find((step) => step.node !== undefined)?.node,
     steps,

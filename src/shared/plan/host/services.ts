@@ -4,7 +4,7 @@ import { type DesiredNode, DOCKER_SOCKET, mismatchedServices } from '../../desir
 import { needsReload, unwantedSettings } from '../../features/agent-config/plan.js';
 import { settingsPath } from '../../features/agent-config/settings.js';
 import { commandLine } from '../../shell/quote.js';
-import { msg } from '../../text/index.js';
+import { type Message, msg, plural } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import { addSecretFile, type PlanSecrets } from '../security/secrets.js';
@@ -75,7 +75,26 @@ export function addServiceFiles(lane: Lane, { secret, unwanted }: ServicesNeed):
     });
 }
 
-function addReload(lane: Lane, settings: boolean, needs: readonly string[]): void {
+/** Returns the title of the reload that changes a node's services; it names them if they are all added, all changed or all removed. */
+function reloadTitle({ node, facts, services: { gone } }: NodeWork): Message {
+  const wanted = node.services?.registered ?? [];
+  const reported = facts.agent?.services;
+  const known = new Set(reported?.map(({ id }) => id) ?? facts.workdir.state?.services);
+  const added = wanted.flatMap(({ id }) => (known.has(id) ? [] : [id]));
+  const changed = mismatchedServices(wanted, [], reported ?? wanted).missing.filter((id) => known.has(id));
+  const [only, ...others] = [added, changed, gone].filter(({ length }) => length > 0);
+  if (only === undefined || others.length > 0) return msg`Reload the services of ${node.node}`;
+  const count = only.length;
+  const which = plural(
+    count,
+    msg`service ${only}`,
+    count > 3 ? msg`${count} services` : msg`services ${only}`,
+  );
+  if (only === gone) return msg`Remove ${which} from ${node.node}`;
+  return only === added ? msg`Add ${which} on ${node.node}` : msg`Update ${which} on ${node.node}`;
+}
+
+function addReload(lane: Lane, work: NodeWork, settings: boolean, needs: readonly string[]): void {
   lane.add(
     { kind: 'agent-reload' },
     {
@@ -86,7 +105,7 @@ function addReload(lane: Lane, settings: boolean, needs: readonly string[]): voi
             after: msg`the document’s configuration is in use; nothing is restarted`,
           }
         : {
-            title: msg`Reload the services of ${lane.node.node}`,
+            title: reloadTitle(work),
             before: msg`the previous services are registered`,
             after: msg`the document’s services are registered; nothing is restarted`,
           }),
@@ -146,7 +165,7 @@ export function addServices(
   );
   // Settings alone need no new policy.
   for (const work of works.filter((one) => !concerned.includes(one) && settings(one)))
-    addReload(builder.lane(work.node), true, options.tokens ?? []);
+    addReload(builder.lane(work.node), work, true, options.tokens ?? []);
   if (concerned.length === 0) return;
   const started = works.some(starts) ? options.proven : [];
   const gate = acl ? (options.tokens ?? options.makeTokens(started)) : [];
@@ -160,7 +179,7 @@ export function addServices(
     const needs = [...gate, ...(starts(work) ? options.proven : [])];
     // An agent that was started before its token was valid retries immediately when it reloads its files.
     if (options.late || !starts(work) || (acl && work.node.role === 'server'))
-      addReload(lane, settings(work), needs);
+      addReload(lane, work, settings(work), needs);
     addCheck(lane, work, needs);
   }
 }

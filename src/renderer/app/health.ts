@@ -1,1 +1,0 @@
-export { healthOf } from '../ui/health.js';

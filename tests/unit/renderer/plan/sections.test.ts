@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { sectionsOf } from '../../../../src/renderer/features/plan/sections.js';
+import { groupsOf, planApply, planDestroy } from '../../../../src/shared/plan/index.js';
+import type { Plan } from '../../../../src/shared/plan/types.js';
+import { bareFacts, threeServers } from '../../plan/fixture.js';
+import { applied } from '../../plan/secured.js';
+
+function phasesOf({ steps, kind }: Plan): string[] {
+  const groups = groupsOf(steps);
+  const sections = sectionsOf(groups, kind);
+  expect(new Set(sections.flatMap((section) => section.groups))).toEqual(new Set(groups));
+  return sections.map(({ phase }) => phase);
+}
+
+const topology = threeServers({ image: 'hashicorp/consul:1.20.1' });
+
+it('divides a first apply into phases', () => {
+  expect(phasesOf(planApply(topology, bareFacts(topology)))).toEqual([
+    'prepare',
+    'servers',
+    'configure',
+    'verify',
+  ]);
+});
+
+it('shows the snapshot of an upgrade before the restarts', () => {
+  const plan = planApply({ ...topology, image: 'hashicorp/consul:1.20.2' }, applied(topology));
+  expect(phasesOf(plan)).toEqual(['snapshot', 'restart', 'verify']);
+});
+
+it('shows a destroy as one phase after its snapshot', () => {
+  expect(phasesOf(planDestroy(topology, applied(topology), {}))).toEqual(['snapshot', 'remove']);
+});
