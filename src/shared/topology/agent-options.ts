@@ -1,4 +1,4 @@
-/** Warns of agent options that no known Consul version supports; an agent does not start with them. */
+/** Warns of agent options that weaken the cluster, or that no known Consul version supports. */
 import { msg } from '../text/message.js';
 import { CAPABILITIES } from '../versions/capability-rows.js';
 import { flagName } from '../versions/index.js';
@@ -24,6 +24,13 @@ function checkOptions(owner: unknown, path: Path, report: Report): void {
   for (const [index, option] of list(fields(owner)['agentOptions']).entries()) {
     if (typeof option !== 'string' || agentOption(option) !== undefined) continue;
     const name = flagName(option);
+    // Released documents may have this option, so it cannot be an error, as the same key in `config` is.
+    if (name === 'enable-script-checks' && !option.endsWith('=false'))
+      report.warn(
+        'remote-script-checks',
+        [...path, 'agentOptions', index],
+        msg`anyone who can register a service could run commands; use scriptChecks: true instead`,
+      );
     if (KNOWN.includes(name)) continue;
     const message = msg`-${name} is not a known consul agent option; an agent does not start with an unknown option`;
     report.warn('unknown-option', [...path, 'agentOptions', index], didYouMean(message, name, KNOWN));

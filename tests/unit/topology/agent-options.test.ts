@@ -11,3 +11,10 @@ it('warns of an agent option that Consul does not have, and suggests the one tha
   expect(unknown).toMatchObject([{ severity: 'warning', path: ['agentOptions', 2] }]);
   expect(unknown.map(({ message }) => english(message)).join()).toContain('did you mean "log-level"?');
 });
+
+it('warns of the option that lets anyone who registers a service run commands', () => {
+  const text = serialiseTopology(threeServers({ agentOptions: ['-enable-script-checks'] }));
+  expect(readTopology(text).findings).toContainEqual(
+    expect.objectContaining({ code: 'remote-script-checks', severity: 'warning' }),
+  );
+});
