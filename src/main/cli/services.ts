@@ -1,8 +1,9 @@
 /** Use cases called by the command line; loaded on demand, so that `--help` stays fast. */
 import type { Caller, ClusterOperations } from '../cluster/index.js';
-import type { rangeDown, rangeStatus, rangeTopology, rangeUp } from '../range/index.js';
+import type { rangeAvailability, rangeDown, rangeStatus, rangeTopology, rangeUp } from '../range/index.js';
 
 export interface RangeServices {
+  readonly rangeAvailability: typeof rangeAvailability;
   readonly rangeUp: typeof rangeUp;
   readonly rangeStatus: typeof rangeStatus;
   readonly rangeDown: typeof rangeDown;
