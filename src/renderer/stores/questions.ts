@@ -1,4 +1,4 @@
-/** Questions that connections ask the user: host keys, passwords. They are shown one at a time, in order. */
+/** Questions that connections ask the user: host keys, passwords. They are shown in order. */
 import { create } from 'zustand';
 import type { Answer, Question } from '../../shared/ipc/index.js';
 import { call, listen } from '../lib/ipc.js';
@@ -47,3 +47,6 @@ export function positionIn(before: Position | null, queue: readonly string[]): P
   const ids = [...known, ...queue.filter((id) => !known.includes(id))];
   return { ids, number: ids.indexOf(current) + 1, all: ids.length };
 }
+
+/** Returns whether a question is open. The dialog beneath it must then ignore Escape, or it would close too and lose its input. */
+export const useIsAsking = (): boolean => useQuestions((state) => state.queue.length > 0);

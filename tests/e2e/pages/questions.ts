@@ -3,16 +3,13 @@ import { Screen } from './screen.js';
 
 /** The app's prompts: host keys, passwords, passphrases. */
 export class QuestionDialogs extends Screen {
-  /** Answers this many host key prompts in sequence. */
+  /** Waits until the dialog lists this many host keys, and answers for all of them. */
   async hostKeys(count: number, answer: 'trust' | 'refuse'): Promise<void> {
-    const fingerprint = this.page.getByTestId('fingerprint');
-    for (let asked = 0; asked < count; asked++) {
-      await fingerprint.filter({ hasText: 'SHA256:' }).waitFor({ timeout: 30_000 });
-      const shown = await fingerprint.textContent();
-      if (answer === 'trust') await this.page.getByTestId('trust-key').click();
-      else await this.page.keyboard.press('Escape');
-      await expect.poll(async () => (await fingerprint.allTextContents()).join('')).not.toBe(shown);
-    }
+    const fingerprints = this.page.getByTestId('fingerprint').filter({ hasText: 'SHA256:' });
+    await expect.poll(() => fingerprints.count(), { timeout: 30_000 }).toBe(count);
+    if (answer === 'trust') await this.page.getByTestId('trust-key').click();
+    else await this.page.keyboard.press('Escape');
+    await fingerprints.first().waitFor({ state: 'detached' });
   }
 
   /** The password of a host or a registry. */

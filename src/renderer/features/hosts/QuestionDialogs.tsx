@@ -5,18 +5,21 @@ import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { type Position, positionIn, useQuestions } from '../../stores/questions.js';
 import { ConsentDialog } from './ConsentDialog.js';
+import { HostKeysDialog } from './HostKeysDialog.js';
+import { isKeyQuestion } from './host-keys.js';
 import styles from './hosts.module.css';
 import { PromptDialog } from './PromptDialog.js';
 
-/** Shows the next pending question, one at a time, above all other dialogs. */
+/** Shows the next pending question, above all other dialogs. Unknown host keys count as one question. */
 export function QuestionDialogs() {
   const say = useSay();
   const { queue, answer } = useQuestions();
   const [question] = queue;
+  const keys = queue.filter(isKeyQuestion);
   const before = useRef<Position | null>(null);
   const position = positionIn(
     before.current,
-    queue.map((entry) => entry.id),
+    queue.filter((entry) => !isKeyQuestion(entry) || entry === keys[0]).map((entry) => entry.id),
   );
   before.current = position;
   if (question === undefined || position === null) return null;
@@ -36,12 +39,7 @@ export function QuestionDialogs() {
     );
   // The key gives each question its own dialog, so that input for one question never appears in the next.
   return question.kind === 'host-key' ? (
-    <HostKeyDialog
-      key={question.id}
-      question={question}
-      more={more}
-      onAnswer={(accept) => void answer(question.id, { accept })}
-    />
+    <HostKeysDialog questions={keys} more={more} onAnswer={(id, accept) => void answer(id, { accept })} />
   ) : question.kind === 'consent' ? (
     <ConsentDialog
       key={question.id}
@@ -95,43 +93,6 @@ function ProductionDialog({ question: { cluster: name, effects }, onAnswer }: Pr
         onChange={(event) => setTyped(event.currentTarget.value)}
         data-testid="production-name"
       />
-    </PromptDialog>
-  );
-}
-
-interface HostKeyDialogProps {
-  readonly question: Extract<Question, { kind: 'host-key' }>;
-  readonly more: ReactNode;
-  onAnswer(accept: boolean): void;
-}
-
-/** Asks whether to trust an unknown host key. Enter and Escape refuse it. */
-function HostKeyDialog({ question, more, onAnswer }: HostKeyDialogProps) {
-  const say = useSay();
-  const { host, address, port, keyType, fingerprint } = question;
-  const file = keyType.replace(/^(ssh-|ecdsa-sha2-).*$/, (_, family: string) =>
-    family === 'ecdsa-sha2-' ? 'ecdsa' : keyType === 'ssh-ed25519' ? 'ed25519' : 'rsa',
-  );
-  return (
-    <PromptDialog
-      title={msg`Trust the host key of ${host}?`}
-      more={more}
-      confirm={{ label: msg`Trust and continue`, testId: 'trust-key' }}
-      refuse={{ label: msg`Reject`, testId: 'refuse-key' }}
-      onConfirm={() => onAnswer(true)}
-      onCancel={() => onAnswer(false)}
-    >
-      <p className={styles.text}>
-        {say(
-          msg`${address} port ${port} has an unknown host key. Trust it only if it matches the key on the host itself; otherwise someone may be intercepting the connection.`,
-        )}
-      </p>
-      <div className={styles.fingerprint}>
-        <span>{keyType}</span>
-        <code data-testid="fingerprint">{fingerprint}</code>
-      </div>
-      <p className={styles.text}>{say(msg`To show it on the host:`)}</p>
-      <pre className={styles.command}>{`ssh-keygen -lf /etc/ssh/ssh_host_${file}_key.pub`}</pre>
     </PromptDialog>
   );
 }

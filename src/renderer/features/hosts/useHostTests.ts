@@ -2,6 +2,8 @@ import { useCallback, useEffect, useRef, useState } from 'react';
 import type { HostInput, HostTest } from '../../../shared/ipc/index.js';
 import type { HostFields } from '../../../shared/topology/index.js';
 import { inputOf, testHost } from '../../lib/login.js';
+import { useQuestions } from '../../stores/questions.js';
+import { isKeyQuestion } from './host-keys.js';
 
 export type TestState =
   | { readonly state: 'waiting' | 'running' }
@@ -21,6 +23,20 @@ interface HostTests {
 /** Identifies a host by the connection settings that were tested. */
 export const testKey = (host: HostFields): string => JSON.stringify(inputOf(host));
 
+/** Resolves when a test ends or asks about the host's key. The next test then starts, so that one dialog lists the keys of all hosts. */
+function untilKeyQuestion(host: string, test: Promise<void>): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      unsubscribe();
+      resolve();
+    };
+    const unsubscribe = useQuestions.subscribe(({ queue }) => {
+      if (queue.some((question) => isKeyQuestion(question) && question.host === host)) done();
+    });
+    void test.finally(done);
+  });
+}
+
 /** Tests the connection to several hosts, four at a time. Changes nothing on the hosts. */
 export function useHostTests(): HostTests {
   const [states, setStates] = useState<ReadonlyMap<string, TestState>>(new Map());
@@ -38,20 +54,27 @@ export function useHostTests(): HostTests {
     setStates(new Map(hosts.map((host) => [testKey(host), { state: 'waiting' }])));
     setRunning(true);
     const all = [...hosts.map(inputOf), ...others];
+    const tests: Promise<void>[] = [];
     void pooled(
       hosts,
       AT_ONCE,
       async (host) => {
         set(host, { state: 'running' });
-        set(host, { state: 'done', result: await testHost(inputOf(host), all, own.signal) });
+        const test = testHost(inputOf(host), all, own.signal).then((result) =>
+          set(host, { state: 'done', result }),
+        );
+        tests.push(test);
+        await untilKeyQuestion(host.name, test);
       },
       own.signal,
-    ).finally(() => {
-      if (abort.current !== own) return;
-      setRunning(false);
-      // Removes the state of tests that were not started.
-      setStates((before) => new Map([...before].filter(([, { state }]) => state === 'done')));
-    });
+    )
+      .then(() => Promise.all(tests))
+      .finally(() => {
+        if (abort.current !== own) return;
+        setRunning(false);
+        // Removes the state of tests that were not started.
+        setStates((before) => new Map([...before].filter(([, { state }]) => state === 'done')));
+      });
   }, []);
   return { states, running, start, stop };
 }
