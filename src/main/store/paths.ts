@@ -10,3 +10,6 @@ export function raftyardHome(): string {
     return join(process.env['APPDATA'] ?? join(homedir(), 'AppData', 'Roaming'), 'raftyard');
   return join(process.env['XDG_DATA_HOME'] ?? join(homedir(), '.local', 'share'), 'raftyard');
 }
+
+/** Returns the directory for the journals of runs on this computer. */
+export const journalDirectory = (): string => join(raftyardHome(), 'journal');

@@ -1,10 +1,9 @@
 /** Connections to hosts, shared by all operations of one caller on a document. */
-import { join } from 'node:path';
 import { digestOf } from '../../../shared/digest.js';
 import type { SshClientName } from '../../../shared/topology/types.js';
 import { createConnector } from '../../host/index.js';
 import type { ConnectorPrompts, HostConnector } from '../../host/types.js';
-import { raftyardHome } from '../../store/paths.js';
+import { journalDirectory } from '../../store/paths.js';
 import { holder } from '../../store/process-identity.js';
 import { connectorFor, type HostsOf } from '../secrets/registry-login.js';
 import type { UseCaseContext } from '../types.js';
@@ -67,7 +66,7 @@ export class Connections {
 
   /** Directory for the journals of runs on this computer. */
   get journalDir(): string {
-    return join(raftyardHome(), 'journal');
+    return journalDirectory();
   }
 
   /** Runs work with connections to these hosts. */

@@ -57,6 +57,7 @@ interface Entry {
   /** Whether its watch has needed a prompt. */
   asked?: boolean;
   summary: ClusterSummary | null;
+  lastRun?: KnownCluster['lastRun'];
   running: AbortController | null;
 }
 
@@ -94,6 +95,7 @@ export class ClusterList {
       for (const entry of before) if (!this.#watched.has(entry.path)) this.#stop(entry);
       for (const entry of this.#entries) {
         await this.#read(entry);
+        await this.#readLastRun(entry);
         this.#start(entry);
       }
       return this.#notify();
@@ -135,6 +137,11 @@ export class ClusterList {
       if (entry.topology === undefined || !this.#watched.has(entry.path))
         Object.assign(entry, { text: undefined, topology: undefined, error: toEnvelope(error).message });
     }
+  }
+
+  async #readLastRun(entry: Entry): Promise<void> {
+    const id = this.#watched.has(entry.path) ? undefined : entry.topology?.id;
+    entry.lastRun = id === undefined ? undefined : (await import('./last-run.js')).lastRunOf(id);
   }
 
   #start(entry: Entry): void {
@@ -185,7 +192,7 @@ export class ClusterList {
     return this.#turns.add(() => writeFileAtomic(this.#deps.file, `${JSON.stringify(kept)}\n`, 0o600));
   }
 
-  #view({ path, topology, summary, error }: Entry): KnownCluster {
+  #view({ path, topology, summary, lastRun, error }: Entry): KnownCluster {
     return {
       path,
       name: topology?.name ?? basename(path),
@@ -196,6 +203,7 @@ export class ClusterList {
       }),
       watch: this.#watched.has(path) ? (this.#paused ?? 'on') : 'off',
       summary,
+      lastRun,
       error,
     };
   }
