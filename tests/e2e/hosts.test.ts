@@ -2,7 +2,8 @@
 import type { Page } from 'playwright';
 import { describe, expect } from 'vitest';
 import { setField } from '../../src/shared/topology/index.js';
-import { passwordOfPw, rangeDocument, rootScript } from '../integration/support.js';
+import { more } from '../integration/steps.js';
+import { passwordOfPw, range, rangeDocument, rootScript } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
 import type { PlanPage } from './pages/plan.js';
 
@@ -39,17 +40,41 @@ describe('a host key that is not known', () => {
     },
   );
 
-  onUnknownHosts('is trusted once for good', async ({ page, main, plan, questions }) => {
+  onUnknownHosts('is trusted for good, unless its box is cleared', async ({ page, main, questions }) => {
     await main.button('Check hosts').click();
-    await questions.hostKeys(3, 'trust');
     await page
-      .getByText('No problems on any host.')
-      .or(page.getByLabel('Findings'))
-      .first()
-      .waitFor({ timeout: 60_000 });
-    await plan.make();
-    expect(await page.getByTestId('trust-key').count()).toBe(0);
-    await plan.lane('docker01').waitFor();
+      .getByRole('dialog')
+      .getByRole('checkbox', { name: /docker02/ })
+      .uncheck();
+    await questions.hostKeys(3, 'trust');
+    await page.getByTestId('checks').waitFor({ timeout: 60_000 });
+    await main.button('Check hosts').click();
+    await page.getByText('Trust the host key of docker02?').waitFor({ timeout: 30_000 });
+    await questions.hostKeys(1, 'refuse');
+  });
+});
+
+describe('a failed connection test', () => {
+  onUnknownHosts('leads to its field, and Escape refuses the key only', async ({ app, page, questions }) => {
+    await app.menu('new');
+    const [host] = range.hosts;
+    await page.locator('input[type="file"]').setInputFiles({
+      name: 'inventory.ini',
+      mimeType: 'text/plain',
+      buffer: Buffer.from(`[consul]\nweb ansible_host=${host?.address}\n`),
+    });
+    await page.getByLabel('SSH user').fill('stranger');
+    await page.getByLabel('Private key').fill(range.identity);
+    await page.getByTestId('test-hosts').click();
+    await questions.hostKeys(1, 'refuse');
+    await page.getByTestId('host-rows').getByText('Unknown host key', { exact: true }).waitFor();
+    await page.getByRole('button', { name: 'Test connection' }).click();
+    await questions.hostKeys(1, 'trust');
+    await page.getByRole('button', { name: 'Edit the user' }).click();
+    await page.keyboard.press('ControlOrMeta+A');
+    await page.keyboard.insertText('root');
+    await page.getByRole('button', { name: 'Test connection' }).click();
+    await page.getByTestId('host-test-ok').waitFor({ timeout: 60_000 });
   });
 });
 
@@ -100,15 +125,18 @@ describe('a run that is cancelled in the middle', () => {
     await page.locator('[data-testid^="step-"][data-state="running"]').first().waitFor({ timeout: 60_000 });
   };
 
-  onKnownHosts('ends at once, says what is where, and goes on later', async ({ page, main, plan }) => {
-    await begun(page, plan);
-    await main.button('Cancel').click();
-    await plan.ended();
-    await plan.make();
-    expect(await plan.apply()).toBe('done');
-    const topology = await rangeDocument();
-    expect(await rootScript(topology, 'docker01', "docker ps --format '{{.Names}}'")).toBe('consul01');
-  });
+  onKnownHosts.runIf(more.MORE)(
+    'ends at once, says what is where, and goes on later',
+    async ({ page, main, plan }) => {
+      await begun(page, plan);
+      await main.button('Cancel').click();
+      await plan.ended();
+      await plan.make();
+      expect(await plan.apply()).toBe('done');
+      const topology = await rangeDocument();
+      expect(await rootScript(topology, 'docker01', "docker ps --format '{{.Names}}'")).toBe('consul01');
+    },
+  );
 
   onKnownHosts(
     'by closing the app leaves no lock: it ends when the steps have ended',

@@ -111,15 +111,14 @@ describe('a cluster that is secured by one switch', () => {
     expect((await consulUi.ask('PUT', '/v1/kv/from-the-page')).status).toBe(200);
     expect((await consulUi.ask('GET', '/v1/acl/token/self')).status).toBe(403);
     await page.getByTestId('consul-ui-changes').click();
-    await page.getByTestId('consul-ui-changes').filter({ hasText: 'Read-only' }).waitFor();
+    await page.getByTestId('consul-ui-changes').filter({ hasText: 'Allow changes' }).waitFor();
     expect((await consulUi.ask('PUT', '/v1/kv/from-the-page')).status).toBe(403);
     expect((await consulUi.ask('GET', '/v1/kv/from-the-page?raw')).text).toBe('x');
   });
 
-  it('has a key written from the key browser', async ({ page, main, services }) => {
-    await main.show('Services');
-    await services.tab('Key/value');
-    for (const name of ['Read-only', 'from-the-page', 'Edit…'])
+  it('has a key written from the key browser', async ({ page, main }) => {
+    await main.show('Key/value');
+    for (const name of ['Allow changes', 'from-the-page', 'Edit…'])
       await page.getByRole('button', { name }).click();
     await page.getByRole('textbox', { name: 'Value' }).fill('with a token');
     for (const name of ['Review change', 'Write 1 change']) await page.getByRole('button', { name }).click();

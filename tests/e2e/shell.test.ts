@@ -99,20 +99,17 @@ describe('documents', () => {
     expect(readFileSync(target, 'utf8')).not.toContain('secure:');
   });
 
-  it.each([
-    ['secured from the start', true],
-    ['in the clear where the person says so', false],
-  ])('are made %s', async (_how, secure) => {
+  it('are made without security if the user turns it off', async () => {
     app = await RunningApp.launch();
     const welcome = new WelcomePage(app);
-    await welcome.create('three', 'shop', ['192.0.2.1', '192.0.2.2', '192.0.2.3'], { secure });
+    await welcome.create('three', 'shop', ['192.0.2.1', '192.0.2.2', '192.0.2.3'], { secure: false });
     await new CanvasPage(app).node('node1').waitFor();
-    const target = join(folder, `shop-${secure}.raftyard`);
+    const target = join(folder, 'plain.raftyard');
     await app.answerSaveDialog(target);
     await app.menu('save');
-    await app.page.getByText(`shop-${secure}.raftyard · saved`).waitFor();
+    await app.page.getByText('plain.raftyard · saved').waitFor();
     const saved = readTopology(readFileSync(target, 'utf8')).topology?.secure;
-    expect(saved).toEqual({ gossip: secure, tls: secure, acl: secure });
+    expect(saved).toEqual({ gossip: false, tls: false, acl: false });
   });
 
   it('that are broken are told, with the place, and stay as they are', async () => {

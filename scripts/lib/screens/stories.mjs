@@ -12,7 +12,7 @@ export async function empty(ui, shoot) {
     await ui.closeDialog();
   };
   await shoot('welcome');
-  await dialog('new', ui.part('template-three').click());
+  await dialog('new', ui.part('welcome-new').click());
   await dialog('practice', ui.part('welcome-range').click());
   await dialog('settings', ui.menu('view-settings'));
   await dialog('shortcuts', ui.menu('shortcuts'));

@@ -46,7 +46,7 @@ export interface NewTopology {
   readonly data?: DataMode;
   /** Default: all parts off. */
   readonly secure?: Secure;
-  /** Whether to disable Consul's update check; default true unless the style is classic, which has no configuration file for it. */
+  /** Whether to disable Consul's update check; default true unless the style is classic, where it needs an extra agent flag. */
   readonly disableUpdateCheck?: boolean;
   /** Name of the only datacenter; default `dc1`, as in Consul. */
   readonly datacenter?: string;

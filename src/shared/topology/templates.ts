@@ -2,7 +2,8 @@
 
 import { defaultApi } from '../features/container-api/document.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
-import { newTopology } from './create.js';
+import { type NewHost, newTopology } from './create.js';
+import { freeName, type HostFields } from './edits.js';
 import { FULLY_SECURED, NOT_SECURED } from './secure-parts.js';
 import { serialiseTopology } from './serialise.js';
 import { DEFAULT_SEARCH } from './settings-groups.js';
@@ -60,10 +61,13 @@ const DNS: DnsOptions = { containers: true, hosts: false, upstream: [], search: 
 
 export interface TemplateChoice {
   readonly name: string;
-  /** One for each host, in order, clients last; an empty one is reported as a problem until it is filled in. */
-  readonly addresses: readonly string[];
-  /** SSH user; default: root. */
-  readonly user?: string;
+  /**
+   * An address or a host for each node, in order, clients last. Further hosts become clients; a missing one is reported as a problem until it
+   * is filled in.
+   */
+  readonly addresses: readonly (string | HostFields)[];
+  /** SSH settings for all hosts. */
+  readonly ssh?: Omit<HostFields, 'name' | 'address' | 'advertise' | 'advertiseWan'>;
   readonly image?: string;
   /** Whether to enable encryption, certificates and tokens from the first start; default true if the style supports it. */
   readonly secure?: boolean;
@@ -81,40 +85,56 @@ export function hostsOf(template: TemplateName): number {
 /** A week of daily snapshots on each server's host. */
 const DAILY_SNAPSHOTS = 7;
 
-/** Returns the text of a new document. */
-export function fromTemplate(template: TemplateName, choice: TemplateChoice): string {
-  const shape = TEMPLATE_SHAPES[template];
-  const { user } = choice;
-  const secure = choice.secure !== false && canBeSecure(template);
+const EMPTY: TemplateShape = { datacenters: [0], style: 'robust' };
+
+/** Returns the text of a new document. With `empty`, the hosts get no nodes. */
+export function fromTemplate(template: TemplateName | 'empty', choice: TemplateChoice): string {
+  const shape = template === 'empty' ? EMPTY : TEMPLATE_SHAPES[template];
+  const secure = choice.secure !== false && shape.style === 'robust';
   const made = newTopology({
     name: choice.name,
     image: choice.image ?? DEFAULT_IMAGE,
     bootstrap: shape.style,
     api: defaultApi({ acl: secure }, shape.style),
     secure: secure ? FULLY_SECURED : NOT_SECURED,
-    servers: hostsOf(template) - (shape.clients ?? 0),
-    hosts: Array.from({ length: hostsOf(template) }, (_, i) => ({
-      name: `docker${String(i + 1).padStart(2, '0')}`,
-      address: choice.addresses[i]?.trim() ?? '',
-      ...(user === undefined || user === '' ? {} : { ssh: { user } }),
-    })),
+    disableUpdateCheck: true,
+    servers: shape.datacenters.reduce((sum, servers) => sum + servers),
+    hosts: newHosts(choice.addresses, template === 'empty' ? 0 : hostsOf(template)),
   });
-  // With ACLs, the hosts have no token for snapshots. The classic style adds nothing to the tutorial's setup.
+  // With ACLs, the hosts have no token for snapshots. The classic style installs nothing besides the agents.
   const whole = secure || shape.style === 'classic' ? made : { ...made, dailySnapshots: DAILY_SNAPSHOTS };
-  const [first = 0, ...rest] = shape.datacenters;
-  const dealt = split(whole, [first + (shape.clients ?? 0), ...rest]);
-  return serialiseTopology(shape.services === true ? withServices(dealt) : dealt);
+  const dealt = split(whole, shape.datacenters, template !== 'empty');
+  return serialiseTopology(shape.services === true ? withServices(dealt) : dealt, { ssh: choice.ssh ?? {} });
 }
 
-/** Distributes the nodes to datacenters; the first server of each gets the bootstrap flag. */
-function split(topology: Topology, sizes: readonly number[]): Topology {
-  const nodes = topology.datacenters.flatMap((datacenter) => datacenter.nodes);
-  let next = 0;
-  const datacenters = sizes.map((size, index) => {
-    const mine = nodes.slice(next, next + size);
-    next += size;
-    return { name: `dc${index + 1}`, nodes: mine.map((node, i) => ({ ...node, bootstrap: i === 0 })) };
+/** Returns the given hosts, followed by hosts without an address up to the given number. */
+function newHosts(given: TemplateChoice['addresses'], least: number): NewHost[] {
+  const names = new Set(given.map((host) => (typeof host === 'string' ? undefined : host.name)));
+  return Array.from({ length: Math.max(least, given.length) }, (_, i): NewHost => {
+    const host = given[i] ?? '';
+    if (typeof host === 'string') {
+      const name = freeName('docker', names, 2);
+      names.add(name);
+      return { name, address: host.trim() };
+    }
+    const { user, port, identity, password, sudoPassword } = host;
+    const own = Object.entries({ user, port, identity, password, sudoPassword });
+    return { ...host, ssh: Object.fromEntries(own.filter(([, value]) => value !== undefined)) };
   });
+}
+
+/** Distributes the servers to datacenters, and the clients to the first one; the first server of each gets the bootstrap flag. */
+function split(topology: Topology, sizes: readonly number[], withClients: boolean): Topology {
+  const nodes = topology.datacenters.flatMap((datacenter) => datacenter.nodes);
+  const servers = nodes.filter(({ role }) => role === 'server');
+  const clients = withClients ? nodes.filter(({ role }) => role === 'client') : [];
+  const datacenters = sizes.map((size, index) => ({
+    name: `dc${index + 1}`,
+    nodes: [
+      ...servers.splice(0, size).map((node, i) => ({ ...node, bootstrap: i === 0 })),
+      ...(index === 0 ? clients : []),
+    ],
+  }));
   return { ...topology, datacenters };
 }
 

@@ -17,7 +17,7 @@ describe.each(TEMPLATES)('template %s', (template) => {
     const text = fromTemplate(template, {
       name: 'shop',
       addresses: addresses(hostsOf(template)),
-      user: 'op',
+      ssh: { user: 'op' },
     });
     const { topology, findings } = readTopology(text);
     expect(findings.filter((f) => f.severity === 'error')).toEqual([]);
@@ -47,6 +47,11 @@ describe.each(TEMPLATES)('template %s', (template) => {
     expect(possible).toBe(template !== 'tutorial');
     expect(secure(fromTemplate(template, addressed))).toEqual(possible ? FULLY_SECURED : NOT_SECURED);
     expect(secure(fromTemplate(template, { ...addressed, secure: false }))).toEqual(NOT_SECURED);
+  });
+
+  it('turns update checks off', () => {
+    const text = fromTemplate(template, { name: 'shop', addresses: addresses(hostsOf(template)) });
+    expect(readTopology(text).topology?.disableUpdateCheck).toBe(true);
   });
 
   it('says which addresses are still to be given', () => {

@@ -1,41 +1,48 @@
-import { Loader } from '@mantine/core';
+import { Button, Loader } from '@mantine/core';
 import { CircleAlert, CircleCheck } from 'lucide-react';
+import type { ReactNode } from 'react';
 import type { ErrorCode } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
-import type { HostFields } from '../../../shared/topology/index.js';
 import { useSay } from '../../i18n/index.js';
 import { loginOf, testFacts } from '../../lib/login.js';
 import { ERROR_TITLES } from '../../ui/labels.js';
+import type { EnteredHost } from './form.js';
 import styles from './hosts.module.css';
+import { fieldsToCheck, type LoginField } from './login-form.js';
 import { type TestState, testKey } from './useHostTests.js';
 
 /** Maximum number of hosts listed; the rest is only counted. */
 const SHOWN = 100;
 
 interface HostRowsProps {
-  readonly hosts: readonly HostFields[];
+  readonly hosts: readonly EnteredHost[];
   readonly tests: ReadonlyMap<string, TestState>;
+  readonly noteOf: ((host: EnteredHost) => ReactNode) | undefined;
+  /** Returns a function that focuses where a setting of a host is entered; undefined if it cannot be edited here. */
+  focusOf(index: number, field: LoginField): (() => void) | undefined;
 }
 
 /** Lists the hosts to be added, each with the result of its connection test. */
-export function HostRows({ hosts, tests }: HostRowsProps) {
+export function HostRows({ hosts, tests, noteOf, focusOf }: HostRowsProps) {
   const say = useSay();
   if (hosts.length === 0) return null;
   return (
-    <ul className={styles.rows} aria-label={say(msg`Hosts to add`)} data-testid="host-rows">
-      {hosts.slice(0, SHOWN).map((host) => {
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the list scrolls, also by keyboard
+    <ul tabIndex={0} className={styles.rows} aria-label={say(msg`Hosts to add`)} data-testid="host-rows">
+      {hosts.slice(0, SHOWN).map((host, index) => {
         const test = tests.get(testKey(host));
         return (
           <li key={host.name}>
             <div className={styles.row}>
               <strong>{host.name}</strong>
               <span className="mono">{loginOf(host)}</span>
-              {host.jump !== undefined && (
+              {noteOf?.(host)}
+              {host.jump !== undefined && host.jump.length > 0 && (
                 <span className={styles.muted}>{say(msg`through ${host.jump.join(' → ')}`)}</span>
               )}
               {test !== undefined && <Result test={test} />}
             </div>
-            {test?.state === 'done' && <Reason test={test} />}
+            {test?.state === 'done' && <Reason test={test} focusOf={(field) => focusOf(index, field)} />}
           </li>
         );
       })}
@@ -54,10 +61,22 @@ function Result({ test }: { readonly test: TestState }) {
       </span>
     );
   const { result } = test;
+  // The time would include the user's answers about keys and passwords.
+  const { readyMs: _time, ...facts } = result;
   if (!result.ok) return <Failed code={result.error?.code ?? 'internal'} />;
   return (
-    <span className={styles.state} data-good="true" data-testid="host-test-ok">
-      <CircleCheck size={14} aria-hidden /> {testFacts(result, say(msg`Docker cannot be used`))}
+    <span
+      className={styles.state}
+      data-good="true"
+      data-warn={result.docker === undefined || undefined}
+      data-testid="host-test-ok"
+    >
+      {result.docker === undefined ? (
+        <CircleAlert size={14} aria-hidden />
+      ) : (
+        <CircleCheck size={14} aria-hidden />
+      )}{' '}
+      {testFacts(facts, say(msg`Docker cannot be used`))}
     </span>
   );
 }
@@ -71,14 +90,39 @@ function Failed({ code }: { readonly code: ErrorCode }) {
   );
 }
 
-function Reason({ test: { result } }: { readonly test: Extract<TestState, { state: 'done' }> }) {
+const REMEDIES = {
+  address: msg`Edit the address`,
+  port: msg`Edit the port`,
+  user: msg`Edit the user`,
+  identity: msg`Edit the key`,
+};
+
+interface ReasonProps {
+  readonly test: Extract<TestState, { state: 'done' }>;
+  focusOf(field: LoginField): (() => void) | undefined;
+}
+
+/** Explains a failed test, with a button to each field that may correct it. */
+function Reason({ test: { result }, focusOf }: ReasonProps) {
   const say = useSay();
   if (result.error === undefined || result.error.code === 'cancelled') return null;
-  const { message, hint } = result.error;
+  const { code, message, hint } = result.error;
   return (
     <div className={styles.reason}>
       <p>{say(message)}</p>
       {hint !== undefined && <p>{say(hint)}</p>}
+      <div className={styles.remedies}>
+        {fieldsToCheck(code).map((field) => {
+          const focus = focusOf(field);
+          return (
+            focus && (
+              <Button key={field} size="compact-xs" variant="default" onClick={focus}>
+                {say(REMEDIES[field])}
+              </Button>
+            )
+          );
+        })}
+      </div>
     </div>
   );
 }

@@ -1,268 +1,148 @@
-import { Collapse, Select, SimpleGrid, Tabs, Textarea, TextInput } from '@mantine/core';
-import { useEffect, useMemo, useState } from 'react';
+import { Button, Tabs } from '@mantine/core';
+import { PlugZap } from 'lucide-react';
+import { type ReactNode, useCallback, useEffect, useMemo, useRef, useState } from 'react';
+import { decodeText } from '../../../shared/features/inventory/index.js';
 import { msg, plural } from '../../../shared/text/index.js';
-import { useSay } from '../../i18n/index.js';
-import { ChooseKeyFile } from '../../ui/parts.js';
-import { EMPTY_FORM, type FormFields, hostOfForm, readForm, type SourceProps } from './form.js';
+import type { DraftHost } from '../../../shared/topology/index.js';
+import { MAX_TEXT } from '../../../shared/values/index.js';
+import { notify, notifyError } from '../../commands/notify.js';
+import { sayNow, useSay } from '../../i18n/index.js';
+import { inputOf } from '../../lib/login.js';
+import { type EnteredHost, withLogin } from './form.js';
+import { HostForm } from './HostForm.js';
+import { HostRows } from './HostRows.js';
 import styles from './hosts.module.css';
-import { parsePasted } from './paste.js';
+import { LoginFields } from './LoginFields.js';
+import { EMPTY_LOGIN, type Login, type LoginField, readLogin } from './login-form.js';
+import { PasteList, selectLine } from './PasteList.js';
 import { SshConfigList } from './SshConfigList.js';
+import { useDroppedFile } from './useDroppedFile.js';
+import { testKey, useHostTests } from './useHostTests.js';
 
-const SOURCES = ['form', 'paste', 'ssh-config'] as const;
-export type SourceName = (typeof SOURCES)[number];
+const SOURCES = { paste: msg`Paste a list`, 'ssh-config': msg`From SSH config`, form: msg`Manually` };
+export type SourceName = keyof typeof SOURCES;
 
-/** Lets the user add hosts from a form, a pasted list or the SSH configuration. */
-export function HostSource({ first, taken, onHosts }: SourceProps & { readonly first: SourceName }) {
+/** What the user has entered. */
+export interface Entered {
+  /** Each with its own settings only. */
+  readonly hosts: readonly EnteredHost[];
+  readonly shared: Login;
+  /** False while a shared setting is invalid. */
+  readonly valid: boolean;
+}
+
+export const NOTHING_ENTERED: Entered = { hosts: [], shared: {}, valid: true };
+
+interface HostSourceProps {
+  readonly first?: SourceName;
+  /** Hosts that the document already contains. */
+  readonly taken?: readonly DraftHost[];
+  /** The document's SSH settings for all hosts. */
+  readonly inherited?: Login;
+  /** Renders what becomes of a host, after its login. */
+  readonly noteOf?: (host: EnteredHost) => ReactNode;
+  onChange(entered: Entered): void;
+}
+
+const NO_HOSTS = [] as const;
+
+/** Lets the user enter hosts as a list, from the SSH configuration or in a form, and test the connection to them. */
+export function HostSource(props: HostSourceProps) {
+  const { first = 'paste', taken = NO_HOSTS, inherited = NOTHING_ENTERED.shared, noteOf, onChange } = props;
   const say = useSay();
-  const [source, setSource] = useState<SourceName>(first);
+  const root = useRef<HTMLDivElement>(null);
+  const [source, setSource] = useState(first);
+  const [text, setText] = useState('');
+  const [form, setForm] = useState(EMPTY_LOGIN);
+  const [hosts, setHosts] = useState<readonly EnteredHost[]>(NO_HOSTS);
+  const { states, running, start, stop } = useHostTests();
+  const { login, wrong } = useMemo(() => readLogin(source === 'form' ? EMPTY_LOGIN : form), [source, form]);
+  const valid = !wrong.user && !wrong.port;
+  useEffect(() => onChange({ hosts, shared: login, valid }), [hosts, login, valid, onChange]);
+  const load = useCallback((file: File): void => {
+    if (file.size > MAX_TEXT) notify(sayNow(msg`${file.name} is too large for a list of hosts.`));
+    else
+      file
+        .arrayBuffer()
+        .then((bytes) => {
+          setText(decodeText(new Uint8Array(bytes)));
+          setSource('paste');
+        })
+        .catch(notifyError);
+  }, []);
+  useDroppedFile(load);
   const change = (next: string | null): void => {
-    const found = SOURCES.find((name) => name === next);
-    if (found === undefined || found === source) return;
-    onHosts([]);
-    setSource(found);
+    if (next === null || next === source) return;
+    setHosts(NO_HOSTS);
+    setSource(next as SourceName);
+  };
+  const complete = hosts.map((host) => withLogin({ ...inherited, ...login }, host));
+  const failed = complete.filter((host) => {
+    const test = states.get(testKey(host));
+    return test?.state === 'done' && !test.result.ok && test.result.error?.code !== 'cancelled';
+  }).length;
+  const jumpHosts = taken.flatMap(({ name, address, port, jump }) =>
+    name && address
+      ? [inputOf({ ...inherited, name, address, port, jump: jump.flatMap((hop) => hop ?? []) })]
+      : [],
+  );
+  /** A setting that the host has of its own is in its line of the list; those of the SSH configuration cannot be edited here. */
+  const focusOf = (index: number, field: LoginField): (() => void) | undefined => {
+    const host = hosts[index];
+    const find = <T extends HTMLElement>(selector: string) => root.current?.querySelector<T>(selector);
+    if (source === 'form' || host?.[field] === undefined)
+      return () => find(`[data-field="${field}"]`)?.focus();
+    const { line } = host;
+    if (line === undefined) return undefined;
+    return () => {
+      const area = find<HTMLTextAreaElement>('textarea');
+      if (area) selectLine(area, line);
+    };
   };
   return (
-    <Tabs value={source} onChange={change} keepMounted={false}>
-      <Tabs.List mb="md">
-        <Tabs.Tab value="form">{say(msg`Manually`)}</Tabs.Tab>
-        <Tabs.Tab value="paste">{say(msg`Paste a list`)}</Tabs.Tab>
-        <Tabs.Tab value="ssh-config">{say(msg`From SSH config`)}</Tabs.Tab>
-      </Tabs.List>
-      <Tabs.Panel value="form">
-        <HostForm taken={taken} onHosts={onHosts} />
-      </Tabs.Panel>
-      <Tabs.Panel value="paste">
-        <PasteList taken={taken} onHosts={onHosts} />
-      </Tabs.Panel>
-      <Tabs.Panel value="ssh-config">
-        <SshConfigList taken={taken} onHosts={onHosts} />
-      </Tabs.Panel>
-    </Tabs>
-  );
-}
-
-const FIELD_ERRORS = {
-  address: msg`Enter an IP address or a host name.`,
-  port: msg`Enter a port from 1 to 65535.`,
-  name: msg`Use letters, digits, and inner dots, dashes and underscores.`,
-  user: msg`This is not a valid user name.`,
-  duplicate: msg`This host already exists.`,
-  known: msg`A host with this address already exists.`,
-  loopback: msg`This address refers to this computer.`,
-  nameTaken: msg`A host with this name already exists.`,
-  advertise: msg`The advertise address must be an IP address.`,
-  reference: msg`Enter a name.`,
-};
-
-/** Form for a single host. */
-function HostForm({ taken, onHosts }: SourceProps) {
-  const say = useSay();
-  const [form, setForm] = useState<FormFields>(EMPTY_FORM);
-  const [more, setMore] = useState(false);
-  const read = useMemo(() => readForm(form, taken), [form, taken]);
-  useEffect(() => {
-    const host = hostOfForm(form, read);
-    onHosts(host === null ? [] : [host]);
-  }, [form, read, onHosts]);
-  const set = (field: keyof FormFields) => (value: string) => setForm((now) => ({ ...now, [field]: value }));
-  const input = (field: keyof FormFields) => ({
-    value: form[field],
-    onChange: (event: { readonly currentTarget: { readonly value: string } }) =>
-      set(field)(event.currentTarget.value),
-    error: read.wrong[field] === undefined ? undefined : say(FIELD_ERRORS[read.wrong[field]]),
-    spellCheck: false,
-    autoComplete: 'off',
-  });
-  const others = taken.flatMap((host) => host.name || []);
-  return (
-    <>
-      <SimpleGrid cols={2} spacing="sm" verticalSpacing="sm">
-        <TextInput
-          data-autofocus
-          label={say(msg`Address`)}
-          description={say(msg`You can also enter root@192.0.2.11:22`)}
-          placeholder="192.0.2.11"
-          classNames={{ input: 'mono' }}
-          {...input('address')}
-          data-testid="host-address"
-        />
-        <TextInput
-          label={say(msg`Name`)}
-          description={say(msg`Name of the host in the document`)}
-          placeholder={read.name}
-          {...input('name')}
-          data-testid="host-name"
-        />
-        <TextInput label={say(msg`SSH user`)} placeholder={read.user} {...input('user')} />
-        <TextInput
-          label={say(msg`SSH port`)}
-          placeholder={read.port}
-          inputMode="numeric"
-          {...input('port')}
-        />
-      </SimpleGrid>
-      <TextInput
-        mt="sm"
-        label={say(msg`Private key`)}
-        description={say(msg`A path on this computer. If empty, the SSH agent is used.`)}
-        placeholder="~/.ssh/id_ed25519"
-        classNames={{ input: 'mono' }}
-        {...input('identity')}
-        rightSection={<ChooseKeyFile onChoose={set('identity')} />}
-      />
-      <button
-        type="button"
-        className={styles.more}
-        aria-expanded={more}
-        onClick={() => setMore(!more)}
-        data-testid="more-fields"
-      >
-        {say(more ? msg`Fewer fields` : msg`Passwords, advertise address, jump host`)}
-      </button>
-      <Collapse expanded={more}>
-        <SimpleGrid cols={2} spacing="sm" verticalSpacing="sm" mt="sm">
-          <SecretChoice label={say(msg`Password`)} value={form.password} onChange={set('password')} />
-          <SecretChoice
-            label={say(msg`sudo password`)}
-            value={form.sudoPassword}
-            onChange={set('sudoPassword')}
-          />
-          <TextInput
-            label={say(msg`Advertise address`)}
-            description={say(msg`Set this if Consul should use a different address than SSH`)}
-            placeholder={read.advertise}
-            classNames={{ input: 'mono' }}
-            {...input('advertise')}
-          />
-          <Select
-            label={say(msg`Jump host`)}
-            description={say(msg`One of the existing hosts`)}
-            data={others}
-            value={form.jump === '' ? null : form.jump}
-            onChange={(value) => set('jump')(value ?? '')}
-            disabled={others.length === 0}
-            placeholder={say(msg`Connect directly`)}
-            clearable
-          />
-        </SimpleGrid>
-      </Collapse>
-    </>
-  );
-}
-
-interface SecretChoiceProps {
-  readonly label: string;
-  /** Secret reference, or an empty string. */
-  readonly value: string;
-  onChange(value: string): void;
-}
-
-const SECRET_LABELS = {
-  none: msg`None{#option}`,
-  prompt: msg`Ask each time`,
-  env: msg`From an environment variable`,
-  file: msg`From a file`,
-};
-
-/** Selects the source of a secret: prompt, environment variable or file. There is no field for the secret itself. */
-function SecretChoice({ label, value, onChange }: SecretChoiceProps) {
-  const say = useSay();
-  const colon = value.indexOf(':');
-  const kind = value === '' ? 'none' : colon < 0 ? value : value.slice(0, colon);
-  const named = kind === 'env' || kind === 'file';
-  const kinds = (['none', 'prompt', 'env', 'file'] as const).map((entry) => ({
-    value: entry,
-    label: say(SECRET_LABELS[entry]),
-  }));
-  return (
-    <div className={styles.secret}>
-      <Select
-        label={label}
-        data={kinds}
-        value={kind}
-        onChange={(next) =>
-          onChange(next === null || next === 'none' ? '' : next === 'prompt' ? 'prompt' : `${next}:`)
-        }
-        allowDeselect={false}
-      />
-      {named && (
-        <TextInput
-          aria-label={say(kind === 'env' ? msg`Variable name` : msg`File path`)}
-          placeholder={say(kind === 'env' ? msg`Variable name` : msg`File path`)}
-          classNames={{ input: 'mono' }}
-          value={value.slice(colon + 1)}
-          onChange={(event) => onChange(`${kind}:${event.currentTarget.value}`)}
-          spellCheck={false}
-        />
-      )}
-    </div>
-  );
-}
-
-const EXAMPLE = 'root@192.0.2.11:22 docker01\n192.0.2.12\ndocker03,192.0.2.13,ops,2222';
-/** Maximum number of invalid lines listed; the rest is only counted. */
-const SHOWN = 5;
-
-const PROBLEM_LABELS = {
-  address: msg`neither an IP address nor a host name`,
-  port: msg`invalid port`,
-  name: msg`invalid host name`,
-  user: msg`invalid user name`,
-  duplicate: msg`is already listed above`,
-  known: msg`is already in the host list`,
-  loopback: msg`is this computer; ignored`,
-};
-
-/** Parses a pasted or typed list of hosts on every change; each invalid line shows its reason. */
-function PasteList({ taken, onHosts }: SourceProps) {
-  const say = useSay();
-  const [text, setText] = useState('');
-  const lines = useMemo(
-    () =>
-      parsePasted(text, {
-        names: taken.map((host) => host.name),
-        addresses: taken.map((host) => host.address),
-      }),
-    [text, taken],
-  );
-  useEffect(() => onHosts(lines.flatMap((line) => ('host' in line ? [line.host] : []))), [lines, onHosts]);
-  const wrong = lines.flatMap((line) => ('host' in line ? [] : [line]));
-  return (
-    <>
-      <Textarea
-        data-autofocus
-        label={say(msg`One host per line`)}
-        description={say(msg`user@address:port name, CSV, /etc/hosts, an Ansible inventory or ssh commands`)}
-        placeholder={EXAMPLE}
-        autosize
-        minRows={4}
-        maxRows={9}
-        classNames={{ input: 'mono' }}
-        value={text}
-        onChange={(event) => setText(event.currentTarget.value)}
-        spellCheck={false}
-        data-testid="paste-hosts"
-      />
-      {wrong.length > 0 && (
-        <ul className={styles.wrongLines} data-testid="paste-problems">
-          {wrong.slice(0, SHOWN).map((line) => (
-            <li key={line.line} data-problem={line.problem}>
-              {say(msg`Line ${line.line}: ${PROBLEM_LABELS[line.problem]} (${line.text})`)}
-            </li>
+    <div ref={root}>
+      <Tabs value={source} onChange={change} keepMounted={false}>
+        <Tabs.List mb="sm">
+          {Object.entries(SOURCES).map(([name, label]) => (
+            <Tabs.Tab key={name} value={name}>
+              {say(label)}
+            </Tabs.Tab>
           ))}
-          {wrong.length > SHOWN && (
-            <li>
-              {say(
-                plural(
-                  wrong.length - SHOWN,
-                  msg`and 1 more line`,
-                  msg`and ${wrong.length - SHOWN} more lines`,
-                ),
-              )}
-            </li>
-          )}
-        </ul>
-      )}
-    </>
+        </Tabs.List>
+        <Tabs.Panel value="paste">
+          <PasteList text={text} taken={taken} onText={setText} onFile={load} onHosts={setHosts} />
+        </Tabs.Panel>
+        <Tabs.Panel value="ssh-config">
+          <SshConfigList taken={taken} onHosts={setHosts} />
+        </Tabs.Panel>
+        <Tabs.Panel value="form">
+          <HostForm taken={taken} inherited={inherited} onHosts={setHosts} />
+        </Tabs.Panel>
+      </Tabs>
+      {source !== 'form' && <LoginFields form={form} inherited={inherited} onChange={setForm} />}
+      <div className={styles.preview}>
+        <div className={styles.previewHead}>
+          <span aria-live="polite">
+            {say(
+              hosts.length === 0
+                ? msg`No hosts yet`
+                : plural(hosts.length, msg`1 host`, msg`${hosts.length} hosts`),
+            )}
+            {failed > 0 && <strong className={styles.failed}>{say(msg`${failed} failed the test`)}</strong>}
+          </span>
+          <Button
+            variant="default"
+            size="compact-sm"
+            leftSection={<PlugZap size={14} aria-hidden />}
+            disabled={!running && (hosts.length === 0 || !valid)}
+            onClick={() => (running ? stop() : start(complete, jumpHosts))}
+            data-testid="test-hosts"
+          >
+            {running ? say(msg`Stop testing`) : say(msg`Test connection`)}
+          </Button>
+        </div>
+        <HostRows hosts={complete} tests={states} noteOf={noteOf} focusOf={focusOf} />
+      </div>
+    </div>
   );
 }

@@ -2,21 +2,20 @@ import { Button, Checkbox, Loader, Modal } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import type { Response } from '../../../shared/ipc/index.js';
 import { english, msg, plural, type Text } from '../../../shared/text/index.js';
-import type { HostFields } from '../../../shared/topology/index.js';
 import { openText } from '../../commands/files.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { inputOf } from '../../lib/login.js';
 import { useTask } from '../../lib/tasks.js';
+import { useIsAsking } from '../../stores/questions.js';
 import { useUi } from '../../stores/ui.js';
 import { ErrorNote } from '../../ui/parts.js';
-import { HostRows } from './HostRows.js';
-import { HostSource } from './HostSource.js';
+import { withLogin } from './form.js';
+import { HostSource, NOTHING_ENTERED } from './HostSource.js';
 import styles from './hosts.module.css';
 
 /** Maximum number of hosts per import. */
 const MAX = 64;
-const NO_TESTS = new Map<string, never>();
 
 type Found = Response<'cluster:import'>;
 
@@ -24,14 +23,16 @@ type Found = Response<'cluster:import'>;
 export function ImportDialog() {
   const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
-  const [hosts, setHosts] = useState<readonly HostFields[]>([]);
+  const asking = useIsAsking();
+  const [{ hosts, shared, valid }, setEntered] = useState(NOTHING_ENTERED);
+  const ready = valid && hosts.length > 0 && hosts.length <= MAX;
   const { running, note, error, run, cancel } = useTask('import');
   const [found, setFound] = useState<Found | null>(null);
   const [token, setToken] = useState(false);
   useEffect(() => cancel, [cancel]);
   const discover = async (): Promise<void> => {
-    if (hosts.length > 0)
-      setFound(await run((task) => call('cluster:import', { task, hosts: hosts.map(inputOf), token })));
+    const inputs = hosts.map((host) => inputOf(withLogin(shared, host)));
+    if (ready) setFound(await run((task) => call('cluster:import', { task, hosts: inputs, token })));
   };
   const close = (): void => {
     if (running) cancel();
@@ -45,10 +46,11 @@ export function ImportDialog() {
   return (
     <Modal
       opened
+      closeOnEscape={!asking}
       onClose={close}
       closeOnClickOutside={!running}
-      size="lg"
-      title={<strong>{say(msg`From running hosts`)}</strong>}
+      size={700}
+      title={<strong>{say(msg`Take over a running cluster`)}</strong>}
     >
       <p className={styles.text}>
         {say(
@@ -62,9 +64,8 @@ export function ImportDialog() {
         }}
       >
         <fieldset className={styles.plain} disabled={running}>
-          <HostSource first="paste" taken={NO_HOSTS} onHosts={setHosts} />
+          <HostSource onChange={setEntered} />
         </fieldset>
-        <HostRows hosts={hosts} tests={NO_TESTS} />
         <Checkbox
           mt="sm"
           className={styles.text}
@@ -93,12 +94,7 @@ export function ImportDialog() {
           <Button variant="default" onClick={close}>
             {say(msg`Cancel`)}
           </Button>
-          <Button
-            type="submit"
-            disabled={hosts.length === 0 || hosts.length > MAX}
-            loading={running}
-            data-testid="import-go"
-          >
+          <Button type="submit" disabled={!ready} loading={running} data-testid="import-go">
             {say(msg`Search`)}
           </Button>
         </div>
@@ -106,8 +102,6 @@ export function ImportDialog() {
     </Modal>
   );
 }
-
-const NO_HOSTS = [] as const;
 
 interface ImportedNotesProps {
   readonly found: Found;
@@ -126,7 +120,12 @@ function ImportedNotes({ found, onOpen, onClose }: ImportedNotesProps) {
     </ul>
   );
   return (
-    <Modal opened onClose={onClose} size="xl" title={<strong>{say(msg`From running hosts`)}</strong>}>
+    <Modal
+      opened
+      onClose={onClose}
+      size="xl"
+      title={<strong>{say(msg`Take over a running cluster`)}</strong>}
+    >
       <p className={styles.text}>
         {say(
           msg`A topology was created from the running containers. It opens as a draft; nothing was changed on the hosts.`,

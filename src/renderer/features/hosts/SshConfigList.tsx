@@ -42,7 +42,13 @@ export function SshConfigList({ taken, onHosts }: SourceProps) {
     );
   }, [config, chosen, present]);
   useEffect(
-    () => onHosts(fieldsOf([...picked.chosen, ...picked.jumps], [...present])),
+    () =>
+      onHosts(
+        fieldsOf([...picked.chosen, ...picked.jumps], [...present]).map((host, index) => ({
+          ...host,
+          jumpOnly: index >= picked.chosen.length,
+        })),
+      ),
     [picked, present, onHosts],
   );
   if (error !== null) return <ErrorNote error={error} />;

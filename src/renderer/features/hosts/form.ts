@@ -1,21 +1,42 @@
 /** Form for one host: validation, defaults for empty fields, and the resulting host. Pure. */
-import { type DraftHost, freeName, type HostFields } from '../../../shared/topology/index.js';
+import { parseHostList } from '../../../shared/features/inventory/index.js';
+import { type DraftHost, freeName, type HostFields, type Role } from '../../../shared/topology/index.js';
 import {
   isHostEntryName,
   isIpAddress,
+  isLoopback,
   isPort,
   isSecretReference,
+  isSshAddress,
   isUserName,
+  parseLogin,
   sameAddress,
 } from '../../../shared/values/index.js';
-import { type PasteProblem, parsePasted } from './paste.js';
+import type { Login } from './login-form.js';
+
+/** A host as the user entered it. */
+export interface EnteredHost extends HostFields {
+  readonly role?: Role;
+  /** Its line in a list, counted from 1. */
+  readonly line?: number;
+  /** False if its name was generated. */
+  readonly isNamed?: boolean;
+  /** It was added only because other hosts are reached through it. */
+  readonly jumpOnly?: boolean;
+}
+
+/** Returns a host with the shared SSH settings that it does not set itself, and without the details of its source. */
+export function withLogin(shared: Login, entered: EnteredHost): HostFields {
+  const { role: _role, line: _line, isNamed: _named, jumpOnly: _jumpOnly, ...host } = entered;
+  return { ...shared, ...host };
+}
 
 /** Props of every host source (form, list, SSH configuration). */
 export interface SourceProps {
   /** Hosts that the document already contains. */
   readonly taken: readonly DraftHost[];
   /** Called on every change with the hosts that are complete and valid. */
-  onHosts(hosts: readonly HostFields[]): void;
+  onHosts(hosts: readonly EnteredHost[]): void;
 }
 
 export type FormFields = Readonly<
@@ -37,7 +58,16 @@ export const EMPTY_FORM: FormFields = {
   jump: '',
 };
 
-export type FormProblem = PasteProblem | 'nameTaken' | 'advertise' | 'reference';
+export type FormProblem =
+  | 'address'
+  | 'port'
+  | 'name'
+  | 'user'
+  | 'known'
+  | 'loopback'
+  | 'nameTaken'
+  | 'advertise'
+  | 'reference';
 
 export interface ReadForm {
   readonly wrong: { readonly [K in keyof FormFields]?: FormProblem };
@@ -48,18 +78,28 @@ export interface ReadForm {
   readonly advertise: string;
   /** Address without user and port, e.g. of `root@10.0.0.1:22`; empty if none is entered yet. */
   readonly address: string;
+  /** User and port that were entered with the address. */
+  readonly login: Login;
 }
 
-export function readForm(form: FormFields, taken: readonly DraftHost[]): ReadForm {
+/** @param inherited the document's SSH settings for all hosts */
+export function readForm(form: FormFields, taken: readonly DraftHost[], inherited: Login = {}): ReadForm {
   const given = form.address.trim();
   const names = taken.map((host) => host.name);
-  // A single word is parsed like a line of a pasted list, so it may include user and port.
-  const [line] = /\s/.test(given) ? [] : parsePasted(given, { names, addresses: [] });
-  const target = line !== undefined && 'host' in line ? line.host : undefined;
+  const parsed = parseLogin(given);
+  const target = parsed !== undefined && isSshAddress(parsed.address) ? parsed : undefined;
   const wrong: { -readonly [K in keyof FormFields]?: FormProblem } = {};
-  if (given !== '' && target === undefined)
-    wrong.address = line !== undefined && 'problem' in line ? line.problem : 'address';
-  const port = form.port.trim() === '' ? String(target?.port ?? 22) : form.port.trim();
+  const usualPort = String(target?.port ?? inherited.port ?? 22);
+  const port = form.port.trim() || usualPort;
+  if (given !== '' && target === undefined) wrong.address = 'address';
+  else if (target?.user !== undefined && !isUserName(target.user)) wrong.address = 'user';
+  // Another port on the loopback address is a tunnel or a virtual machine.
+  else if (
+    target !== undefined &&
+    port === '22' &&
+    (isLoopback(target.address) || target.address === 'localhost')
+  )
+    wrong.address = 'loopback';
   if (!isPort(port)) wrong.port = 'port';
   const same = (host: DraftHost): boolean =>
     host.address !== undefined &&
@@ -80,9 +120,17 @@ export function readForm(form: FormFields, taken: readonly DraftHost[]): ReadFor
     if (form[field] !== '' && !isSecretReference(form[field])) wrong[field] = 'reference';
   return {
     wrong,
-    name: target?.name ?? freeName('docker', names, 2),
-    user: target?.user ?? 'root',
-    port: String(target?.port ?? 22),
+    name:
+      parseHostList(
+        target?.address ?? '',
+        names.map((other) => ({ name: other, address: undefined })),
+      ).hosts[0]?.name ?? freeName('docker', names, 2),
+    user: target?.user ?? inherited.user ?? 'root',
+    port: usualPort,
+    login: {
+      ...(target?.user === undefined ? {} : { user: target.user }),
+      ...(target?.port === undefined ? {} : { port: Number(target.port) }),
+    },
     advertise: target !== undefined && isIpAddress(target.address) ? target.address : '',
     address: target?.address ?? '',
   };
@@ -91,13 +139,13 @@ export function readForm(form: FormFields, taken: readonly DraftHost[]): ReadFor
 /** Returns the host of the form; null while a field is missing or invalid. */
 export function hostOfForm(form: FormFields, read: ReadForm): HostFields | null {
   if (read.address === '' || Object.keys(read.wrong).length > 0) return null;
-  const { identity, advertise, password, sudoPassword, jump } = form;
-  const optional = { identity, advertise, password, sudoPassword };
+  const { user, identity, advertise, password, sudoPassword, jump } = form;
+  const optional = { user, identity, advertise, password, sudoPassword };
   return {
     name: form.name.trim() || read.name,
     address: read.address,
-    user: form.user.trim() || read.user,
-    port: Number(form.port.trim() || read.port),
+    ...read.login,
+    ...(form.port.trim() === '' ? {} : { port: Number(form.port) }),
     ...Object.fromEntries(
       Object.entries(optional).flatMap(([key, value]) => (value.trim() === '' ? [] : [[key, value.trim()]])),
     ),

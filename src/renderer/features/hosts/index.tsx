@@ -1,21 +1,24 @@
 import { Button, Modal } from '@mantine/core';
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
 import { msg, plural } from '../../../shared/text/index.js';
-import { addHosts, type HostFields } from '../../../shared/topology/index.js';
+import { addHosts } from '../../../shared/topology/index.js';
 import { attempt, notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
-import { inputOf } from '../../lib/login.js';
 import { useDocument } from '../../stores/document.js';
+import { useIsAsking } from '../../stores/questions.js';
 import { useUi } from '../../stores/ui.js';
-import { HostRows } from './HostRows.js';
-import { HostSource, type SourceName } from './HostSource.js';
+import { withLogin } from './form.js';
+import { HostSource, NOTHING_ENTERED, type SourceName } from './HostSource.js';
 import styles from './hosts.module.css';
 import { ImportDialog } from './ImportDialog.js';
-import { useHostTests } from './useHostTests.js';
+import { sharedLoginOf } from './login-form.js';
+import { NewClusterDialog } from './NewClusterDialog.js';
 
+/** Mounts the dialogs in which hosts are entered. */
 export function HostDialogs() {
   const dialog = useUi((state) => state.dialog);
-  if (dialog?.kind === 'add-hosts') return <AddHostsDialog tab={dialog.tab ?? 'form'} />;
+  if (dialog?.kind === 'templates') return <NewClusterDialog initial={dialog.template} />;
+  if (dialog?.kind === 'add-hosts') return <AddHostsDialog tab={dialog.tab ?? 'paste'} />;
   return dialog?.kind === 'import' ? <ImportDialog /> : null;
 }
 
@@ -23,46 +26,44 @@ export function HostDialogs() {
 function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
   const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
-  const taken = useDocument((state) => state.shown.draft.hosts);
-  const [hosts, setHosts] = useState<readonly HostFields[]>([]);
-  const { states, running, start, stop } = useHostTests();
+  const asking = useIsAsking();
+  const { draft, value } = useDocument((state) => state.shown);
+  const inherited = useMemo(() => sharedLoginOf(value), [value]);
+  const [{ hosts, shared, valid }, setEntered] = useState(NOTHING_ENTERED);
+  const ready = valid && hosts.length > 0;
   const add = (): void => {
-    if (hosts.length === 0) return;
+    if (!ready) return;
     attempt(() => {
-      useDocument.getState().edit((text) => addHosts(text, hosts));
+      useDocument.getState().edit((text) =>
+        addHosts(
+          text,
+          hosts.map((host) => withLogin(shared, host)),
+        ),
+      );
       closeDialog();
       notify(say(plural(hosts.length, msg`1 host added.`, msg`${hosts.length} hosts added.`)));
     });
   };
-  const known = taken.flatMap(({ name, address, port, jump }) =>
-    name === undefined || name === '' || address === undefined || address === ''
-      ? []
-      : [inputOf({ name, address, port, jump: jump.flatMap((hop) => hop ?? []) })],
-  );
   return (
-    <Modal opened onClose={closeDialog} size="lg" title={<strong>{say(msg`Add hosts`)}</strong>}>
+    <Modal
+      opened
+      closeOnEscape={!asking}
+      onClose={closeDialog}
+      size={700}
+      title={<strong>{say(msg`Add hosts`)}</strong>}
+    >
       <form
         onSubmit={(event) => {
           event.preventDefault();
           add();
         }}
       >
-        <HostSource first={tab} taken={taken} onHosts={setHosts} />
-        <HostRows hosts={hosts} tests={states} />
+        <HostSource first={tab} taken={draft.hosts} inherited={inherited} onChange={setEntered} />
         <div className={styles.foot}>
-          <Button
-            variant="default"
-            className="first-button"
-            disabled={hosts.length === 0 && !running}
-            onClick={() => (running ? stop() : start(hosts, known))}
-            data-testid="test-hosts"
-          >
-            {running ? say(msg`Stop testing`) : say(msg`Test connection`)}
-          </Button>
           <Button variant="default" onClick={closeDialog}>
             {say(msg`Cancel`)}
           </Button>
-          <Button type="submit" disabled={hosts.length === 0} data-testid="add-hosts-submit">
+          <Button type="submit" disabled={!ready} data-testid="add-hosts-submit">
             {hosts.length === 0
               ? say(msg`Add hosts`)
               : say(plural(hosts.length, msg`Add 1 host`, msg`Add ${hosts.length} hosts`))}

@@ -8,11 +8,11 @@ import { openFile } from '../../commands/files.js';
 import { notify, notifyError } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
+import { ClusterPicture } from '../../ui/ClusterPictures.js';
 import { Dot, Label } from '../../ui/parts.js';
-import { ClusterPicture } from './TemplatePicture.js';
 import styles from './welcome.module.css';
 
-/** Limits the unwatched clusters, which would otherwise push the templates out of view. */
+/** Limits the unwatched clusters, so that the first screen fits a small window. */
 const LATEST = 4;
 
 export function ClusterList() {
@@ -44,10 +44,22 @@ export function ClusterList() {
   );
 }
 
+/** None is green: a past run does not show that the cluster is running now. */
+const lastRunLabels = (when: string) =>
+  ({
+    applied: { tone: 'accent', text: msg`applied ${when}` },
+    destroyed: { tone: 'muted', text: msg`destroyed ${when}` },
+    incomplete: { tone: 'warn', text: msg`incomplete run ${when}` },
+  }) as const;
+
 function Card({ cluster }: { readonly cluster: KnownCluster }) {
   const say = useSay();
-  const { path, name, label, watch, summary, error } = cluster;
-  const { tone, text } = stateOf(cluster);
+  const language = useLanguage();
+  const { path, name, label, watch, summary, error, lastRun } = cluster;
+  const { tone, text } =
+    lastRun === undefined || error !== null
+      ? stateOf(cluster)
+      : lastRunLabels(ago(lastRun.at, Date.now(), language))[lastRun.outcome];
   const [finding, ...more] = error === null ? (summary?.findings ?? []) : [error];
   const setWatch = async (on: boolean): Promise<void> => {
     await call('cluster-list:watch', { path, on });
@@ -59,7 +71,12 @@ function Card({ cluster }: { readonly cluster: KnownCluster }) {
       );
   };
   return (
-    <li className={styles.cluster} data-label={label && labelKind(label)} data-testid="known-cluster">
+    <li
+      className={styles.cluster}
+      data-label={label && labelKind(label)}
+      data-destroyed={lastRun?.outcome === 'destroyed'}
+      data-testid="known-cluster"
+    >
       <div className={styles.line}>
         <button
           type="button"

@@ -1,24 +1,22 @@
 import { ActionIcon, Button } from '@mantine/core';
-import { FlaskConical, FolderOpen, Import, Laptop, LifeBuoy, Settings } from 'lucide-react';
+import { FlaskConical, FolderOpen, LifeBuoy, Settings } from 'lucide-react';
 import { type ReactNode, useEffect, useState } from 'react';
 import type { Recoverable } from '../../../shared/ipc/index.js';
-import { dateTimeText, msg } from '../../../shared/text/index.js';
-import { TEMPLATES } from '../../../shared/topology/index.js';
+import { dateTimeText, type Message, msg } from '../../../shared/text/index.js';
 import { openFile, show } from '../../commands/files.js';
 import { notifyError } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useUi } from '../../stores/ui.js';
+import { PracticePicture, RunningPicture, TemplatePicture } from '../../ui/ClusterPictures.js';
 import { Logo } from '../../ui/parts.js';
 import { ClusterList } from './ClusterList.js';
-import { TemplatePicture } from './TemplatePicture.js';
-import { TEMPLATE_TEXTS } from './templates.js';
 import styles from './welcome.module.css';
 
-/** Renders the start screen: create, open or try a cluster. */
+/** Renders the first screen: the three ways to start, and the clusters known on this computer. */
 export function Welcome() {
   const say = useSay();
-  const { openDialog } = useUi();
+  const openDialog = useUi((state) => state.openDialog);
   return (
     <main className={styles.page}>
       <div className={styles.column}>
@@ -43,91 +41,72 @@ export function Welcome() {
           </ActionIcon>
         </header>
         <Recovery />
-        <ClusterList />
-        <section aria-labelledby="new-cluster">
-          <h2 id="new-cluster" className={styles.section}>
-            {say(msg`New cluster`)}
-          </h2>
-          <div className={styles.templates}>
-            {TEMPLATES.map((template) => (
-              <button
-                key={template}
-                type="button"
-                className={styles.template}
-                data-testid={`template-${template}`}
-                onClick={() => openDialog({ kind: 'templates', template })}
-              >
-                <TemplatePicture template={template} />
-                <strong>{say(TEMPLATE_TEXTS[template].title)}</strong>
-                <span className="muted">{say(TEMPLATE_TEXTS[template].text)}</span>
-              </button>
-            ))}
-          </div>
-        </section>
-        <section aria-labelledby="existing">
-          <h2 id="existing" className={styles.section}>
-            {say(msg`Other ways to start`)}
-          </h2>
+        <div>
           <div className={styles.starts}>
             <Start
-              icon={<FolderOpen size={18} />}
-              title={say(msg`Open a file…`)}
-              text={say(msg`A .raftyard or .yaml document`)}
-              onClick={() => void openFile()}
-              testid="open"
+              picture={<TemplatePicture template="three" />}
+              title={msg`New cluster`}
+              text={msg`Paste your hosts, review the plan, and deploy a secured cluster.`}
+              testId="welcome-new"
+              onClick={() => openDialog({ kind: 'templates' })}
             />
             <Start
-              icon={<Import size={18} />}
-              title={say(msg`From running hosts…`)}
-              text={say(msg`Adopt running Consul containers`)}
-              onClick={() => openDialog({ kind: 'import' })}
-              testid="import"
-            />
-            <Start
-              icon={<Laptop size={18} />}
-              title={say(msg`Try on this computer…`)}
-              text={say(msg`Three disposable practice hosts`)}
+              picture={<PracticePicture />}
+              title={msg`Try on this computer`}
+              text={msg`Deploy to three disposable practice hosts. You only need Docker.`}
+              testId="welcome-range"
               onClick={() => openDialog({ kind: 'range' })}
-              testid="range"
             />
             <Start
-              icon={<FlaskConical size={18} />}
-              title={say(msg`Learn in the lab`)}
-              text={say(msg`Break a real cluster on purpose`)}
-              onClick={() => useUi.setState({ lab: true })}
-              testid="lab"
+              picture={<RunningPicture />}
+              title={msg`Take over a running cluster`}
+              text={msg`Import Consul containers that already run, without a restart.`}
+              testId="welcome-import"
+              onClick={() => openDialog({ kind: 'import' })}
             />
           </div>
-        </section>
+          <div className={styles.others}>
+            <Button
+              variant="subtle"
+              leftSection={<FolderOpen size={16} aria-hidden />}
+              onClick={() => void openFile()}
+              data-testid="welcome-open"
+            >
+              {say(msg`Open a file…`)}
+            </Button>
+            <Button
+              variant="subtle"
+              leftSection={<FlaskConical size={16} aria-hidden />}
+              title={say(msg`Break a real cluster on purpose`)}
+              onClick={() => useUi.setState({ lab: true })}
+              data-testid="welcome-lab"
+            >
+              {say(msg`Learn in the lab`)}
+            </Button>
+          </div>
+        </div>
+        <ClusterList />
       </div>
     </main>
   );
 }
 
 interface StartProps {
-  readonly icon: ReactNode;
-  readonly title: string;
-  readonly text: string;
-  readonly testid: string;
+  readonly picture: ReactNode;
+  readonly title: Message;
+  readonly text: Message;
+  readonly testId: string;
   onClick(): void;
 }
 
-function Start({ icon, title, text, testid, onClick }: StartProps) {
+function Start({ picture, title, text, testId, onClick }: StartProps) {
+  const say = useSay();
   return (
-    <Button
-      variant="default"
-      justify="flex-start"
-      leftSection={<span className={styles.startIcon}>{icon}</span>}
-      className={styles.start}
-      classNames={{ label: styles.startLabel ?? '' }}
-      onClick={onClick}
-      data-testid={`welcome-${testid}`}
-    >
-      <span>
-        <strong>{title}</strong>
-        <span className={styles.startText}>{text}</span>
-      </span>
-    </Button>
+    <button type="button" className={styles.start} onClick={onClick} data-testid={testId}>
+      <span className={styles.startPicture}>{picture}</span>
+      <strong>{say(title)}</strong>
+      <span className="muted">{say(text)}</span>
+    </button>
   );
 }
 

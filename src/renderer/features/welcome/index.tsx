@@ -8,15 +8,13 @@ import { documentName, isDirty, useDocument } from '../../stores/document.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { RangeDialog } from './RangeDialog.js';
-import { TemplateDialog } from './TemplateDialog.js';
 import styles from './welcome.module.css';
 
-/** Mounts the dialogs for creating, copying and closing documents. */
+/** Mounts the dialogs for the practice hosts, and for copied and unsaved documents. */
 export function WelcomeDialogs() {
   const dialog = useUi((state) => state.dialog);
   return (
     <>
-      {dialog?.kind === 'templates' && <TemplateDialog initial={dialog.template} />}
       {dialog?.kind === 'range' && <RangeDialog />}
       {dialog?.kind === 'copy' && <CopyDialog original={dialog.original} />}
       {dialog?.kind === 'unsaved' && <UnsavedDialog next={dialog.next} />}

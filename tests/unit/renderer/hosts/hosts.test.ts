@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EMPTY_FORM, hostOfForm, readForm } from '../../../../src/renderer/features/hosts/form.js';
+import { compareCommands, distinctKeys } from '../../../../src/renderer/features/hosts/host-keys.js';
 import { pooled } from '../../../../src/renderer/features/hosts/useHostTests.js';
 import { inputOf, jumpsOf, loginOf } from '../../../../src/renderer/lib/login.js';
 import { positionIn } from '../../../../src/renderer/stores/questions.js';
@@ -20,9 +21,14 @@ describe('the form for one host', () => {
     expect(form({ address: ' 10.0.0.9 ' }).host).toEqual({
       name: 'docker04',
       address: '10.0.0.9',
-      user: 'root',
-      port: 22,
     });
+  });
+
+  it('shows the shared SSH settings, and leaves them to the document', () => {
+    const fields = { ...EMPTY_FORM, address: '10.0.0.9' };
+    const read = readForm(fields, taken, { user: 'ops', port: 2222 });
+    expect(read).toMatchObject({ user: 'ops', port: '2222' });
+    expect(hostOfForm(fields, read)).toEqual({ name: 'docker04', address: '10.0.0.9' });
   });
 
   it('takes user and port from the address, and the fields before them', () => {
@@ -126,6 +132,22 @@ describe('work on many hosts', () => {
 });
 
 describe('questions', () => {
+  it('about host keys are listed once each, with one command for each key type', () => {
+    const ask = (id: string, host: string, keyType: string, fingerprint = host) =>
+      ({ id, kind: 'host-key', host, address: host, port: 22, keyType, fingerprint }) as const;
+    const keys = distinctKeys([
+      ask('1', 'web10', 'ssh-ed25519'),
+      ask('2', 'web9', 'ecdsa-sha2-nistp256'),
+      ask('3', 'web10', 'ssh-ed25519'),
+      ask('4', 'web10', 'ssh-ed25519', 'another'),
+    ]);
+    expect(keys.map(({ fingerprint }) => fingerprint)).toEqual(['web9', 'web10', 'another']);
+    expect(compareCommands(keys)).toEqual([
+      'ssh-keygen -lf /etc/ssh/ssh_host_ecdsa_key.pub',
+      'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub',
+    ]);
+  });
+
   it('that come together are counted together', () => {
     const first = positionIn(null, ['a', 'b']);
     expect(first).toMatchObject({ number: 1, all: 2 });

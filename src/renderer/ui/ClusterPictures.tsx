@@ -1,5 +1,5 @@
-import type { KnownCluster } from '../../../shared/live/index.js';
-import { TEMPLATE_SHAPES, type TemplateName } from '../../../shared/topology/index.js';
+import type { KnownCluster } from '../../shared/live/index.js';
+import { TEMPLATE_SHAPES, type TemplateName } from '../../shared/topology/index.js';
 
 const WIDTH = 132;
 const HEIGHT = 62;
@@ -46,13 +46,14 @@ function ServiceMark({ place: [x, y] }: { readonly place: Place }) {
   );
 }
 
-/** Tokens of the palette. States differ in more than colour: the leader is filled, and a server that is down is dashed. */
+/** Tokens of the palette. States differ in more than colour: the leader is filled, and a server that is down or absent is dashed. */
 const VARIANTS = {
   plain: { line: 'line-strong', fill: 'panel', ink: 'link' },
   first: { line: 'accent', fill: 'panel', ink: 'accent' },
   leader: { line: 'good', fill: 'good', ink: 'panel' },
   alive: { line: 'good', fill: 'panel', ink: 'good' },
   down: { line: 'bad', fill: 'bad-soft', ink: 'bad' },
+  absent: { line: 'link', fill: 'bg', ink: 'bg' },
 };
 
 interface ServerProps {
@@ -73,7 +74,7 @@ function Server({ place: [x, y], variant, flag, scale }: ServerProps) {
         rx="4"
         fill={`var(--ry-${fill})`}
         stroke={`var(--ry-${line})`}
-        strokeDasharray={variant === 'down' ? '3 2' : undefined}
+        strokeDasharray={variant === 'down' || variant === 'absent' ? '3 2' : undefined}
         strokeWidth="1.2"
       />
       {[-2.5, 0.5, 3.5].map((dy) => (
@@ -108,14 +109,47 @@ export function TemplatePicture({ template }: { readonly template: TemplateName 
   );
 }
 
+/** Draws a cluster that is already running. */
+export function RunningPicture() {
+  return (
+    <Picture datacenters={[3]} clients={2} variantOf={(_, server) => (server === 0 ? 'leader' : 'alive')} />
+  );
+}
+
+/** Draws the place of a server that is still to be added. */
+export function EmptyPicture() {
+  return <Picture datacenters={[1]} variantOf={() => 'absent'} />;
+}
+
+/** Draws three servers on the screen of a laptop. */
+export function PracticePicture() {
+  const outline = { fill: 'var(--ry-panel)', stroke: 'var(--ry-link)', strokeWidth: 1.2 };
+  return (
+    <svg
+      viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
+      width={WIDTH}
+      height={HEIGHT}
+      aria-hidden="true"
+      focusable="false"
+    >
+      <rect x="28" y="4" width="76" height="49" rx="5" {...outline} />
+      <path d="M 18 53 h 96 v 1 q 0 4 -5 4 h -86 q -5 0 -5 -4 z" {...outline} />
+      <g transform="translate(13.2 5) scale(0.8)">
+        <Picture datacenters={[3]} variantOf={() => 'first'} />
+      </g>
+    </svg>
+  );
+}
+
 /** Maximum number of datacenters, and of clients, that are drawn. */
 const MAX_DRAWN = 3;
 
 /** Draws a cluster in the same way, with the state of each server if it is watched. */
-export function ClusterPicture({ cluster: { datacenters, summary } }: { readonly cluster: KnownCluster }) {
+export function ClusterPicture({ cluster }: { readonly cluster: KnownCluster }) {
+  const { datacenters, summary, lastRun } = cluster;
   const variantOf = (datacenter: number, server: number): ServerProps['variant'] => {
     const name = datacenters[datacenter]?.servers[server] ?? '';
-    if (summary === null) return 'plain';
+    if (summary === null) return lastRun?.outcome === 'destroyed' ? 'absent' : 'plain';
     if (!summary.alive.includes(name)) return 'down';
     return summary.leaders.includes(name) ? 'leader' : 'alive';
   };

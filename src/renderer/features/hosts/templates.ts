@@ -1,7 +1,15 @@
-/** Names and descriptions of the cluster templates. */
+/** Names and descriptions of the layouts of a new cluster. */
 import { msg } from '../../../shared/text/index.js';
 
-export const TEMPLATE_TEXTS = {
+export const LAYOUT_TEXTS = {
+  automatic: {
+    title: msg`Automatic`,
+    text: msg`Uses the roles in your list. Otherwise the first three hosts are servers, and the rest are clients.`,
+  },
+  empty: {
+    title: msg`Empty canvas`,
+    text: msg`Starts without nodes. Drag servers and clients onto the canvas.`,
+  },
   one: { title: msg`One server`, text: msg`For learning and development. No redundancy.` },
   three: { title: msg`Three servers`, text: msg`The standard cluster. Tolerates the loss of one server.` },
   tutorial: {

@@ -1,0 +1,186 @@
+import { Button, Modal, Switch, TextInput } from '@mantine/core';
+import { useDeferredValue, useMemo, useState } from 'react';
+import { msg, plural } from '../../../shared/text/index.js';
+import { TEMPLATES, type TemplateName } from '../../../shared/topology/index.js';
+import { firstWith, RECOMMENDED } from '../../../shared/versions/index.js';
+import { showPlan } from '../../commands/commands.js';
+import { guarded, show } from '../../commands/files.js';
+import { attempt } from '../../commands/notify.js';
+import { useSay } from '../../i18n/index.js';
+import { useDocument } from '../../stores/document.js';
+import { useIsAsking } from '../../stores/questions.js';
+import { useUi } from '../../stores/ui.js';
+import { EmptyPicture, TemplatePicture } from '../../ui/ClusterPictures.js';
+import type { EnteredHost } from './form.js';
+import { HostSource, NOTHING_ENTERED } from './HostSource.js';
+import hostStyles from './hosts.module.css';
+import { documentOf, imageOf, type Layout, previewOf, supportsSecure } from './new-cluster.js';
+import styles from './new-cluster.module.css';
+import { LAYOUT_TEXTS } from './templates.js';
+import { VersionField } from './VersionField.js';
+
+const LAYOUTS: readonly Layout[] = ['automatic', ...TEMPLATES, 'empty'];
+
+/** Creates a cluster from a layout and a list of hosts, and plans it if nothing is missing. */
+export function NewClusterDialog({ initial }: { readonly initial: TemplateName | undefined }) {
+  const say = useSay();
+  const closeDialog = useUi((state) => state.closeDialog);
+  const asking = useIsAsking();
+  const [layout, setLayout] = useState<Layout>(initial ?? 'automatic');
+  const [name, setName] = useState('');
+  const [version, setVersion] = useState(RECOMMENDED);
+  const [secure, setSecure] = useState(true);
+  const [entered, setEntered] = useState(NOTHING_ENTERED);
+  const image = imageOf(version);
+  const choice = useMemo(() => ({ layout, image, secure, ...entered }), [layout, image, secure, entered]);
+  const previewed = useDeferredValue(choice);
+  const preview = useMemo(() => previewOf(previewed), [previewed]);
+  const valid = image !== undefined && entered.valid;
+  const create = (plan: boolean): void =>
+    attempt(() => {
+      const text = documentOf(name.trim() || say(msg`my cluster`), choice);
+      closeDialog();
+      guarded(() => {
+        show({ path: null, text, layout: {} });
+        if (plan && useDocument.getState().model.topology !== undefined) showPlan();
+      });
+    });
+  const roleOf = ({ name: host }: EnteredHost) => {
+    const role = preview.roles.get(host);
+    return (
+      role && (
+        <span className={styles.role} data-role={role}>
+          {say(role === 'server' ? msg`server` : msg`client`)}
+        </span>
+      )
+    );
+  };
+  return (
+    <Modal
+      opened
+      closeOnEscape={!asking}
+      onClose={closeDialog}
+      closeOnClickOutside={false}
+      title={<strong>{say(msg`New cluster`)}</strong>}
+      size={940}
+      yOffset={16}
+    >
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          if (valid) create(preview.complete);
+        }}
+      >
+        <div className={styles.columns}>
+          <Layouts value={layout} onChange={setLayout} />
+          <div className={styles.form}>
+            <div className={styles.pair}>
+              <TextInput
+                label={say(msg`Cluster name`)}
+                placeholder={say(msg`my cluster`)}
+                value={name}
+                onChange={(event) => setName(event.currentTarget.value)}
+              />
+              <VersionField value={version} onChange={setVersion} />
+            </div>
+            <HostSource onChange={setEntered} noteOf={roleOf} />
+            <SecureSwitch possible={supportsSecure(layout)} secure={secure} onChange={setSecure} />
+          </div>
+        </div>
+        <div className={hostStyles.foot}>
+          <p
+            className={styles.next}
+            role="status"
+            data-wrong={preview.error !== undefined}
+            data-testid="new-next"
+          >
+            {say(
+              preview.error ??
+                (preview.missing > 0
+                  ? plural(
+                      preview.missing,
+                      msg`1 host is still missing. You can enter it later.`,
+                      msg`${preview.missing} hosts are still missing. You can enter them later.`,
+                    )
+                  : msg`Nothing changes on the hosts until you apply a plan.`),
+            )}
+          </p>
+          <Button variant="default" onClick={closeDialog}>
+            {say(msg`Cancel`)}
+          </Button>
+          <Button
+            type={preview.complete ? 'button' : 'submit'}
+            variant={preview.complete ? 'default' : 'filled'}
+            disabled={!valid}
+            onClick={preview.complete ? () => create(false) : undefined}
+            data-testid="create"
+          >
+            {say(msg`Create`)}
+          </Button>
+          {preview.complete && (
+            <Button type="submit" disabled={!valid} data-testid="create-and-plan">
+              {say(msg`Create and plan`)}
+            </Button>
+          )}
+        </div>
+      </form>
+    </Modal>
+  );
+}
+
+function Layouts({ value, onChange }: { readonly value: Layout; onChange(layout: Layout): void }) {
+  const say = useSay();
+  return (
+    <div className={styles.layouts} role="radiogroup" aria-label={say(msg`Template`)}>
+      {LAYOUTS.map((layout) => (
+        <label
+          key={layout}
+          className={styles.layout}
+          data-checked={layout === value}
+          data-testid={`template-${layout}`}
+        >
+          <input
+            type="radio"
+            name="template"
+            className="visually-hidden"
+            checked={layout === value}
+            onChange={() => onChange(layout)}
+          />
+          {layout === 'empty' ? (
+            <EmptyPicture />
+          ) : (
+            <TemplatePicture template={layout === 'automatic' ? 'clients' : layout} />
+          )}
+          {say(LAYOUT_TEXTS[layout].title)}
+        </label>
+      ))}
+      <p>{say(LAYOUT_TEXTS[value].text)}</p>
+    </div>
+  );
+}
+
+interface SecureSwitchProps {
+  readonly possible: boolean;
+  readonly secure: boolean;
+  onChange(secure: boolean): void;
+}
+
+function SecureSwitch({ possible, secure, onChange }: SecureSwitchProps) {
+  const say = useSay();
+  return (
+    <Switch
+      label={say(msg`Secure`)}
+      description={say(
+        possible
+          ? secure
+            ? msg`Traffic is encrypted, servers prove their identity, and every request needs a token. Keys are created on this computer and kept in your keyring or vault. Requires Consul ${firstWith('feature', 'secure.acl')}.`
+            : msg`No encryption or access control. You can enable security later, while the cluster is running.`
+          : msg`Not available in the classic style: there is no encryption or access control.`,
+      )}
+      disabled={!possible}
+      checked={possible && secure}
+      onChange={(event) => onChange(event.currentTarget.checked)}
+      data-testid="template-secure"
+    />
+  );
+}

@@ -1,0 +1,74 @@
+/** From the first screen to a live, secured cluster, counting what the user has to do. */
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { readTopology } from '../../src/shared/topology/index.js';
+import { range } from '../integration/support.js';
+import { RunningApp } from './app.js';
+import { wipe } from './fixture.js';
+import { MainPage } from './pages/main.js';
+import { PlanPage } from './pages/plan.js';
+import { QuestionDialogs } from './pages/questions.js';
+
+const PASSPHRASE = 'a vault for the tests';
+
+let app: RunningApp;
+beforeAll(async () => {
+  await wipe();
+  app = await RunningApp.launch({ stranger: true });
+});
+afterAll(() => app.close());
+
+it('deploys three secured servers with at most 10 clicks and one paste', async () => {
+  const { page } = app;
+  const counts = await page.evaluateHandle(() => {
+    const seen = { clicks: 0, pastes: 0 };
+    window.addEventListener('pointerdown', () => seen.clicks++, true);
+    window.addEventListener('paste', () => seen.pastes++, true);
+    return seen;
+  });
+  const list = range.hosts.slice(0, 3).map(({ address }) => `root@${address}:22`);
+  await app.electron.evaluate(({ clipboard }, text) => clipboard.writeText(text), list.join('\n'));
+
+  await page.getByTestId('welcome-new').click();
+  await page.locator('[data-testid="paste-hosts"]:focus').waitFor();
+  await page.keyboard.press('ControlOrMeta+V');
+  await page.getByLabel('Private key').click();
+  await page.keyboard.insertText(range.identity);
+  // The practice hosts cannot pull the recommended version.
+  await page.getByTestId('version-advice').getByText('has not been run on').waitFor();
+  await page.getByTestId('new-version').click();
+  await page.keyboard.insertText(range.images[0] ?? '');
+  await page.getByTestId('create-and-plan').click();
+  await new QuestionDialogs(app).hostKeys(3, 'trust');
+
+  const plan = new PlanPage(app);
+  await plan.applyButton.waitFor({ timeout: 60_000 });
+  await plan.confirmAll();
+  await plan.applyButton.click();
+  await page.locator('[data-testid="passphrase-input"]:focus').waitFor({ timeout: 60_000 });
+  await page.keyboard.insertText(PASSPHRASE);
+  await page.getByTestId('passphrase-again').click();
+  await page.keyboard.insertText(PASSPHRASE);
+  await page.getByTestId('passphrase-submit').click();
+  expect(await plan.ended()).toBe('done');
+  await new MainPage(app).healthy();
+
+  const { clicks, pastes } = await counts.jsonValue();
+  expect(clicks).toBeGreaterThan(0);
+  expect(clicks).toBeLessThanOrEqual(10);
+  expect(pastes).toBe(1);
+
+  const file = join(app.home, 'first.raftyard');
+  await app.answerSaveDialog(file);
+  const text = await app.saved(file);
+  const { topology } = readTopology(text);
+  expect(topology?.secure).toEqual({ gossip: true, tls: true, acl: true });
+  expect(topology?.datacenters[0]?.nodes.map(({ role }) => role)).toEqual(['server', 'server', 'server']);
+  expect(text.split(range.identity), 'the hosts share the key').toHaveLength(2);
+
+  await app.menu('close-document');
+  await page
+    .getByTestId('known-cluster')
+    .getByText(/\bapplied /)
+    .waitFor();
+}, 300_000);
