@@ -7,6 +7,7 @@ import { notifyError } from '../commands/notify.js';
 import { useSay } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
 import { useTask } from '../lib/tasks.js';
+import { PracticeHostsNote, usePracticeHosts } from './PracticeHosts.js';
 import { Dot, ErrorNote, TaskProgress } from './parts.js';
 import styles from './parts.module.css';
 
@@ -65,6 +66,7 @@ export function TwinDialog({ kind, work, onClose }: TwinDialogProps) {
   const say = useSay();
   const { running, note, error, run, cancel } = useTask(kind);
   const [consul, setConsul] = useState<readonly string[]>();
+  const check = usePracticeHosts();
   const [report, setReport] = useState<ReactNode>(null);
   // The menu can replace the view beneath it.
   useEffect(() => cancel, [cancel]);
@@ -93,6 +95,7 @@ export function TwinDialog({ kind, work, onClose }: TwinDialogProps) {
             onChoose={setConsul}
           />
           <div role="status">{running && <TaskProgress note={note} title={say(msg`Starting`)} />}</div>
+          <PracticeHostsNote check={check} />
           {error !== null && <ErrorNote error={error} />}
         </div>
       )}
@@ -103,6 +106,7 @@ export function TwinDialog({ kind, work, onClose }: TwinDialogProps) {
         {report === null && (
           <Button
             loading={running}
+            disabled={!check.available}
             onClick={() => void run((task) => work({ task, consul })).then(setReport)}
           >
             {say(msg`Start{#rehearsal}`)}

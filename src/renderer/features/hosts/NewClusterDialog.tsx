@@ -1,7 +1,7 @@
 import { Button, Modal, Switch, TextInput } from '@mantine/core';
 import { useDeferredValue, useMemo, useState } from 'react';
 import { msg, plural } from '../../../shared/text/index.js';
-import { TEMPLATES, type TemplateName } from '../../../shared/topology/index.js';
+import { TEMPLATES } from '../../../shared/topology/index.js';
 import { firstWith, RECOMMENDED } from '../../../shared/versions/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { guarded, show } from '../../commands/files.js';
@@ -22,11 +22,11 @@ import { VersionField } from './VersionField.js';
 const LAYOUTS: readonly Layout[] = ['automatic', ...TEMPLATES, 'empty'];
 
 /** Creates a cluster from a layout and a list of hosts, and plans it if nothing is missing. */
-export function NewClusterDialog({ initial }: { readonly initial: TemplateName | undefined }) {
+export function NewClusterDialog() {
   const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
   const asking = useIsAsking();
-  const [layout, setLayout] = useState<Layout>(initial ?? 'automatic');
+  const [layout, setLayout] = useState<Layout>('automatic');
   const [name, setName] = useState('');
   const [version, setVersion] = useState(RECOMMENDED);
   const [secure, setSecure] = useState(true);

@@ -17,7 +17,7 @@ import { NewClusterDialog } from './NewClusterDialog.js';
 /** Mounts the dialogs in which hosts are entered. */
 export function HostDialogs() {
   const dialog = useUi((state) => state.dialog);
-  if (dialog?.kind === 'templates') return <NewClusterDialog initial={dialog.template} />;
+  if (dialog?.kind === 'templates') return <NewClusterDialog />;
   if (dialog?.kind === 'add-hosts') return <AddHostsDialog tab={dialog.tab ?? 'paste'} />;
   return dialog?.kind === 'import' ? <ImportDialog /> : null;
 }

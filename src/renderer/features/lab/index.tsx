@@ -8,6 +8,7 @@ import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
 import { type Task, useTask } from '../../lib/tasks.js';
 import { useUi } from '../../stores/ui.js';
+import { PracticeHostsNote, usePracticeHosts } from '../../ui/PracticeHosts.js';
 import { EmptyState, ErrorNote, TaskProgress } from '../../ui/parts.js';
 import { ConsulChoice } from '../../ui/Twin.js';
 import { Lesson } from './Lesson.js';
@@ -113,6 +114,7 @@ function Contents() {
 /** Explains the lab hosts before starting them. */
 function LabIntro({ visit, leaving }: { readonly visit: Task; readonly leaving: boolean }) {
   const say = useSay();
+  const check = usePracticeHosts();
   const [consul, setConsul] = useState<readonly string[]>();
   const enter = (task: string): Promise<undefined> => {
     const stop = listen('lab:opened', (opened) => {
@@ -143,9 +145,14 @@ function LabIntro({ visit, leaving }: { readonly visit: Task; readonly leaving: 
           </div>
         ) : (
           <>
-            <ConsulChoice consul={consul} otherwise={say(msg`Debian’s 1.8.7`)} onChoose={setConsul} />
+            <ConsulChoice
+              consul={consul}
+              otherwise={say(check.binaries ? msg`Debian’s 1.8.7` : msg`the practice range’s default`)}
+              onChoose={setConsul}
+            />
             {visit.error !== null && <ErrorNote error={visit.error} />}
-            <Button onClick={() => void visit.run(enter)} data-testid="lab-start">
+            <PracticeHostsNote check={check} />
+            <Button disabled={!check.available} onClick={() => void visit.run(enter)} data-testid="lab-start">
               {say(msg`Start the hosts`)}
             </Button>
           </>

@@ -9,6 +9,7 @@ import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
 import { useUi } from '../../stores/ui.js';
+import { PracticeHostsNote, usePracticeHosts } from '../../ui/PracticeHosts.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import styles from './welcome.module.css';
 
@@ -20,7 +21,9 @@ export function RangeDialog() {
   const closeDialog = useUi((state) => state.closeDialog);
   const { data: status = null, error: unknown } = useRead(['range-status'], () => call('range:status'));
   const { running, note, error: failed, run, cancel } = useTask('range');
-  const error = failed ?? unknown;
+  const check = usePracticeHosts();
+  // Without Docker the status fails too, for the reason that the check already shows.
+  const error = failed ?? (check.available ? unknown : null);
   /** Paths of Consul files; null: the range keeps its Consul. */
   const [consul, setConsul] = useState<readonly string[] | null>(null);
   /** Image references as typed, separated by spaces. */
@@ -67,7 +70,7 @@ export function RangeDialog() {
       closeOnClickOutside={!running}
       closeOnEscape={!running}
       withCloseButton={!running}
-      title={<strong>{say(msg`Try on this computer…`)}</strong>}
+      title={<strong>{say(msg`Try on this computer`)}</strong>}
       size="md"
     >
       <p className={styles.dialogText}>
@@ -82,7 +85,9 @@ export function RangeDialog() {
       </p>
       <p className={styles.dialogText}>
         {say(
-          msg`Practice with the Consul version that you use: a Linux binary, a docker save archive, or an image that this computer pulls. The new topology uses the first one.`,
+          !check.binaries
+            ? msg`Practice with the Consul version that you use: a docker save archive, or an image that this computer pulls. The new topology uses the first one.`
+            : msg`Practice with the Consul version that you use: a Linux binary, a docker save archive, or an image that this computer pulls. The new topology uses the first one.`,
         )}
       </p>
       <div className={styles.rangeConsul}>
@@ -111,6 +116,7 @@ export function RangeDialog() {
           <TaskProgress note={note} title={say(msg`Starting`)} />
         </div>
       )}
+      {!isUp && <PracticeHostsNote check={check} />}
       {error !== null && <ErrorNote error={error} />}
       <div className="dialog-buttons">
         {isUp && !running && (
@@ -121,7 +127,12 @@ export function RangeDialog() {
         <Button variant="default" onClick={close}>
           {say(msg`Cancel`)}
         </Button>
-        <Button loading={running} onClick={() => void up()} data-testid="range-up">
+        <Button
+          loading={running}
+          disabled={!isUp && !check.available}
+          onClick={() => void up()}
+          data-testid="range-up"
+        >
           {isUp ? say(msg`Open its cluster`) : say(msg`Start the practice hosts`)}
         </Button>
       </div>

@@ -66,4 +66,10 @@ export const newCluster: Sentences = [
     '部署到三台临时练习主机，只需 Docker。',
   ],
   ['Import Consul containers that already run, without a restart.', '导入已在运行的 Consul 容器，无需重启。'],
+  ['Checking whether practice hosts can run on this computer…', '正在检查本机能否运行练习主机…'],
+  ['Check again', '重新检查'],
+  [
+    'Practice with the Consul version that you use: a docker save archive, or an image that this computer pulls. The new topology uses the first one.',
+    '可用您实际运行的 Consul 练习：docker save 生成的归档，或由本机拉取的镜像。新拓扑使用其中第一个。',
+  ],
 ];
