@@ -106,7 +106,7 @@ function outputAt(node, checker) {
   if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return undefined;
   const { name } = node.expression;
   if (
-    !['result', 'event'].includes(name.text) ||
+    !['result', 'largeResult', 'event'].includes(name.text) ||
     checker.getSymbolAtLocation(name)?.valueDeclaration?.parent.name?.text !== 'App'
   )
     return undefined;

@@ -2,22 +2,27 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 
-/** Returns the SHA-256 of the text's UTF-8 bytes in lower-case hexadecimal. */
-export function sha256Hex(text: string): string {
-  return bytesToHex(sha256(utf8ToBytes(text)));
+interface Runtime {
+  readonly process?: { getBuiltinModule?(id: string): { hash?(algorithm: string, text: string): string } };
 }
 
-/** Returns the data with object keys sorted by code unit, and without keys whose value is undefined. */
+/** Node's implementation, where there is one, is ten times faster; a plan hashes every file of every host. */
+const native = (globalThis as Runtime).process?.getBuiltinModule?.('node:crypto');
+
+/** Returns the SHA-256 of the text's UTF-8 bytes in lower-case hexadecimal. */
+export function sha256Hex(text: string): string {
+  return native?.hash?.('sha256', text) ?? bytesToHex(sha256(utf8ToBytes(text)));
+}
+
+/** Returns the data with object keys sorted by code unit. */
 function canonical(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(canonical);
   if (value === null || typeof value !== 'object') return value;
-  const entries: [string, unknown][] = Object.entries(value);
-  return Object.fromEntries(
-    entries
-      .filter(([, item]) => item !== undefined)
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([key, item]) => [key, canonical(item)]),
-  );
+  const keys = Object.keys(value).sort();
+  // Without a prototype, `__proto__` is a key like any other.
+  const sorted: Record<string, unknown> = keys.includes('__proto__') ? Object.create(null) : {};
+  for (const key of keys) sorted[key] = canonical((value as Record<string, unknown>)[key]);
+  return sorted;
 }
 
 /**

@@ -9,7 +9,7 @@ import type { ConnectorPrompts } from '../host/types.js';
 import { fileError } from '../store/file-error.js';
 import { EXIT, exitCodeOf, InvalidTopology } from './exit.js';
 import type { Io } from './io.js';
-import { clean, toJson } from './print/clean.js';
+import { clean, jsonParts, toJson } from './print/clean.js';
 import { consentLines } from './print/consent.js';
 import { findingLine } from './print/findings.js';
 import { Screen } from './print/screen.js';
@@ -28,6 +28,8 @@ export interface CommonOptions extends VaultOptions {
   readonly allowSecretReferences?: boolean;
   readonly sshClient?: SshClientName;
 }
+
+const WRITTEN_AT_ONCE = 256 * 1024;
 
 export class App {
   readonly json: boolean;
@@ -74,6 +76,20 @@ export class App {
    */
   result<_Command extends string>(value: object): void {
     this.io.stdout.write(`${toJson(value, 2)}\n`);
+  }
+
+  /** Like {@link result}, for a value with long lists: holds only a part of its JSON in memory. */
+  async largeResult<_Command extends string>(value: object): Promise<void> {
+    let pending = '';
+    for (const part of jsonParts(value, 3)) {
+      pending += part;
+      if (pending.length < WRITTEN_AT_ONCE) continue;
+      this.io.stdout.write(pending);
+      pending = '';
+      await this.io.stdout.written();
+      this.signal.throwIfAborted();
+    }
+    this.io.stdout.write(`${pending}\n`);
   }
 
   /** Writes a JSON event as one line; its type is part of the schema in the same way. */

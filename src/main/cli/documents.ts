@@ -13,8 +13,9 @@ import { writeFileAtomic } from '../store/atomic.js';
 import { fileError } from '../store/file-error.js';
 import { utf8Text } from '../store/topology-file.js';
 import { InvalidTopology } from './exit.js';
+import { jsonParts } from './print/clean.js';
 
-/** Upper limit, far above the size of any document or plan. */
+/** Upper limit for a document or a saved plan. */
 const MAX_BYTES = 64 * 1024 * 1024;
 
 /** Reads a text file. @throws RaftyardError io */
@@ -54,7 +55,7 @@ export async function loadTopology(file: string): Promise<Topology> {
 }
 
 /** File written by `plan --out`: enough to compute the plan again on any computer, and to check whether it is still valid. */
-export interface SavedPlan {
+interface SavedPlan {
   readonly raftyardPlan: 1;
   /** Path of the document; if the file no longer exists, `document` is used instead. */
   readonly file: string;
@@ -63,8 +64,24 @@ export interface SavedPlan {
   readonly plan: Plan;
 }
 
-export function savedPlan(file: string, document: string, options: PlanOptions, plan: Plan): SavedPlan {
-  return { raftyardPlan: 1, file: resolve(file), document, options, plan };
+/** Returns the text of a saved plan. @throws RaftyardError usage if it would be too large to read again */
+export function savedPlan(file: string, document: string, options: PlanOptions, plan: Plan): string {
+  const saved: SavedPlan = { raftyardPlan: 1, file: resolve(file), document, options, plan };
+  const parts: string[] = [];
+  let size = 0;
+  for (const part of jsonParts(saved, 3)) {
+    size += Buffer.byteLength(part);
+    if (size >= MAX_BYTES)
+      throw new RaftyardError(
+        'usage',
+        msg`this plan is too large to save: the limit is ${MAX_BYTES / 1024 ** 2} MiB`,
+        {
+          hint: msg`Apply the document itself, or plan some of the hosts with --limit.`,
+        },
+      );
+    parts.push(part);
+  }
+  return `${parts.join('')}\n`;
 }
 
 export interface ApplyInput {
@@ -121,6 +138,7 @@ function asSavedPlan(
       archive: options.archive === true,
       keepData: options.keepData === true,
       snapshot: options.snapshot !== false,
+      ...(options.limit === undefined ? {} : { limit: [options.limit].flat().map(String) }),
     },
     plan: { ...plan, id: plan.id },
   };

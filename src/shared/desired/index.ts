@@ -1,20 +1,22 @@
 /** Computes the desired state of every host from the topology. */
 
-import { agentArguments, type ImageFamily, imageFamily, portsFor } from '../consul/index.js';
+import { agentArguments, type ImageFamily, imageFamily } from '../consul/index.js';
 import { digestOf } from '../digest.js';
 import { RaftyardError } from '../errors.js';
 import { configOf } from '../features/agent-config/document.js';
 import { LOG_LABEL, logOptions } from '../features/agent-config/log.js';
 import { mapConfigs, settingsFiles, settingsLabels } from '../features/agent-config/settings.js';
 import { agentListeners, desiredContainerApi } from '../features/container-api/agent.js';
+import { oncePer } from '../memo.js';
 import { msg } from '../text/message.js';
 import { wanAddress } from '../topology/create.js';
 import { show } from '../topology/text.js';
 import type { Datacenter, Host, Node, Topology } from '../topology/types.js';
-import { runReference, sameAddress } from '../values/index.js';
+import { runReference } from '../values/index.js';
 import { has } from '../versions/index.js';
 import { type DiscoveredByHost, desiredDns, KEEP_USER, readsVariable } from './dns.js';
 import { fileSettingsOf } from './file-settings.js';
+import { desiredFirewall } from './firewall.js';
 import { desiredImage } from './image.js';
 import { CLUSTER_LABEL, CONFIG_LABEL, FILES_LABEL, NODE_LABEL } from './labels.js';
 import { startScript } from './script.js';
@@ -22,7 +24,7 @@ import { hasSecrets, secretDirectory, secretFileOf } from './secrets.js';
 import { checkConsent, DOCKER_SOCKET, desiredServices, needsDockerSocket } from './services.js';
 import { desiredSnapshots } from './snapshots.js';
 import { telemetryOptions, telemetrySettings } from './telemetry.js';
-import { HTTPS_PORT, type TlsAgent, tlsAgents } from './tls.js';
+import { type TlsAgent, tlsAgents } from './tls.js';
 import type { DesiredContainer, DesiredFile, DesiredMount, DesiredNode } from './types.js';
 
 export * from './acl.js';
@@ -58,15 +60,17 @@ function hostOf({ hosts }: Context, node: Node): Host {
   return host;
 }
 
+const serversOf = oncePer(({ nodes }: Datacenter) => nodes.filter((node) => node.role === 'server'));
+
 /** Returns the server that bootstraps a datacenter in the classic style: the flagged one, else the first; undefined if there is none. */
 export function bootstrapServer(datacenter: Datacenter): Node | undefined {
-  const servers = datacenter.nodes.filter((node) => node.role === 'server');
+  const servers = serversOf(datacenter);
   return servers.find((node) => node.bootstrap) ?? servers[0];
 }
 
 /** Returns the addresses that a node joins: never its own, since joining oneself counts as success (consul #2868). */
 function joinAddresses(context: Context, datacenter: Datacenter, node: Node): string[] {
-  const servers = datacenter.nodes.filter((other) => other.role === 'server');
+  const servers = serversOf(datacenter);
   const first = bootstrapServer(datacenter);
   const targets = context.topology.bootstrap === 'robust' || first === undefined ? servers : [first];
   return targets.filter((target) => target !== node).map((target) => hostOf(context, target).advertise);
@@ -76,7 +80,7 @@ function joinAddresses(context: Context, datacenter: Datacenter, node: Node): st
 function wanAddresses(context: Context, datacenter: Datacenter): string[] {
   return context.topology.datacenters
     .filter((other) => other !== datacenter)
-    .flatMap((other) => other.nodes.filter((node) => node.role === 'server'))
+    .flatMap(serversOf)
     .map((node) => wanAddress(hostOf(context, node)));
 }
 
@@ -84,8 +88,10 @@ function wanAddresses(context: Context, datacenter: Datacenter): string[] {
  * Returns whether responses about another datacenter must use WAN addresses. Source:
  * https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#translate_wan_addrs
  */
-const hasWanAddresses = ({ datacenters, hosts }: Topology): boolean =>
-  datacenters.length > 1 && hosts.some(({ advertiseWan }) => advertiseWan !== undefined);
+const hasWanAddresses = oncePer(
+  ({ datacenters, hosts }: Topology): boolean =>
+    datacenters.length > 1 && hosts.some(({ advertiseWan }) => advertiseWan !== undefined),
+);
 
 /** Returns the settings that the tutorial's flags do not cover, limited to keys that the image's Consul supports. */
 function configuration(context: Context, node: Node): string {
@@ -214,7 +220,7 @@ function desiredContainer(
       datacenter: datacenter.name,
       advertise: host.advertise,
       ...(host.advertiseWan === undefined ? {} : { advertiseWan: host.advertiseWan }),
-      servers: datacenter.nodes.filter((other) => other.role === 'server').length,
+      servers: serversOf(datacenter).length,
       bootstrap: node === bootstrapServer(datacenter),
       join: joinAddresses(context, datacenter, node),
       wanJoin: wanAddresses(context, datacenter),
@@ -258,15 +264,6 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
   const { topology } = context;
   const family = context.familyOn(node.host);
   const host = hostOf(context, node);
-  const others = topology.datacenters
-    .flatMap((other) =>
-      other.nodes.flatMap((entry) => {
-        const there = hostOf(context, entry);
-        // A server in another datacenter may send from either address, depending on its routes.
-        return other === datacenter ? [there.advertise] : [there.advertise, wanAddress(there)];
-      }),
-    )
-    .filter((address) => !sameAddress(address, host.advertise));
   const volume =
     topology.data === 'anonymous'
       ? undefined
@@ -298,10 +295,15 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     ...(secret === undefined ? {} : { secret }),
     ...(services === undefined ? {} : { services }),
   };
+  let text: string | undefined;
   const script = {
     path: `${topology.workdir}/consul-start.sh`,
     mode: 0o755,
-    content: startScript({ ...common, workdir: topology.workdir, files: all }),
+    // Composed on first use: it takes longer than the rest, and host checks need only its path.
+    get content() {
+      text ??= startScript({ ...common, workdir: topology.workdir, files: all });
+      return text;
+    },
   };
   return {
     ...common,
@@ -318,17 +320,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     ...(dns === undefined ? {} : { dns }),
     ...desiredContainerApi(topology, host, context.found),
     ...(snapshots === undefined ? {} : { snapshots }),
-    firewall: {
-      mode: topology.firewall,
-      rules: portsFor({
-        role: node.role,
-        datacenters: topology.datacenters.length,
-        api: topology.api,
-        family,
-        ...(topology.secure.tls ? { httpsPort: HTTPS_PORT } : {}),
-      }),
-      sources: [...new Set(others)],
-    },
+    firewall: desiredFirewall(topology, datacenter, { role: node.role, host, family }),
   };
 }
 

@@ -107,8 +107,10 @@ export interface PortRule {
 export interface DesiredFirewall {
   readonly mode: FirewallMode;
   readonly rules: readonly PortRule[];
-  /** Addresses (no prefix) of the cluster's other hosts; the planner adds their measured source addresses. */
+  /** The document's networks; without them, the addresses of the other hosts, to which the planner adds their measured sources. */
   readonly sources: readonly string[];
+  /** The sources are the document's networks. */
+  readonly byNetwork?: true;
 }
 
 /** Properties of a service that the catalog reports. */

@@ -1,9 +1,22 @@
 import type { DesiredNode } from '../desired/types.js';
+import { groupBy } from '../group-by.js';
 import { type LaterWork, traitsOf } from './step-kinds.js';
 import type { PlanIssue, Step, StepAction } from './types.js';
 
-type StepText = Omit<Step, 'id' | 'host' | 'action' | 'needs' | 'needsRoot' | 'commands' | 'risk'> &
-  Partial<Pick<Step, 'needs' | 'needsRoot' | 'commands' | 'risk'>>;
+/** Texts that can be given as functions, which run at each use: those with a rule for each peer would not fit in memory. */
+const ON_DEMAND = ['before', 'after', 'commands'] as const;
+type OnDemand = { readonly [Key in (typeof ON_DEMAND)[number]]: Step[Key] | (() => Step[Key]) };
+
+type StepText = Omit<Step, 'id' | 'host' | 'action' | 'needs' | 'needsRoot' | 'risk' | keyof OnDemand> &
+  Partial<Pick<Step, 'needs' | 'needsRoot' | 'risk'> & OnDemand> &
+  Pick<OnDemand, 'before' | 'after'>;
+
+/** Returns a step with other fields. Unlike a spread, it does not expand the texts that are computed on demand. */
+export const stepWith = (step: Step, fields: Partial<Step>): Step =>
+  Object.defineProperties({} as Step, {
+    ...Object.getOwnPropertyDescriptors(step),
+    ...Object.getOwnPropertyDescriptors(fields),
+  });
 
 /** Steps and issues that a plan has so far. */
 export interface Written {
@@ -21,26 +34,38 @@ export class PlanBuilder {
   readonly steps: Step[];
   readonly issues: PlanIssue[];
   readonly last: Map<string, string>;
-  readonly #counts = new Map<string, number>();
+  /** Built on first use, since most phases add nothing. */
+  #byHost: Map<string, Step[]> | undefined;
 
   constructor({ steps, issues, last }: Written = NOTHING) {
     this.steps = [...steps];
     this.issues = [...issues];
     this.last = new Map(last);
-    for (const { host, action } of steps) this.#count(`${host}/${action.kind}`);
   }
 
-  #count(key: string): number {
-    const count = (this.#counts.get(key) ?? 0) + 1;
-    this.#counts.set(key, count);
-    return count;
+  #stepsOn(host: string): Step[] {
+    this.#byHost ??= new Map(groupBy(this.steps, (step) => step.host));
+    const steps = this.#byHost.get(host) ?? [];
+    this.#byHost.set(host, steps);
+    return steps;
+  }
+
+  /** Returns the steps of a host so far. */
+  stepsOn(host: string): readonly Step[] {
+    return this.#stepsOn(host);
   }
 
   /** Adds a step and returns its ID. */
   add(host: string, action: StepAction, words: StepText): string {
-    const key = `${host}/${action.kind}`;
-    const id = `${key}/${this.#count(key)}`;
-    this.steps.push({ needs: [], needsRoot: false, commands: [], risk: 'low', ...words, id, host, action });
+    const own = this.#stepsOn(host);
+    const id = `${host}/${action.kind}/${own.filter((step) => step.action.kind === action.kind).length + 1}`;
+    const step = { needs: [], needsRoot: false, commands: [], risk: 'low', ...words, id, host, action };
+    for (const text of ON_DEMAND) {
+      const get = words[text];
+      if (typeof get === 'function') Object.defineProperty(step, text, { get, enumerable: true });
+    }
+    this.steps.push(step as Step);
+    own.push(step as Step);
     return id;
   }
 

@@ -4,6 +4,7 @@ import { imageFamily, listensOn, takesOption } from '../consul/index.js';
 import { HTTPS_PORT } from '../desired/index.js';
 import { hasPrometheus } from '../desired/telemetry.js';
 import type { DesiredNode } from '../desired/types.js';
+import { groupBy } from '../group-by.js';
 import { english, type Message, msg } from '../text/index.js';
 import type { Host, Topology } from '../topology/types.js';
 import { canonicalAddress } from '../values/index.js';
@@ -92,9 +93,10 @@ export function documentIssues(
 export function sharedMachines({ hosts }: Topology): PlanIssue[] {
   const machineOf = ({ address, ssh }: Host): string =>
     [canonicalAddress(address), ssh.port, ...ssh.jump].join('\n');
-  return hosts.flatMap((host, index): PlanIssue[] => {
-    const other = hosts.slice(0, index).find((entry) => machineOf(entry) === machineOf(host));
-    return other === undefined
+  const machines = groupBy(hosts, machineOf);
+  return hosts.flatMap((host): PlanIssue[] => {
+    const [other = host] = machines.get(machineOf(host)) ?? [];
+    return other === host
       ? []
       : [
           {

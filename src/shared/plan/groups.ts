@@ -51,8 +51,8 @@ const isLong = (text: Message): boolean => english(text).includes('\n');
 
 function changeOf(steps: readonly Step[]): StepCase['change'] {
   const one = (text: (step: Step) => Message): Text | null => {
-    const patterns = new Set(steps.map((step) => patternIn(step, text(step))));
-    return patterns.size > 1 || (steps.length > 1 && steps.some((step) => isLong(text(step))))
+    if (steps.length > 1 && steps.some((step) => isLong(text(step)))) return null;
+    return new Set(steps.map((step) => patternIn(step, text(step)))).size > 1
       ? null
       : mergeTexts(steps.map((step) => toNamedText(step, text(step))));
   };

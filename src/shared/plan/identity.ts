@@ -1,5 +1,6 @@
 /** Decides whether two plans are the same. No message is compared, so rewording one never invalidates a plan. */
 import { digestOf } from '../digest.js';
+import { oncePer } from '../memo.js';
 import type { IssueCode } from './issue-codes.js';
 import { STEP_KINDS } from './step-kinds.js';
 import type { Plan, PlanIssue, Step } from './types.js';
@@ -24,6 +25,8 @@ function issueKeys(issues: PlanContent['issues']): string[] {
   return [...new Set(keys)].sort();
 }
 
+const LONG_LIST = 32;
+
 /** Returns the ID of a plan: the digest of its inputs, its issues, its actions and their order. */
 export function planId(plan: PlanContent): string {
   const { version, kind, clusterId, documentDigest, factsDigest } = plan;
@@ -38,7 +41,14 @@ export function planId(plan: PlanContent): string {
     action,
   ]);
   const issues = issueKeys(plan.issues.filter(({ code }) => !TRANSIENT.has(code)));
-  return digestOf([version, kind, clusterId, documentDigest, factsDigest, issues, steps]);
+  // Steps of a large plan share long lists of steps to wait for.
+  const fold = oncePer((list: object) => digestOf(list));
+  const parts = steps.map((step) =>
+    plan.large === true
+      ? digestOf(step.map((part) => (Array.isArray(part) && part.length > LONG_LIST ? fold(part) : part)))
+      : step,
+  );
+  return digestOf([version, kind, clusterId, documentDigest, factsDigest, issues, parts]);
 }
 
 /** Returns the digest of what a user approves: the document, the changes on hosts, and the issues that are more than information. */
@@ -49,7 +59,7 @@ function approvalDigest({ kind, documentDigest, issues, steps }: PlanContent): s
     kind,
     documentDigest,
     issueKeys(issues.filter(({ severity }) => severity !== 'note' && severity !== 'warning')),
-    changes.map(({ host, action }) => [host, action]),
+    changes.map(({ host, action }) => digestOf([host, action])),
   ]);
 }
 
@@ -60,7 +70,7 @@ function approvalDigest({ kind, documentDigest, issues, steps }: PlanContent): s
  */
 export function isStillValid(saved: { readonly id: string }, current: Plan): boolean {
   if (saved.id === current.id) return true;
-  if (!hasContent(saved) || planId(saved) === saved.id) return false;
+  if (!hasContent(saved) || (saved.large === current.large && planId(saved) === saved.id)) return false;
   return approvalDigest(saved) === approvalDigest(current);
 }
 

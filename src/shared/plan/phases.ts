@@ -31,6 +31,8 @@ import { checkObstacles } from './host/obstacles.js';
 import { addServices } from './host/services.js';
 import { addTimers } from './host/snapshots.js';
 import { addSnapshots, refuseLegacyTokens, upgradeNote, versionIssues } from './host/versions.js';
+import { limitIssues } from './limit.js';
+import { networkIssues } from './networks.js';
 import { withSafetySnapshots } from './safety-snapshots.js';
 import { addTokens } from './security/acl.js';
 import { unfulfilledRequestIssue } from './security/requested.js';
@@ -88,7 +90,7 @@ const prepareHosts = findingPhase((builder, { topology, nodes, facts, rollOut, m
       nodes.filter(({ datacenter }) => datacenter === name),
       facts,
       { ...options, rollOut, membership },
-      topology.serverRejoinAgeMax,
+      topology,
       builder,
     ),
   ),
@@ -295,6 +297,7 @@ export const APPLY = {
   reregisterNodes,
   openFormerFirewalls,
   prepareHosts,
+  checkNetworks: phase(networkIssues),
   snapshotBeforeUpgrade,
   moveNodes,
   startAgents,
@@ -315,6 +318,7 @@ export const APPLY = {
   reportLeaderless,
   reportReturnedServers,
   checkObstacles,
+  checkLimit: phase(limitIssues),
   validateConfigFirst: validateFirst,
   snapshotBeforeDataLoss,
 } satisfies Readonly<Record<string, Phase>>;

@@ -11,6 +11,7 @@ import { planId } from './identity.js';
 import type { IssueCode } from './issue-codes.js';
 import { APPLY } from './phases.js';
 import { factsDigest } from './relevant.js';
+import { isLarge } from './scale.js';
 import { changesHost, STEP_KINDS } from './step-kinds.js';
 import type { Plan, PlanIssue } from './types.js';
 
@@ -48,7 +49,16 @@ export function finishPlan(kind: Plan['kind'], topology: Topology, facts: Facts,
     clusterId: topology.id,
     clusterName: topology.name,
     documentDigest: digestOf(topology),
-    factsDigest: factsDigest(facts),
+    ...(isLarge(topology)
+      ? {
+          factsDigest: digestOf(
+            Object.entries(facts)
+              .map(([host, found]) => factsDigest({ [host]: found }))
+              .sort(),
+          ),
+          large: true as const,
+        }
+      : { factsDigest: factsDigest(facts) }),
     issues: builder.issues,
     steps: builder.steps,
   };
@@ -56,7 +66,7 @@ export function finishPlan(kind: Plan['kind'], topology: Topology, facts: Facts,
 }
 
 /** Returns the number of steps that change a host; 0 if the hosts already match the document. */
-export function changeCount(plan: Plan): number {
+export function changeCount(plan: Pick<Plan, 'steps'>): number {
   return plan.steps.filter(changesHost).length;
 }
 
@@ -88,13 +98,17 @@ const LEFT_OUT: ReadonlySet<IssueCode> = new Set<IssueCode>([
  * Returns whether the hosts match the document: no changes, no blocker or conflict, and nothing skipped, such as a host. An adopted
  * container with another image does not match, but apply never changes it, so this is not an apply failure.
  */
-export const isConverged = (plan: Plan): boolean =>
+export const isConverged = (plan: Pick<Plan, 'steps' | 'issues'>): boolean =>
   changeCount(plan) === 0 &&
   blockingIssues(plan).length === 0 &&
-  !plan.issues.some((issue) => isOmission(issue) || issue.code === ADOPTED_STAYS);
+  !plan.issues.some((issue) => isOmission(issue) || issue.code === ADOPTED_STAYS || issue.code === 'limited');
 
 /** Returns the message for a plan without changes whose hosts do not match the document. */
-export const nothingPlanned = ({ issues }: Pick<Plan, 'issues'>): Message =>
-  issues.some(({ code }) => code === 'host-unreachable')
-    ? msg`0 changes; unreachable hosts were not checked.`
+export function nothingPlanned({ issues }: Pick<Plan, 'issues'>): Message {
+  if (issues.some(({ code }) => code === 'host-unreachable'))
+    return msg`0 changes; unreachable hosts were not checked.`;
+  return isConverged({ steps: [], issues: issues.filter(({ code }) => code !== 'limited') }) &&
+    issues.some(({ code }) => code === 'limited')
+    ? msg`0 changes; hosts outside the limit were not checked.`
     : msg`0 changes, but the hosts do not match the document: see the issues above.`;
+}

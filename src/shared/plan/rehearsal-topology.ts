@@ -122,6 +122,7 @@ export function rehearsalTopology(topology: Topology, facts: Facts, plan: Plan):
     dns,
     pull: _pull,
     label: _label,
+    networks: _networks,
     dailySnapshots: _daily,
     snapshotToken: _token,
     ...plain

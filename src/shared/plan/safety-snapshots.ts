@@ -4,7 +4,7 @@ import { commandLine } from '../shell/quote.js';
 import { type Message, msg, suggest } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { has } from '../versions/index.js';
-import { PlanBuilder, type Written } from './builder.js';
+import { PlanBuilder, stepWith, type Written } from './builder.js';
 import type { AgentFacts, ContainerFacts, Facts } from './facts.js';
 import { type FoundServer, losesData, serversOn } from './server-data.js';
 import type { RunningServer, SnapshotAccess, SnapshotRefusal } from './snapshot-source.js';
@@ -169,7 +169,7 @@ function snapshotsFirst(steps: readonly Step[], ids: readonly string[], replaced
     .map((step) => {
       const needs = step.needs.filter((id) => !replaced.includes(id));
       const waits = needs.some((id) => hostOf.get(id) === step.host);
-      return { ...step, needs: waits ? needs : [...ids, ...needs] };
+      return stepWith(step, { needs: waits ? needs : [...ids, ...needs] });
     });
   return [...steps.filter(({ id }) => ids.includes(id)), ...others];
 }

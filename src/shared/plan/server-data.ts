@@ -1,6 +1,8 @@
 /** The servers found on the hosts, and the steps that delete their data. */
 import { DEFAULT_DATACENTER, imageFamily, parseAgentCommand } from '../consul/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../desired/labels.js';
+import { groupBy } from '../group-by.js';
+import { oncePer } from '../memo.js';
 import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { returnedServers } from './cluster/gone.js';
@@ -50,9 +52,14 @@ export const datacenterOfContainer = (container: ContainerFacts): string =>
 const isBlank = (container: ContainerFacts | undefined, agent: AgentFacts | undefined): boolean =>
   agent === undefined ? container?.voted === false : agent.leader === '' && agent.peers.length === 0;
 
-function serverOn(topology: Topology, found: ReachableFacts): Omit<FoundServer, 'returned'> | undefined {
+const nodesOf = oncePer((topology: Topology) => {
   const nodes = allNodes(topology);
-  const placed = nodes.find(({ host }) => host.name === found.host);
+  return { byHost: groupBy(nodes, ({ node }) => node.host), byName: groupBy(nodes, ({ node }) => node.name) };
+});
+
+function serverOn(topology: Topology, found: ReachableFacts): Omit<FoundServer, 'returned'> | undefined {
+  const { byHost, byName } = nodesOf(topology);
+  const placed = byHost.get(found.host)?.[0];
   const own = found.containers.filter(
     ({ name, labels }) => labels[CLUSTER_LABEL] === topology.id || name === placed?.node.container,
   );
@@ -61,7 +68,7 @@ function serverOn(topology: Topology, found: ReachableFacts): Omit<FoundServer, 
   const node = (container ?? found.volume)?.labels[NODE_LABEL] ?? placed?.node.name;
   if (node === undefined || (container ?? found.volume) === undefined || isBlank(container, agent))
     return undefined;
-  const written = nodes.find((one) => one.node.name === node);
+  const written = byName.get(node)?.[0];
   // A volume of unknown origin counts as a server's.
   const server = container === undefined ? written?.node.role !== 'client' : runsServer(container);
   if (!server && agent?.server !== true) return undefined;

@@ -1,6 +1,7 @@
 /** Groups a run's failures by cause, each with its hosts and the steps that it blocked. Pure. */
 import type { ErrorEnvelope } from '../errors.js';
 import { groupBy } from '../group-by.js';
+import { oncePer } from '../memo.js';
 import { groupsOf, ownNames } from '../plan/groups.js';
 import { traitsOf } from '../plan/step-kinds.js';
 import type { Plan } from '../plan/types.js';
@@ -31,11 +32,11 @@ export function causesOf(steps: Plan['steps'], failed: ApplySummary['failed']): 
   const planned = new Map(steps.map((step) => [step.id, step]));
   const failures = new Map(failed.map((failure) => [failure.step, failure]));
   /** Returns the failed dependency that blocked a step; the step's own failure if there is none. */
-  const rootOf = (failure: Failure): Failure => {
+  const rootOf: (failure: Failure) => Failure = oncePer((failure: Failure) => {
     const needs = planned.get(failure.step)?.needs ?? [];
     const earlier = needs.flatMap((id) => failures.get(id) ?? [])[0];
     return earlier === undefined ? failure : rootOf(earlier);
-  };
+  });
   const toNamedText = ({ host, step }: Failure, text: Text = ''): NamedText => ({
     text,
     own: [host, planned.get(step)?.node ?? host],

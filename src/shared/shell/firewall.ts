@@ -4,7 +4,7 @@
  * firewalld is never reloaded: a reload flushes the chains that Docker created (moby #28476). Instead, rules are added to both the running
  * firewall and its permanent configuration.
  */
-import { canonicalAddress, ipv4Network, isIpAddress } from '../values/index.js';
+import { canonicalAddress, canonicalNetwork, isIpAddress, withoutHostPrefix } from '../values/index.js';
 import { BUS_RULES, type BusVerb, busShown } from './firewalld-bus.js';
 import {
   closeShown,
@@ -65,9 +65,9 @@ export function ruleTarget(
   };
 }
 
-/** Returns a source address in the firewall's own notation. @throws TypeError unless it is an IP address or an IPv4 subnet */
+/** Returns a source address in the firewall's own notation. @throws TypeError unless it is an IP address or a network */
 function printedSource(kind: OpenableFirewall, text: string): string {
-  if (ipv4Network(text) === text) return text;
+  if (text.includes('/') && canonicalNetwork(text) === text) return text;
   if (!isIpAddress(text)) throw new TypeError(`not an IP address: ${JSON.stringify(text)}`);
   // firewalld is the only one that keeps the notation in which a rule was added.
   return kind === 'firewalld' ? text.toLowerCase() : canonicalAddress(text);
@@ -99,7 +99,7 @@ function ufwRules(rule: FirewallRule, sources: readonly string[], label: string)
  * ufw: the arguments of `ufw`, separated by single spaces (see {@link canonicalUfwRule}). iptables and nftables: see {@link iptablesRules}
  * and {@link nftRules}.
  *
- * @param sources IP addresses (no prefix) or IPv4 subnets that rules with `from: 'cluster'` allow.
+ * @param sources IP addresses (no prefix) or networks that rules with `from: 'cluster'` allow.
  * @param label Comment that marks the rules as ours; not supported by firewalld.
  * @param chains nftables: the chains that filter incoming traffic.
  * @throws TypeError when a source is not an IP address.
@@ -137,10 +137,20 @@ function withoutComment(rule: string): string {
  * Returns whether a rule is among those present. ufw identifies rules by what they allow, not by their comment: adding a rule that someone
  * else created would only change its comment, and removing it would remove theirs.
  */
-export function hasRule(kind: string, present: readonly string[], rule: string): boolean {
-  if (kind !== 'ufw') return present.includes(rule);
-  const wanted = withoutComment(rule);
-  return present.some((entry) => withoutComment(entry) === wanted);
+export const hasRule = (kind: string, present: readonly string[], rule: string): boolean =>
+  ruleTest(kind, present)(rule);
+
+/** Returns {@link hasRule} for testing many rules. */
+export function ruleTest(kind: string, present: readonly string[]): (rule: string) => boolean {
+  const keyOf = kind === 'ufw' ? withoutComment : (rule: string): string => rule;
+  const keys = new Set(present.map(keyOf));
+  return (rule) => keys.has(keyOf(rule));
+}
+
+/** Returns the address or network that a rule allows; undefined if it names none. */
+export function sourceOfRule(rule: string): string | undefined {
+  const [, source] = / (?:source address="|from |-s |saddr )([\da-f:.]+(?:\/\d+)?)[" ]/i.exec(rule) ?? [];
+  return source === undefined ? undefined : withoutHostPrefix(source);
 }
 
 /**
@@ -160,13 +170,20 @@ export function canonicalUfwRule(line: string): string {
   return text;
 }
 
-/** Returns the firewalld commands: one call accepts either ports or rich rules, not both, so at most one call for each. */
+/** A command reaches a host as one argument of its shell, which Linux limits to 128 KiB. */
+const RULES_PER_CALL = 400;
+
+/** Returns the firewalld commands: one call accepts either ports or rich rules, not both. */
 function firewalldCommands(verb: BusVerb, rules: readonly string[], target: FirewallTarget): string[][] {
   const zone = target.zone === undefined ? [] : [`--zone=${target.zone}`];
   const groups = [
     rules.filter(isRich).map((rule) => `--${verb}-rich-rule=${rule}`),
     rules.filter((rule) => !isRich(rule)).map((rule) => `--${verb}-port=${rule}`),
-  ].filter((group) => group.length > 0);
+  ].flatMap((all) =>
+    Array.from({ length: Math.ceil(all.length / RULES_PER_CALL) }, (_, call) =>
+      all.slice(call * RULES_PER_CALL, (call + 1) * RULES_PER_CALL),
+    ),
+  );
   if (target.offline === true) return groups.map((group) => ['firewall-offline-cmd', ...zone, ...group]);
   // Permanent first: if the second call fails, the rules still apply after firewalld's next start.
   return [

@@ -9,7 +9,7 @@ import { application, applicationsFrom, writeApplication } from '../features/app
 import { installDockerSetting } from '../features/docker-install/document.js';
 import { registerContainersSetting } from '../features/registrar/document.js';
 import { msg } from '../text/message.js';
-import { LABELS } from '../values/index.js';
+import { HOSTS_AT_ONCE, LABELS } from '../values/index.js';
 import { firstWith } from '../versions/index.js';
 import * as rule from './fields.js';
 import { type Fields, writtenAt } from './lenient.js';
@@ -18,6 +18,7 @@ import { secureSetting } from './secure-parts.js';
 import { nodeMetaOption } from './service-fields.js';
 import { choice, custom, duration, flag, integer, list, type Setting, string } from './setting-kinds.js';
 import { autopilotSetting, dnsSetting } from './settings-groups.js';
+import { networksSetting } from './settings-networks.js';
 import { text } from './text-shape.js';
 
 /** One year, like `consul tls cert create`. https://developer.hashicorp.com/consul/commands/tls/cert */
@@ -147,6 +148,7 @@ export const SETTINGS = {
     description:
       "Open each role's ports to the cluster's other hosts, stop the firewall, or leave it unchanged.",
   }),
+  networks: networksSetting,
   data: choice({
     default: 'volume',
     always: true,
@@ -266,6 +268,15 @@ export const SETTINGS = {
       "Hours that a server can be down and still rejoin, `6h` to `87600h`. Consul's default is `168h`.",
   }),
   clientsAtOnce,
+  hostsAtOnce: integer({
+    min: 1,
+    max: 512,
+    section: 'upkeep',
+    placeholder: String(HOSTS_AT_ONCE),
+    label: msg`Hosts worked on at once`,
+    help: msg`How many hosts are checked or changed at the same time. Lower it for a slow link, registry or jump host.`,
+    description: `Hosts that are checked or changed at the same time; ${HOSTS_AT_ONCE} if unset.`,
+  }),
   autopilot: autopilotSetting,
   dailySnapshots: integer({
     min: 1,

@@ -23,8 +23,11 @@ export function ipFamily(text: string): 4 | 6 | undefined {
   return kind === undefined ? undefined : kind === 'ipv4' ? 4 : 6;
 }
 
+/** Much faster than parsing, which matters for firewall rules between each pair of hosts. */
+const PLAIN_IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)\.){3}(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)$/;
+
 /** Returns whether a text is an IPv4 or IPv6 address. */
-export const isIpAddress = (text: string): boolean => parse(text) !== undefined;
+export const isIpAddress = (text: string): boolean => PLAIN_IPV4.test(text) || parse(text) !== undefined;
 
 /** Returns whether an address is `0.0.0.0` or `::`. */
 export const isUnspecified = (text: string): boolean =>
@@ -79,14 +82,51 @@ export function canonicalAddress(text: string): string {
 /** Returns whether two texts are the same address or host name. */
 export const sameAddress = (a: string, b: string): boolean => canonicalAddress(a) === canonicalAddress(b);
 
+/** Parses an IPv4 or IPv6 network in CIDR notation. */
+function parseNetwork(text: string): [Address, number] | undefined {
+  const [, written = '', bits = ''] = /^([^/]+)\/(0|[1-9]\d{0,2})$/.exec(text) ?? [];
+  const address = parse(written);
+  if (address === undefined || written.includes(':') !== (address.kind() === 'ipv6')) return undefined;
+  return Number(bits) <= address.toByteArray().length * 8 ? [address, Number(bits)] : undefined;
+}
+
 /**
- * Returns an IPv4 subnet as firewalls print it, without host bits; undefined if it is not a subnet.
+ * Returns a network as firewalls print it, without host bits; undefined if the text is not in CIDR notation.
  *
- * `172.28.5.1/16` → `172.28.0.0/16`
+ * `172.28.5.1/16` → `172.28.0.0/16`, `FD00:0::1/64` → `fd00::/64`
  */
-export function ipv4Network(text: string): string | undefined {
-  // Avoid the library's exception for non-subnets: it is slow, and a plan calls this for each pair of hosts.
-  if (!text.includes('/') || !ipaddr.IPv4.isValidCIDRFourPartDecimal(text)) return undefined;
-  const [, bits] = ipaddr.IPv4.parseCIDR(text);
-  return `${ipaddr.IPv4.networkAddressFromCIDR(text)}/${bits}`;
+export function canonicalNetwork(text: string): string | undefined {
+  const [address, bits = 0] = parseNetwork(text) ?? [];
+  if (address === undefined) return undefined;
+  const bytes = address.toByteArray().map((byte, index) => {
+    const kept = Math.min(8, Math.max(0, bits - index * 8));
+    return byte & (0xff00 >> kept);
+  });
+  return `${canonicalAddress(ipaddr.fromByteArray(bytes).toString())}/${bits}`;
+}
+
+/** Like {@link canonicalNetwork}, for IPv4 only. */
+export const ipv4Network = (text: string): string | undefined =>
+  text.includes(':') ? undefined : canonicalNetwork(text);
+
+/** Returns a network, or the address of a network that has only one, as most firewalls print it. */
+export const withoutHostPrefix = (network: string): string =>
+  network.replace(network.includes(':') ? /\/128$/ : /\/32$/, '');
+
+/** Parses a network, or an address as a network of its own. */
+function parseRange(text: string): [Address, number] | undefined {
+  const address = text.includes('/') ? undefined : parse(text);
+  return address === undefined ? parseNetwork(text) : [address, address.toByteArray().length * 8];
+}
+
+/** Returns a test of whether an address or a whole network is inside one of these networks or addresses. */
+export function insideOf(networks: readonly string[]): (text: string) => boolean {
+  const ranges = networks.map(parseRange).filter((range) => range !== undefined);
+  return (text) => {
+    const [address, bits = 0] = parseRange(text) ?? [];
+    return ranges.some(
+      ([network, prefix]) =>
+        address?.kind() === network.kind() && prefix <= bits && address.match(network, prefix),
+    );
+  };
 }

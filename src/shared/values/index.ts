@@ -5,7 +5,7 @@ export * from './consul-image.js';
 export * from './duration.js';
 export * from './endpoint.js';
 export * from './image.js';
-export { MAX_DATACENTERS, MAX_HOSTS, MAX_TEXT } from './limits.js';
+export * from './limits.js';
 export * from './names.js';
 export * from './quorum.js';
 export * from './ranges.js';

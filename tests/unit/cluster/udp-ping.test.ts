@@ -1,11 +1,12 @@
-/** The UDP probe of the network check, run by a real shell against a socket of the test. */
+/** The probes of the network check, run by a real shell against a socket of the test. */
 import { execFile } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { UDP_PING } from '../../../src/main/cluster/apply/steps/network-check.js';
+import { PORT_PROBES } from '../../../src/main/cluster/apply/steps/network-check.js';
 import { temporaryFolder } from '../../temporary.js';
 
 async function probe(answers: boolean, env: NodeJS.ProcessEnv = {}) {
@@ -14,32 +15,53 @@ async function probe(answers: boolean, env: NodeJS.ProcessEnv = {}) {
   const received: string[] = [];
   socket.on('message', (packet, from) => {
     received.push(packet.toString('hex'));
-    if (answers) socket.send('ack', from.port, from.address);
+    if (answers) socket.send('\0ack', from.port, from.address);
   });
   await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
-  const args = ['-c', UDP_PING, 'sh', '127.0.0.1', '\\000\\012\\001', String(socket.address().port)];
+  const port = `udp/127.0.0.1/${socket.address().port}`;
+  const args = ['-c', PORT_PROBES, 'sh', '\\000\\012\\001', port];
   const { stdout } = await promisify(execFile)('/bin/sh', args, {
     env: { PATH: process.env['PATH'], ...env },
   });
-  return { stdout, received };
+  return { stdout: stdout.replace(port, 'open'), received };
 }
 
-describe.runIf(process.platform === 'linux')('the UDP probe', () => {
+describe.runIf(process.platform === 'linux')('the port probes', () => {
   it('sends a packet with a line feed as one datagram, and runs no start-up file', async () => {
     const HOME = temporaryFolder('raftyard-home-');
     const BASH_ENV = join(HOME, '.bashrc');
     writeFileSync(BASH_ENV, 'echo Welcome back\n');
     expect(await probe(true, { HOME, BASH_ENV, SSH_CLIENT: '127.0.0.1 1 22' })).toEqual({
-      stdout: 'udp=open\n',
+      stdout: 'open\ntested\n',
       received: ['000a01'],
     });
   });
 
   it('reports silence', async () => {
-    expect((await probe(false)).stdout).toBe('udp=silent\n');
+    expect((await probe(false)).stdout).toBe('tested\n');
+  });
+
+  it('tests several TCP ports in one run, and names only the open ones', async () => {
+    const listening = async () => {
+      const server = createServer((socket) => socket.destroy());
+      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+      return { server, port: `tcp/127.0.0.1/${(server.address() as AddressInfo).port}` };
+    };
+    const [open, closed] = [await listening(), await listening()];
+    onTestFinished(() => void open.server.close());
+    await new Promise((resolve) => closed.server.close(resolve));
+    const { stdout } = await promisify(execFile)('/bin/sh', [
+      '-c',
+      PORT_PROBES,
+      'sh',
+      '',
+      closed.port,
+      open.port,
+    ]);
+    expect(stdout).toBe(`${open.port}\ntested\n`);
   });
 
   it('proves nothing on a host without its programs', async () => {
-    expect((await probe(true, { PATH: '/nonexistent' })).stdout).toBe('udp=untested\n');
+    expect((await probe(true, { PATH: '/nonexistent' })).stdout).toBe('untested\n');
   });
 });

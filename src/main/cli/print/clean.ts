@@ -15,6 +15,25 @@ function forPrograms(value: unknown): unknown {
   return Object.fromEntries(entries);
 }
 
+/**
+ * Returns {@link toJson} with an indent of 2, in parts: the JSON of a large plan is longer than a string can be.
+ * @param levels how deep it is split; one element of a list is never split
+ */
+export function* jsonParts(value: unknown, levels: number, margin = ''): Generator<string> {
+  const isList = Array.isArray(value);
+  const isRecord = typeof value === 'object' && value !== null && !isMessage(value) && !('message' in value);
+  const entries = levels > 0 && isRecord ? Object.entries(value).filter(([, one]) => one !== undefined) : [];
+  if (entries.length === 0) {
+    yield toJson(value, 2).replaceAll('\n', `\n${margin}`);
+    return;
+  }
+  for (const [index, [key, entry]] of entries.entries()) {
+    yield `${index > 0 ? ',' : isList ? '[' : '{'}\n${margin}  ${isList ? '' : `${toJson(key)}: `}`;
+    yield* jsonParts(entry, isList ? 0 : levels - 1, `${margin}  `);
+  }
+  yield `\n${margin}${isList ? ']' : '}'}`;
+}
+
 /** Returns JSON with all characters escaped that a terminal would interpret. */
 export function toJson(value: unknown, indent?: number): string {
   const escaped = (character: string): string =>

@@ -1,5 +1,6 @@
 /** Formats plans and preflight findings as text. */
 
+import { groupBy } from '../../../shared/group-by.js';
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import {
   blockingIssues,
@@ -159,18 +160,15 @@ function groupLines(number: number, group: StepGroup, style: Style, detail: Deta
 
 /** Returns the steps of each host, or of one. */
 function laneParts(plan: Plan, style: Style, detail: Detail): string[][] {
-  const hosts = [...new Set(plan.steps.map((step) => step.host))];
   let number = 0;
-  return hosts
-    .filter((host) => detail.host === undefined || host === detail.host)
-    .map((host) => [
+  return [...groupBy(plan.steps, (step) => step.host)]
+    .filter(([host]) => detail.host === undefined || host === detail.host)
+    .map(([host, steps]) => [
       style('cyan', style.say(host)),
-      ...plan.steps
-        .filter((step) => step.host === host)
-        .flatMap((step) => {
-          number += 1;
-          return stepLines(number, step, style, detail);
-        }),
+      ...steps.flatMap((step) => {
+        number += 1;
+        return stepLines(number, step, style, detail);
+      }),
     ]);
 }
 
@@ -183,14 +181,14 @@ export function planLines(plan: Plan, style: Style, detail: Detail, lastMs?: num
     lasting ? style('yellow', text) : style.say(text),
   );
   const issueText = issueLines(plan.issues, style, detail.verbose);
-  const groups = groupsOf(plan.steps);
-  const steps =
-    detail.verbose || detail.host !== undefined
-      ? laneParts(plan, style, detail)
-      : [
-          groups.flatMap((group, index) => groupLines(index + 1, group, style, detail)),
-          groups.length === plan.steps.length ? [] : [style('dim', ONCE)],
-        ];
+  const byHost = detail.verbose || detail.host !== undefined;
+  const groups = byHost ? [] : groupsOf(plan.steps);
+  const steps = byHost
+    ? laneParts(plan, style, detail)
+    : [
+        groups.flatMap((group, index) => groupLines(index + 1, group, style, detail)),
+        groups.length === plan.steps.length ? [] : [style('dim', ONCE)],
+      ];
   const parts = [outline, ...steps, issueText].filter((part) => part.length > 0);
   return [...parts.flatMap((part) => [...part, '']), style.say(planSummary(plan))];
 }

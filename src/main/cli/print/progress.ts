@@ -1,8 +1,13 @@
-/** Shows the progress of an apply: a line for every finished step and, on a terminal, a progress bar for every host below. */
+/**
+ * Shows the progress of an apply: a line for every finished step and, on a terminal, a progress bar for every host below. For many
+ * hosts, it shows failures, counts and the time left instead.
+ */
 
+import { groupBy } from '../../../shared/group-by.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
-import { changesIn, durationText, hostsIn, msg, nameList, type Text } from '../../../shared/text/index.js';
+import { tallyText } from '../../../shared/run/tally.js';
+import { changesIn, durationText, msg, nameList, type Text } from '../../../shared/text/index.js';
 import type { ApplySummary, ProgressEvent, StepState } from '../../cluster/types.js';
 import type { App } from '../app.js';
 import { clean } from './clean.js';
@@ -15,7 +20,7 @@ const REDRAW_MS = 100;
 /** Without a terminal, a long step is reported again at this interval. */
 const REMIND_MS = 10_000;
 const BAR = 12;
-/** Maximum number of hosts shown below the log. Beyond that, active and failed hosts are shown. */
+/** Maximum number of hosts shown below the log. Beyond that, active and failed hosts are shown, and the counts. */
 const MAX_LANES = 12;
 
 const STATE: Record<StepState, ColouredWord> = {
@@ -32,6 +37,8 @@ interface Lane {
   readonly total: number;
   ended: number;
   failed: boolean;
+  /** One of its steps was not run. */
+  cancelled: boolean;
   readonly running: Map<string, StepEvent>;
 }
 
@@ -43,6 +50,8 @@ export class ApplyProgress {
   /** Errors already shown, so that each cause is reported once instead of per host. */
   readonly #printed = new Set<string>();
   readonly #hostWidth: number;
+  readonly #began: number;
+  #talliedAt: number;
   #drawnAt = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -53,11 +62,10 @@ export class ApplyProgress {
     readonly verbose: boolean,
     readonly now: () => number = () => performance.now(),
   ) {
-    for (const { host } of plan.steps) {
-      const total = plan.steps.filter((step) => step.host === host).length;
-      if (!this.#lanes.has(host))
-        this.#lanes.set(host, { host, total, ended: 0, failed: false, running: new Map() });
-    }
+    for (const [host, { length: total }] of groupBy(plan.steps, (step) => step.host))
+      this.#lanes.set(host, { host, total, ended: 0, failed: false, cancelled: false, running: new Map() });
+    this.#began = now();
+    this.#talliedAt = this.#began;
     this.#hostWidth = Math.max(0, ...[...this.#lanes.keys()].map((host) => width(clean(host))));
   }
 
@@ -66,6 +74,26 @@ export class ApplyProgress {
     if (event.type === 'output' && this.verbose)
       for (const line of event.text.trimEnd().split('\n'))
         this.screen.line(this.style('dim', `         ${this.#host(event.host)}  | ${oneLine(clean(line))}`));
+  }
+
+  /** Whether counts replace the line for each step. */
+  get #counts(): boolean {
+    return this.#lanes.size > MAX_LANES && !this.verbose;
+  }
+
+  #tally(): string {
+    const all = [...this.#lanes.values()];
+    return this.style.say(
+      tallyText({
+        hosts: all.length,
+        done: all.filter(({ ended, total, failed, cancelled }) => ended === total && !failed && !cancelled)
+          .length,
+        failed: all.filter(({ failed }) => failed).length,
+        steps: all.reduce((sum, { total }) => sum + total, 0),
+        endedSteps: all.reduce((sum, { ended }) => sum + ended, 0),
+        elapsedMs: this.now() - this.#began,
+      }),
+    );
   }
 
   #line(text: Text): string {
@@ -80,6 +108,7 @@ export class ApplyProgress {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.screen.setLive([]);
+    if (this.#counts) this.screen.line(this.#tally());
   }
 
   #host(name: string): string {
@@ -90,14 +119,19 @@ export class ApplyProgress {
     const lane = this.#lanes.get(event.host);
     if (event.state === 'running') {
       lane?.running.set(event.step, event);
-      this.#remind(event);
+      if (!this.#counts) this.#remind(event);
     } else if (event.state !== 'waiting') {
       lane?.running.delete(event.step);
       if (lane !== undefined) {
         lane.ended += 1;
         lane.failed ||= event.state === 'failed';
+        lane.cancelled ||= event.state === 'cancelled';
       }
-      this.#ended(event);
+      if (!this.#counts || event.state === 'failed') this.#ended(event);
+    }
+    if (this.#counts && !this.screen.live && this.now() - this.#talliedAt >= REMIND_MS) {
+      this.#talliedAt = this.now();
+      this.screen.line(this.#tally());
     }
     this.#redraw();
   }
@@ -150,7 +184,6 @@ export class ApplyProgress {
     const columns = Math.max(20, this.screen.output.columns - 1);
     const all = [...this.#lanes.values()];
     const busy = all.filter((lane) => lane.running.size > 0 || lane.failed).slice(0, MAX_LANES);
-    const ended = all.filter((lane) => lane.ended === lane.total).length;
     const many = all.length > MAX_LANES;
     const lines = (many ? busy : all).map((lane) => {
       const running = [...lane.running.values()].reduce((sum, event) => sum + (event.progress ?? 0), 0);
@@ -161,8 +194,7 @@ export class ApplyProgress {
       const tail = `  ${lane.ended}/${lane.total}  ${[...lane.running.values()].map((event) => this.#what(event)).join(', ')}`;
       return `${head}${this.style(colour, bar)}${cut(tail, columns - width(head) - BAR)}`;
     });
-    const total = this.style.say(msg`${ended} of ${hostsIn(all.length)} done`);
-    this.screen.setLive(many ? [...lines, total] : lines);
+    this.screen.setLive(many ? [...lines, cut(this.#tally(), columns)] : lines);
   }
 }
 
@@ -179,7 +211,11 @@ export function summaryLines(raw: ApplySummary, steps: Plan['steps'], style: Sty
   const summary = say(raw);
   const lines = ['', `${style(...RESULT[summary.result])}: ${say(changesIn(summary.changed))}`];
   const states = hostStates(steps, raw.hosts);
-  lines.push(...table(states.map(({ hosts, text }) => [`  ${say(msg`${nameList(hosts)}`)}`, say(text)])));
+  const planned = new Set(steps.map(({ host }) => host));
+  // Hosts without steps were unreachable, and need attention one by one.
+  const named = (hosts: readonly string[]) =>
+    nameList(hosts, planned.has(hosts[0] ?? '') ? undefined : MAX_LANES);
+  lines.push(...table(states.map(({ hosts, text }) => [`  ${say(msg`${named(hosts)}`)}`, say(text)])));
   const causes = causesOf(steps, raw.failed);
   for (const { error, hosts, notBegun } of causes) {
     const hint = error.hint === undefined ? '' : ` — ${say(error.hint)}`;

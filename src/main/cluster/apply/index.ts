@@ -1,7 +1,11 @@
 import { setMaxListeners } from 'node:events';
+import PQueue from 'p-queue';
 import { RETRY_INTERVAL_SECONDS } from '../../../shared/consul/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { groupBy } from '../../../shared/group-by.js';
+import { stepWith } from '../../../shared/plan/builder.js';
 import { blockingIssues, isOmission, statePath } from '../../../shared/plan/index.js';
+import { hostsAtOnce } from '../../../shared/plan/scale.js';
 import { changesHost, STEP_KINDS, traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { withSavedSnapshots } from '../../../shared/run/snapshots.js';
@@ -43,9 +47,10 @@ function describeHosts(
   extra: ReadonlyMap<string, Message>,
 ): Record<string, Message> {
   const hosts: Record<string, Message> = Object.fromEntries(extra);
+  const lanes = groupBy(outcomes, ({ step }) => step.host);
   for (const host of new Set(plan.steps.map((step) => step.host))) {
     if (hosts[host] !== undefined) continue;
-    const mine = outcomes.filter((outcome) => outcome.step.host === host);
+    const mine = lanes.get(host) ?? [];
     const failed = mine.filter((outcome) => outcome.state === 'failed');
     const cancelled = mine.filter((outcome) => outcome.state === 'cancelled');
     const done = mine.filter((outcome) => outcome.state === 'done' && changesHost(outcome.step));
@@ -109,9 +114,16 @@ export function dropRepeatedProgress(emit: (event: ProgressEvent) => void): (eve
 }
 
 /** Returns the names of the hosts that a plan changes. */
-export const changingHosts = (plan: Plan): string[] => [
+const changingHosts = (plan: Plan): string[] => [
   ...new Set(plan.steps.filter(changesHost).map((step) => step.host)),
 ];
+
+/** Returns the names of the hosts that a run locks: those that it changes, and then also those whose record it updates. */
+export function lockedHosts(plan: Plan): string[] {
+  const changing = changingHosts(plan);
+  const recording = plan.steps.flatMap(({ host, action }) => (action.kind === 'record' ? [host] : []));
+  return changing.length === 0 ? [] : [...new Set([...changing, ...recording])];
+}
 
 /** How long to wait at the end of a run for the files stored next to snapshots to be written. */
 const BESIDE_MS = 15_000;
@@ -180,8 +192,9 @@ export async function applyPlan(
   const registry = registryFor(topology, context.connector);
   const locks = options.locks ?? new HostLocks(topology, context, options);
   try {
-    await locks.take(changing);
-    const refused = locks.refusedOn(changing);
+    const locked = lockedHosts(plan);
+    await locks.take(locked);
+    const refused = locks.refusedOn(locked);
     // Snapshots are saved on this computer, and no agent is stopped before.
     const steps = plan.steps.filter(({ host, action }) => !refused.has(host) || action.kind === 'snapshot');
     const starting = new Map(
@@ -197,8 +210,9 @@ export async function applyPlan(
       topology.hosts,
       withApplyToken(context, options.secrets),
       async (connectionOf) => {
-        const outcomes = await runSteps(dropMissing(steps), {
+        const outcomes = await runSteps(refused.size === 0 ? steps : dropMissing(steps), {
           signal,
+          atOnce: hostsAtOnce(topology),
           emit: (event) => {
             const node = event.type === 'step' ? starting.get(event.step) : undefined;
             if (node !== undefined && event.type === 'step' && NOT_UP.has(event.state))
@@ -248,8 +262,11 @@ export async function applyPlan(
         const reached = changing.filter((host) => !refused.has(host) && !changeable.includes(host));
         const left = new Set([...refused.keys(), ...changeable, ...clock.away.keys()]);
         // The history must not fail a run.
+        const queue = new PQueue({ concurrency: hostsAtOnce(topology) });
         await Promise.allSettled([
-          ...reached.map((host) => recordRun(connectionOf(host), statePath(topology.workdir), run)),
+          ...reached.map((host) =>
+            queue.add(() => recordRun(connectionOf(host), statePath(topology.workdir), run)),
+          ),
           ...(plan.kind === 'apply' && !signal.aborted && !onlyPrepares(plan)
             ? [inTime(BESIDE_MS, describeSnapshots(topology, left, connectionOf, options.secrets))]
             : []),
@@ -268,9 +285,5 @@ export async function applyPlan(
 /** Removes dependencies on steps of hosts that could not be locked, so that the remaining steps do not wait for them. */
 function dropMissing(steps: readonly Plan['steps'][number][]): Plan['steps'] {
   const ids = new Set(steps.map((step) => step.id));
-  return steps.map((step) => ({
-    ...step,
-    needs: step.needs.filter((id) => ids.has(id)),
-    startAfter: (step.startAfter ?? []).filter((id) => ids.has(id)),
-  }));
+  return steps.map((step) => stepWith(step, { needs: step.needs.filter((id) => ids.has(id)) }));
 }

@@ -1,5 +1,7 @@
 /** The host locks of one run: taken before a host is inspected, released at the end. */
+import PQueue from 'p-queue';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { hostsAtOnce } from '../../../shared/plan/scale.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import type { HostLease } from '../../host/types.js';
 import type { UseCaseContext } from '../types.js';
@@ -30,8 +32,9 @@ export class HostLocks {
    * @throws RaftyardError lock-held. {@link refusedOn} returns the hosts that could not be locked for another reason.
    */
   async take(hosts: readonly string[]): Promise<void> {
-    await Promise.all(
-      this.topology.hosts.filter((host) => hosts.includes(host.name)).map((host) => this.#lock(host)),
+    const wanted = new Set(hosts);
+    await this.#inParallel(
+      this.topology.hosts.filter(({ name }) => wanted.has(name)).map((host) => () => this.#lock(host)),
     );
     this.refuseHeld();
   }
@@ -42,12 +45,13 @@ export class HostLocks {
    */
   first(hosts: readonly string[]): UseCaseContext {
     const { connector } = this.context;
+    const wanted = new Set(hosts);
     return {
       ...this.context,
       connector: {
         connect: async (host, signal) => {
           const lease = await connector.connect(host, signal);
-          if (!hosts.includes(host.name)) return lease;
+          if (!wanted.has(host.name)) return lease;
           await this.#lock(host);
           const refused = this.#refused.get(host.name);
           if (refused?.code !== 'lock-held') return lease;
@@ -75,8 +79,12 @@ export class HostLocks {
   /** Releases all locks, including those that are still being taken. */
   async release(): Promise<void> {
     await Promise.allSettled(this.#taken.values());
-    await Promise.allSettled(this.#locks.map((lock) => lock.release()));
+    await this.#inParallel(this.#locks.map((lock) => () => lock.release().catch(() => undefined)));
     for (const lease of this.#leases) lease.release();
+  }
+
+  async #inParallel(tasks: readonly (() => Promise<void>)[]): Promise<void> {
+    await new PQueue({ concurrency: hostsAtOnce(this.topology) }).addAll(tasks);
   }
 
   #lock(host: Host): Promise<void> {

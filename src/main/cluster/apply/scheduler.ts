@@ -4,7 +4,7 @@
  */
 
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import type { Step } from '../../../shared/plan/types.js';
+import type { Step, StepKind } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { ProgressEvent, StepState } from '../types.js';
 
@@ -21,9 +21,40 @@ export interface SchedulerOptions {
   readonly signal: AbortSignal;
   readonly emit: (event: ProgressEvent) => void;
   readonly run: (step: Step) => Promise<StepResult>;
+  /** Maximum number of steps that run at the same time; default: no limit. */
+  readonly atOnce?: number;
 }
 
-const ENDED: ReadonlySet<StepState> = new Set<StepState>(['done', 'skipped', 'failed', 'cancelled']);
+/** Steps that wait for other hosts, a few for each datacenter. They do not count toward the limit, or they could starve those hosts. */
+const WAITING: ReadonlySet<StepKind> = new Set<StepKind>(['join', 'quorum', 'members', 'federation']);
+
+interface Entry {
+  readonly step: Step;
+  state: StepState;
+  error?: RaftyardError;
+  /** Number of steps that must end before it starts. */
+  awaited: number;
+  /** Steps that need it. */
+  readonly needing: Entry[];
+  /** Steps that start after it, whatever its result. */
+  readonly following: Entry[];
+}
+
+/** Links the steps to those that wait for them. A step that needs an unknown one never starts. */
+function entriesOf(steps: readonly Step[]): readonly Entry[] {
+  const entries = steps.map(
+    (step): Entry => ({ step, state: 'waiting', awaited: 0, needing: [], following: [] }),
+  );
+  const byId = new Map(entries.map((entry) => [entry.step.id, entry]));
+  for (const entry of entries) {
+    const { needs, startAfter = [] } = entry.step;
+    for (const id of needs) byId.get(id)?.needing.push(entry);
+    const earlier = startAfter.flatMap((id) => byId.get(id) ?? []);
+    for (const other of earlier) other.following.push(entry);
+    entry.awaited = needs.length + earlier.length;
+  }
+  return entries;
+}
 
 function asError(error: unknown, host: string): RaftyardError {
   if (error instanceof RaftyardError) return error;
@@ -37,85 +68,96 @@ function asError(error: unknown, host: string): RaftyardError {
  * step has ended.
  */
 export async function runSteps(steps: readonly Step[], options: SchedulerOptions): Promise<StepOutcome[]> {
-  const states = new Map<string, StepState>(steps.map((step) => [step.id, 'waiting']));
-  const outcomes = new Map<string, StepOutcome>();
-  const running = new Map<string, Promise<void>>();
+  const { signal, atOnce = Number.POSITIVE_INFINITY } = options;
+  const entries = entriesOf(steps);
+  const ready: Entry[] = [];
+  let next = 0;
+  let running = 0;
+  let limited = 0;
+  let wake = (): void => undefined;
 
-  const emit = (event: ProgressEvent): void => {
+  const emit = ({ step, state, error }: Entry, ms?: number): void => {
     try {
-      options.emit(event);
+      options.emit({
+        type: 'step',
+        step: step.id,
+        host: step.host,
+        title: step.title,
+        state,
+        ...(ms === undefined ? {} : { ms }),
+        ...(error === undefined ? {} : { error: error.toEnvelope() }),
+      });
     } catch {
       // A failing listener must not abandon steps that are running.
     }
   };
 
-  const end = (step: Step, state: StepState, ms: number, error?: RaftyardError): void => {
-    states.set(step.id, state);
-    outcomes.set(step.id, { step, state, ...(error === undefined ? {} : { error }) });
-    emit({
-      type: 'step',
-      step: step.id,
-      host: step.host,
-      title: step.title,
-      state,
-      ms,
-      ...(error === undefined ? {} : { error: error.toEnvelope() }),
-    });
+  const release = (entry: Entry): void => {
+    if (entry.awaited > 0 || entry.state !== 'waiting' || signal.aborted) return;
+    if (WAITING.has(entry.step.action.kind)) void start(entry, 0);
+    else ready.push(entry);
   };
 
-  const start = async (step: Step): Promise<void> => {
+  /** Reports the end of a step, and of those that can no longer start. A loop, since such a chain can span all hosts. */
+  const end = (first: Entry, ms: number): void => {
+    const ended = [first];
+    for (const entry of ended) {
+      emit(entry, entry === first ? ms : 0);
+      if (signal.aborted || entry.state === 'done' || entry.state === 'skipped') continue;
+      for (const other of entry.needing) {
+        if (other.state !== 'waiting') continue;
+        other.state = 'cancelled';
+        other.error = new RaftyardError('blocked', msg`not started, because “${entry.step.title}” failed`, {
+          host: other.step.host,
+        });
+        ended.push(other);
+      }
+    }
+    for (const other of ended.flatMap(({ needing, following }) => [...needing, ...following])) {
+      other.awaited -= 1;
+      release(other);
+    }
+  };
+
+  const start = async (entry: Entry, slots: 0 | 1): Promise<void> => {
     const began = performance.now();
-    emit({ type: 'step', step: step.id, host: step.host, title: step.title, state: 'running' });
+    running += 1;
+    limited += slots;
+    entry.state = 'running';
+    emit(entry);
     try {
-      const result = await options.run(step);
-      end(step, result, Math.round(performance.now() - began));
+      entry.state = await options.run(entry.step);
     } catch (error) {
-      const failure = asError(error, step.host);
-      const state = failure.code === 'cancelled' || options.signal.aborted ? 'cancelled' : 'failed';
-      end(step, state, Math.round(performance.now() - began), failure);
-    } finally {
-      running.delete(step.id);
+      entry.error = asError(error, entry.step.host);
+      entry.state = entry.error.code === 'cancelled' || signal.aborted ? 'cancelled' : 'failed';
     }
+    end(entry, Math.round(performance.now() - began));
+    running -= 1;
+    limited -= slots;
+    wake();
   };
 
-  const sweep = (): void => {
-    for (const step of steps) {
-      if (states.get(step.id) !== 'waiting') continue;
-      if (options.signal.aborted) {
-        end(step, 'cancelled', 0);
-        continue;
-      }
-      const needs = step.needs.map((id) => states.get(id));
-      const broken = step.needs.find((id) => states.get(id) === 'failed' || states.get(id) === 'cancelled');
-      if (broken !== undefined) {
-        const cause = outcomes.get(broken);
-        end(
-          step,
-          'cancelled',
-          0,
-          new RaftyardError('blocked', msg`not started, because “${cause?.step.title ?? broken}” failed`, {
-            host: step.host,
-          }),
-        );
-        continue;
-      }
-      const ready = needs.every((state) => state === 'done' || state === 'skipped');
-      const after = (step.startAfter ?? []).every((id) => ENDED.has(states.get(id) ?? 'done'));
-      if (!ready || !after) continue;
-      states.set(step.id, 'running');
-      running.set(step.id, start(step));
+  for (const entry of entries.filter(({ awaited }) => awaited === 0)) release(entry);
+  for (;;) {
+    while (limited < atOnce && !signal.aborted) {
+      const entry = ready[next];
+      if (entry === undefined) break;
+      next += 1;
+      void start(entry, 1);
     }
-  };
-
-  try {
-    for (;;) {
-      const before = outcomes.size;
-      sweep();
-      if (running.size > 0) await Promise.race(running.values());
-      else if (outcomes.size === before) break;
-    }
-  } finally {
-    await Promise.allSettled(running.values());
+    if (running === 0) break;
+    await new Promise<void>((resolve) => {
+      wake = resolve;
+    });
   }
-  return steps.map((step) => outcomes.get(step.id) ?? { step, state: 'waiting' });
+  for (const entry of entries) {
+    if (entry.state !== 'waiting' || !signal.aborted) continue;
+    entry.state = 'cancelled';
+    emit(entry, 0);
+  }
+  return entries.map(({ step, state, error }) => ({
+    step,
+    state,
+    ...(error === undefined ? {} : { error }),
+  }));
 }

@@ -7,7 +7,7 @@ import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ApplyOptions, ApplySummary, UseCaseContext } from '../types.js';
-import { applyPlan, changingHosts } from './index.js';
+import { applyPlan, lockedHosts } from './index.js';
 import { HostLocks } from './run-locks.js';
 
 export interface LockedRun extends ApplyOptions {
@@ -50,8 +50,7 @@ export async function applyUnderLock(
   if (shared !== undefined)
     throw new RaftyardError('blocked', shared.message, { host: shared.host, hint: shared.hint });
   const locks = new HostLocks(topology, context, options);
-  const hosts =
-    agreed === undefined ? allNodes(topology).map(({ host }) => host.name) : changingHosts(agreed);
+  const hosts = agreed === undefined ? allNodes(topology).map(({ host }) => host.name) : lockedHosts(agreed);
   try {
     const plan = await make(locks.first(hosts));
     locks.refuseHeld();

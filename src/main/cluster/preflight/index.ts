@@ -8,9 +8,13 @@ import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { reloadDuePath, settingsPath } from '../../../shared/features/agent-config/settings.js';
 import { guardPaths } from '../../../shared/features/container-api/guard.js';
 import { registrarFiles } from '../../../shared/features/registrar/paths.js';
+import { groupBy } from '../../../shared/group-by.js';
+import { textPool } from '../../../shared/memo.js';
 import { failedCheckPaths } from '../../../shared/plan/cluster/check-markers.js';
 import type { Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { timerFiles, uploadPath } from '../../../shared/plan/index.js';
+import { skippedHosts } from '../../../shared/plan/limit.js';
+import { hostsAtOnce, refuseOversized, routeTargets } from '../../../shared/plan/scale.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { canonicalAddress, isIpAddress } from '../../../shared/values/index.js';
@@ -41,8 +45,6 @@ import { withVotes } from './voted.js';
 
 /** Long, because firewalld's commands are slow on small machines where D-Bus is not available. */
 const PREFLIGHT_MS = 90_000;
-/** Hundreds of logins at once time out where hosts share processors. */
-const HOSTS_AT_ONCE = 64;
 
 type Signal = { readonly signal?: AbortSignal };
 type Sections = ReturnType<typeof sections>;
@@ -102,9 +104,18 @@ async function addOfflineServerFacts(...[connection, docker, found, now]: Parame
   return await withLastSeen(connection, docker, { ...found, containers }, now);
 }
 
+/** What to inspect on one host. */
+interface Subject {
+  readonly nodes: readonly DesiredNode[];
+  /** Hosts towards which its source address is looked up. */
+  readonly peers: readonly Host[];
+  /** Shares firewall rules between the hosts' facts. */
+  readonly shared: (rules: readonly string[]) => readonly string[];
+}
+
 async function hostFacts(
   connection: HostConnection,
-  nodes: readonly DesiredNode[],
+  { nodes, peers, shared }: Subject,
   topology: Topology,
   registry: Registry,
   signal: Signal,
@@ -126,7 +137,6 @@ async function hostFacts(
     ...guardPaths(topology.id, topology.workdir),
     ...registrarFiles(topology.workdir),
   ];
-  const peers = topology.hosts.filter((other) => other.name !== host.name);
   const args = [
     topology.workdir,
     // As the host's own programs print it.
@@ -153,6 +163,7 @@ async function hostFacts(
   ]);
   const elsewhere = answer.rootDirectory !== undefined && answer.rootDirectory !== '/var/lib/docker';
   const { state, runs } = parseStateFile(all.get('state')?.[0]);
+  const firewall = parseFirewall((all.get(FIREWALL) ?? []).join('\n'));
   const scriptValues = all.get('script-value');
   const proven = parse.parseVerifiedImage(first(all, 'proven'));
   const restartDue = parse.parseRestartDue(all.get('restart-due')?.[0]);
@@ -198,7 +209,7 @@ async function hostFacts(
       }),
     ),
     listeners: parse.parseListeners(all),
-    firewall: parseFirewall((all.get(FIREWALL) ?? []).join('\n')),
+    firewall: { ...firewall, runtime: shared(firewall.runtime), permanent: shared(firewall.permanent) },
     diskFreeBytes: parse.parseDisk(disk.get('df')?.[0]),
     workdir: {
       exists: first(all, 'workdir') === 'yes',
@@ -206,7 +217,7 @@ async function hostFacts(
       ...(changeable === '' ? {} : { changeable }),
       files: parse.parseFiles(all, files),
       ...(scriptValues === undefined ? {} : { scriptValues }),
-      ...(state === undefined ? {} : { state }),
+      ...(state === undefined ? {} : { state: { ...state, rules: shared(state.rules) } }),
       ...(runs.length === 0 ? {} : { runs }),
       ...(proven === undefined ? {} : { proven }),
       ...(restartDue === undefined ? {} : { restartDue }),
@@ -229,7 +240,7 @@ async function hostFacts(
 
 async function factsOf(
   host: Host,
-  nodes: readonly DesiredNode[],
+  subject: Subject,
   topology: Topology,
   context: UseCaseContext,
 ): Promise<HostFacts> {
@@ -237,7 +248,7 @@ async function factsOf(
   stopIfAborted(context);
   try {
     return await withHost(host, context, (connection) =>
-      hostFacts(connection, nodes, topology, registryFor(topology, context.connector), signal),
+      hostFacts(connection, subject, topology, registryFor(topology, context.connector), signal),
     );
   } catch (error) {
     stopIfAborted(context);
@@ -246,28 +257,27 @@ async function factsOf(
 }
 
 /**
- * Gathers the facts of every host of the topology, 64 at a time, without changing anything. An unreachable host or an unusable Docker is
+ * Gathers the facts of every host of the topology within the context's limit, without changing anything. An unreachable host or an unusable Docker is
  * reported as a fact of that host and never fails the others.
  *
  * @param secrets with them, or null for a store that does not exist yet, Consul's ACL tokens are compared too
- * @throws RaftyardError cancelled if the context's signal is aborted
+ * @throws RaftyardError cancelled if the context's signal is aborted; blocked for too many hosts; usage for an unknown host in the limit
  */
 export async function preflight(
   topology: Topology,
   context: UseCaseContext,
   secrets?: ClusterSecrets | null,
 ): Promise<Facts> {
-  const desired = desiredNodes(topology);
-  const facts = await new PQueue({ concurrency: HOSTS_AT_ONCE }).addAll(
-    topology.hosts.map(
-      (host) => () =>
-        factsOf(
-          host,
-          desired.filter((node) => node.host === host.name),
-          topology,
-          context,
-        ),
-    ),
+  refuseOversized(topology);
+  const skipped = skippedHosts(topology, context.limit);
+  const desired = groupBy(desiredNodes(topology), ({ host }) => host);
+  const peersOf = routeTargets(topology);
+  const shared = textPool();
+  const facts = await new PQueue({ concurrency: hostsAtOnce(topology) }).addAll(
+    topology.hosts.map((host) => async () => {
+      const subject = { nodes: desired.get(host.name) ?? [], peers: peersOf(host), shared };
+      return skipped.get(host.name) ?? (await factsOf(host, subject, topology, context));
+    }),
   );
   const all = Object.fromEntries(facts.map((entry) => [entry.host, entry]));
   return topology.secure.acl && secrets !== undefined

@@ -20,6 +20,8 @@ export interface ApplyCommandOptions extends ExecuteOptions, VaultOptions {
   readonly keepData?: boolean;
   /** The cluster's name, as confirmation. */
   readonly withoutLeader?: string;
+  /** Hosts to change besides those of the servers. */
+  readonly limit?: readonly string[];
 }
 
 /** `raftyard apply FILE|PLAN`: a saved plan is never executed directly, but computed again and compared. */
@@ -34,6 +36,7 @@ export async function apply(app: App, file: string, options: ApplyCommandOptions
     keepData: options.keepData === true || input.options.keepData === true,
     archive: options.imageArchive !== undefined,
     withoutLeader,
+    limit: options.limit ?? input.options.limit,
     snapshot: options.snapshot !== false && input.options.snapshot !== false,
   };
   if (input.options.archive === true && !chosen.archive)

@@ -5,7 +5,6 @@ import type { App } from '../../cli/app.js';
 import { parseTopology, readText, savedPlan } from '../../cli/documents.js';
 import { detailOf } from '../../cli/execute.js';
 import { EXIT } from '../../cli/exit.js';
-import { toJson } from '../../cli/print/clean.js';
 import { checkLines, planLines } from '../../cli/print/plan.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import { refuseOtherName } from '../../cluster/index.js';
@@ -25,6 +24,8 @@ export interface PlanCommandOptions extends VaultOptions {
   readonly host?: string;
   /** The cluster's name, as confirmation. */
   readonly withoutLeader?: string;
+  /** Hosts to change besides those of the servers. */
+  readonly limit?: readonly string[];
 }
 
 /** `raftyard plan FILE` */
@@ -40,6 +41,7 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
     keepData: options.keepData === true,
     archive: options.imageArchive !== undefined,
     withoutLeader: options.withoutLeader,
+    limit: options.limit,
     ...(options.snapshot === false ? { snapshot: false } : {}),
   };
   const cluster = await app.cluster();
@@ -50,7 +52,7 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
   );
   const { changes, applicable, checks } = made;
   if (app.json) {
-    app.result<'plan'>({ changes, applicable, checks, plan: made.plan });
+    await app.largeResult<'plan'>({ changes, applicable, checks, plan: made.plan });
   } else {
     for (const line of checkLines(checks, app.style, options.verbose === true)) app.out.line(line);
     app.out.line();
@@ -58,7 +60,7 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
     for (const line of planLines(made.plan, app.style, detail, made.lastMs)) app.out.line(line);
   }
   if (options.out !== undefined) {
-    await writeFileAtomic(options.out, `${toJson(savedPlan(file, text, chosen, made.plan), 2)}\n`, 0o600);
+    await writeFileAtomic(options.out, savedPlan(file, text, chosen, made.plan), 0o600);
     app.notify(msg`Saved the plan to ${options.out}. Apply it with: raftyard apply ${options.out}`);
   }
   if (!applicable) return EXIT.failed;

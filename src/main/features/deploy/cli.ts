@@ -21,6 +21,8 @@ import type { ApplyCommandOptions } from './cli-apply.js';
 import type { DestroyCommandOptions } from './cli-destroy.js';
 import type { PlanCommandOptions } from './cli-plan.js';
 
+const LIMIT = ['--limit <host...>', msg`Check and change only the servers and these hosts`.template] as const;
+
 /** Adds `plan`, `apply`, `destroy` to the program. */
 export function addDeployCommands(program: Command, act: Act): void {
   vaultOptions(program.command('plan'))
@@ -29,6 +31,7 @@ export function addDeployCommands(program: Command, act: Act): void {
     .option('--out <plan>', msg`Save the plan to a file for raftyard apply PLAN`.template)
     .option('--host <name>', msg`Show only the steps for this host`.template)
     .option('--detailed-exitcode', msg`Exit with code 2 if there are changes`.template)
+    .option(...LIMIT)
     .option(...ADOPT)
     .option(...KEEP_DATA)
     .option(...WITHOUT_LEADER)
@@ -43,6 +46,7 @@ export function addDeployCommands(program: Command, act: Act): void {
     .description(msg`Apply the document to the hosts`.template)
     .argument('<file>', msg`Topology document, or a plan saved by raftyard plan --out`.template)
     .option(...YES)
+    .option(...LIMIT)
     .option(...ADOPT)
     .option(...KEEP_DATA)
     .option(...WITHOUT_LEADER)

@@ -1,7 +1,10 @@
 /** Request handlers for preflight, plan and apply. */
 
+import { RaftyardError } from '../../../shared/errors.js';
 import type { PlanOptionsInput, PlanView } from '../../../shared/ipc/index.js';
-import { presenceOn } from '../../../shared/plan/index.js';
+import { abridged } from '../../../shared/plan/abridged.js';
+import { type PlanOptions, presenceOn } from '../../../shared/plan/index.js';
+import { msg } from '../../../shared/text/index.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { type Change, type PlannedChange, plannedOperation } from '../../cluster/index.js';
 import { topologyOf } from '../../cluster/topology-of.js';
@@ -51,8 +54,13 @@ function changeOf({
   upgrade,
   imageArchive: _sent,
   ...options
-}: PlanOptionsInput): Change {
+}: PlanOptionsInput & Pick<PlanOptions, 'limit'>): Change {
   if (installDocker === true) return { kind: 'install-docker' };
+  if (
+    options.limit !== undefined &&
+    (rotate === true || resetAcl === true || gone !== undefined || image !== undefined)
+  )
+    throw new RaftyardError('usage', msg`only an apply can be limited to some hosts`);
   if (image !== undefined && upgrade !== true) return { kind: 'images', options: {} };
   if (gone !== undefined)
     return { kind: 'recover', options: { gone, at: new Date().toISOString(), snapshot: options.snapshot } };
@@ -71,7 +79,7 @@ const viewOf = ({
   change,
   facts,
 }: PlannedChange): Omit<PlanView, 'operation'> => ({
-  plan,
+  plan: abridged(plan),
   checks,
   changes,
   applicable,

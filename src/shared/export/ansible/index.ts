@@ -15,14 +15,16 @@ import { playbook, SECRET_TEMPLATE, secretTemplate } from './playbook.js';
 
 /** Ansible's default; with fewer, servers would wait for each other. */
 const MIN_FORKS = 5;
+/** Each fork is a Python process. */
+const MAX_FORKS = 50;
 
 function settings({ nodes }: ExportInput): string {
   return [
     '# Read when ansible-playbook runs in this directory. Written by Raftyard.',
     '[defaults]',
     'inventory = inventory.yaml',
-    '# Run on all hosts in parallel.',
-    `forks = ${Math.max(MIN_FORKS, nodes.length)}`,
+    nodes.length > MAX_FORKS ? '# Hosts that run in parallel.' : '# Run on all hosts in parallel.',
+    `forks = ${Math.min(MAX_FORKS, Math.max(MIN_FORKS, nodes.length))}`,
     'interpreter_python = auto_silent',
     'retry_files_enabled = False',
     '',

@@ -7,12 +7,14 @@ import { testSecret } from '../../desired/script-secrets.js';
 import { RaftyardError } from '../../errors.js';
 import { containerRules } from '../../features/container-api/export.js';
 import { guardVariables } from '../../features/container-api/export-ansible.js';
+import { groupBy } from '../../group-by.js';
+import { oncePer } from '../../memo.js';
 import { disableCommands, type ManagedFirewall, openCommands } from '../../shell/firewall.js';
 import { commandLine, quote } from '../../shell/quote.js';
 import { msg } from '../../text/message.js';
 import { show } from '../../topology/text.js';
 import type { Host, Topology } from '../../topology/types.js';
-import { endpoint, parseSecretReference } from '../../values/index.js';
+import { endpoint, LARGE_CLUSTER, parseSecretReference } from '../../values/index.js';
 import { DNS_SCRIPT } from '../dns.js';
 import { belowWorkdir, type ExportInput, filesOf, firstToStart, folder, octal } from '../nodes.js';
 import { rulesFor } from '../readme.js';
@@ -25,6 +27,8 @@ export const FILES = 'files';
 export const KNOWN_HOSTS = 'known_hosts';
 
 type Variables = Record<string, unknown>;
+
+const hostsByName = oncePer(({ hosts }: Topology) => new Map(hosts.map((host) => [host.name, host])));
 
 /** Returns the variables that reference a secret's source, never the secret itself. */
 function secret(variable: string, reference: string | undefined): Variables {
@@ -39,9 +43,9 @@ function secret(variable: string, reference: string | undefined): Variables {
 }
 
 /** Returns the ProxyJump option of ssh, with hops as `user@host:port,…`. */
-function jumpOption({ hosts }: Topology, host: Host): string[] {
+function jumpOption(topology: Topology, host: Host): string[] {
   const hops = host.ssh.jump.map((name) => {
-    const hop = hosts.find((entry) => entry.name === name);
+    const hop = hostsByName(topology).get(name);
     if (hop === undefined) {
       throw new RaftyardError(
         'invalid-topology',
@@ -148,6 +152,38 @@ function firewall(node: DesiredNode): Variables {
   };
 }
 
+/** Nodes with the same key need the same ports from the same hosts. */
+const firewallKey = ({ datacenter, role }: DesiredNode): string => `${datacenter}/${role}`;
+
+/**
+ * Returns the firewall variables of a large cluster with rules for each host, once for all nodes that share them; each host then also
+ * allows its own address. Undefined if every host has its own.
+ */
+const sharedFirewalls = oncePer(({ topology, nodes }: ExportInput): Record<string, Variables> | undefined => {
+  if (nodes.length <= LARGE_CLUSTER || topology.firewall !== 'open' || topology.networks !== undefined)
+    return undefined;
+  return Object.fromEntries(
+    [...groupBy(nodes, firewallKey)].map(([key, [node]]) => {
+      const sources = [node.advertise, ...node.firewall.sources];
+      return [key, firewall({ ...node, firewall: { ...node.firewall, sources } })];
+    }),
+  );
+});
+
+/** Returns a host's firewall variables, or references to the shared ones. */
+function firewallOf(input: ExportInput, node: DesiredNode): Variables {
+  const shared = sharedFirewalls(input)?.[firewallKey(node)];
+  if (shared === undefined) return firewall(node);
+  const own = "raftyard_firewalls[raftyard_datacenter ~ '/' ~ raftyard_role]";
+  return {
+    raftyard_role: node.role,
+    ...Object.fromEntries(Object.keys(shared).map((name) => [name, `{{ ${own}.${name} }}`])),
+  };
+}
+
+const serversOf = oncePer(({ nodes }: ExportInput) => nodes.filter(({ role }) => role === 'server'));
+const firstHosts = oncePer(firstToStart);
+
 /** Returns the script that lets containers, or the host, use Consul's DNS. */
 function dnsVariables(node: DesiredNode): Variables {
   if (node.dns === undefined) return {};
@@ -159,24 +195,24 @@ function dnsVariables(node: DesiredNode): Variables {
 
 /** Returns the desired state of a host as variables. */
 function desired(input: ExportInput, node: DesiredNode): Variables {
-  const datacenter = input.nodes.filter((other) => other.datacenter === node.datacenter);
   return {
     raftyard_node: literal(node.node),
     raftyard_datacenter: literal(node.datacenter),
-    raftyard_starts_first: firstToStart(input.topology).has(node.host),
-    raftyard_servers_expected: datacenter.filter(({ role }) => role === 'server').length,
+    raftyard_starts_first: firstHosts(input.topology).has(node.host),
+    raftyard_servers_expected: serversOf(input).filter(({ datacenter }) => datacenter === node.datacenter)
+      .length,
     raftyard_container: literal(node.container.name),
     raftyard_configuration: literal(node.container.labels[CONFIG_LABEL] ?? ''),
     ...files(node),
     ...secrets(node),
-    ...firewall(node),
+    ...firewallOf(input, node),
     ...guardVariables(node),
     ...dnsVariables(node),
   };
 }
 
 function hostOf({ topology }: ExportInput, node: DesiredNode): Host {
-  const host = topology.hosts.find((entry) => entry.name === node.host);
+  const host = hostsByName(topology).get(node.host);
   if (host === undefined)
     throw new RaftyardError('internal', msg`the document has no host "${show(node.host)}"`);
   return host;
@@ -199,7 +235,7 @@ export function inventory(input: ExportInput): string {
     all: {
       children: {
         raftyard: {
-          vars: { raftyard_cluster: literal(input.topology.id) },
+          vars: { raftyard_cluster: literal(input.topology.id), raftyard_firewalls: sharedFirewalls(input) },
           children: {
             raftyard_servers: group('server'),
             ...(clients ? { raftyard_clients: group('client') } : {}),

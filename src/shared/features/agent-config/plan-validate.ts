@@ -1,7 +1,9 @@
 /** Runs `consul validate` before all other steps of a plan that changes the configuration of an agent with user-defined settings. */
 import { imageFamily } from '../../consul/index.js';
 import { type DesiredNode, templateOf } from '../../desired/index.js';
-import { PlanBuilder } from '../../plan/builder.js';
+import { groupBy } from '../../group-by.js';
+import { oncePer } from '../../memo.js';
+import { PlanBuilder, stepWith } from '../../plan/builder.js';
 import type { Phase } from '../../plan/draft.js';
 import { traitsOf } from '../../plan/step-kinds.js';
 import type { Step } from '../../plan/types.js';
@@ -51,6 +53,8 @@ function validationsFirst(
   const bridged = (ids: readonly string[]): string[] => [
     ...new Set(ids.flatMap((id) => lifted.get(id) ?? id)),
   ];
+  // Many steps share one list.
+  const bridgedOnce = oncePer(bridged);
   const hostOf = new Map(steps.map(({ id, host }) => [id, host]));
   const own = new Map(validations.map(({ id, host }) => [host, id]));
   const last = validations.slice(-1).map(({ id }) => id);
@@ -59,11 +63,10 @@ function validationsFirst(
     .map((step) => {
       const needs = bridged(step.needs);
       const waits = needs.some((id) => hostOf.get(id) === step.host);
-      return {
-        ...step,
+      return stepWith(step, {
         needs: waits ? needs : [...new Set([own.get(step.host) ?? [], last, needs].flat())],
-        ...(step.startAfter === undefined ? {} : { startAfter: bridged(step.startAfter) }),
-      };
+        ...(step.startAfter === undefined ? {} : { startAfter: bridgedOnce(step.startAfter) }),
+      });
     });
   return [...images.map((step) => ({ ...step, needs: [] })), ...validations, ...others];
 }
@@ -75,12 +78,13 @@ export const validateFirst: Phase = (draft) => {
       nodes.flatMap(({ name, services = [] }) => (services.some(hasOptions) ? name : [])),
     ),
   );
+  const lanes = groupBy(draft.steps, ({ host }) => host);
   const wanted = draft.nodes
     .filter((node) => node.config !== undefined || extended.has(node.node))
     .map((node) => ({
       node,
       action: actionOf(node),
-      steps: draft.steps.filter(({ host }) => host === node.host),
+      steps: lanes.get(node.host) ?? [],
     }))
     .filter(({ action, steps }) => steps.some((step) => changesConfiguration(step, action)));
   if (wanted.length === 0) return draft;

@@ -1,5 +1,6 @@
 /** Plans the env files of applications, and reports their access. */
 import { sha256Hex } from '../../digest.js';
+import { oncePer } from '../../memo.js';
 import type { Lane, PlanBuilder } from '../../plan/builder.js';
 import { type Draft, nodeWorkOf } from '../../plan/draft.js';
 import type { ReachableFacts } from '../../plan/facts.js';
@@ -53,12 +54,15 @@ function isRefused(
   return builder.issues.length > before;
 }
 
+/** No step that writes tokens is added between the env files. */
+const tokenWrites = oncePer(tokenSteps);
+
 /** Adds the step that writes an env file, if it differs. */
 function addEnvFile(lane: Lane, draft: Draft, facts: ReachableFacts, application: Application): void {
   const { topology, options } = draft;
   const { name, group } = application;
   const token = applicationToken(name);
-  const writes = tokenSteps(lane.builder).filter(({ tokens }) =>
+  const writes = tokenWrites(lane.builder).filter(({ tokens }) =>
     tokens.some(({ secret }) => secret === token),
   );
   // Without a leader, the stored token cannot be verified.

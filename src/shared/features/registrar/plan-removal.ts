@@ -37,8 +37,7 @@ export function addRegistrarRemoval(
   const folder = ownsFolder(node, facts);
   const files = folder && facts.workdir.files.some(({ path }) => registrarFiles(node.workdir).includes(path));
   if (container === undefined && !files) return [];
-  if (builder.steps.some(({ host, action }) => host === node.host && action.kind === 'registrar-remove'))
-    return [];
+  if (builder.stepsOn(node.host).some(({ action }) => action.kind === 'registrar-remove')) return [];
   const name = registrarName(node.clusterId);
   const { root } = registrarPaths(node.workdir);
   const found = agent === 'stays' ? undefined : existingContainer(node, facts);

@@ -1,27 +1,31 @@
 /** Agents of one datacenter in a plan: servers first, then clients. */
 import type { DesiredNode } from '../../desired/types.js';
+import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Facts, ReachableFacts } from '../facts.js';
 import { unreachableHost } from '../host/issues.js';
 import { type NodeOptions, planNode } from '../host/node.js';
 import type { NodeWork } from '../host/work.js';
+import { isLarge, isSampled } from '../scale.js';
 import { addClientRestarts } from '../security/certificates.js';
 import { followsServers } from './autopilot.js';
 import { type Leadership, leadershipOf } from './leadership.js';
+import { addNetworkChecks } from './network-checks.js';
 import { confirmStaleStart, refusedServers } from './rejoin-age.js';
 import { type AtOnce, addReplacements } from './rolling.js';
-import { addJoin, addMembers, addNetworkChecks, addQuorum, addStarts } from './steps.js';
+import { addJoin, addMembers, addQuorum, addStarts } from './steps.js';
 
 export interface Datacenter {
   readonly name: string;
   readonly leadership: Leadership;
   /** Nodes that can be worked on. */
   readonly works: readonly NodeWork[];
-  /**
-   * Adds the steps that each host of a datacenter can run before its agent is stopped or started.
-   * @param rejoinAge the document's serverRejoinAgeMax
-   */
+  /** Servers whose hosts are unreachable. */
   readonly away: readonly Pick<NodeWork, 'node'>[];
+  /** See {@link isLarge}. */
+  readonly large: boolean;
+  /** Which pairs of nodes are tested when agents start. */
+  readonly checks: 'all' | 'changed';
 }
 
 function reachable(
@@ -32,26 +36,23 @@ function reachable(
   return nodes.flatMap((node): [DesiredNode, ReachableFacts][] => {
     const found = facts[node.host];
     if (found?.reachable === true) return [[node, found]];
-    builder.issue(unreachableHost(node.host, found));
+    if (found?.skipped !== true) builder.issue(unreachableHost(node.host, found));
     return [];
   });
 }
 
-/**
- * Adds the steps that each host of a datacenter can run before its agent's turn.
- * @param rejoinAge the document's serverRejoinAgeMax
- */
+/** Adds the steps that each host of a datacenter can run before its agent's turn. */
 export function prepareDatacenter(
   name: string,
   nodes: readonly DesiredNode[],
   facts: Facts,
   options: Omit<NodeOptions, 'leadership' | 'follows' | 'refused'>,
-  rejoinAge: string | undefined,
+  topology: Topology,
   builder: PlanBuilder,
 ): Datacenter {
   const leadership = leadershipOf(nodes, facts);
   const follows = followsServers(nodes, facts, options.minQuorum);
-  const refused = refusedServers(nodes, facts, rejoinAge);
+  const refused = refusedServers(nodes, facts, topology.serverRejoinAgeMax);
   confirmStaleStart(builder, name, refused);
   const works = reachable(nodes, facts, builder).flatMap(([node, found]) => {
     const work = planNode(node, found, facts, { ...options, follows, refused, leadership }, builder);
@@ -61,7 +62,14 @@ export function prepareDatacenter(
     .filter(({ role, host }) => role === 'server' && facts[host]?.reachable !== true)
     .map((node) => ({ node }));
   const outage = works.some(({ certificates }) => certificates?.repaired !== undefined);
-  return { name, leadership, works: outage ? works.map(withRestart) : works, away };
+  return {
+    name,
+    leadership,
+    works: outage ? works.map(withRestart) : works,
+    away,
+    large: isLarge(topology),
+    checks: isSampled(topology) ? 'changed' : 'all',
+  };
 }
 
 /** Marks a running client that has lost its servers, whose certificates are being repaired. */
@@ -92,7 +100,7 @@ export interface PlannedServers {
  */
 export function addServers(
   builder: PlanBuilder,
-  { leadership, works, away }: Datacenter,
+  { leadership, works, away, large, checks }: Datacenter,
   {
     together,
     turn,
@@ -103,7 +111,7 @@ export function addServers(
   const servers = works.filter(isServer);
   const clients = together ? works.filter(isClient) : [];
   const begun = [...servers, ...clients];
-  const started = addStarts(builder, begun);
+  const started = addStarts(builder, begun, [], large);
   const own = servers.flatMap((work) => [started.get(work) ?? [], work.certificates?.repaired ?? []].flat());
   const replaced = addReplacements(
     builder,
@@ -114,12 +122,15 @@ export function addServers(
   );
   const others = addReplacements(builder, clients, leadership, atOnce, []);
   const ids = [...started.values(), ...replaced, ...others];
-  if (started.size > 0) addJoin(builder, begun, leadership === 'new' ? ids : [...started.values()]);
+  // Many clients start over a long time, and join by themselves.
+  if (large && own.length > 0) addJoin(builder, servers, leadership === 'new' ? [...own, ...replaced] : own);
+  else if (!large && started.size > 0)
+    addJoin(builder, begun, leadership === 'new' ? ids : [...started.values()]);
   const quorum = addQuorum(builder, [...servers, ...away], [...own, ...replaced]);
   addClientRestarts(builder, works, [quorum]);
   const waited = clients.filter((work) => started.has(work) || work.need === 'replace');
   addMembers(builder, works, waited, [quorum, ...ids]);
-  if (ids.length > 0) addNetworkChecks(builder, begun, ids);
+  if (ids.length > 0) addNetworkChecks(builder, begun, ids, checks);
   return { proven: [quorum], begins: ids.length > 0, changed: replaced.length > 0 };
 }
 
@@ -131,7 +142,7 @@ export function addServers(
  */
 export function addClients(
   builder: PlanBuilder,
-  { leadership, works }: Datacenter,
+  { leadership, works, large, checks }: Datacenter,
   servers: PlannedServers,
   {
     needs,
@@ -152,8 +163,9 @@ export function addClients(
       builder,
       clients.filter((work) => !isNew(work)),
       needs,
+      large,
     ),
-    ...addStarts(builder, clients.filter(isNew), [...needs, ...behind]),
+    ...addStarts(builder, clients.filter(isNew), [...needs, ...behind], large),
   ]);
   const replaced = addReplacements(builder, clients, leadership, atOnce, [
     ...needs,
@@ -164,6 +176,6 @@ export function addClients(
   if (ids.length === 0) return [];
   const begun = clients.filter((work) => started.has(work) || work.need === 'replace');
   addMembers(builder, works, begun, [...servers.proven, ...ids]);
-  addNetworkChecks(builder, works, ids);
+  addNetworkChecks(builder, works, ids, checks);
   return replaced;
 }

@@ -8,9 +8,11 @@ import { msg } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import { type Draft, nodeWorkOf } from '../draft.js';
 import type { NodeWork } from '../host/work.js';
+import { isSampled } from '../scale.js';
 import { changesHost } from '../step-kinds.js';
 import { failedCheckPath, REPEATED_CHECKS, type RepeatedCheck } from './check-markers.js';
-import { addFederation, addMembers, addNetworkChecks } from './steps.js';
+import { addNetworkChecks } from './network-checks.js';
+import { addFederation, addMembers } from './steps.js';
 
 const NAMES = {
   'network-check': msg`the network check`,
@@ -26,7 +28,8 @@ function addCheck(
   works: readonly NodeWork[],
 ): readonly string[] {
   const changes = builder.steps.filter(changesHost).map(({ id }) => id);
-  if (kind === 'network-check') return addNetworkChecks(builder, works, changes);
+  if (kind === 'network-check')
+    return addNetworkChecks(builder, works, changes, isSampled(draft.topology) ? 'sample' : 'all');
   const needs = [...changes, ...draft.ordered.proven];
   if (kind === 'federation')
     return draft.datacenters.length < 2

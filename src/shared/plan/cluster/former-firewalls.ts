@@ -3,7 +3,8 @@ import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
 import type { ReachableFacts } from '../facts.js';
 import { addFirewall } from '../host/firewall.js';
-import { addRecord, firewallNeed } from '../host/steps.js';
+import { firewallNeed } from '../host/firewall-need.js';
+import { addRecord } from '../host/steps.js';
 import type { Membership } from './former-nodes.js';
 
 /**
@@ -22,7 +23,8 @@ export function addFormerFirewalls(
     if (member === undefined || state?.clusterId !== host.node.clusterId || changeable !== undefined)
       return host;
     const server = member.server ? nodes.find(({ role }) => role === 'server') : undefined;
-    const firewall = { ...(server ?? host.node).firewall, sources: nodes.map(({ advertise }) => advertise) };
+    const own = (server ?? host.node).firewall;
+    const firewall = own.byNetwork ? own : { ...own, sources: nodes.map(({ advertise }) => advertise) };
     const input = {
       node: { ...host.node, firewall },
       facts,

@@ -5,9 +5,10 @@
 
 import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { sourceOfRule } from '../../shell/firewall.js';
 import { msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
-import { addressOf, canonicalAddress, sameAddress } from '../../values/index.js';
+import { addressOf, canonicalAddress, sameAddress, withoutHostPrefix } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { AgentFacts, ContainerFacts, Facts, HostState, ReachableFacts } from '../facts.js';
 import { existingContainer, isOurs } from '../host/compare.js';
@@ -35,6 +36,12 @@ export interface Membership {
   readonly nodes: readonly RecordedNode[];
   /** Names of the hosts that have a node. */
   readonly placed: ReadonlySet<string>;
+  /** Whether all of those hosts were inspected. */
+  readonly inspected: boolean;
+  /** Names of the other hosts. */
+  readonly spare: readonly string[];
+  /** Names of the nodes whose hosts were inspected and have no container for them. */
+  readonly toCome: ReadonlySet<string>;
   /** Whether the leader of every datacenter reported its members; otherwise it is unknown which nodes are gone. */
   readonly known: boolean;
   /** Members that the plan can remove: on their host, or through the servers if they are dead. */
@@ -48,10 +55,6 @@ export interface Membership {
   /** Steps that open the firewalls of those hosts to new nodes. */
   readonly opened?: readonly string[];
 }
-
-/** Returns whether a firewall rule is for an address. */
-export const isFor = (rule: string, address: string): boolean =>
-  rule.split(/[^0-9a-f:.]+/i).some((word) => sameAddress(word, address));
 
 /** Returns the name that the only server of a datacenter has while it moves to another host. */
 export const temporaryName = (name: string): string => `${name.slice(0, 56)}-moving`;
@@ -143,11 +146,15 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
       return there?.reachable === true && existingContainer(node, there) === undefined ? [node.node] : [];
     }),
   );
-  const rules = states.flatMap((state) => state.rules);
+  const ruled = new Set<string>();
+  for (const { rules } of states) for (const rule of rules) ruled.add(rule);
+  const allowed = new Set([...ruled].map((rule) => canonicalAddress(sourceOfRule(rule) ?? '')));
+  // `networks` may name the address of an agent that Raftyard does not manage.
+  for (const network of topology.networks ?? []) allowed.delete(withoutHostPrefix(network));
   // Older Raftyard versions recorded no nodes, only the firewall rules for them.
   const byRules = agents.flatMap(({ members = [] }) =>
     members.flatMap(({ name, address }): readonly RecordedNode[] =>
-      rules.some((rule) => isFor(rule, address)) ? [{ name, address }] : [],
+      allowed.has(canonicalAddress(address)) ? [{ name, address }] : [],
     ),
   );
   const byHosts = hosts.map(
@@ -192,6 +199,7 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
     else if (!moved) gone.push(node);
   }
   const known = unknown.size === 0;
+  const placed = new Set(nodes.map(({ host }) => host));
   const canLeave = ({ at, alive }: FormerMember): boolean => known && (at !== undefined || !alive);
   return {
     nodes: nodes.map(({ node, advertise, container }) => ({
@@ -199,7 +207,10 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
       address: advertise,
       container: container.name,
     })),
-    placed: new Set(nodes.map(({ host }) => host)),
+    placed,
+    inspected: nodes.every(({ host }) => facts[host]?.reachable === true),
+    spare: Object.keys(facts).filter((host) => !placed.has(host)),
+    toCome,
     known,
     leaving: members.filter(canLeave),
     stuck: members.filter((member) => !canLeave(member)),
@@ -219,6 +230,26 @@ export const recordedNodes = ({ nodes, leaving, stuck, gone }: Membership): read
   ...nodes,
   ...[...leaving, ...stuck, ...gone].map(recorded),
 ];
+
+/**
+ * Returns whether a server has yet to record nodes that the plan creates. With `networks`, nothing else changes on its host, and only this
+ * record identifies the nodes once they are removed from the document.
+ */
+export function missesNewNodes({
+  node,
+  facts,
+  membership,
+}: {
+  readonly node: DesiredNode;
+  readonly facts: ReachableFacts;
+  readonly membership: Membership;
+}): boolean {
+  if (node.role !== 'server' || node.firewall.byNetwork !== true) return false;
+  const known = new Map(facts.workdir.state?.nodes?.map(({ name, address }) => [name, address]));
+  return membership.nodes.some(
+    ({ name, address }) => membership.toCome.has(name) && known.get(name) !== address,
+  );
+}
 
 /** Adds the step that deletes the tokens of former nodes, on a server of the primary datacenter. */
 export function addTokenRemoval(

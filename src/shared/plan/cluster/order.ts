@@ -93,7 +93,7 @@ function oneAfterTheOther(
     turn = [...turn, ...servers.proven];
     // The servers of the primary datacenter create the tokens for all.
     if (tokens && index === 0) made = makeTokens(servers.proven);
-    const own = tokenless.filter((work) => hasAgent(work) && datacenter.works.includes(work));
+    const own = tokenless.filter((work) => hasAgent(work) && work.node.datacenter === datacenter.name);
     const ready = [...made, ...addAgentTokens(builder, own, [...made, ...servers.proven])];
     for (const id of ready) given.add(id);
     if (!together)

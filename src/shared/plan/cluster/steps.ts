@@ -1,4 +1,4 @@
-/** Steps for containers and for the cluster as a whole: start, recreate, join, quorum, network. */
+/** Steps for containers and for the cluster as a whole: start, recreate, join, quorum. */
 import { joinAddress } from '../../consul/index.js';
 import { DOCKER_SOCKET, mountText } from '../../desired/index.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
@@ -76,14 +76,18 @@ export function containerNeed(
 /**
  * Adds the starts of agents that do not run; those without other dependencies start together, once all of their hosts are prepared.
  * @param after steps that must succeed first
+ * @param large clients wait for each other only if their firewalls need rules for each other
  * @returns their IDs
  */
 export function addStarts(
   builder: PlanBuilder,
   works: readonly NodeWork[],
   after: readonly string[] = [],
+  large = false,
 ): ReadonlyMap<NodeWork, string> {
-  const ready = works.flatMap(({ node }) => builder.lane(node).last ?? []);
+  const isAwaited = ({ node: { role, firewall } }: NodeWork): boolean =>
+    !large || role === 'server' || (firewall.mode === 'open' && firewall.byNetwork !== true);
+  const ready = works.filter(isAwaited).flatMap(({ node }) => builder.lane(node).last ?? []);
   const started = new Map<NodeWork, string>();
   for (const work of works) {
     const { node, existing, need } = work;
@@ -274,39 +278,4 @@ export function addFederation(
     ids.push(id);
   }
   return ids;
-}
-
-/** Adds port checks in every direction between two nodes: 8300/tcp towards servers, 8301/tcp and 8301/udp towards all. */
-export function addNetworkChecks(
-  builder: PlanBuilder,
-  works: readonly NodeWork[],
-  needs: readonly string[],
-): string[] {
-  if (works.length < 2) return [];
-  return works.map(({ node }) =>
-    builder.add(
-      node.host,
-      {
-        kind: 'network-check',
-        peers: works
-          .filter((other) => other.node !== node)
-          .map((other) => ({
-            host: other.node.host,
-            address: other.node.advertise,
-            server: other.node.role === 'server',
-          })),
-      },
-      {
-        node: node.node,
-        title: msg`Test the ports from ${node.node} to every other node`,
-        before: msg`untested`,
-        after: msg`8300/tcp, 8301/tcp and 8301/udp are reachable`,
-        risk: 'none',
-        commands: works
-          .filter((other) => other.node !== node)
-          .map((other) => commandLine(['nc', '-z', other.node.advertise, '8301'])),
-        needs,
-      },
-    ),
-  );
 }

@@ -1,5 +1,11 @@
 /** Obsolete firewall rules of ours: closed in the firewall for which they were created, and recorded until then. */
-import { closing, firewallOfRule, hasRule, type OpenableFirewall, ruleTarget } from '../../shell/firewall.js';
+import {
+  closing,
+  firewallOfRule,
+  type OpenableFirewall,
+  ruleTarget,
+  ruleTest,
+} from '../../shell/firewall.js';
 import { type Message, msg, rulesIn } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { FirewallFacts } from '../facts.js';
@@ -21,17 +27,17 @@ export function addClosing(
   for (const kind of new Set(rules.map(firewallOfRule))) {
     const own = rules.filter((rule) => firewallOfRule(rule) === kind);
     const other = former.find((entry) => entry.kind === kind);
-    const there = kind === facts.kind ? own : own.filter((rule) => hasRule(kind, other?.rules ?? [], rule));
+    const there = kind === facts.kind ? own : own.filter(ruleTest(kind, other?.rules ?? []));
     if (there.length === 0) continue;
     const at = ruleTarget(kind === facts.kind ? facts : (other ?? {}), there);
     lane.add(
       { kind: 'firewall-close', firewall: kind, ...at, rules: there },
       {
         title: title(there.length, kind),
-        before: msg`${there.join('\n')}`,
+        before: () => msg`${there.join('\n')}`,
         after: msg`restored to its original state`,
         needsRoot: true,
-        commands: closing(kind, there, at),
+        commands: () => closing(kind, there, at),
         needs,
       },
     );

@@ -13,12 +13,13 @@ import { msg, rulesIn } from '../../text/index.js';
 import type { Lane } from '../builder.js';
 import type { ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
-import type { FirewallNeed, HostInput } from './steps.js';
+import type { FirewallNeed } from './firewall-need.js';
+import type { HostInput } from './steps.js';
 
 /** Returns a note on our rules that stay open in the mode `leave`; empty if there are none. */
 export function leftOpen({ node, facts }: HostInput, { ours, stale }: FirewallNeed): readonly PlanIssue[] {
   const { kind, active } = facts.firewall;
-  const count = ours.filter((rule) => !stale.includes(rule)).length;
+  const count = ours.length - stale.length;
   if (node.firewall.mode !== 'leave' || !active || count === 0) return [];
   return [
     {
@@ -57,13 +58,13 @@ export function addFirewall(lane: Lane, { facts }: HostInput, need: FirewallNeed
       {
         title: msg`Add ${rulesIn(need.missing.length)} to ${kind}`,
         before: msg`the ports are closed`,
-        after: msg`${need.missing.join('\n')}`,
+        after: () => msg`${need.missing.join('\n')}`,
         risk: 'low',
         needsRoot: true,
         ...(unkept
           ? { note: msg`No service loads the rules at boot: apply again after the host restarts.` }
           : {}),
-        commands: opening(kind, need.missing, at),
+        commands: () => opening(kind, need.missing, at),
         undo: msg`destroy removes exactly these rules`,
       },
     );

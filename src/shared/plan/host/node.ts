@@ -8,7 +8,12 @@ import { addGuard } from '../../features/container-api/plan-steps.js';
 import { type Message, msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import { newlyFollows } from '../cluster/autopilot.js';
-import { type Membership, previousContainer, recordedNodes } from '../cluster/former-nodes.js';
+import {
+  type Membership,
+  missesNewNodes,
+  previousContainer,
+  recordedNodes,
+} from '../cluster/former-nodes.js';
 import type { Leadership } from '../cluster/leadership.js';
 import { joinTargets } from '../cluster/migration.js';
 import { addRejoin, type Refused, refusedBlocker } from '../cluster/rejoin-age.js';
@@ -26,6 +31,7 @@ import type { PlanIssue } from '../types.js';
 import { existingContainer, isOurs } from './compare.js';
 import { hasEarlierScript } from './earlier-script.js';
 import { addFirewall, leftOpen } from './firewall.js';
+import { type FirewallNeed, firewallNeed } from './firewall-need.js';
 import { type ArchiveKnown, addImage, imageBlocker } from './image.js';
 import {
   adoptedBlocker,
@@ -45,8 +51,6 @@ import {
   addRecord,
   addRecordBeforeRestart,
   addVolume,
-  type FirewallNeed,
-  firewallNeed,
   type HostInput,
   recordedState,
 } from './steps.js';
@@ -215,9 +219,10 @@ function endingOf(input: HostInput, firewall: FirewallNeed): Pick<NodeWork, 'end
   const forgotten = leaving.length + gone.length > 0;
   if (rules.length === 0 && !(forgotten && input.node.role === 'server')) return {};
   const nodes = recordedNodes({ ...input.membership, leaving: [], gone: [], stuck });
+  const closed = new Set(rules);
   const { dns, ...state } = recordedState(input, {
     ...firewall,
-    ours: ours.filter((rule) => !rules.includes(rule)),
+    ours: ours.filter((rule) => !closed.has(rule)),
   });
   const names = input.dns?.after === undefined ? dns : (input.dns.after ?? undefined);
   return {
@@ -318,7 +323,7 @@ export function planNode(
     dnsChanges(dns);
   const written = changes ? renewing : input;
   if (turn !== undefined) addRecordBeforeRestart(lane, input, firewall);
-  else if (changes) addRecord(lane, input, recordedState(written, firewall));
+  else if (changes || missesNewNodes(input)) addRecord(lane, input, recordedState(written, firewall));
   if (newlyAdopted && existing !== undefined) addAdoption(lane, existing);
   addFirewall(lane, input, firewall);
   if (dns !== undefined) addDnsRules(lane, facts, dns.rules);

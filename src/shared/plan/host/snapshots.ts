@@ -117,8 +117,9 @@ interface TimerTokens {
 function addRefresh(builder: PlanBuilder, host: OnHost): void {
   const { node, facts } = host;
   const files = outdatedFiles(host).filter(({ path }) => isAsReleased(host, path));
-  const own = builder.steps.filter((step) => step.host === node.host);
-  if (files.length > 0 && own.some(changesHost) && own.some(({ needsRoot }) => needsRoot))
+  if (files.length === 0) return;
+  const own = builder.stepsOn(node.host);
+  if (own.some(changesHost) && own.some(({ needsRoot }) => needsRoot))
     addTimer(builder.lane(node), facts, { kind: 'on', files }, []);
 }
 

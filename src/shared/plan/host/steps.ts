@@ -1,19 +1,17 @@
-/** Steps that prepare one host: record, firewall, directory, files, image, volume. */
+/** Steps that prepare one host: record, directory, files, image, volume. */
 import type { DesiredFile, DesiredNode } from '../../desired/types.js';
 import { digestOf, sha256Hex } from '../../digest.js';
-import { containerApiRules } from '../../features/container-api/plan-need.js';
-import { firewallOfRule, firewallRules, hasRule, isManaged, isOpenable } from '../../shell/firewall.js';
-import { fileOf, isPacketFilter } from '../../shell/packet-filter.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
 import type { SecurePart } from '../../topology/index.js';
 import type { Lane } from '../builder.js';
-import { isFor, type Membership, recordedNodes } from '../cluster/former-nodes.js';
+import { type Membership, recordedNodes } from '../cluster/former-nodes.js';
 import { recordedGone } from '../cluster/gone.js';
 import type { DnsNeed } from '../dns/need.js';
-import type { Facts, FirewallFacts, HostState, ReachableFacts } from '../facts.js';
+import type { Facts, HostState, ReachableFacts } from '../facts.js';
 import type { RecordedState } from '../types.js';
 import { digestAt, fileAt } from './files.js';
+import type { FirewallNeed } from './firewall-need.js';
 import { recordsTimer } from './snapshots.js';
 
 export interface HostInput {
@@ -43,127 +41,6 @@ export function uploadPath(workdir: string): string {
 }
 
 const octal = (mode: number): string => mode.toString(8).padStart(3, '0');
-
-/** Returns the source addresses of other hosts, as measured towards a node's host. */
-const measured = (node: DesiredNode, all: Facts, of: (host: string) => boolean): readonly string[] =>
-  Object.values(all).flatMap((facts) => {
-    if (!facts.reachable || facts.host === node.host || !of(facts.host)) return [];
-    const source = facts.sourceTowards[node.host];
-    return source === undefined || source.startsWith('127.') ? [] : [source];
-  });
-
-/** Returns the advertise addresses of the other nodes' hosts, and the source addresses measured for them. */
-const peerSources = (node: DesiredNode, all: Facts, { placed }: Membership): string[] =>
-  [...new Set([...node.firewall.sources, ...measured(node, all, (host) => placed.has(host))])].sort();
-
-/** Returns the addresses of agents on other hosts that run until this plan makes them leave. */
-function leavingSources(node: DesiredNode, all: Facts, { leaving, placed }: Membership): readonly string[] {
-  const running = leaving.filter(({ alive, at }) => alive && at !== undefined && !placed.has(at.node.host));
-  const hosts = new Set(running.map(({ at }) => at?.node.host));
-  return [
-    ...new Set([...running.map(({ address }) => address), ...measured(node, all, (host) => hosts.has(host))]),
-  ];
-}
-
-/** Returns the addresses whose rules stay: members that cannot leave, and hosts that earlier versions allowed without a node. */
-const keptSources = (node: DesiredNode, all: Facts, membership: Membership): readonly string[] => {
-  const { placed, stuck, hosts } = membership;
-  const former = new Set(hosts.map((host) => host.facts.host));
-  return [
-    ...stuck.map(({ address }) => address),
-    ...measured(node, all, (host) => !placed.has(host) && !former.has(host)),
-  ];
-};
-
-export interface FirewallNeed {
-  readonly missing: readonly string[];
-  readonly disable: boolean;
-  readonly enable: boolean;
-  /** Rules that are or will be ours, including stale ones. */
-  readonly ours: readonly string[];
-  /** Rules of ours that are no longer needed: closed after the missing ones are open. */
-  readonly stale: readonly string[];
-}
-
-/** Returns whether the source address of every other node's host is known: otherwise a rule that seems obsolete may be needed. */
-const seesAll = (host: string, all: Facts, { placed }: Membership): boolean =>
-  Object.values(all).every(
-    (facts) =>
-      facts.host === host ||
-      !placed.has(facts.host) ||
-      (facts.reachable && facts.sourceTowards[host] !== undefined),
-  );
-
-/** Returns whether a recorded rule is still open; undefined if unknown. */
-function isOpen({ kind, runtime, permanent, former = [] }: FirewallFacts, rule: string): boolean | undefined {
-  const of = firewallOfRule(rule);
-  if (of === kind) return hasRule(kind, runtime, rule) || hasRule(kind, permanent, rule);
-  const other = former.find((entry) => entry.kind === of);
-  return other === undefined ? undefined : hasRule(of, other.rules, rule);
-}
-
-/** Returns the changes that the firewall of a host needs, and the rules of ours that are obsolete. */
-export function firewallNeed({ node, facts, all, adopted, membership }: HostInput): FirewallNeed {
-  const { firewall } = facts;
-  const { kind } = firewall;
-  const { mode } = node.firewall;
-  const recorded = facts.workdir.state?.rules ?? [];
-  const none = { missing: [], disable: false, enable: false, ours: recorded, stale: [] };
-  if (!isOpenable(kind)) return none;
-  if (mode === 'disable') {
-    // Stopping iptables or nftables removes every rule of the host, including Docker's and those of others.
-    if (!isManaged(kind)) return none;
-    return { ...none, disable: firewall.active || firewall.enabledAtBoot };
-  }
-  const before = facts.workdir.state?.firewallBefore;
-  const enable =
-    mode === 'open' &&
-    facts.workdir.state?.firewallDisabled === true &&
-    before?.active === true &&
-    !firewall.active;
-  if (!firewall.active && !enable) return none;
-  const rulesFor = (sources: readonly string[]): readonly string[] =>
-    firewallRules(
-      kind,
-      node.firewall.rules,
-      sources,
-      `raftyard-${node.clusterId.slice(0, 8)}`,
-      firewall.chains,
-    );
-  const wanted = [...rulesFor(peerSources(node, all, membership)), ...containerApiRules({ node, facts })];
-  const needed = new Set(wanted);
-  const unwanted = recorded.filter((rule) => !needed.has(rule));
-  const kept = keptSources(node, all, membership);
-  // With `leave`, the firewall keeps what the cluster needs, and what was created for another firewall.
-  const closes = (rule: string): boolean =>
-    isOpen(firewall, rule) === true &&
-    (mode === 'open' || firewallOfRule(rule) === kind) &&
-    !kept.some((address) => isFor(rule, address));
-  const stale = membership.known && seesAll(node.host, all, membership) ? unwanted.filter(closes) : [];
-  if (mode === 'leave') return { ...none, stale };
-  const permanent = (rule: string): boolean =>
-    (isPacketFilter(kind) && fileOf(kind, rule, firewall.keptIn ?? {}) === undefined) ||
-    hasRule(kind, firewall.permanent, rule);
-  const lacks = (rule: string): boolean =>
-    !permanent(rule) || !(enable || hasRule(kind, firewall.runtime, rule));
-  const missing = wanted.filter(lacks);
-  // Opened for this run only.
-  const passing = rulesFor(leavingSources(node, all, membership)).filter(
-    (rule) => !needed.has(rule) && lacks(rule),
-  );
-  // An existing rule that is not recorded belongs to the host's owner: destroy will not remove it.
-  const own = new Set([...recorded, ...missing]);
-  const ours = wanted.filter((rule) => own.has(rule));
-  const left = unwanted.filter((rule) => isOpen(firewall, rule) !== false);
-  if (adopted) return { ...none, enable };
-  return {
-    missing: [...missing, ...passing],
-    disable: false,
-    enable,
-    ours: [...new Set([...ours, ...left, ...passing])],
-    stale: [...new Set([...stale, ...passing])],
-  };
-}
 
 /** A file that has to be written, and whether the existing one was created or edited outside Raftyard. */
 export interface FileNeed {

@@ -1,5 +1,6 @@
 /** Issues of a new container in an adopted cluster, whether it replaces an adopted container or runs alongside them. Pure. */
 import type { DesiredNode } from '../../desired/types.js';
+import { oncePer } from '../../memo.js';
 import { type Message, msg } from '../../text/index.js';
 import type { SecurePart } from '../../topology/index.js';
 import type { Leadership } from '../cluster/leadership.js';
@@ -14,19 +15,23 @@ const IN_FORCE: readonly (readonly [SecurePart, (agent: AgentFacts) => boolean, 
   ['acl', ({ acl }) => acl?.deny === true, msg`an ACL token`],
 ];
 
+/** Returns `DATACENTER PART` for each part that an agent enforces with keys that Raftyard does not manage. */
+const unmanagedParts = oncePer((all: Facts): ReadonlySet<string> => {
+  const parts = new Set<string>();
+  for (const facts of Object.values(all))
+    for (const [part, isOn] of IN_FORCE) {
+      if (!facts.reachable || facts.agent === undefined) continue;
+      if (isOn(facts.agent) && !securedParts(facts.workdir.state).includes(part))
+        parts.add(`${facts.agent.datacenter} ${part}`);
+    }
+  return parts;
+});
+
 /** Blocks a new agent in a cluster whose keys Raftyard does not manage, because it could not join. */
 function keyless(node: DesiredNode, all: Facts): PlanIssue[] {
   const own = node.secret?.parts.map(({ part }) => part) ?? [];
   const lacking = IN_FORCE.filter(
-    ([part, isOn]) =>
-      !own.includes(part) &&
-      Object.values(all).some(
-        (facts) =>
-          facts.reachable &&
-          facts.agent?.datacenter === node.datacenter &&
-          !securedParts(facts.workdir.state).includes(part) &&
-          isOn(facts.agent),
-      ),
+    ([part]) => !own.includes(part) && unmanagedParts(all).has(`${node.datacenter} ${part}`),
   );
   if (lacking.length === 0) return [];
   return [

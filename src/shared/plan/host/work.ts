@@ -6,8 +6,9 @@ import type { DnsNeed } from '../dns/need.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import type { SecretNeed } from '../security/secrets.js';
 import type { RecordedState } from '../types.js';
+import type { FirewallNeed } from './firewall-need.js';
 import type { TimerNeed } from './snapshots.js';
-import type { FirewallNeed, HostInput } from './steps.js';
+import type { HostInput } from './steps.js';
 
 export type Need = 'none' | 'run' | 'start' | 'replace' | 'later';
 

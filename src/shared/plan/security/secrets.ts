@@ -23,6 +23,7 @@ import type { Facts, InForce } from '../facts.js';
 import { fileAt } from '../host/files.js';
 import { type HostInput, securedParts } from '../host/steps.js';
 import type { IssueCode } from '../issue-codes.js';
+import { isSkipped } from '../limit.js';
 import { type CertificateDates, caIssue } from './certificate-dates.js';
 import type { LegacyTokens } from './legacy-tokens.js';
 import { restartDueOf, restartDuePath } from './restart-due.js';
@@ -175,8 +176,9 @@ export function secretIssues(
   }
   if (topology.secure.tls) caIssue(builder, secrets.certificates);
   for (const node of nodes) missingSecrets(node, facts, secrets, block);
+  const placed = new Set(nodes.map(({ host }) => host));
   for (const { host, address, hostKey } of secrets.newcomers ?? [])
-    if (nodes.some((node) => node.host === host))
+    if (placed.has(host))
       builder.issue({
         severity: 'confirm',
         code: NEW_HOLDER,
@@ -206,6 +208,8 @@ export function secretIssues(
     }
   for (const node of nodes) {
     if (facts[node.host]?.reachable === true && rollOut.now.has(node.node)) continue;
+    // The limit itself is refused.
+    if (isSkipped(facts, node.host)) continue;
     block(
       'everyone-needed',
       rolling

@@ -22,9 +22,8 @@ export async function waitForMembers(action: Action<'members'>, context: StepCon
   const lacking = async (): Promise<Text | null> => {
     const members = await api.members();
     // Without a token, Consul with ACLs enabled returns no members, not even itself.
-    const missing = (members.length === 0 ? [] : action.members).filter(
-      (name) => !members.some((member) => member.name === name && member.status === 'alive'),
-    );
+    const alive = new Set(members.flatMap(({ name, status }) => (status === 'alive' ? [name] : [])));
+    const missing = members.length === 0 ? [] : action.members.filter((name) => !alive.has(name));
     return missing.length === 0 ? null : msg`not alive in the LAN gossip pool: ${missing}`;
   };
   const reason = await pollInStep(context, { everyMs: PAUSE_MS, withinMs: DEADLINE_MS }, async () => {

@@ -13,7 +13,7 @@ const PAUSE_MS = 700;
 /** Gossip tolerates lost datagrams, so a few of them must not fail the check. */
 const ATTEMPTS = 6;
 const CONNECT_MS = 3000;
-/** Limit for one UDP probe, including the start of its shell on a busy host. */
+/** Limit for one round of probes, including the start of its shell on a busy host. */
 const PROBE_MS = 60_000;
 /** How long to wait for an agent to listen. */
 const START_MS = 60_000;
@@ -37,21 +37,32 @@ export function encryptedPing(key: string): Buffer {
 }
 
 /**
- * $1 address, $2 the packet for printf, $3 port. Prints `udp=open`, `udp=silent`, or `udp=untested` if the host lacks the means. Any answer
- * comes from an agent; agents silently drop packets that are not a valid ping of their pool.
+ * Probes ports in parallel. $1 the UDP packet for printf, then each port as `tcp/ADDRESS/PORT` or `udp/ADDRESS/PORT`. Prints those that
+ * answer within three seconds and then `tested`, or `untested` if the host lacks the means. Any UDP answer comes from an agent; agents
+ * silently drop packets that are not a valid ping of their pool.
  *
  * Under sshd, bash reads ~/.bashrc unless it has --norc. Its printf flushes at each line feed, which would split an encrypted packet, so dd
  * collects the bytes into one datagram. A bash without /dev/udp cannot open the loopback's either.
  */
-export const UDP_PING = `
+export const PORT_PROBES = `
 unset BASH_ENV ENV
-for program in bash timeout dd wc; do command -v "$program" >/dev/null 2>&1 || { echo udp=untested; exit 0; }; done
-timeout 5 true >/dev/null 2>&1 || { echo udp=untested; exit 0; }
-exec bash --norc -c '(exec 3<>"/dev/udp/127.0.0.1/$2") 2>/dev/null || { echo udp=untested; exit 0; }
-exec 3<>"/dev/udp/$0/$2" || { echo udp=silent; exit 0; }
-printf "$1" | dd obs=1400 >&3 2>/dev/null
-size=$(timeout 2 dd bs=65535 count=1 <&3 2>/dev/null | wc -c)
-[ "$size" -gt 0 ] && echo udp=open || echo udp=silent' "$1" "$2" "$3"`;
+for program in bash dd sleep; do command -v "$program" >/dev/null 2>&1 || { echo untested; exit 0; }; done
+LC_ALL=C exec bash --norc -c 'exec 2>/dev/null
+(exec 3<>/dev/udp/127.0.0.1/8301) || { echo untested; exit 0; }
+probes=
+for port; do
+  (
+    exec 3<>"/dev/$port" || exit
+    case $port in udp/*) printf "$0" | dd obs=1400 >&3; read -r -d "" -n 1 -t 3 <&3 || exit ;; esac
+    echo "$port"
+  ) &
+  probes="$probes $!"
+done
+(sleep 3; kill $probes) >/dev/null </dev/null &
+watchdog=$!
+wait $probes
+kill $watchdog
+echo tested' "$@"`;
 
 /** Returns bytes in the octal notation of the shell's `printf`. */
 const octal = (packet: Buffer): string =>
@@ -73,27 +84,31 @@ async function tcpOpen(connection: HostConnection, address: string, port: number
   return (await inTime(CONNECT_MS, dialled)) === true;
 }
 
-/** Returns whether a ping definitely got no response; a failed probe or any other output is inconclusive. */
-async function udpSilent(connection: HostConnection, address: string, packet: Buffer): Promise<boolean> {
-  const { stdout } = await connection.script(UDP_PING, [address, octal(packet), '8301'], {
-    timeoutMs: PROBE_MS,
-  });
-  return stdout.trimEnd().endsWith('udp=silent');
+interface Probe {
+  readonly host: string;
+  readonly address: string;
+  readonly port: number;
+  readonly protocol: 'tcp' | 'udp';
 }
 
-/**
- * Repeats an attempt until it succeeds, or has failed both for {@link DEADLINE_MS} and {@link ATTEMPTS} times, since attempts are slow on a
- * busy host.
- */
-async function repeat(context: StepContext, attempt: () => Promise<boolean>): Promise<boolean> {
-  const deadline = performance.now() + DEADLINE_MS;
-  let made = 0;
-  return await pollInStep(
-    context,
-    { everyMs: PAUSE_MS, withinMs: ATTEMPTS * PROBE_MS },
-    attempt,
-    (open) => open || (++made >= ATTEMPTS && performance.now() > deadline),
+/** Returns the probes that get no response, after one round trip. A UDP probe that cannot be run is inconclusive, and passes. */
+async function silentOf(
+  connection: HostConnection,
+  probes: readonly Probe[],
+  packet: Buffer,
+): Promise<readonly Probe[]> {
+  const nameOf = ({ protocol, address, port }: Probe): string => `${protocol}/${address}/${port}`;
+  const { stdout } = await connection.script(PORT_PROBES, [octal(packet), ...probes.map(nameOf)], {
+    timeoutMs: PROBE_MS,
+  });
+  const lines = new Set(stdout.split('\n'));
+  if (lines.has('tested')) return probes.filter((probe) => !lines.has(nameOf(probe)));
+  const open = await Promise.all(
+    probes.map(
+      async ({ protocol, address, port }) => protocol === 'udp' || (await tcpOpen(connection, address, port)),
+    ),
   );
+  return probes.filter((_, index) => open[index] !== true);
 }
 
 /** Waits until a peer's agent listens: one that has just started may still be restoring its data or waiting for its certificate. */
@@ -134,29 +149,30 @@ export async function checkNetwork(
   const { connection } = context;
   const here = connection.host.name;
   const packet = await pingOf(context);
-  const checks = action.peers.map(async ({ host, address, server }): Promise<readonly string[]> => {
-    const probes = [
-      ...(server ? [8300, 8301] : [8301]).map((port) => ({
-        port: `${port}/tcp`,
-        open: () => tcpOpen(connection, address, port),
-      })),
-      {
-        port: '8301/udp',
-        open: async () => packet === null || !(await udpSilent(connection, address, packet())),
-      },
-    ];
-    let started: Promise<void> | undefined;
-    const closed = await Promise.all(
-      probes.map(async ({ port, open }) => {
-        if (await open()) return [];
-        started ??= waitUntilListening(context, host, address);
-        await started;
-        return (await repeat(context, open)) ? [] : [`${here} → ${host} (${address}) ${port}`];
-      }),
-    );
-    return closed.flat();
-  });
-  const blocked = (await Promise.all(checks)).flat();
+  const probes = action.peers.flatMap(({ host, address, server }): Probe[] => [
+    ...(server ? [8300, 8301] : [8301]).map((port) => ({ host, address, port, protocol: 'tcp' as const })),
+    ...(packet === null ? [] : [{ host, address, port: 8301, protocol: 'udp' as const }]),
+  ]);
+  const probe = (some: readonly Probe[]) => silentOf(connection, some, packet?.() ?? PING);
+  let silent = await probe(probes);
+  if (silent.length === 0) return 'done';
+  const peers = new Map(silent.map(({ host, address }) => [host, address]));
+  await Promise.all([...peers].map(([host, address]) => waitUntilListening(context, host, address)));
+  // Attempts are slow on a busy host, so both the time and their number must be exceeded.
+  const deadline = performance.now() + DEADLINE_MS;
+  let made = 0;
+  await pollInStep(
+    context,
+    { everyMs: PAUSE_MS, withinMs: ATTEMPTS * PROBE_MS },
+    async () => {
+      silent = await probe(silent);
+      return silent.length;
+    },
+    (left) => left === 0 || (++made >= ATTEMPTS && performance.now() > deadline),
+  );
+  const blocked = silent.map(
+    ({ host, address, port, protocol }) => `${here} → ${host} (${address}) ${port}/${protocol}`,
+  );
   if (blocked.length === 0) return 'done';
   throw new RaftyardError('blocked', msg`no response: ${blocked}`, {
     host: here,

@@ -1,0 +1,73 @@
+/** Steps that test the ports between nodes. */
+import { commandLine } from '../../shell/quote.js';
+import { msg } from '../../text/index.js';
+import type { PlanBuilder } from '../builder.js';
+import type { NodeWork } from '../host/work.js';
+import { samplesOf } from '../scale.js';
+
+const isServer = ({ node }: NodeWork): boolean => node.role === 'server';
+
+function addCheck(
+  builder: PlanBuilder,
+  { node }: NodeWork,
+  peers: readonly NodeWork[],
+  { needs, all }: { readonly needs: readonly string[]; readonly all: boolean },
+): string {
+  return builder.add(
+    node.host,
+    {
+      kind: 'network-check',
+      peers: peers.map((peer) => ({
+        host: peer.node.host,
+        address: peer.node.advertise,
+        server: isServer(peer),
+      })),
+    },
+    {
+      node: node.node,
+      title: all
+        ? msg`Test the ports from ${node.node} to every other node`
+        : msg`Test the ports from ${node.node} to the servers and a sample of clients`,
+      before: msg`untested`,
+      after: msg`8300/tcp, 8301/tcp and 8301/udp are reachable`,
+      risk: 'none',
+      commands: peers.map((peer) => commandLine(['nc', '-z', peer.node.advertise, '8301'])),
+      needs,
+    },
+  );
+}
+
+/**
+ * Adds port checks between the nodes of a datacenter: 8300/tcp towards servers, 8301/tcp and 8301/udp towards all.
+ * @param needs the steps that start or change agents
+ * @param scope `all`: every pair; `sample`: each node against the servers and some clients; `changed`: only the samples with a host that
+ *   one of `needs` is on
+ */
+export function addNetworkChecks(
+  builder: PlanBuilder,
+  works: readonly NodeWork[],
+  needs: readonly string[],
+  scope: 'all' | 'sample' | 'changed',
+): string[] {
+  if (works.length < 2) return [];
+  if (scope === 'all')
+    return works.map((work) =>
+      addCheck(
+        builder,
+        work,
+        works.filter((other) => other !== work),
+        { needs, all: true },
+      ),
+    );
+  const needed = new Set(needs);
+  // The last step of a host follows its others.
+  const last = new Map(
+    builder.steps.flatMap(({ id, host }) => (needed.has(id) ? [[host, id] as const] : [])),
+  );
+  return [...samplesOf(works, isServer)].flatMap(([work, peers]) => {
+    const own = [work, ...peers].flatMap(({ node }) => last.get(node.host) ?? []);
+    return own.length === 0 && scope === 'changed'
+      ? []
+      : addCheck(builder, work, peers, { needs: own, all: false });
+  });
+}

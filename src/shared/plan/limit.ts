@@ -1,0 +1,101 @@
+/** Plans that are limited to some clients. The other clients are not contacted, and count as unreachable: nothing is concluded about them. */
+import { RaftyardError } from '../errors.js';
+import { hostsIn, type Message, msg, nameList } from '../text/index.js';
+import { allNodes } from '../topology/index.js';
+import { show } from '../topology/text.js';
+import type { Topology } from '../topology/types.js';
+import { addressOf, canonicalAddress } from '../values/index.js';
+import type { PlanBuilder } from './builder.js';
+import { type Draft, nodeWorkOf } from './draft.js';
+import type { Facts, UnreachableFacts } from './facts.js';
+import { hasPeerRules } from './scale.js';
+import { changesHost } from './step-kinds.js';
+
+/**
+ * Returns the facts of the hosts that a limit leaves out, by name. Servers are never left out, since clients depend on them, nor are hosts
+ * without a node, which may still have a server.
+ * @throws RaftyardError usage for a host that the document does not have
+ */
+export function skippedHosts(
+  topology: Topology,
+  limit: readonly string[] | undefined,
+): ReadonlyMap<string, UnreachableFacts> {
+  if (limit === undefined) return new Map();
+  const names = new Set(topology.hosts.map(({ name }) => name));
+  const unknown = limit.find((host) => !names.has(host));
+  if (unknown !== undefined) throw new RaftyardError('usage', msg`no host ${show(unknown)} in the document`);
+  const chosen = new Set(limit);
+  const error = new RaftyardError('host-unreachable', msg`the host is outside the limit`).toEnvelope();
+  return new Map(
+    allNodes(topology)
+      .filter(({ node }) => node.role === 'client' && !chosen.has(node.host))
+      .map(({ node: { host } }) => [host, { host, reachable: false, skipped: true, error }]),
+  );
+}
+
+/** Returns whether a limit left a host out. */
+export function isSkipped(facts: Facts, host: string): boolean {
+  const found = facts[host];
+  return found?.reachable === false && found.skipped === true;
+}
+
+/** Returns why a plan cannot leave these nodes out; empty if it can. */
+function refusals({ rollOut, options, nodes, facts, steps }: Draft, skipped: Draft['nodes']): Message[] {
+  const voters = new Set(
+    Object.values(facts).flatMap((found) =>
+      found.reachable ? (found.agent?.peers ?? []).map(addressOf) : [],
+    ),
+  );
+  const voting = skipped.filter(({ advertise }) => voters.has(canonicalAddress(advertise)));
+  const allowed = new Set([
+    ...(options.limit ?? []),
+    ...nodes.flatMap(({ role, host }) => (role === 'server' ? [host] : [])),
+  ]);
+  const others = new Set(
+    steps.flatMap((step) => (changesHost(step) && !allowed.has(step.host) ? step.host : [])),
+  );
+  const rotates = rollOut.change === 'rotation' || options.secrets?.rotation !== undefined;
+  return [
+    ...(skipped.length > 0 && rollOut.change === 'roll-out'
+      ? [
+          msg`Turning on gossip encryption, TLS or ACLs needs every agent, so it cannot be limited to some hosts`,
+        ]
+      : []),
+    ...(skipped.length > 0 && rotates
+      ? [msg`A rotation needs every agent, so it cannot be limited to some hosts`]
+      : []),
+    ...(voting.length > 0
+      ? [msg`The limit leaves out hosts that still run a server: ${nameList(voting.map(({ host }) => host))}`]
+      : []),
+    ...(others.size > 0
+      ? [msg`The limit leaves out hosts from which a node is removed: ${nameList([...others])}`]
+      : []),
+  ];
+}
+
+/** Reports what a limit leaves out, and blocks changes that need those hosts. Runs after all steps are added. */
+export function limitIssues(builder: PlanBuilder, draft: Draft): void {
+  const { topology, nodes, facts, options } = draft;
+  if (options.limit === undefined) return;
+  const skipped = nodes.filter(({ host }) => isSkipped(facts, host));
+  for (const message of refusals(draft, skipped))
+    builder.issue({ severity: 'blocker', code: 'limit-refused', message, hint: msg`Apply without a limit.` });
+  if (skipped.length === 0) return;
+  builder.issue({
+    severity: 'note',
+    code: 'limited',
+    message: msg`Not checked or changed, because of the limit: ${hostsIn(skipped.length)} (${nameList(skipped.map(({ host }) => host))})`,
+  });
+  const joining = nodeWorkOf(draft).filter(({ need }) => need === 'run');
+  if (
+    joining.length > 0 &&
+    hasPeerRules(topology) &&
+    nodeWorkOf(draft).some((work) => work.facts.firewall.active)
+  )
+    builder.issue({
+      severity: 'confirm',
+      code: 'limit-firewalls',
+      message: msg`The firewalls of the other clients are not changed, and may block gossip from ${nameList(joining.map(({ node }) => node.node))}`,
+      hint: msg`Apply without a limit afterwards, or set networks in the document.`,
+    });
+}
