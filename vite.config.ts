@@ -12,8 +12,17 @@ export default defineConfig({
     emptyOutDir: true,
     target: 'chrome130',
     chunkSizeWarningLimit: 3000,
-    // The first screen in one file: each request passes through the main process, and the order of its styles is kept.
-    rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'first', tags: ['$initial'] }] } } },
+    // Few files, because each request passes through the main process: the first screen, what pages share, and one for each page.
+    rolldownOptions: {
+      output: {
+        codeSplitting: {
+          groups: [
+            { name: 'first', tags: ['$initial'] },
+            { name: 'common', minShareCount: 2 },
+          ],
+        },
+      },
+    },
     // All assets are local, so data URLs would only require a looser CSP.
     assetsInlineLimit: 0,
     // The licences of bundled packages require their full text to be shipped.

@@ -27,8 +27,11 @@ export async function openDocument(
   try {
     const text = await readTopologyFile(path);
     const copy = await copyNote(deps.recent, path, text);
-    await deps.recent.add(path);
-    deps.onRecent();
+    // The document does not wait until the list is on the disk, and opens even if the list cannot be written.
+    deps.recent
+      .add(path)
+      .catch(() => undefined)
+      .then(deps.onRecent);
     const lastVisit = deps.recent.visitOf(path);
     return { path, text, layout: await deps.layouts.read(text), ...copy, ...(lastVisit && { lastVisit }) };
   } catch (error) {

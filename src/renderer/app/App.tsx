@@ -12,7 +12,6 @@ import { ERROR_TITLES } from '../ui/labels.js';
 import styles from './App.module.css';
 import { useParts } from './parts.js';
 import { afterFirstScreen } from './start.js';
-import { Workspace } from './Workspace.js';
 
 const LabView = lazy(() => import('../features/lab/index.js'));
 
@@ -22,12 +21,13 @@ export function App() {
   const { setColorScheme } = useMantineColorScheme();
   const open = useDocument((state) => state.key !== null);
   const lab = useUi((state) => state.lab);
+  const Workspace = useParts((parts) => parts.workspace);
   const Dialogs = useParts((parts) => parts.dialogs);
   useEffect(afterFirstScreen, []);
   useEffect(() => setColorScheme(theme === 'system' ? 'auto' : theme), [theme, setColorScheme]);
   return (
     <>
-      {open ? (
+      {open && Workspace ? (
         <Workspace />
       ) : lab ? (
         <Suspense>

@@ -6,11 +6,12 @@ import type { ComponentType } from 'react';
 import { create } from 'zustand';
 import type { View } from '../stores/ui.js';
 
-type Part = View | 'dialogs';
+type Part = View | 'workspace' | 'dialogs';
 
 /** In the order in which they are loaded in the background. */
 const LOADERS: Readonly<Record<Part, () => Promise<ComponentType>>> = {
   dialogs: async () => (await import('./Dialogs.js')).Dialogs,
+  workspace: async () => (await import('./Workspace.js')).Workspace,
   topology: async () => (await import('../features/topology/index.js')).TopologyView,
   overview: async () => (await import('../features/overview/index.js')).OverviewView,
   plan: async () => (await import('../features/plan/index.js')).PlanPage,
@@ -29,6 +30,10 @@ export const useParts = create<Partial<Record<Part, ComponentType>>>(() => ({}))
 export async function loadPart(part: Part): Promise<void> {
   if (useParts.getState()[part] === undefined) useParts.setState({ [part]: await LOADERS[part]() });
 }
+
+/** Loads a page together with the frame around it. */
+export const loadPage = (view: View): Promise<unknown> =>
+  Promise.all([loadPart('workspace'), loadPart(view)]);
 
 /** Loads every part, one at a time, so that the window stays responsive. */
 export async function loadAllParts(): Promise<void> {

@@ -17,7 +17,7 @@ import { listenToQuestions } from '../stores/questions.js';
 import { discardOutOfSight, listenToRuns, unconfirmed, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { followVisit } from '../stores/visit.js';
-import { loadAllParts, loadPart } from './parts.js';
+import { loadAllParts, loadPage, loadPart } from './parts.js';
 import { listenToKeys } from './shortcuts.js';
 
 /** Long enough to paint the first screen, short enough to finish before the user interacts. */
@@ -40,7 +40,7 @@ export async function startApp(): Promise<void> {
   startDriftPolicy();
   followApplied();
   useUi.subscribe(({ view, dialog }) => {
-    if (useDocument.getState().key !== null) void loadPart(view);
+    if (useDocument.getState().key !== null) void loadPage(view);
     if (dialog !== null) void loadPart('dialogs');
   });
   const [start] = await Promise.all([call('app:ready').catch(notifyError), useApp.getState().load()]);
@@ -61,9 +61,11 @@ async function firstScreen(requested: OpenedDocument | null): Promise<void> {
   const document =
     requested ?? (navigation?.type === 'reload' ? null : await call('document:reopen').catch(() => null));
   if (document === null || useDocument.getState().key !== null) return;
+  // The files arrive while the document is parsed.
+  void loadPage(document.lastVisit?.state ? 'overview' : 'topology');
   if (requested === null) reopen(document);
   else show(document);
-  await loadPart(useUi.getState().view);
+  await loadPage(useUi.getState().view);
 }
 
 async function applyAtOnce(): Promise<void> {

@@ -75,11 +75,12 @@ export async function startPart(folder, rounds) {
   const commands = await measureCommands(count);
   const { version, withApp } = await electron();
   const windows = await measureWindows(withApp, folder, count);
-  const { bare, welcome } = windows;
+  const { bare, welcome, document } = windows;
   const verdicts = [
     atMost('`--version` ÷ an empty program', median(commands.version), median(commands.node), 1.5),
     atMost('`validate` ÷ its libraries alone', median(commands.validate), median(commands.libraries), 1.5),
     atMost('first screen ÷ an empty window', median(welcome.times), median(bare.times), 1.5),
+    atMost('start with a document ÷ an empty window', median(document.times), median(bare.times), 1.8),
     within('memory over an empty window', median(welcome.mb) - median(bare.mb), 80, 'MB'),
   ];
   const commandRows = Object.entries(commands).map(

@@ -1,7 +1,11 @@
 /** Events that arrive while the window starts. */
 import { afterEach, expect, it, vi } from 'vitest';
 
-vi.mock('../../../../src/renderer/app/parts.js', () => ({ loadPart: vi.fn(), loadAllParts: vi.fn() }));
+vi.mock('../../../../src/renderer/app/parts.js', () => ({
+  loadPart: vi.fn(),
+  loadPage: vi.fn(),
+  loadAllParts: vi.fn(),
+}));
 
 afterEach(() => {
   vi.unstubAllGlobals();
