@@ -164,7 +164,7 @@ describe('the story of a cluster', () => {
     await page.getByTestId('snapshot').first().waitFor({ timeout: 60_000 });
     await count('restore', 'restore-name', snapshot.getByRole('button', { name: 'Restore…' }));
     await dismiss();
-    await count('upgrade', 'upgrade-start', overview.button('Upgrade…'), 'upgrade-show');
+    await count('upgrade', 'upgrade-start', overview.tile('version').getByRole('button'), 'upgrade-show');
     await count('restart an agent', 'confirm-operation', overview.button('Restart node2'));
     await dismiss();
     await count('read its log', 'log-lines', overview.button('Logs of node2'));

@@ -145,7 +145,6 @@ function SearchButton() {
     <button
       type="button"
       className={styles.search}
-      aria-label={say(msg`Search and run commands`)}
       title={say(msg`Search and run commands`)}
       aria-keyshortcuts={mac ? 'Meta+K' : 'Control+K'}
       onClick={() => runCommand('find')}
@@ -153,7 +152,7 @@ function SearchButton() {
     >
       <Search size={15} aria-hidden />
       <span>{say(msg`Search`)}</span>
-      <kbd>{mac ? '⌘K' : 'Ctrl+K'}</kbd>
+      <kbd aria-hidden>{mac ? '⌘K' : 'Ctrl+K'}</kbd>
     </button>
   );
 }
