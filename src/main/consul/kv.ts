@@ -5,7 +5,7 @@ import { TRANSACTION_OPERATIONS } from '../../shared/live/keys.js';
 import type { HttpResponse } from '../host/types.js';
 import type { Requester } from './acl.js';
 import { datacenterQuery, type OtherDatacenter, routingQuery } from './other-datacenter.js';
-import { integers, keysAnswer, parseJson } from './schemas.js';
+import { integers, keysAnswer } from './schemas.js';
 
 export interface KvApi {
   /** Returns the keys below a prefix, up to the next `/`: folders end with `/`. @param deep all keys below it instead */
@@ -14,7 +14,7 @@ export interface KvApi {
   kvRead(key: string, from?: OtherDatacenter): Promise<StoredKey | null>;
   /** Returns those of the keys that exist, with their values. Reads no other key. */
   kvReadMany(keys: readonly string[], from?: OtherDatacenter): Promise<ReadonlyMap<string, StoredKey>>;
-  /** Returns all keys below a prefix with their values. */
+  /** Returns all keys below a prefix with their values. With `from`, they include every write that Consul has acknowledged. */
   kvTree(prefix: string, from?: OtherDatacenter): Promise<ReadonlyMap<string, StoredKey>>;
   /** Writes all changes atomically, from Consul 0.7 on. @returns false if a key no longer matches `before` */
   kvCommit(changes: readonly Omit<KeyChange, 'overtaken'>[], from?: OtherDatacenter): Promise<boolean>;
@@ -106,8 +106,11 @@ export function kvMethods(
       listed(keysAnswer, `${keyPath(prefix)}?keys${deep ? '' : '&separator=%2F'}&${routingQuery(from)}`),
     kvRead: async (key, from) =>
       (await listed(entriesAnswer, `${keyPath(key)}?${routingQuery(from)}`))[0]?.[1] ?? null,
-    kvTree: async (prefix, from) =>
-      new Map(await listed(entriesAnswer, `${keyPath(prefix)}?recurse&${routingQuery(from)}`)),
+    async kvTree(prefix, from) {
+      // In the default mode, a leader that has just been elected or deposed can answer with old data.
+      const mode = from === undefined ? '' : '&consistent';
+      return new Map(await listed(entriesAnswer, `${keyPath(prefix)}?recurse&${routingQuery(from)}${mode}`));
+    },
     async kvCommit(changes, from) {
       const path = `/v1/txn${datacenterQuery(from)}`;
       const operations = changes.map(({ key, before, after }) => ({
@@ -152,18 +155,3 @@ export const exportedKeys = (keys: ReadonlyMap<string, KeyContent>): string =>
       '\t',
     ),
   )}\n`;
-
-const exportSchema = z.array(
-  z.object({ key: text.regex(/^[^/]/), flags: integers.default('0'), value: z.base64() }),
-);
-
-/** Parses the output of `consul kv export`; null for other input. For duplicate keys the later one wins, as in Consul. */
-export function importedKeys(json: string): ReadonlyMap<string, KeyContent> | null {
-  try {
-    return new Map(
-      exportSchema.parse(parseJson(json)).map(({ key, flags, value }) => [key, { flags, base64: value }]),
-    );
-  } catch {
-    return null;
-  }
-}

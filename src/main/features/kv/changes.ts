@@ -14,7 +14,8 @@ import type { ClusterOperations } from '../../cluster/operations/index.js';
 import { queryAgent } from '../../cluster/sessions/query-agent.js';
 import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { ConsulApi } from '../../consul/client.js';
-import { exportedKeys, importedKeys } from '../../consul/kv.js';
+import { exportedKeys } from '../../consul/kv.js';
+import { importedKeys } from '../../consul/kv-import.js';
 
 /** All methods throw RaftyardError consul-api, secrets-needed, and connection errors. */
 export class Keys {
@@ -38,10 +39,8 @@ export class Keys {
   /**
    * Returns the changes that a `consul kv export` file would make; it deletes nothing. @throws RaftyardError usage if the file is invalid
    */
-  async planImport(json: string): Promise<readonly KeyChange[]> {
-    const keys = importedKeys(json);
-    if (keys === null) throw new RaftyardError('usage', msg`this is not JSON from consul kv export`);
-    return await this.plan([...keys].map(([key, after]) => ({ key, after })));
+  async planImport(file: Uint8Array): Promise<readonly KeyChange[]> {
+    return await this.plan([...importedKeys(file)].map(([key, after]) => ({ key, after })));
   }
 
   /**

@@ -12,7 +12,6 @@ import type { Dialogs } from '../../ipc/dialogs.js';
 import type { Outbox, SomeHandlers } from '../../ipc/gateway.js';
 import { writeFileAtomic } from '../../store/atomic.js';
 import { fileError } from '../../store/file-error.js';
-import { utf8Text } from '../../store/topology-file.js';
 import { Keys } from './changes.js';
 import { readKv, readKvValue } from './read.js';
 
@@ -25,13 +24,13 @@ interface Planned {
   readonly changes: readonly KeyChange[];
 }
 
-async function readExport(path: string): Promise<string> {
+async function readExport(path: string): Promise<Uint8Array> {
   const failed = (error: unknown): never => {
     throw fileError(msg`cannot read ${path}`, error);
   };
   if ((await stat(path).catch(failed)).size > MAX_BYTES)
     throw new RaftyardError('usage', msg`${path} is larger than 32 MiB: use consul kv import`);
-  return utf8Text(path, await readFile(path).catch(failed));
+  return await readFile(path).catch(failed);
 }
 
 /** @param watched returns the document of the live view */

@@ -162,6 +162,11 @@ function Difference({ change }: { readonly change: KeyChange }) {
           {say(msg`This key has changed since you last viewed it. The comparison is with its current value.`)}
         </p>
       )}
+      {before === null && key.includes('\ufffd') && (
+        <p className={styles.caution}>
+          {say(msg`Some characters of this name could not be decoded. Save the file as UTF-8.`)}
+        </p>
+      )}
       {before?.session !== undefined && (
         <p className={styles.caution}>{say(msg`locked by session ${before.session}`)}</p>
       )}

@@ -1,0 +1,68 @@
+/** Reads the input of `consul kv import`, with the leniency of Go's JSON and base64 decoders that Consul has. */
+import { posix } from 'node:path';
+import { RaftyardError } from '../../shared/errors.js';
+import type { KeyContent } from '../../shared/live/index.js';
+import { type Message, msg } from '../../shared/text/index.js';
+import { integers, parseJson } from './schemas.js';
+
+const MAX_FLAGS = 2n ** 64n - 1n;
+const SHOWN = 80;
+
+const unreadable = (problem: Message): RaftyardError =>
+  new RaftyardError('usage', problem, {
+    hint: msg`The file must be a JSON list of entries with a key and a base64 value, as Consul exports it. Nothing was imported.`,
+  });
+
+/** Windows PowerShell redirects output as UTF-16. Like Consul, this replaces invalid UTF-8 instead of refusing it. */
+function decode(bytes: Uint8Array): string {
+  const mark = Buffer.from(bytes.subarray(0, 2)).toString('hex');
+  return new TextDecoder(mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8').decode(bytes);
+}
+
+function entriesOf(text: string): readonly unknown[] {
+  if (text.trim() === '') throw unreadable(msg`the file is empty`);
+  let value: unknown;
+  try {
+    value = parseJson(text) ?? [];
+  } catch (error) {
+    throw unreadable(msg`the file is not valid JSON: ${(error as SyntaxError).message}`);
+  }
+  if (!Array.isArray(value)) throw unreadable(msg`the file is not a list of keys`);
+  return value;
+}
+
+/** Returns an entry's key and content. @param position counted from 1 */
+function readEntry(entry: unknown, position: number): [string, KeyContent] {
+  // Field names match in any case, so the response of /v1/kv/?recurse is valid input, too. null is the same as absent.
+  const fields = new Map(
+    Object.entries(entry ?? {})
+      .filter(([, value]) => value !== null)
+      .map(([name, value]): [string, unknown] => [name.toUpperCase().toLowerCase(), value]),
+  );
+  const written = fields.get('key');
+  if (typeof written !== 'string' || written === '') throw unreadable(msg`entry ${position} has no key`);
+  const name = JSON.stringify(written.length > SHOWN ? `${written.slice(0, SHOWN)}…` : written);
+  const refuse = (reason: Message): RaftyardError => unreadable(msg`entry ${position} (${name}): ${reason}`);
+  // Consul cleans the key like a path: `a//b` is `a/b`. The buffer replaces unpaired surrogates.
+  const key = posix.normalize(Buffer.from(written).toString());
+  if (key.startsWith('/')) throw refuse(msg`a key must not begin with /`);
+  if (/^\.\.?(\/|$)|\p{Cc}/u.test(key)) throw refuse(msg`Consul does not accept this key`);
+  if (!['', 'default'].includes(String(fields.get('namespace') ?? '')))
+    throw refuse(msg`namespaces require Consul Enterprise`);
+  const flags = integers.safeParse(fields.get('flags') ?? 0).data;
+  if (flags === undefined || BigInt(flags) > MAX_FLAGS)
+    throw refuse(msg`flags must be an unsigned 64-bit integer`);
+  const value = fields.get('value') ?? '';
+  const base64 = typeof value === 'string' ? value.replace(/[\r\n]/g, '') : null;
+  if (base64 === null || base64.length % 4 !== 0 || !/^[A-Za-z\d+/]*={0,2}$/.test(base64))
+    throw refuse(msg`the value is not base64`);
+  // Both in canonical form, because they are compared with the stored ones as text.
+  return [key, { flags: String(BigInt(flags)), base64: Buffer.from(base64, 'base64').toString('base64') }];
+}
+
+/**
+ * Returns the keys of a file. Of duplicate keys the later one wins, as in Consul.
+ * @throws RaftyardError usage, which names the first entry that cannot be read
+ */
+export const importedKeys = (bytes: Uint8Array): ReadonlyMap<string, KeyContent> =>
+  new Map(entriesOf(decode(bytes)).map((entry, index) => readEntry(entry, index + 1)));

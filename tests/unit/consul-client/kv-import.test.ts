@@ -1,0 +1,74 @@
+/** The accepted files, and the keys that result, are those of `consul kv import` in Consul 1.16.3 unless a test says otherwise. */
+import { describe, expect, it } from 'vitest';
+import { exportedKeys, kvMethods } from '../../../src/main/consul/kv.js';
+import { importedKeys } from '../../../src/main/consul/kv-import.js';
+
+const read = (file: string | Buffer): string[][] =>
+  [...importedKeys(Buffer.from(file))].map(([key, { flags, base64 }]) => [key, flags, base64]);
+
+describe('a key/value import', () => {
+  it.each([
+    ['null', []],
+    ['[{"key":"a"}]', [['a', '0', '']]],
+    ['[{"key":"a/","value":null,"flags":null}]', [['a/', '0', '']]],
+    ['[{"Key":"a","Flags":3,"Value":"YQ==","LockIndex":0,"Session":"x"}]', [['a', '3', 'YQ==']]],
+    ['[{"KEY":"a","key":"b","Key":null}]', [['b', '0', '']]],
+    ['[{"key":"a","value":"YW\\nJj\\r\\nZA=="}]', [['a', '0', 'YWJjZA==']]],
+    ['[{"key":"a","value":"YR=="}]', [['a', '0', 'YQ==']]],
+    ['[{"key":"./a//b/../c//"}]', [['a/c/', '0', '']]],
+    ['[{"key":"a b?c#d%20"}]', [['a b?c#d%20', '0', '']]],
+    ['[{"key":"a\\ud800"}]', [['a\ufffd', '0', '']]],
+    ['[{"key":"a","flags":18446744073709551615}]', [['a', '18446744073709551615', '']]],
+    ['[{"key":"a","namespace":"","partition":"p"}]', [['a', '0', '']]],
+    ['[{"key":"a"},{"key":"a","value":"YQ=="}]', [['a', '0', 'YQ==']]],
+  ])('reads %s', (file, keys) => expect(read(file)).toEqual(keys));
+
+  it('also reads the encodings of Windows, which Consul refuses', () => {
+    const file = '\ufeff[{"key":"应用"}]';
+    for (const bytes of [
+      Buffer.from(file),
+      Buffer.from(file, 'utf16le'),
+      Buffer.from(file, 'utf16le').swap16(),
+    ])
+      expect(read(bytes)).toEqual([['应用', '0', '']]);
+  });
+
+  it('reads an export back', () => {
+    const keys = new Map([['a/"flags": "1"', { flags: '18446744073709551615', base64: '/wA=' }]]);
+    expect(importedKeys(Buffer.from(exportedKeys(keys)))).toEqual(keys);
+  });
+
+  it.each([
+    ['null', 'entry 2 has no key'],
+    ['{"key":1}', 'entry 2 has no key'],
+    ['{"key":"/a"}', 'entry 2 ("/a"): a key must not begin with /'],
+    ['{"key":"a/../"}', 'entry 2 ("a/../"): Consul does not accept this key'],
+    ['{"key":"../a"}', 'entry 2 ("../a"): Consul does not accept this key'],
+    ['{"key":"a\\tb"}', 'entry 2 ("a\\tb"): Consul does not accept this key'],
+    ['{"key":"a","value":"hello"}', 'entry 2 ("a"): the value is not base64'],
+    ['{"key":"a","value":"-_8="}', 'entry 2 ("a"): the value is not base64'],
+    ['{"key":"a","value":1234}', 'entry 2 ("a"): the value is not base64'],
+    ['{"key":"a","flags":-1}', 'entry 2 ("a"): flags must be an unsigned 64-bit integer'],
+    ['{"key":"a","flags":18446744073709551616}', 'entry 2 ("a"): flags must be an unsigned 64-bit integer'],
+    ['{"key":"a","namespace":"x"}', 'entry 2 ("a"): namespaces require Consul Enterprise'],
+  ])('names the entry %s', (entry, message) =>
+    expect(() => read(`[{"key":"ok"},${entry}]`)).toThrow(message),
+  );
+
+  it.each([
+    [' \n', 'the file is empty'],
+    ['{}', 'the file is not a list of keys'],
+    ['[{"key":"a",}]', 'the file is not valid JSON'],
+  ])('refuses the file %j', (file, message) => expect(() => read(file)).toThrow(message));
+});
+
+it('reads the keys of an export in consistent mode', async () => {
+  const paths: string[] = [];
+  const send = async (_method: string, path: string) => {
+    paths.push(path);
+    return { status: 404 };
+  };
+  const [requester, putBytes] = [{ send }, send] as unknown as Parameters<typeof kvMethods>;
+  await kvMethods(requester, putBytes).kvTree('app/', { datacenter: 'dc1' });
+  expect(paths).toEqual(['/v1/kv/app/?recurse&dc=dc1&consistent']);
+});
