@@ -21,11 +21,13 @@ export function appendLines<Line extends LogLine>(
   return [...before, ...added].slice(-most);
 }
 
-type Level = 'error' | 'warn' | 'info' | 'debug' | 'other';
+export type Level = 'error' | 'warn' | 'info' | 'debug' | 'other';
 
-/** Returns the level of a log line. Consul writes it in brackets after the time: `[WARN]` or `[ERR]`. */
+/** Returns the level of a log line. Consul writes it in brackets after the time: `[WARN]` or `[ERR]`, or as `@level` in JSON. */
 export function levelOf(text: string): Level {
-  const found = /\[(TRACE|DEBUG|INFO|WARN|ERR|ERROR|FATAL)\]/.exec(text)?.[1];
+  const found =
+    /^\{.*?"@level":"(trace|debug|info|warn|error)"/.exec(text)?.[1]?.toUpperCase() ??
+    /\[(TRACE|DEBUG|INFO|WARN|ERR|ERROR|FATAL)\]/.exec(text)?.[1];
   if (found === undefined) return /^==> |error/i.test(text) && /error/i.test(text) ? 'error' : 'other';
   if (found === 'WARN') return 'warn';
   if (found === 'INFO') return 'info';

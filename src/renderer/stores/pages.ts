@@ -32,6 +32,19 @@ const INITIAL: PagesStore = {
 
 export const usePages = create<PagesStore>(() => INITIAL);
 
+/** Makes the node that is selected on the canvas the choice for the log. */
+function followSelection(): void {
+  const [first] = useUi.getState().selection;
+  if (first?.kind !== 'node') return;
+  const name = useDocument.getState().shown.draft.datacenters[first.datacenter]?.nodes[first.node]?.name;
+  if (name !== undefined) usePages.setState({ logNodes: [name] });
+}
+
+followSelection();
+useUi.subscribe((state, before) => {
+  if (state.selection !== before.selection) followSelection();
+});
+
 useDocument.subscribe((state, before) => {
   if (state.key !== before.key) usePages.setState(INITIAL);
 });

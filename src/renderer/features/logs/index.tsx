@@ -1,54 +1,124 @@
-import { Button, Select, Switch, TextInput } from '@mantine/core';
-import { Eraser, Pause, Play, ScrollText, Search } from 'lucide-react';
-import { memo, useEffect, useRef, useState } from 'react';
+import { Button, Menu, MultiSelect, Select, Switch, TextInput } from '@mantine/core';
+import { ChevronDown, Eraser, Pause, Play, ScrollText, Search } from 'lucide-react';
+import { useMemo, useState } from 'react';
 import { clusterPresence } from '../../../shared/live/index.js';
-import { msg, plural } from '../../../shared/text/index.js';
-import { useSay } from '../../i18n/index.js';
-import { levelOf, type NumberedLine } from '../../lib/log-lines.js';
+import { msg, nameList, numberText, plural } from '../../../shared/text/index.js';
+import { allNodes, type Topology } from '../../../shared/topology/index.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import type { Level } from '../../lib/log-lines.js';
 import { matching } from '../../lib/search.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
-import { useUi } from '../../stores/ui.js';
+import { usePages } from '../../stores/pages.js';
+import { InvalidDocument } from '../../ui/InvalidDocument.js';
 import { NodeActions } from '../../ui/NodeActions.js';
-import { EmptyState, ErrorNote, NotWatching } from '../../ui/parts.js';
+import { PageBar } from '../../ui/PageBar.js';
+import { ErrorNote, NotWatching } from '../../ui/parts.js';
+import { LogLines } from './LogLines.js';
 import styles from './logs.module.css';
-import { useLogs } from './useLogs.js';
+import { atLeast } from './merge.js';
+import { TAIL, useLogs } from './useLogs.js';
 
-/** Shows an agent's log live, with pause and search. */
+/** Each log is a stream over SSH. */
+const MAX_NODES = 16;
+const TAILS = [TAIL, 10_000];
+const LEVELS = [
+  ['debug', msg`All levels`],
+  ['info', msg`Info and above`],
+  ['warn', msg`Warnings and errors`],
+  ['error', msg`Errors only`],
+] as const;
+const SMALL = { size: 'xs', variant: 'default' } as const;
+
+/** Shows the logs of one or more agents live, with a level filter, search and pause. */
 export function LogsView() {
-  const say = useSay();
   const topology = useDocument((state) => state.model.topology);
-  const nodes =
-    topology?.datacenters.flatMap((dc) => dc.nodes.map((node) => `${dc.name}/${node.name}`)) ?? [];
-  const [chosen, setChosen] = useState(selectedNode);
-  const [query, setQuery] = useState('');
-  const [wrap, setWrap] = useState(true);
-  const node = chosen !== null && nodes.includes(chosen) ? chosen : (nodes[0] ?? null);
   const watched = useLive((state) => state.liveState !== null && clusterPresence(state) !== 'absent');
-  const { lines, paused, held, ended, error, pause, clear, again } = useLogs(watched ? node : null);
-  if (node === null)
+  if (topology === undefined)
     return (
-      <EmptyState
+      <InvalidDocument
         icon={<ScrollText size={26} />}
-        title={say(msg`No agent`)}
-        text={say(msg`Logs appear here once the document is valid and has a node.`)}
+        text={msg`Logs appear here once the document is valid and has a node.`}
       />
     );
-  if (!watched) return <NotWatching />;
-  const [datacenter = '', name = ''] = node.split('/');
-  const shown = matching(lines, query, ({ text }) => text);
+  return watched ? <Logs topology={topology} /> : <NotWatching />;
+}
+
+function Logs({ topology }: { readonly topology: Topology }) {
+  const say = useSay();
+  const language = useLanguage();
+  const all = useMemo(
+    () =>
+      allNodes(topology)
+        .map(({ node: { name, role }, datacenter }) => ({ node: name, role, datacenter: datacenter.name }))
+        .sort((a, b) => Number(a.role === 'client') - Number(b.role === 'client')),
+    [topology],
+  );
+  const logNodes = usePages((state) => state.logNodes);
+  const chosen = all.filter(({ node }) => logNodes.includes(node));
+  const followed = chosen.length > 0 ? chosen : all.slice(0, MAX_NODES);
+  const [only] = followed.length === 1 ? followed : [];
+  const [query, setQuery] = useState('');
+  const [level, setLevel] = useState<Level>('debug');
+  const [wrap, setWrap] = useState(true);
+  const { lines, paused, held, ended, pause, clear, reload } = useLogs(
+    followed.map(({ datacenter, node }) => `${datacenter}/${node}`),
+  );
+  const shown = useMemo(
+    () => matching(atLeast(lines, level), query, ({ text }) => text),
+    [lines, level, query],
+  );
+  const filtered = query !== '' || level !== 'debug';
+  const failed = [...ended].flatMap(([node, error]) => (error === undefined ? [] : [{ node, error }]));
+  const stopped = [...ended].flatMap(([node, error]) => (error === undefined ? node : []));
+  const reconnect = (
+    <Button size="compact-sm" variant="default" onClick={() => reload()}>
+      {say(msg`Reconnect`)}
+    </Button>
+  );
   return (
     <div className="view">
+      <PageBar
+        title={msg`Logs`}
+        actions={
+          only && (
+            <NodeActions datacenter={only.datacenter} node={only.node} only={['start', 'restart', 'stop']} />
+          )
+        }
+      >
+        <MultiSelect
+          searchable
+          clearable
+          miw={260}
+          maw={520}
+          limit={50}
+          maxValues={MAX_NODES}
+          aria-label={say(msg`Nodes`)}
+          placeholder={say(
+            chosen.length > 0
+              ? msg`Add a node`
+              : all.length > MAX_NODES
+                ? msg`First ${MAX_NODES} of ${all.length} nodes`
+                : msg`All nodes`,
+          )}
+          data={all.map(({ node }) => node)}
+          value={chosen.map(({ node }) => node)}
+          onChange={(nodes) => usePages.setState({ logNodes: nodes })}
+          data-testid="log-nodes"
+        />
+      </PageBar>
       <div className={styles.bar}>
         <Select
-          aria-label={say(msg`Node`)}
-          className={styles.node}
-          value={node}
-          onChange={setChosen}
-          data={nodes}
+          size="xs"
+          w={170}
+          aria-label={say(msg`Log level`)}
           allowDeselect={false}
+          data={LEVELS.map(([value, label]) => ({ value, label: say(label) }))}
+          value={level}
+          onChange={(value) => setLevel(value as Level)}
         />
         <TextInput
+          size="xs"
           aria-label={say(msg`Search the log`)}
           placeholder={say(msg`Search the log`)}
           leftSection={<Search size={14} />}
@@ -57,7 +127,7 @@ export function LogsView() {
           onChange={(event) => setQuery(event.currentTarget.value)}
         />
         <span className="muted">
-          {query === '' ? '' : say(plural(shown.length, msg`1 line`, msg`${shown.length} lines`))}
+          {filtered && say(plural(shown.length, msg`1 line`, msg`${shown.length} lines`))}
         </span>
         <Switch
           label={say(msg`Wrap`)}
@@ -65,130 +135,64 @@ export function LogsView() {
           onChange={(event) => setWrap(event.currentTarget.checked)}
         />
         <Button
-          variant="default"
+          {...SMALL}
           leftSection={paused ? <Play size={14} /> : <Pause size={14} />}
           onClick={() => pause(!paused)}
           data-testid="pause-logs"
         >
           {paused ? say(msg`Resume · ${held} new`) : say(msg`Pause`)}
         </Button>
-        <Button variant="default" leftSection={<Eraser size={14} />} onClick={clear}>
+        <Button {...SMALL} leftSection={<Eraser size={14} />} onClick={clear}>
           {say(msg`Clear`)}
         </Button>
-        <NodeActions datacenter={datacenter} node={name} />
-      </div>
-      {error !== null && (
-        <div className={styles.error}>
-          <ErrorNote error={error}>
-            <Button mt="xs" size="compact-sm" variant="default" onClick={again}>
-              {say(msg`Reconnect`)}
+        <Menu position="bottom-end">
+          <Menu.Target>
+            <Button
+              {...SMALL}
+              leftSection={<ScrollText size={14} />}
+              rightSection={<ChevronDown size={13} />}
+            >
+              {say(msg`Reload log`)}
             </Button>
+          </Menu.Target>
+          <Menu.Dropdown>
+            {TAILS.map((tail) => (
+              <Menu.Item key={tail} onClick={() => reload(tail)}>
+                {say(msg`Last ${numberText(tail, language)} lines`)}
+              </Menu.Item>
+            ))}
+          </Menu.Dropdown>
+        </Menu>
+      </div>
+      {failed[0] !== undefined && (
+        <div className={styles.error}>
+          <ErrorNote error={failed[0].error}>
+            <p>
+              {say(msg`Logs that cannot be read: ${nameList(failed.map(({ node }) => node))}.`)} {reconnect}
+            </p>
           </ErrorNote>
         </div>
       )}
-      {ended && error === null && (
+      {stopped.length > 0 && (
         <p className={styles.ended}>
-          {say(msg`The log has ended: the container was stopped or recreated.`)}
-          <Button size="compact-sm" variant="default" onClick={again}>
-            {say(msg`Reconnect`)}
-          </Button>
+          {say(msg`The log of ${nameList(stopped)} has ended: the container was stopped or recreated.`)}
+          {reconnect}
         </p>
       )}
-      {(error === null || lines.length > 0) && (
-        <LogLines
-          lines={shown}
-          query={query}
-          wrap={wrap}
-          follow={!paused}
-          empty={
-            query !== ''
-              ? say(msg`No line contains all of these words.`)
-              : ended
-                ? ''
-                : say(msg`Waiting for log lines…`)
-          }
-        />
-      )}
+      <LogLines
+        lines={shown}
+        nodes={followed.map(({ node }) => node)}
+        query={query}
+        wrap={wrap}
+        follow={!paused}
+        empty={
+          filtered && lines.length > 0
+            ? say(msg`No line matches the level and the search.`)
+            : ended.size === followed.length
+              ? ''
+              : say(msg`Waiting for log lines…`)
+        }
+      />
     </div>
   );
-}
-
-/** Returns the node that is selected on the canvas: the default choice for the log. */
-function selectedNode(): string | null {
-  const first = useUi.getState().selection[0];
-  if (first?.kind !== 'node') return null;
-  const dc = useDocument.getState().shown.draft.datacenters[first.datacenter];
-  return dc === undefined ? null : `${dc.name}/${dc.nodes[first.node]?.name}`;
-}
-
-interface LogLinesProps {
-  readonly lines: readonly NumberedLine[];
-  readonly query: string;
-  readonly wrap: boolean;
-  readonly follow: boolean;
-  readonly empty: string;
-}
-
-/** Maximum number of lines rendered: few enough to re-render for every new line. */
-const SHOWN = 1500;
-const NEAR_END_PX = 40;
-
-/** Shows the newest lines and follows the end until the user scrolls up. */
-function LogLines({ lines, query, wrap, follow, empty }: LogLinesProps) {
-  const say = useSay();
-  const box = useRef<HTMLElement>(null);
-  const [atEnd, setAtEnd] = useState(true);
-  const last = lines.at(-1)?.number;
-  useEffect(() => {
-    if (follow && atEnd && last !== undefined) box.current?.scrollTo({ top: box.current.scrollHeight });
-  }, [last, follow, atEnd]);
-  return (
-    <section
-      ref={box}
-      className={styles.lines}
-      data-wrap={wrap}
-      // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard
-      tabIndex={0}
-      aria-label={say(msg`Agent log`)}
-      data-testid="log-lines"
-      onScroll={({ currentTarget: { scrollHeight, scrollTop, clientHeight } }) =>
-        setAtEnd(scrollHeight - scrollTop - clientHeight < NEAR_END_PX)
-      }
-    >
-      {lines.length === 0 && <p className="muted">{empty}</p>}
-      {lines.slice(-SHOWN).map((line) => (
-        <Line key={line.number} text={line.text} query={query} />
-      ))}
-    </section>
-  );
-}
-
-interface LineProps {
-  readonly text: string;
-  readonly query: string;
-}
-
-/** Memoized: lines arrive many times a second, and earlier lines do not change. */
-const Line = memo(function Line({ text, query }: LineProps) {
-  return (
-    <div className={styles.line} data-level={levelOf(text)}>
-      <Marked text={text} query={query} />
-    </div>
-  );
-});
-
-/** Renders a text with the search terms highlighted. */
-function Marked({ text, query }: LineProps) {
-  const wanted = query.split(/\s+/).filter((word) => word !== '');
-  if (wanted.length === 0) return text;
-  const pattern = new RegExp(
-    `(${wanted.map((word) => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('|')})`,
-    'gi',
-  );
-  let at = 0;
-  return text.split(pattern).map((part, index) => {
-    const start = at;
-    at += part.length;
-    return index % 2 === 1 ? <mark key={start}>{part}</mark> : part;
-  });
 }

@@ -1,68 +1,74 @@
-/** Follows a node's log. */
+/** Follows the logs of nodes. */
 
-import { useCallback, useEffect, useRef, useState } from 'react';
+import { useEffect, useState } from 'react';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import { call, listen, newTask } from '../../lib/ipc.js';
-import { appendLines, type NumberedLine } from '../../lib/log-lines.js';
+import { type MergedLog, mergeLines, type NodeLine } from './merge.js';
 
-const TAIL = 500;
+export const TAIL = 500;
+const EMPTY: MergedLog = { lines: [], received: 0 };
 
 interface Logs {
-  readonly lines: readonly NumberedLine[];
+  readonly lines: readonly NodeLine[];
   readonly paused: boolean;
   /** Number of lines received while paused. */
   readonly held: number;
-  readonly ended: boolean;
-  readonly error: ErrorEnvelope | null;
+  /** Nodes whose log has ended, each with its error if it failed. */
+  readonly ended: ReadonlyMap<string, ErrorEnvelope | undefined>;
   pause(on: boolean): void;
   clear(): void;
-  again(): void;
+  /** Reads the logs again. @param tail number of past lines of each node; default: as before */
+  reload(tail?: number): void;
 }
 
-/**
- * Follows a node's log while the component is mounted.
- *
- * @param node `datacenter/node`
- */
-export function useLogs(node: string | null): Logs {
-  const [all, setAll] = useState<readonly NumberedLine[]>([]);
-  const [stopped, setStopped] = useState<readonly NumberedLine[] | null>(null);
-  const [ended, setEnded] = useState(false);
-  const [error, setError] = useState<ErrorEnvelope | null>(null);
-  const [round, setRound] = useState(0);
-  const latest = useRef(all);
-  latest.current = all;
+/** Follows the logs while the component is mounted. @param nodes `datacenter/node` of each */
+export function useLogs(nodes: readonly string[]): Logs {
+  const [all, setAll] = useState(EMPTY);
+  const [frozen, setFrozen] = useState<MergedLog | null>(null);
+  const [ended, setEnded] = useState<Logs['ended']>(new Map());
+  // A new object starts the streams again.
+  const [request, setRequest] = useState({ tail: TAIL });
+  const wanted = nodes.join();
   useEffect(() => {
-    if (node === null || round < 0) return;
-    const [datacenter = '', name = ''] = node.split('/');
-    const stream = newTask('logs');
-    setAll([]);
-    setStopped(null);
-    setEnded(false);
-    setError(null);
-    const stopLines = listen('logs:lines', (event) => {
-      if (event.stream === stream) setAll((before) => appendLines(before, event.lines));
+    setAll(EMPTY);
+    setFrozen(null);
+    setEnded(new Map());
+    const streams = new Map<string, string>();
+    const end = (stream: string, error: ErrorEnvelope | undefined): void => {
+      const node = streams.get(stream);
+      if (node !== undefined) setEnded((before) => new Map(before).set(node, error));
+    };
+    const stopLines = listen('logs:lines', ({ stream, lines }) => {
+      const node = streams.get(stream);
+      if (node !== undefined) setAll((before) => mergeLines(before, node, lines));
     });
-    const stopEnd = listen('logs:ended', (event) => {
-      if (event.stream !== stream) return;
-      setEnded(true);
-      if (event.error !== undefined) setError(event.error);
-    });
-    call('logs:start', { stream, datacenter, node: name, tail: TAIL }).catch((cause: unknown) =>
-      setError(toEnvelope(cause)),
-    );
+    const stopEnd = listen('logs:ended', ({ stream, error }) => end(stream, error));
+    for (const place of wanted === '' ? [] : wanted.split(',')) {
+      const [datacenter = '', node = ''] = place.split('/');
+      const stream = newTask('logs');
+      streams.set(stream, node);
+      call('logs:start', { stream, datacenter, node, ...request }).catch((cause: unknown) =>
+        end(stream, toEnvelope(cause)),
+      );
+    }
     return () => {
       stopLines();
       stopEnd();
-      void call('logs:stop', { stream });
+      for (const stream of streams.keys()) void call('logs:stop', { stream });
+      streams.clear();
     };
-  }, [node, round]);
-  const pause = useCallback((on: boolean) => setStopped(on ? latest.current : null), []);
-  const clear = useCallback(() => {
-    setAll([]);
-    setStopped((before) => (before === null ? null : []));
-  }, []);
-  const again = useCallback(() => setRound((n) => n + 1), []);
-  const held = stopped === null ? 0 : (all.at(-1)?.number ?? 0) - (stopped.at(-1)?.number ?? 0);
-  return { lines: stopped ?? all, paused: stopped !== null, held, ended, error, pause, clear, again };
+  }, [wanted, request]);
+  const cleared = (log: MergedLog): MergedLog => ({ ...log, lines: [] });
+  return {
+    lines: (frozen ?? all).lines,
+    paused: frozen !== null,
+    held: all.received - (frozen ?? all).received,
+    ended,
+    pause: (on) => setFrozen(on ? all : null),
+    clear: () => {
+      setAll(cleared);
+      setFrozen(frozen && cleared(all));
+    },
+    reload: (tail = request.tail) => setRequest({ tail }),
+  };
 }
