@@ -1,9 +1,17 @@
-/** Commands for the keys of the open cluster: its CA and recovery kits. Each opens a file dialog. */
-import { dateText, msg, plural } from '../../shared/text/index.js';
+/** Commands for the keys of the open cluster: its CA, recovery kits, and credentials for other tools. Each opens a file dialog. */
+import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
+import { dateText, filesIn, msg, plural } from '../../shared/text/index.js';
 import { languageNow, sayNow } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
 import { useDocument } from '../stores/document.js';
+import { useUi } from '../stores/ui.js';
 import { notify, notifyError } from './notify.js';
+
+declare module '../stores/ui.js' {
+  interface FeatureDialogs {
+    readonly replaceKeys: { readonly kind: 'replace-keys'; readonly conflict: ErrorEnvelope };
+  }
+}
 
 const document = () => ({ text: useDocument.getState().text });
 
@@ -22,9 +30,50 @@ export function saveKit(): void {
   }, notifyError);
 }
 
-export function restoreKit(): void {
-  call('secrets:restore', document()).then((done) => {
+function importKit(replace: boolean): Promise<void> {
+  return call('secrets:restore', { ...document(), replace }).then((done) => {
     if (done !== null)
       notify(sayNow(plural(done.secrets, msg`1 key restored`, msg`${done.secrets} keys restored`)));
+  });
+}
+
+/** Imports a recovery kit. If this computer has different keys, asks whether to replace them. */
+export function restoreKit(): void {
+  const { key } = useDocument.getState();
+  importKit(false).catch((error: unknown) => {
+    const conflict = toEnvelope(error);
+    if (conflict.code !== 'conflict' || key !== useDocument.getState().key) return notifyError(error);
+    useUi.getState().show('access');
+    useUi.getState().openDialog({ kind: 'replace-keys', conflict });
+  });
+}
+
+/** Imports the recovery kit that {@link restoreKit} refused. */
+export const replaceKeys = (): void => void importKit(true).catch(notifyError);
+
+export function saveCertificates(): void {
+  call('secrets:certificates', document()).then((saved) => {
+    if (saved !== null)
+      notify(
+        sayNow(
+          msg`Saved ${filesIn(saved.files)} to ${saved.path}. Delete the directory once each host has its private key.`,
+        ),
+      );
   }, notifyError);
 }
+
+function savePrometheus(renew: boolean): void {
+  call('secrets:prometheus', { ...document(), renew }).then((saved) => {
+    if (saved !== null)
+      notify(
+        sayNow(
+          msg`Saved ${filesIn(saved.files)} to ${saved.path}. Prometheus expects the credentials next to prometheus.yml.`,
+        ),
+      );
+  }, notifyError);
+}
+
+export const savePrometheusCredentials = (): void => savePrometheus(false);
+
+/** Revokes the metrics token, and saves a new one. */
+export const renewPrometheusToken = (): void => savePrometheus(true);

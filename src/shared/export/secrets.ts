@@ -41,6 +41,7 @@ export function keySection(nodes: readonly DesiredNode[]): string[] {
           `The agents use TLS. Their certificates are not included in this export. Copy each host’s certificates to a ${code(TLS_FOLDER)} directory on that host, readable only by root. This command creates a directory for every host:`,
           '本集群的 agent 之间使用 TLS，证书不在这些文件中；每台主机的证书放在 `tls` 目录中，由 Raftyard 生成：',
           shellBlock(['raftyard secrets certificates FILE.raftyard --out certificates']),
+          'In the app, choose **Save certificates** on the Export page. 桌面应用中可在“导出”页点击**保存证书**。',
           `The certificates are valid for the document’s ${code('certificateLifetime')} (one year by default) and are not renewed automatically. Before they expire, run that command again, copy the new certificates to the hosts, and reload the agents.`,
           '证书有效期由文档中的 `certificateLifetime` 决定（默认一年），这些文件不会自动续期；请在到期前重新运行该命令，分发新证书并重新加载 agent。',
         ]

@@ -2,11 +2,11 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import * as operations from '../../../src/main/features/secrets/operations.js';
+import * as prometheus from '../../../src/main/features/secrets/prometheus.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { threeServers } from '../plan/fixture.js';
-import { raftyard } from './fake-io.js';
+import { fakeIo, fakeServices, raftyard } from './fake-io.js';
 
 const folder = temporaryFolder('raftyard-cli-prometheus-');
 
@@ -14,10 +14,14 @@ it('revokes the token only if the new one can be written', async () => {
   const file = join(folder, 'shop.raftyard');
   writeFileSync(file, serialiseTopology(threeServers()));
   const asked = vi
-    .spyOn(operations, 'prometheusFiles')
+    .spyOn(prometheus, 'scrapeCredentials')
     .mockResolvedValue([{ path: 'token', mode: 0o600, content: 'new' }]);
   onTestFinished(() => asked.mockRestore());
-  const renew = (out: string) => raftyard(['secrets', 'prometheus', file, '--renew', '--out', out]);
+  const services = fakeServices({
+    createConnector: () => ({ connect: () => Promise.reject(new Error()), close: async () => undefined }),
+  });
+  const renew = (out: string) =>
+    raftyard(['secrets', 'prometheus', file, '--renew', '--out', out], fakeIo(), services);
 
   expect((await renew(join(file, 'below'))).stderr).toContain('cannot write to');
   expect(asked).not.toHaveBeenCalled();

@@ -21,7 +21,7 @@ export function fileName(name: string): string {
 }
 
 /** Returns `shop-scripts`, or `shop-scripts-2` if that exists. */
-function freePath(folder: string, name: string): string {
+export function freePath(folder: string, name: string): string {
   for (let n = 1; ; n++) {
     const path = join(folder, n === 1 ? name : `${name}-${n}`);
     if (!existsSync(path)) return path;

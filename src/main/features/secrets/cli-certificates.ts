@@ -1,13 +1,12 @@
 /** Certificate commands: import the user's own CA, and write certificate directories for hosts that Raftyard cannot reach. */
-import { desiredNodes } from '../../../shared/desired/index.js';
 import { dateText, filesIn, msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import { clean } from '../../cli/print/clean.js';
 import type { VaultOptions } from '../../cli/vault.js';
-import { writeFolder } from '../../store/folder.js';
 import { readSmall } from '../../store/small-file.js';
+import * as operations from './operations.js';
 
 export interface CertificatesOptions extends VaultOptions {
   readonly out: string;
@@ -42,22 +41,13 @@ export async function writeCertificates(
   options: CertificatesOptions,
 ): Promise<number> {
   const topology = await loadTopology(file);
-  const secrets = await (await app.cluster()).secrets.withCertificates(topology);
-  const files = desiredNodes(topology).flatMap(({ host, secret }) =>
-    (secret?.files ?? []).map(({ path, template }) => ({
-      path: `${host}/${path.slice(path.lastIndexOf('/') + 1)}`,
-      mode: 0o600,
-      content: secrets.render(template),
-    })),
-  );
-  const written = await writeFolder(options.out, files, { force: options.force === true, zip: false });
+  const destination = { out: options.out, force: options.force === true };
+  const written = await operations.writeCertificates(await app.cluster(), topology, destination);
   if (app.json) {
-    app.result<'secrets certificates'>({
-      ...written,
-      files: files.map(({ path, mode }) => ({ path, mode })),
-    });
+    app.result<'secrets certificates'>(written);
     return EXIT.good;
   }
+  const { files } = written;
   for (const { path } of files) app.out.line(clean(`${options.out}/${path}`));
   app.notify(
     msg`${filesIn(files.length)}, including private keys. Delete the directory once each host has its files.`,

@@ -5,8 +5,7 @@ import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import { type VaultOptions, vaultPath } from '../../cli/vault.js';
-import { probeFolder, writeFolder } from '../../store/folder.js';
-import { prometheusFiles } from './operations.js';
+import { writePrometheusFiles } from './operations.js';
 
 export interface KitOptions extends VaultOptions {
   readonly out: string;
@@ -51,14 +50,14 @@ export async function writeScrapeCredentials(
   { out, force = false, renew = false }: ScrapeOptions,
 ): Promise<number> {
   const topology = await loadTopology(file);
-  // Overwrite the file of a revoked token.
-  const overwrite = force || renew;
-  await probeFolder(out, overwrite);
-  const files = await prometheusFiles(await app.cluster(), topology, renew, app.signal);
-  const written = await writeFolder(out, files, { force: overwrite, zip: false });
-  if (app.json)
-    app.result<'secrets prometheus'>({ ...written, files: files.map(({ path, mode }) => ({ path, mode })) });
-  else for (const { path } of files) app.out.foreign(`${out}/${path}`);
+  const written = await writePrometheusFiles(
+    await app.cluster(),
+    topology,
+    { out, force, renew },
+    app.signal,
+  );
+  if (app.json) app.result<'secrets prometheus'>(written);
+  else for (const { path } of written.files) app.out.foreign(`${out}/${path}`);
   app.notify(msg`Move these files next to each prometheus.yml that references them.`);
   return EXIT.good;
 }

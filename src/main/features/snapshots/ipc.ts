@@ -116,11 +116,14 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
         const out = toFile === true ? await newFile(stem, request.encrypt) : undefined;
         return out === null ? null : await snapshots.backUp(cluster, topology, { ...request, out }, signal);
       }),
-    'snapshots:plan-restore': ({ datacenter, ...asked }) =>
-      onSnapshot(asked, async (topology, found, signal) => {
-        const place = isOnHost(found)
-          ? (await snapshots.download(cluster, topology, found, {}, signal)).path
-          : found;
+    'snapshots:plan-restore': ({ task, text, name, file, datacenter }) =>
+      tasks.run(task, async (signal) => {
+        const topology = topologyOf(text);
+        const here =
+          file === undefined
+            ? (await listSnapshots(topology.id)).find((one) => one.name === name)?.path
+            : await placeOf(topology, name, file);
+        const place = here ?? (await snapshots.download(cluster, topology, name, {}, signal)).path;
         const planned = await snapshots.open(cluster, place, topology, signal, (archive) =>
           snapshots.planRestore(cluster, topology, archive, datacenter, signal),
         );

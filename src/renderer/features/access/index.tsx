@@ -1,43 +1,39 @@
-import { Button } from '@mantine/core';
+import { Button, SegmentedControl } from '@mantine/core';
 import { KeyRound, Plug, Plus } from 'lucide-react';
-import { useEffect } from 'react';
 import { create } from 'zustand';
 import { hostsIn, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
+import { connectApplication } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { useDocument } from '../../stores/document.js';
+import { usePageDialog, usePages } from '../../stores/pages.js';
 import { useQuestions } from '../../stores/questions.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
+import { InvalidDocument } from '../../ui/InvalidDocument.js';
+import { PageBar } from '../../ui/PageBar.js';
 import { Dot, EmptyState } from '../../ui/parts.js';
 import { ApplicationDetail } from './ApplicationDetail.js';
 import { ApplicationDialog } from './ApplicationDialog.js';
 import styles from './access.module.css';
+import { ClusterKeys, ReplaceKeysDialog } from './ClusterKeys.js';
 import { RemoveDialog } from './RemoveDialog.js';
 import { TokenDialog } from './TokenDialog.js';
 
 /** The selected application. Kept across visits to the plan page, which most actions here open. */
 const useSelected = create<{ readonly name: string | null }>(() => ({ name: null }));
 
-/** Shows who can use the cluster: the document's applications, and temporary tokens for operators. */
+/** Shows who can use the cluster: the document's applications, temporary tokens for operators, and the cluster's own keys. */
 export function AccessView() {
-  const say = useSay();
   const topology = useDocument((state) => state.model.topology);
   if (topology !== undefined) return <Access key={topology.id} topology={topology} />;
-  const showProblems = (): void => {
-    useUi.getState().show('topology');
-    useUi.getState().openDrawer('problems');
-  };
   return (
-    <EmptyState
+    <InvalidDocument
       icon={<KeyRound size={26} />}
-      title={say(msg`The document has errors`)}
-      text={say(msg`Fix them to connect applications and create tokens.`)}
-    >
-      <Button onClick={showProblems}>{say(msg`Show problems`)}</Button>
-    </EmptyState>
+      text={msg`Fix them to connect applications and create tokens.`}
+    />
   );
 }
 
@@ -60,11 +56,11 @@ function Access({ topology }: { readonly topology: Topology }) {
   const { applications = [], secure } = topology;
   const selected = useSelected((state) => state.name);
   const overlaps = useOverlaps(topology);
-  const { dialog, openDialog, closeDialog } = useUi();
-  const open = dialog?.kind === 'access' ? dialog.which : null;
+  const { openDialog, closeDialog } = useUi.getState();
+  const tab = usePages((state) => state.accessTab);
+  const open = usePageDialog('access')?.which;
+  const conflict = usePageDialog('replace-keys')?.conflict;
   const show = (which: NonNullable<typeof open>) => (): void => openDialog({ kind: 'access', which });
-  // The menu can replace the view beneath a dialog.
-  useEffect(() => () => void (useUi.getState().dialog?.kind === 'access' && closeDialog()), [closeDialog]);
   const index = Math.max(
     0,
     applications.findIndex(({ name }) => name === selected),
@@ -76,28 +72,44 @@ function Access({ topology }: { readonly topology: Topology }) {
   };
   return (
     <div className="view">
-      <div className={styles.bar}>
-        <h1>{say(msg`Applications`)}</h1>
-        {secure.acl && (
-          <Button
-            variant="default"
-            leftSection={<KeyRound size={14} />}
-            onClick={show('token')}
-            data-testid="management-token"
-          >
-            {say(msg`Management token…`)}
-          </Button>
-        )}
-        <Button
-          variant="default"
-          leftSection={<Plus size={14} />}
-          onClick={show('add')}
-          data-testid="connect-application"
-        >
-          {say(msg`Connect an application…`)}
-        </Button>
-      </div>
-      {application === undefined ? (
+      <PageBar
+        title={msg`Access`}
+        actions={
+          <>
+            {secure.acl && (
+              <Button
+                variant="default"
+                leftSection={<KeyRound size={14} />}
+                onClick={show('token')}
+                data-testid="management-token"
+              >
+                {say(msg`Management token…`)}
+              </Button>
+            )}
+            <Button
+              variant="default"
+              leftSection={<Plus size={14} />}
+              onClick={connectApplication}
+              data-testid="connect-application"
+            >
+              {say(msg`Connect an application…`)}
+            </Button>
+          </>
+        }
+      >
+        <SegmentedControl
+          aria-label={say(msg`View`)}
+          value={tab}
+          onChange={(value) => usePages.setState({ accessTab: value as typeof tab })}
+          data={[
+            { value: 'applications', label: say(msg`Applications`) },
+            { value: 'keys', label: say(msg`Cluster keys`) },
+          ]}
+        />
+      </PageBar>
+      {tab === 'keys' ? (
+        <ClusterKeys topology={topology} />
+      ) : application === undefined ? (
         <EmptyState
           icon={<Plug size={26} />}
           title={say(msg`No applications yet`)}
@@ -147,6 +159,7 @@ function Access({ topology }: { readonly topology: Topology }) {
       {open === 'remove' && application !== undefined && (
         <RemoveDialog name={application.name} index={index} onClose={closeDialog} />
       )}
+      {conflict !== undefined && <ReplaceKeysDialog conflict={conflict} onClose={closeDialog} />}
       {open === 'token' && <TokenDialog cluster={topology.name} onClose={closeDialog} />}
     </div>
   );

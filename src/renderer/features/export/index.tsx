@@ -9,20 +9,22 @@ import {
   FileUp,
   FolderDown,
   Image,
+  KeyRound,
   ListOrdered,
   Spline,
 } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import { type ExportFormat, previewExport } from '../../../shared/export/index.js';
 import { msg, plural } from '../../../shared/text/index.js';
-import { runCommand } from '../../commands/commands.js';
+import type { Secure } from '../../../shared/topology/index.js';
+import { saveCertificates, savePrometheusCredentials } from '../../commands/keys.js';
 import { notify, notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { queryClient } from '../../lib/queries.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
-import { EmptyState } from '../../ui/parts.js';
+import { InvalidDocument } from '../../ui/InvalidDocument.js';
 import styles from './export.module.css';
 import { FORMATS, type Format, isPicture } from './formats.js';
 import { Picture, Preview } from './Preview.js';
@@ -64,20 +66,10 @@ export function ExportView() {
   );
   if (topology === undefined)
     return (
-      <EmptyState
+      <InvalidDocument
         icon={<FileUp size={26} />}
-        title={say(msg`The document has errors`)}
-        text={say(msg`An export contains the whole cluster, so the document must be valid first.`)}
-      >
-        <Button
-          onClick={() => {
-            runCommand('view-topology');
-            runCommand('toggle-problems');
-          }}
-        >
-          {say(msg`Show problems`)}
-        </Button>
-      </EmptyState>
+        text={msg`An export contains the whole cluster, so the document must be valid first.`}
+      />
     );
   return (
     <div className={styles.page}>
@@ -106,9 +98,37 @@ export function ExportView() {
           )}
           {!isPicture(format) && <SaveFiles format={format} style={chosen} />}
         </header>
+        {!isPicture(format) && <Secrets format={format} secure={topology.secure} />}
         {isPicture(format) ? <Picture kind={format} /> : <Preview files={files} />}
       </section>
     </div>
+  );
+}
+
+/** Offers the secret files that an export needs but never contains. */
+function Secrets({ format, secure }: { readonly format: ExportFormat; readonly secure: Secure }) {
+  const say = useSay();
+  const scraping = format === 'prometheus';
+  if (!secure.tls && !(scraping && secure.acl)) return null;
+  return (
+    <p className={styles.secrets}>
+      <KeyRound size={15} color="var(--ry-accent)" aria-hidden />
+      <span>
+        {say(
+          scraping
+            ? msg`The export contains no credentials. Save them separately for Prometheus.`
+            : msg`The export contains no certificates. Save them separately, and copy each host’s files to it.`,
+        )}
+      </span>
+      <Button
+        size="compact-sm"
+        variant="default"
+        onClick={scraping ? savePrometheusCredentials : saveCertificates}
+        data-testid="save-secrets"
+      >
+        {say(scraping ? msg`Save credentials…` : msg`Save certificates…`)}
+      </Button>
+    </p>
   );
 }
 

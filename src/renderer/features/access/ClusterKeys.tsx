@@ -1,0 +1,174 @@
+/** The cluster's own secrets: saving, importing and replacing them. */
+import { Button, Modal } from '@mantine/core';
+import { ShieldOff } from 'lucide-react';
+import { useState } from 'react';
+import type { ErrorEnvelope } from '../../../shared/errors.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/index.js';
+import { showPlan } from '../../commands/commands.js';
+import {
+  importCa,
+  renewPrometheusToken,
+  replaceKeys,
+  restoreKit,
+  saveCertificates,
+  saveKit,
+  savePrometheusCredentials,
+} from '../../commands/keys.js';
+import { useSay } from '../../i18n/index.js';
+import { useFocusBack } from '../../lib/focus.js';
+import { useRun } from '../../stores/run.js';
+import { useUi } from '../../stores/ui.js';
+import { EmptyState } from '../../ui/parts.js';
+import styles from './access.module.css';
+import { Part } from './Part.js';
+
+export function ClusterKeys({ topology: { secure } }: { readonly topology: Topology }) {
+  const say = useSay();
+  const busy = useRun(({ phase }) => phase !== 'idle');
+  const [renewing, setRenewing] = useState(false);
+  if (!secure.gossip && !secure.tls && !secure.acl)
+    return (
+      <EmptyState
+        icon={<ShieldOff size={26} />}
+        title={say(msg`This cluster is not secured`)}
+        text={say(msg`It has no gossip key, certificates or tokens.`)}
+      >
+        <Button onClick={() => useUi.getState().goToField(['secure'])}>{say(msg`Security settings…`)}</Button>
+      </EmptyState>
+    );
+  const button = (label: Message, run: () => void, disabled = false) => (
+    <Button size="xs" variant="default" disabled={disabled} onClick={run}>
+      {say(label)}
+    </Button>
+  );
+  const text = (message: Message) => <p className="muted">{say(message)}</p>;
+  return (
+    <div className={styles.detail} data-testid="cluster-keys">
+      <div className={styles.parts}>
+        <Part
+          title={msg`Recovery kit`}
+          actions={
+            <>
+              {button(msg`Import recovery kit…`, restoreKit)}
+              {button(msg`Export recovery kit…`, saveKit)}
+            </>
+          }
+        >
+          {text(
+            msg`An encrypted copy of the cluster’s keys. You need it to manage the cluster from another computer.`,
+          )}
+        </Part>
+        {secure.gossip && (
+          <Part
+            title={msg`Gossip key`}
+            actions={button(msg`Rotate gossip key…`, () => showPlan({ rotate: true }), busy)}
+          >
+            {text(msg`Encrypts the gossip between agents. Rotating it restarts nothing.`)}
+          </Part>
+        )}
+        {secure.tls && (
+          <Part
+            title={msg`Certificates`}
+            actions={
+              <>
+                {button(msg`Use your own CA…`, importCa)}
+                {button(msg`Save certificates…`, saveCertificates)}
+              </>
+            }
+          >
+            {text(
+              msg`Apply installs and renews them. Save them only for exported scripts and playbooks. Your own CA must be set before TLS is first applied.`,
+            )}
+          </Part>
+        )}
+        {secure.acl && (
+          <Part
+            title={msg`ACL tokens`}
+            actions={button(msg`Reset tokens…`, () => showPlan({ resetAcl: true }), busy)}
+          >
+            {text(msg`Replaces every token that Raftyard created. Use this if a token was lost or exposed.`)}
+          </Part>
+        )}
+        {(secure.acl || secure.tls) && (
+          <Part
+            title={msg`Prometheus`}
+            actions={
+              <>
+                {secure.acl && button(msg`Replace token…`, () => setRenewing(true))}
+                {button(msg`Save credentials…`, savePrometheusCredentials)}
+              </>
+            }
+          >
+            {text(
+              msg`The files for scraping the agents: a read-only token with ACLs, and the CA certificate with TLS.`,
+            )}
+          </Part>
+        )}
+      </div>
+      {renewing && (
+        <Confirmation
+          title={msg`Replace the Prometheus token`}
+          lines={[msg`The current token is revoked. Scraping fails until Prometheus has the new one.`]}
+          action={msg`Revoke and save…`}
+          onConfirm={renewPrometheusToken}
+          onClose={() => setRenewing(false)}
+        />
+      )}
+    </div>
+  );
+}
+
+/** Asks whether a recovery kit should replace different keys on this computer. */
+export const ReplaceKeysDialog = ({
+  conflict,
+  onClose,
+}: {
+  readonly conflict: ErrorEnvelope;
+  onClose(): void;
+}) => (
+  <Confirmation
+    title={msg`Replace the keys on this computer?`}
+    lines={[
+      msg`The kit was not imported: ${conflict.message}.`,
+      msg`Replacing cannot be undone. If the cluster uses this computer’s keys, Raftyard loses access to it, so export them to a recovery kit first.`,
+    ]}
+    action={msg`Replace keys`}
+    onConfirm={replaceKeys}
+    onClose={onClose}
+  />
+);
+
+interface ConfirmationProps {
+  readonly title: Message;
+  readonly lines: readonly Message[];
+  readonly action: Message;
+  onConfirm(): void;
+  onClose(): void;
+}
+
+function Confirmation({ title, lines, action, onConfirm, onClose }: ConfirmationProps) {
+  useFocusBack();
+  const say = useSay();
+  const confirm = (): void => {
+    onClose();
+    onConfirm();
+  };
+  return (
+    <Modal opened onClose={onClose} title={<strong>{say(title)}</strong>}>
+      <div className={styles.form}>
+        {lines.map((line) => (
+          <p key={line.template}>{say(line)}</p>
+        ))}
+      </div>
+      <div className="dialog-buttons">
+        <Button variant="default" data-autofocus onClick={onClose}>
+          {say(msg`Cancel`)}
+        </Button>
+        <Button color="red" onClick={confirm}>
+          {say(action)}
+        </Button>
+      </div>
+    </Modal>
+  );
+}
