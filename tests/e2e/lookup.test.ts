@@ -4,6 +4,7 @@ import { serialiseTopology } from '../../src/shared/topology/index.js';
 import { withEast } from '../integration/secured.js';
 import { rangeDocument, rootScript } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
+import { BackupsPage } from './pages/backups.js';
 import { MainPage } from './pages/main.js';
 import { PlanPage } from './pages/plan.js';
 
@@ -79,7 +80,7 @@ describe('a look-up', () => {
       .toContain(`${address}:22`);
     expect(await page.getByTestId('lookup-dns').textContent()).toContain(address);
 
-    await services.tab('Services');
+    await services.tab('Catalog');
     await page.getByTestId('maintenance-node1-shell').click();
     expect(await page.getByTestId('maintenance-cost').textContent()).toContain('shell');
     await page.getByLabel('Reason').fill('disk change');
@@ -96,7 +97,7 @@ describe('a look-up', () => {
       .waitFor({ timeout: 30_000 });
     expect(await page.getByTestId('lookup-http').textContent()).toContain('No instance is healthy.');
 
-    await services.tab('Services');
+    await services.tab('Catalog');
     await page.getByTestId('maintenance-node1-shell').click();
     await page
       .locator('[data-testid="maintenance-node1-shell"][aria-pressed="false"]')
@@ -133,16 +134,13 @@ describe('a look-up', () => {
 });
 
 describe('snapshots', () => {
-  it('are saved from the cluster’s panel, which shows their age', async ({ page, main, inspector }) => {
-    await main.show('Topology');
-    await inspector.open('data');
-    await page.getByTestId('snapshot-age').filter({ hasText: 'no snapshot' }).waitFor();
-    await page.getByTestId('save-snapshot').click();
-    await page.getByTestId('list-snapshots').filter({ hasText: '1 snapshot' }).click();
-    await page
-      .getByTestId('snapshots')
-      .getByText(/dc1 · index \d+/)
-      .waitFor();
+  it('are saved on the Backups page, which shows their age', async ({ app, page, main }) => {
+    const backups = new BackupsPage(app);
+    await main.show('Backups');
+    await page.getByTestId('snapshot-age').filter({ hasText: 'None yet' }).waitFor();
+    await backups.backUp();
+    await backups.rows.filter({ hasText: 'dc1' }).waitFor();
+    await page.getByTestId('snapshot-age').filter({ hasText: 'Stored on this computer' }).waitFor();
   });
 
   it('are restored from there once the name of the cluster is typed', async ({ page }) => {
@@ -150,21 +148,22 @@ describe('snapshots', () => {
     const dialog = page.getByRole('dialog');
     await dialog.getByText('It replaces all keys').waitFor();
     const name = /“(.+)”/.exec((await dialog.getByText('to continue').textContent()) ?? '')?.[1] ?? '';
-    await dialog.getByRole('textbox').fill(name.slice(1));
+    await dialog.getByTestId('restore-name').fill(name.slice(1));
     await page.keyboard.press('Enter');
-    await dialog.getByRole('textbox').fill(name);
+    await dialog.getByTestId('restore-name').fill(name);
     await page.keyboard.press('Enter');
     await dialog.getByTestId('restored').filter({ hasText: 'Keys in Consul' }).waitFor({ timeout: 90_000 });
     await page.keyboard.press('Enter');
-    await page.getByTestId('list-snapshots').filter({ hasText: '2 snapshots' }).waitFor();
+    await expect.poll(() => page.getByTestId('snapshot').count()).toBe(2);
   });
 
   it('are verified there, and deleted after a second click', async ({ page }) => {
-    await page.getByTestId('inspect-snapshot').first().click();
+    await page.getByTestId('snapshot-menu').first().click();
+    await page.getByTestId('inspect-snapshot').click();
     await page.getByText('The checksums match').waitFor();
     await page.getByRole('button', { name: 'Delete…' }).click();
     await page.getByRole('button', { name: 'Delete permanently' }).click();
-    await page.getByTestId('list-snapshots').filter({ hasText: '1 snapshot' }).waitFor();
+    await expect.poll(() => page.getByTestId('snapshot').count()).toBe(1);
   });
 });
 

@@ -15,11 +15,10 @@ const it = appOnRange(async () => ({
 }));
 
 more.describe('metrics', { timeout: 400_000 }, () => {
-  it('are charted for a client', async ({ page, plan, main, services }) => {
+  it('are charted for a client', async ({ page, plan, main }) => {
     await plan.make();
     await plan.apply();
-    await main.show('Services');
-    await services.tab('Metrics');
+    await main.show('Metrics');
     for (const name of ['node3', 'Compare clients']) {
       await page.getByRole('combobox', { name: 'Nodes in the charts' }).click();
       await page.getByRole('option', { name }).click();
@@ -28,11 +27,10 @@ more.describe('metrics', { timeout: 400_000 }, () => {
     }
   });
 
-  it('lead to the switch for Prometheus, and then to its export', async ({ page, main, services }) => {
-    await page.getByRole('button', { name: 'Keep them longer' }).click();
+  it('lead to the switch for Prometheus, and then to its export', async ({ page, main }) => {
+    await page.getByRole('button', { name: 'Keep metrics with' }).click();
     await page.getByRole('switch', { name: 'Metrics for Prometheus' }).press('Space');
-    await main.show('Services');
-    await services.tab('Metrics');
+    await main.show('Metrics');
     await page.getByRole('button', { name: 'Export for Prometheus' }).click();
     await page
       .getByTestId('preview')

@@ -53,22 +53,17 @@ it('is raised only after its name is typed', async ({ page, plan, main }) => {
   await main.healthy();
 });
 
-it('has a key edited, overwrites nobody unseen, and takes the edit back', async ({
-  page,
-  main,
-  services,
-}) => {
+it('has a key edited, overwrites nobody unseen, and takes the edit back', async ({ page, main }) => {
   const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
   await kv('put -flags=18446744073709551615 app/web/colour red');
-  await main.show('Services');
-  await services.tab('Key/value');
+  await main.show('Key/value');
   await page.getByRole('searchbox').fill('COL');
   await click('app/web/colour');
   const unasked =
     await page.evaluate(`raftyard.invoke('kv:plan', { datacenter: 'dc1', request: { kind: 'set', key: 'x', text: '', seen: null } })
     .then(({ value: { id } }) => raftyard.invoke('kv:write', { id }))`);
   expect(unasked).toMatchObject({ error: { code: 'usage' } });
-  await click('Read-only');
+  await click('Allow changes');
   await click('Edit…');
   await page.getByRole('textbox', { name: 'Value' }).fill('蓝');
   await click('Review change');
@@ -114,8 +109,8 @@ it('imports keys, exports them as Consul does, and names who holds a lock', asyn
   await page.keyboard.press('Escape');
 });
 
-it('has charts of its servers and members', async ({ page, services }) => {
-  await services.tab('Metrics');
+it('has charts of its servers and members', async ({ page, main }) => {
+  await main.show('Metrics');
   await expect
     .poll(() => page.getByTestId('chart-memoryMiB').textContent(), LONG)
     .toMatch(/(node\d[\d.]+){3}/);
@@ -169,6 +164,7 @@ it('tells of a dead server without a window, and a click opens the problems', as
 
 it('ends when it is told to quit, also after a question about unsaved changes', async ({ app }) => {
   const page = await app.electron.firstWindow();
+  await app.menu('view-topology');
   await page.getByRole('combobox', { name: 'Label' }).fill('staging');
   await page.getByTestId('label').getByText('staging').waitFor();
   // Requests arrive in order: after this one, the main process knows of the edit.

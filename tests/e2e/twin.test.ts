@@ -4,6 +4,7 @@ import { rangeTopology } from '../../src/main/range/index.js';
 import { afterEarlierTests } from '../integration/steps.js';
 import { range, rangeDocument, rootScript } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
+import { BackupsPage } from './pages/backups.js';
 
 const it = appOnRange(() => ({ change: () => rangeTopology(range.name, { servers: 1 }) }));
 const onServer = async (script: string): Promise<string> =>
@@ -22,12 +23,10 @@ it('rehearses a plan, which keeps the report, and leaves the host alone', async 
   expect(await plan.apply()).toBe('done');
 });
 
-it('restores a snapshot in a drill', async ({ page, main, inspector }) => {
+it('restores a snapshot in a drill', async ({ app, page, main }) => {
   await onServer('docker exec consul01 consul kv put kept yes');
-  await main.show('Topology');
-  await inspector.open('data');
-  await page.getByTestId('save-snapshot').click();
-  await page.getByTestId('list-snapshots').click();
+  await main.show('Backups');
+  await new BackupsPage(app).backUp();
   for (const name of ['Drill…', 'Start']) await page.getByRole('button', { name, exact: true }).click();
   await page.getByTestId('twin-report').getByText('keys: 1 of 1').waitFor(LONG);
 });

@@ -1,9 +1,9 @@
 import type { Locator } from 'playwright';
 import { Screen } from './screen.js';
 
-/** What Consul knows: services, health, keys, Raft, look-ups. */
+/** What Consul knows: services, health, look-ups. */
 export class ServicesPage extends Screen {
-  async tab(name: 'Services' | 'Containers' | 'Key/value' | 'Metrics' | 'Raft' | 'Look up'): Promise<void> {
+  async tab(name: string): Promise<void> {
     const tabs = this.page.getByRole('radiogroup', { name: 'View' });
     await tabs.getByText(name, { exact: true }).click();
   }

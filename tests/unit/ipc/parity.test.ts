@@ -1,0 +1,203 @@
+/** Whatever the command line can do to a cluster, the app can, except `raftyard consul`. A new command or option needs an entry here. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { commandsOf } from '../../../scripts/lib/released.mjs';
+import { styleIn } from '../../../src/main/cli/print/style.js';
+import { buildProgram } from '../../../src/main/cli/program/index.js';
+import { type Channel, channels } from '../../../src/shared/ipc/contract.js';
+import { fakeIo } from '../cli/fake-io.js';
+
+/** Why the app has no request for a command or an option. */
+interface Reason {
+  readonly because: string;
+}
+const because = (reason: string): Reason => ({ because: reason });
+
+/** A field of a request, as `field` or `options.field`; or another channel. */
+type Option = string | Reason;
+type Command = Reason | readonly [channel: Channel, options?: Readonly<Record<string, Option>>];
+
+const DIALOG = because('the app asks for the file or directory');
+const LOCAL = because('acts on this computer, not on a cluster');
+const TWIN_IMAGE = because('selects the Consul of practice hosts, and does not act on the cluster');
+
+/** Options that mean the same for every command. */
+const COMMON: Readonly<Record<string, Option>> = {
+  '--json': because('output format'),
+  '--verbose': because('output format'),
+  '--detailed-exitcode': because('exit code for scripts'),
+  '--yes': because('the app asks for confirmation'),
+  '--vault': because('the app uses the keyring or the default vault; a recovery kit imports other keys'),
+  '--vault-passphrase-file': because('the app asks for the passphrase'),
+  '--vault-passphrase-fd': because('the app asks for the passphrase'),
+  '--kit-passphrase-file': because('the app asks for the passphrase'),
+  '--kit-passphrase-fd': because('the app asks for the passphrase'),
+  '--force': because('the app writes to a new directory, or asks before it overwrites a file'),
+  '--of': because('the open document'),
+  '--consul': 'consul',
+  '--consul-image': TWIN_IMAGE,
+  '--break-lock': 'cluster:apply',
+  '--no-snapshot': 'options.snapshot',
+  '--image-archive': 'options.imageArchive',
+};
+
+const PLAN = {
+  '--adopt': 'options.adopt',
+  '--keep-data': 'options.keepData',
+  '--without-leader': 'options.withoutLeader',
+};
+
+const COMMANDS: Readonly<Record<string, Command>> = {
+  init: because('writes a document and connects to nothing; New cluster in the app'),
+  validate: because('the app validates the document on every edit'),
+  plan: [
+    'cluster:plan',
+    {
+      ...PLAN,
+      '--out': because('the app holds the plan until it is applied'),
+      '--host': because('output filter'),
+    },
+  ],
+  apply: ['cluster:plan', { ...PLAN, '--expose-api': because('a confirmation on the plan page') }],
+  destroy: ['cluster:plan-destroy', { '--keep-data': 'keepData', '--no-snapshot': 'snapshot' }],
+  rehearse: ['cluster:rehearse'],
+  import: [
+    'cluster:import',
+    { '--host': 'hosts', '--identity': 'hosts', '--token': 'token', '--out': DIALOG },
+  ],
+  status: ['live:start'],
+  watch: [
+    'cluster-list:watch',
+    {
+      '--on-change': because('the app shows notifications'),
+      '--until-problem': because('exit code for scripts'),
+    },
+  ],
+  drift: ['live:drift'],
+  history: ['cluster:history'],
+  lookup: ['live:look-up', { '--node': 'node', '--datacenter': 'about' }],
+  containers: [
+    'containers:list',
+    { '--node': because('output filter'), '--deregister': 'containers:remove-instance' },
+  ],
+  consul: because('the one exception: it runs Consul’s own CLI'),
+  token: ['token:create', { '--ttl': 'ttlMs' }],
+  logs: ['logs:start', { '--tail': 'tail', '--follow': because('the app always follows') }],
+  restart: ['live:operate', { '--anyway': 'anyway' }],
+  maintenance: [
+    'live:maintenance',
+    { '--node': 'node', '--service': 'service', '--on': 'on', '--off': 'on', '--reason': 'reason' },
+  ],
+  upgrade: [
+    'cluster:upgrade',
+    {
+      '--to': 'version',
+      '--plan': because('the app always shows the upgrade path first'),
+      '--no-snapshot': 'cluster:plan',
+      '--image-archive': 'cluster:choose-archive',
+    },
+  ],
+  'min-quorum': ['cluster:plan'],
+  'snapshot save': [
+    'snapshots:save',
+    {
+      '--out': 'toFile',
+      '--datacenter': 'datacenter',
+      '--encrypt': 'encrypt',
+      '--keep': 'keep',
+      '--stale': 'stale',
+      '--bucket': 'snapshots:upload',
+    },
+  ],
+  'snapshot list': ['snapshots:list', { '--bucket': 'snapshots:in-bucket' }],
+  'snapshot upload': ['snapshots:upload', { '--bucket': 'bucket' }],
+  'snapshot download': [
+    'snapshots:download',
+    { '--out': 'toFile', '--encrypt': 'encrypt', '--bucket': 'bucket' },
+  ],
+  'snapshot inspect': ['snapshots:verify'],
+  'snapshot verify': ['snapshots:verify'],
+  'snapshot restore': [
+    'snapshots:restore',
+    { '--datacenter': 'snapshots:plan-restore', '--replace': 'cluster', '--break-lock': 'breakLock' },
+  ],
+  'snapshot drill': ['snapshots:drill', { '--snapshot': 'file' }],
+  'snapshot delete': ['snapshots:delete'],
+  recover: ['cluster:plan', { '--gone': 'options.recover' }],
+  'app env': ['applications:env', { '--host': 'host' }],
+  'app check': ['applications:check', { '--host': 'host' }],
+  'app rotate': ['cluster:plan', { '--finish': 'options.rotation' }],
+  rotate: ['cluster:plan'],
+  'acl-reset': ['cluster:plan'],
+  'secrets kit': ['secrets:kit', { '--out': DIALOG }],
+  'secrets restore': ['secrets:restore', { '--force': 'replace' }],
+  'secrets prometheus': ['secrets:prometheus', { '--out': DIALOG, '--renew': 'renew' }],
+  'secrets ca': ['secrets:ca', { '--cert': DIALOG, '--key': DIALOG }],
+  'secrets certificates': ['secrets:certificates', { '--out': DIALOG }],
+  'fetch-image': [
+    'cluster:fetch-image',
+    { '--out': LOCAL, '--architecture': because('taken from the plan’s hosts') },
+  ],
+  pin: ['cluster:pin', { '--remove': because('an edit of the image field') }],
+  export: ['export:save', { '--out': DIALOG, '--format': 'format', '--style': 'style', '--zip': 'zip' }],
+  lab: LOCAL,
+  'range up': LOCAL,
+  'range status': LOCAL,
+  'range down': LOCAL,
+  'range tidy': LOCAL,
+  'range topology': LOCAL,
+  doctor: LOCAL,
+  completion: LOCAL,
+  complete: LOCAL,
+  man: LOCAL,
+};
+
+const all = Object.entries(
+  commandsOf(buildProgram(fakeIo(), styleIn('en', false), async () => undefined, '0')),
+);
+const commands = all
+  .filter(([name]) => !all.some(([other]) => other.startsWith(`${name} `)))
+  .map(([name, { options }]) => ({
+    name: name.replace('raftyard ', ''),
+    options: options.map((one) => one.name),
+  }));
+
+const renderer = readdirSync('src/renderer', { recursive: true, encoding: 'utf8' })
+  .filter((file) => /\.tsx?$/.test(file))
+  .map((file) => readFileSync(join('src/renderer', file), 'utf8'))
+  .join('\n');
+
+const isCalled = (channel: string): boolean => channel in channels && renderer.includes(`'${channel}'`);
+
+/** Returns whether the request has the field, and the renderer uses its name. */
+const hasField = (channel: Channel, path: string): boolean =>
+  path
+    .split('.')
+    .reduce<unknown>(
+      (schema, field) =>
+        schema instanceof z.ZodObject && renderer.includes(field) ? schema.shape[field] : undefined,
+      channels[channel].request,
+    ) !== undefined;
+
+describe('the app', () => {
+  it('accounts for every command, and for no other', () => {
+    expect(commands.map(({ name }) => name).sort()).toEqual(Object.keys(COMMANDS).sort());
+  });
+
+  it('calls a channel for every command that acts on a cluster, with each of its options', () => {
+    const gaps = commands.flatMap(({ name, options }) => {
+      const entry = COMMANDS[name];
+      if (entry === undefined || 'because' in entry) return [];
+      const [channel, own = {}] = entry;
+      const missing = options.filter((option) => {
+        const place = own[option] ?? COMMON[option];
+        if (typeof place !== 'string') return place === undefined;
+        return !(place.includes(':') ? isCalled(place) : hasField(channel, place));
+      });
+      return [...(isCalled(channel) ? [] : [name]), ...missing.map((option) => `${name} ${option}`)];
+    });
+    expect(gaps).toEqual([]);
+  });
+});
