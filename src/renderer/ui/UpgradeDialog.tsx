@@ -6,7 +6,7 @@ import { useSay } from '../i18n/index.js';
 import { useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
-import { releaseNotes, upgradeTargets } from './releases.js';
+import { releaseNotes, releaseSentences, upgradeTargets } from './releases.js';
 
 const close = (): void => useUpgradeDialog.setState({ opened: false });
 
@@ -45,8 +45,8 @@ function TargetVersion() {
         <>
           <Select
             label={say(msg`Target version`)}
-            description={notesOf(target)
-              .map(({ sentence }) => say(sentence))
+            description={releaseSentences(image ?? '', target)
+              .map((sentence) => say(sentence))
               .join(' ')}
             inputWrapperOrder={['label', 'input', 'description']}
             data={versions.map((value) => ({

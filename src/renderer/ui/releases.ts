@@ -5,49 +5,39 @@ import { reaches } from '../../shared/values/index.js';
 import {
   faultsOf,
   isOutOfSupport,
-  isUntried,
   offeredImages,
   RECOMMENDED,
+  versionAdvice,
 } from '../../shared/versions/index.js';
 
 interface ReleaseNote {
   readonly mark: 'recommended' | 'fault' | 'ended' | 'untried';
-  /** A few words, for a list entry. */
   readonly label: Message;
-  readonly sentence: Message;
 }
 
-const RECOMMENDED_NOTE: ReleaseNote = {
-  mark: 'recommended',
-  label: msg`recommended`,
-  sentence: msg`This is the recommended version.`,
-};
-const ENDED_NOTE: ReleaseNote = {
-  mark: 'ended',
-  label: msg`no longer supported`,
-  sentence: msg`It is no longer supported and receives no fixes.`,
-};
-const UNTRIED_NOTE: ReleaseNote = {
-  mark: 'untried',
-  label: msg`not tested with Raftyard`,
-  sentence: msg`Raftyard has not been tested with this version; support is based on its documentation only.`,
-};
-
-/** Returns the notes on a release, most important first. */
+/** Returns the short notes on a release for its list entry, most important first. */
 export function releaseNotes(image: string, version: string | undefined): readonly ReleaseNote[] {
   const enterprise = isEnterprise(image, version);
+  const advice = versionAdvice(version);
+  const note = (mark: ReleaseNote['mark'], label: Message): ReleaseNote => ({ mark, label });
   return [
-    ...(version === RECOMMENDED ? [RECOMMENDED_NOTE] : []),
-    ...faultsOf(version, enterprise).map(
-      ({ reason }): ReleaseNote => ({
-        mark: 'fault',
-        label: msg`has a known issue: ${reason}`,
-        sentence: msg`This version has a known issue: ${reason}.`,
-      }),
-    ),
+    ...(advice?.recommended === true ? [note('recommended', msg`recommended`)] : []),
+    ...faultsOf(version, enterprise).map(({ reason }) => note('fault', msg`has a known issue: ${reason}`)),
     // Some Enterprise releases are supported longer than the community edition.
-    ...(isOutOfSupport(version) === true && !enterprise ? [ENDED_NOTE] : []),
-    ...(isUntried(version) ? [UNTRIED_NOTE] : []),
+    ...(isOutOfSupport(version) === true && !enterprise ? [note('ended', msg`no longer supported`)] : []),
+    ...(advice?.tested === false ? [note('untried', msg`not tested with Raftyard`)] : []),
+  ];
+}
+
+/** Returns the sentences about the chosen release. */
+export function releaseSentences(image: string, version: string | undefined): readonly Message[] {
+  const advice = versionAdvice(version);
+  return [
+    ...faultsOf(version, isEnterprise(image, version)).map(
+      ({ reason }) => msg`This version has a known issue: ${reason}.`,
+    ),
+    ...(advice === undefined ? [] : [advice.text]),
+    ...(advice?.recommended === true ? [] : [msg`The recommended version is ${RECOMMENDED}.`]),
   ];
 }
 

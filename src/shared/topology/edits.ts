@@ -164,9 +164,40 @@ export function addNode(text: string, given: NewNode): { text: string; ref: Node
   return { ...nodeAdder(document)(given), text: document.toString() };
 }
 
-/** Removes nodes; their hosts stay. If a datacenter loses its bootstrap server, its first remaining server gets the flag. */
-export const removeNodes = (text: string, refs: readonly NodeRef[]): string =>
-  edit(text, (document) => deleteNodes(document, refs));
+/** Removes the hosts of removed nodes that were only placeholders: entries without an address that nothing else uses. */
+function deletePlaceholders(document: TopologyDocument, before: Draft, removed: readonly DraftNode[]): void {
+  const names = new Set(removed.map(({ host }) => host));
+  const empty = [...before.hosts.entries()].filter(
+    ([, { name, address }]) => address === '' && names.has(name),
+  );
+  if (empty.length === 0) return;
+  const gone = new Set(removed);
+  const used = new Set([
+    ...nodesOf(before).flatMap((node) => (gone.has(node) ? [] : [node.host])),
+    ...before.hosts.flatMap(({ jump }) => jump),
+  ]);
+  for (const [index, { name }] of empty.reverse()) {
+    if (name === undefined || used.has(name)) continue;
+    document.delete(['hosts', index]);
+    replaceApplicationHost(document, name, undefined);
+  }
+}
+
+/**
+ * Removes nodes; their hosts stay if they have an address. If a datacenter loses its bootstrap server, its first remaining server gets the
+ * flag.
+ */
+export function removeNodes(text: string, refs: readonly NodeRef[]): string {
+  return edit(text, (document) => {
+    const { draft } = document;
+    deleteNodes(document, refs);
+    deletePlaceholders(
+      document,
+      draft,
+      refs.map((ref) => nodeAt(draft, ref)),
+    );
+  });
+}
 
 /** Sets the bootstrap flag on one server of a datacenter, and removes it from the others. */
 export const setBootstrap = (text: string, ref: NodeRef): string =>
@@ -232,9 +263,14 @@ export function addDatacenter(text: string, name?: string): { text: string; data
   return { datacenter: insertDatacenter(document, name), text: document.toString() };
 }
 
-/** Removes a datacenter with its nodes; the hosts stay. */
-export const removeDatacenter = (text: string, datacenter: number): string =>
-  edit(text, (document) => document.delete(['datacenters', datacenter]));
+/** Removes a datacenter with its nodes; their hosts stay if they have an address. */
+export function removeDatacenter(text: string, datacenter: number): string {
+  return edit(text, (document) => {
+    const { draft } = document;
+    document.delete(['datacenters', datacenter]);
+    deletePlaceholders(document, draft, draft.datacenters[datacenter]?.nodes ?? []);
+  });
+}
 
 function hostValue(host: HostFields, sharedPort: unknown): Record<string, DocumentValue> {
   const { name, address, advertise, advertiseWan, user, port, identity, password, sudoPassword, jump } = host;
@@ -333,4 +369,26 @@ export function setField(text: string, path: DocumentPath, value: DocumentValue 
     if (OPTIONAL.has(parent.at(-1)) && Object.keys(fields(document.get(parent))).length === 0)
       document.delete(parent);
   });
+}
+
+/** Sets a host's address, SSH user and port in one edit. An undefined user or port is removed, which restores the default. */
+export function setLogin(
+  text: string,
+  host: number,
+  {
+    address,
+    ...ssh
+  }: {
+    readonly address: string;
+    readonly user: DocumentValue | undefined;
+    readonly port: DocumentValue | undefined;
+  },
+): string {
+  const written = TopologyDocument.open(text).get(['hosts', host, 'ssh']);
+  return Object.entries(ssh)
+    .filter(([key, value]) => value !== fields(written)[key])
+    .reduce(
+      (next, [key, value]) => setField(next, ['hosts', host, 'ssh', key], value),
+      setField(text, ['hosts', host, 'address'], address),
+    );
 }

@@ -62,8 +62,7 @@ export function Palette({ hosts }: { readonly hosts: boolean }) {
 
 function Mark({ item }: { readonly item: PaletteItem }) {
   if (item === 'datacenter') return <SquareDashed size={18} strokeWidth={1.6} aria-hidden />;
-  if (item === 'bootstrap')
-    return <Flag size={16} fill="currentColor" className={styles.flagMark} aria-hidden />;
+  if (item === 'bootstrap') return <Flag size={16} fill="currentColor" aria-hidden />;
   return (
     <span className={styles.smallMark}>
       <RoleMark role={item} />
@@ -114,11 +113,7 @@ function Inventory() {
       )}
       {draft.hosts.length === 0 && <p className={styles.more}>{say(msg`No hosts yet.`)}</p>}
       <div className={styles.hostLinks}>
-        <button
-          type="button"
-          onClick={() => openDialog({ kind: 'add-hosts', tab: 'form' })}
-          data-testid="add-host"
-        >
+        <button type="button" onClick={() => openDialog({ kind: 'add-hosts' })} data-testid="add-host">
           {say(msg`+ Add hosts`)}
         </button>
         <button type="button" onClick={() => openDialog({ kind: 'add-hosts', tab: 'ssh-config' })}>
@@ -173,6 +168,7 @@ const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: Hos
       ? msg`${address} · ${state} · unassigned: drag it onto the canvas or a node`
       : msg`${address} · ${state}`,
   );
+  const label = name === '' ? say(msg`no name`) : name;
   const openMenu = (event: MouseEvent): void => {
     event.preventDefault();
     onMenu(event.clientX, event.clientY);
@@ -182,11 +178,13 @@ const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: Hos
       type="button"
       id={`host-${index}`}
       className={styles.paletteItem}
+      // The name is rendered in two parts, which screen readers would read as two words.
+      aria-label={free ? say(msg`${label}, unassigned`) : label}
       aria-pressed={selected}
       draggable
       onDragStart={(event: DragEvent) => beginDrag(event.dataTransfer, { kind: 'host', host: name })}
       onDragEnd={endDrag}
-      onClick={() => useUi.getState().select([{ kind: 'host', host: index }])}
+      onClick={() => useUi.setState({ selection: [{ kind: 'host', host: index }], inspectorOpen: true })}
       onDoubleClick={() => placeHost(name)}
       onContextMenu={openMenu}
       title={title}
@@ -196,10 +194,9 @@ const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: Hos
       <Dot tone={reach === undefined ? 'muted' : TONE[reach]} />
       <ShortName
         className={styles.hostName}
-        name={name === '' ? say(msg`no name`) : name}
+        name={label}
         title={name === '' ? title : `${name} · ${title}`}
       />
-      {free && <span className="visually-hidden">{say(msg`unassigned`)}</span>}
     </button>
   );
 });

@@ -26,7 +26,7 @@ export function TopologyView() {
   const small = useDocument((state) => state.shown.draft.hosts.length <= PAINT_THRESHOLD);
   const complete = useDeferredValue(true, small);
   return (
-    <ReactFlowProvider>
+    <ReactFlowProvider zIndexMode="manual">
       <div className={styles.view} data-inspector={inspectorOpen}>
         <Palette hosts={complete} />
         <div className={styles.middle}>

@@ -13,14 +13,22 @@ export const isNarrow = (): boolean => window.matchMedia(NARROW).matches;
 /** Below this height an open drawer leaves too little space for a cluster on the canvas. */
 const LOW = '(max-height: 680px)';
 
+/** Last state of each media query: returning to this view must not close a panel that the user has opened. */
+const matched = new Map<string, boolean>();
+
 function useMedia(media: string, panel: () => { readonly open: boolean; toggle(): void }): void {
   useEffect(() => {
     const query = window.matchMedia(media);
     const follow = (): void => {
       const { open, toggle } = panel();
-      if (open === query.matches) toggle();
+      if (query.matches !== (matched.get(media) ?? false) && open === query.matches) toggle();
+      matched.set(media, query.matches);
     };
-    if (query.matches) follow();
+    // Another view may have opened this one to show an item or a field.
+    const { selection, focusField } = useUi.getState();
+    if (media === NARROW && query.matches && (selection.length > 0 || focusField !== null))
+      matched.set(media, true);
+    follow();
     query.addEventListener('change', follow);
     return () => query.removeEventListener('change', follow);
   }, [media, panel]);

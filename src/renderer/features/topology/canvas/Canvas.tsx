@@ -28,6 +28,7 @@ import { runCommand } from '../../../commands/commands.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
+import { isNarrow } from '../panels.js';
 import styles from '../topology.module.css';
 import { drop } from './actions.js';
 import { ContextMenu, type MenuPosition } from './ContextMenu.js';
@@ -36,6 +37,7 @@ import { useCanvasCommands } from './commands.js';
 import { areaTarget, draggedBy, endDrag, targetOf } from './drag.js';
 import { leastZoom, MINIMAP, READABLE } from './fit.js';
 import type { AreaNode, FlowNode, LinkEdge as LinkEdgeType } from './flow.js';
+import { useRequestedItem } from './focus.js';
 import { arc, type Box, GRID, straight } from './geometry.js';
 import { labelOf } from './links.js';
 import { NodeCard } from './NodeCard.js';
@@ -62,6 +64,14 @@ const strokeOf = (node: FlowNode): string =>
 
 type Pointer = MouseEvent | globalThis.MouseEvent | TouchEvent;
 
+/** In a narrow window the inspector starts closed: a click on a card opens it, and keeps the card in view. */
+function showDetails({ shiftKey, ctrlKey, metaKey }: MouseEvent, { id, data }: FlowNode): void {
+  const selectsMore = shiftKey || ctrlKey || metaKey;
+  if (selectsMore || !isNarrow() || (data.kind === 'card' && data.ghost)) return;
+  useUi.setState({ inspectorOpen: true });
+  if (data.kind === 'card') useCanvas.getState().show(id);
+}
+
 /** Renders the cluster as an editable diagram. */
 export function Canvas() {
   const say = useSay();
@@ -76,6 +86,7 @@ export function Canvas() {
   const spoken = useAriaLabels();
   useCanvasCommands();
   useCanvasView();
+  useRequestedItem();
   useFollowDocument();
   const { select } = useUi.getState();
   const { setTarget } = useCanvas.getState();
@@ -112,6 +123,7 @@ export function Canvas() {
     <section
       className={styles.canvas}
       aria-label={say(msg`Topology`)}
+      tabIndex={-1}
       onDrop={onDrop}
       onDragOver={onDragOver}
       onDragLeave={() => setTarget(null)}
@@ -130,6 +142,7 @@ export function Canvas() {
           onNodeDragStop={() => setTarget(null)}
           onSelectionDrag={onDragOfNodes}
           onSelectionDragStop={() => setTarget(null)}
+          onNodeClick={showDetails}
           onNodeDoubleClick={(_, node) => editNode(node)}
           onNodeContextMenu={openMenu}
           onSelectionContextMenu={(event, selected) => openMenu(event, selected[0] ?? null)}
@@ -151,7 +164,8 @@ export function Canvas() {
           multiSelectionKeyCode={MULTI}
           selectionKeyCode="Shift"
           edgesFocusable={false}
-          elevateNodesOnSelect={false}
+          // Otherwise a selected card raises its links above their labels.
+          zIndexMode="manual"
           ariaLabelConfig={spoken}
         >
           {/* The background dots are redrawn every frame, and areas cover most of them. */}

@@ -155,7 +155,7 @@ function CardItems({ data }: { readonly data: CardData }) {
       >
         {say(msg`Edit`)}
       </Menu.Item>
-      {data.role === 'server' && data.flag !== 'chosen' && (
+      {data.role === 'server' && !data.flag && (
         <Menu.Item leftSection={<Flag size={15} />} onClick={() => makeBootstrap(data.ref)}>
           {say(msg`Make this the bootstrap server`)}
         </Menu.Item>

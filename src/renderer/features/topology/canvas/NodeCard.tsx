@@ -28,11 +28,13 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
   const { tone, text } = statusLine(data);
   const words = say(text);
   const known = !data.stale && data.live !== null;
+  const leader = known && data.live?.leader === true;
   return (
     <div
       className={data.compact ? styles.compactCard : styles.card}
       data-selected={selected}
       data-role={data.role}
+      data-leader={leader}
       data-ghost={data.ghost}
       data-gone={known && (data.live?.status === 'failed' || data.live?.status === 'left')}
       data-stale={data.stale}
@@ -53,6 +55,9 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
         </>
       ) : (
         <>
+          {leader && (
+            <Crown datacenter={data.ref.datacenter} x={props.positionAbsoluteX} y={props.positionAbsoluteY} />
+          )}
           <div className={styles.cardHead}>
             <RoleMark role={data.role} />
             <div className={styles.cardTitle}>
@@ -62,14 +67,7 @@ export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
               <div className={styles.marks}>
                 {data.errors > 0 && <Problem />}
                 {data.services > 0 && <ServicesMark data={data} />}
-                {data.flag !== null && <BootstrapFlag data={data} />}
-                {data.live?.leader === true && !data.stale && (
-                  <Crown
-                    datacenter={data.ref.datacenter}
-                    x={props.positionAbsoluteX}
-                    y={props.positionAbsoluteY}
-                  />
-                )}
+                {data.flag && <BootstrapFlag data={data} />}
               </div>
               <span className={`mono ${styles.cardAddress}`} title={data.address}>
                 {data.address === '' ? say(msg`no address yet`) : data.address}
@@ -151,40 +149,22 @@ export function RoleMark({ role }: { readonly role: CardData['role'] }) {
   );
 }
 
-/**
- * Renders the bootstrap flag: solid and draggable to another server on the bootstrap server, hollow on servers with the same bootstrap
- * options.
- */
+/** Renders the bootstrap flag, which can be dragged to another server. */
 function BootstrapFlag({ data }: { readonly data: CardData }) {
   const say = useSay();
-  const chosen = data.flag === 'chosen';
   const start = (event: DragEvent): void =>
     beginDrag(event.dataTransfer, { kind: 'flag', ref: { ...data.ref } });
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the same is in the card's menu and in the inspector
     <span
-      className={`${styles.flag} ${chosen ? 'nodrag' : ''}`}
-      data-chosen={chosen}
-      draggable={chosen}
-      onDragStart={chosen ? start : undefined}
+      className={`${styles.flag} nodrag`}
+      draggable
+      onDragStart={start}
       onDragEnd={endDrag}
-      title={say(
-        chosen
-          ? msg`Bootstrap server. Drag the flag onto another server to change it.`
-          : msg`In the robust style, all servers have the same -bootstrap-expect`,
-      )}
-      data-testid={chosen ? `flag-${data.name}` : undefined}
+      title={say(msg`Bootstrap server. Drag the flag onto another server to change it.`)}
+      data-testid={`flag-${data.name}`}
     >
-      <Flag
-        size={17}
-        fill={chosen ? 'currentColor' : 'none'}
-        role="img"
-        aria-label={say(
-          chosen
-            ? msg`bootstrap server`
-            : msg`In the robust style, all servers have the same -bootstrap-expect`,
-        )}
-      />
+      <Flag size={15} fill="currentColor" role="img" aria-label={say(msg`bootstrap server`)} />
     </span>
   );
 }
@@ -218,7 +198,8 @@ function Crown({ datacenter, x, y }: { readonly datacenter: number } & Point) {
   }, [datacenter]);
   return (
     <span ref={ref} className={styles.crown}>
-      <CrownIcon size={17} fill="currentColor" role="img" aria-label={say(msg`leader`)} />
+      <CrownIcon size={13} fill="currentColor" role="img" aria-label={say(msg`leader`)} />
+      <span aria-hidden>{say(msg`Leader`)}</span>
     </span>
   );
 }

@@ -33,7 +33,7 @@ function insert(node: Parameters<typeof addNode>[1], at: Position | undefined): 
   const kept = at === undefined || area === undefined ? {} : pinned([area]);
   doc().change({ text: added.text, layout: { ...doc().layout, ...kept } });
   if (at !== undefined) place([added.ref], [centred(at)]);
-  goTo(added.ref, at === undefined);
+  goTo(added.ref);
 }
 
 function insertDatacenter(at: Position | undefined): void {
@@ -42,7 +42,7 @@ function insertDatacenter(at: Position | undefined): void {
   const area = currentAreas()[datacenter];
   if (at !== undefined && area !== undefined) addToLayout({ [area.id]: { x: snap(at.x), y: snap(at.y) } });
   ui().select([{ kind: 'datacenter', datacenter }]);
-  if (at === undefined && area !== undefined) useCanvas.getState().show(area.id);
+  if (area !== undefined) useCanvas.getState().show(area.id);
 }
 
 /** Returns the datacenter at a canvas position, or that of the selection if no position is given. */

@@ -94,13 +94,22 @@ export function unknownStatusLine(
   return live.container === 'exited' ? line('bad', 'stopped') : line('muted', 'silent');
 }
 
+export const OPERATION_PROGRESS = {
+  start: msg`starting…`,
+  stop: msg`stopping…`,
+  restart: msg`restarting…`,
+  transfer: msg`transferring leadership…`,
+};
+
 /** Returns the last line of a card, the node's status. */
-export function statusLine({ live, doing, role, ghost, presence, checkFailed }: CardData): StatusLine {
+export function statusLine(data: CardData): StatusLine {
+  const { live, doing, operation, role, ghost, presence, checkFailed } = data;
   const line = (tone: Tone, text: Message): StatusLine => ({ tone, text });
   if (doing?.state === 'running')
     return doing.kind === 'image-pull' && doing.percent !== null
       ? line('accent', msg`pulling the image… ${doing.percent}%`)
       : line('accent', STEP_PROGRESS[doing.kind]);
+  if (operation !== undefined) return line('accent', OPERATION_PROGRESS[operation]);
   const gone = live === null || live.status !== 'alive';
   if (doing?.state === 'failed' && gone) return line('bad', msg`a step failed, see the plan`);
   if (checkFailed === true && (live === null || live.status === 'none'))
@@ -112,6 +121,9 @@ export function statusLine({ live, doing, role, ghost, presence, checkFailed }: 
   switch (live.status) {
     case 'alive':
       if (ghost) return line('warn', msg`not in this topology`);
+      // Gossip takes several seconds to detect a failure.
+      if (live.container === 'exited') return line('bad', msg`container stopped`);
+      if (live.reachable === false && !data.stale) return line('warn', msg`does not respond`);
       if (maintenance !== undefined)
         return line('warn', maintenance === '' ? msg`in maintenance` : msg`in maintenance: ${maintenance}`);
       if (critical > 0)
@@ -120,6 +132,7 @@ export function statusLine({ live, doing, role, ghost, presence, checkFailed }: 
           plural(critical, msg`1 check critical · ${version}`, msg`${critical} checks critical · ${version}`),
         );
       if (role === 'client') return line('good', msg`client · ${version}`);
+      if (live.leader && !data.stale) return line('good', msg`leader · ${version}`);
       if (live.voter === null) return line('good', msg`alive · ${version}`);
       return live.voter ? line('good', msg`voter · ${version}`) : line('warn', msg`non-voter · ${version}`);
     case 'failed':
@@ -198,7 +211,7 @@ function cardName(data: CardData, say: Say): string {
   const parts = [
     data.name === '' ? say(msg`no name`) : data.name,
     say(data.role === 'client' ? msg`client` : msg`server`),
-    ...(data.flag === 'chosen' ? [say(msg`bootstrap server`)] : []),
+    ...(data.flag ? [say(msg`bootstrap server`)] : []),
     ...(live?.leader === true && !data.stale ? [say(msg`leader`)] : []),
     ...(doing !== null ? [say(line.text)] : []),
     ...(live === null || live.status === 'none' ? [] : [say(STATE_LABELS[live.status])]),

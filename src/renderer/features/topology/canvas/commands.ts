@@ -14,6 +14,7 @@ import { attempt } from '../../../commands/notify.js';
 import { useDocument } from '../../../stores/document.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import { settle } from './arrange.js';
+import { focusAfterRemoval } from './focus.js';
 import { addToLayout, type Copied, currentAreas, doc, idOf, selectNodes, useCanvas } from './state.js';
 import { useFit } from './viewport.js';
 
@@ -91,6 +92,8 @@ function insertCopies(copied: readonly Copied[]): void {
     doc().change({ text });
     if (refs.length <= MAX_ASIDE) standAside(refs, copied);
     selectNodes(refs);
+    const added = refs[0] === undefined ? undefined : idOf(refs[0]);
+    if (added !== undefined) useCanvas.getState().show(added);
   });
 }
 
@@ -111,7 +114,7 @@ const paste = (): void => insertCopies(useCanvas.getState().clipboard);
 
 const duplicateSelected = (): void => insertCopies(copies());
 
-/** Removes the selection: nodes (their hosts stay), datacenters with their nodes, hosts with their nodes. */
+/** Removes the selection: nodes (hosts with an address stay), datacenters with their nodes, hosts with their nodes. */
 function removeSelected(): void {
   const { selection } = ui();
   if (selection.length === 0) return;
@@ -124,6 +127,7 @@ function removeSelected(): void {
     doc().change({ text });
     addToLayout({});
     ui().select([]);
+    focusAfterRemoval(selection);
   });
 }
 

@@ -19,7 +19,7 @@ export type Dragged =
   | { readonly kind: 'host'; readonly host: string }
   | { readonly kind: 'flag'; readonly ref: PlacedNode['ref'] };
 
-export const PALETTE = ['bootstrap', 'server', 'client', 'datacenter'] as const;
+export const PALETTE = ['server', 'client', 'datacenter', 'bootstrap'] as const;
 export type PaletteItem = (typeof PALETTE)[number];
 
 /** Marks drags that started in this window; others are ignored. */

@@ -17,12 +17,13 @@ import type {
   Finding,
 } from '../../../../shared/topology/index.js';
 import type { Quorum } from '../../../../shared/values/index.js';
+import type { NodeOperation } from '../../../commands/nodes.js';
 import type { StepRun } from '../../../stores/run.js';
 import { PAD, type PlacedArea, type PlacedNode } from './arrange.js';
 import { CARD, COMPACT, MAX_LINKED } from './layout.js';
 
 /** Live data that a card shows; limited to this, so that a card re-renders only if it looks different. */
-type CardLive = Pick<LiveNode, 'status' | 'leader' | 'voter' | 'version' | 'container'> & {
+type CardLive = Pick<LiveNode, 'status' | 'leader' | 'voter' | 'version' | 'container' | 'reachable'> & {
   readonly critical: number;
   /** Reason for the current maintenance mode; undefined if it is off. */
   readonly maintenance: string | undefined;
@@ -34,8 +35,8 @@ export interface CardData {
   readonly name: string;
   readonly address: string;
   readonly role: DraftNode['role'];
-  /** `chosen`: the bootstrap server; `same`: has the same bootstrap options, in the robust style. */
-  readonly flag: 'chosen' | 'same' | null;
+  /** Whether this is the bootstrap server. */
+  readonly flag: boolean;
   readonly ref: PlacedNode['ref'];
   readonly host: string | undefined;
   readonly compact: boolean;
@@ -47,6 +48,8 @@ export interface CardData {
   readonly stale: boolean;
   /** The step that is running on the node, or the last one that failed. */
   readonly doing: Activity | null;
+  /** Present while an operation that the user started on the node is running. */
+  readonly operation?: NodeOperation;
   readonly errors: number;
   /** Present if a check of the node's host failed. */
   readonly checkFailed?: true;
@@ -75,13 +78,14 @@ export interface AreaData {
 }
 
 export interface View extends LastObservation {
-  readonly bootstrap: string;
   readonly hosts: readonly DraftHost[];
   readonly doing: readonly Activity[];
   /** Number of errors by path, e.g. `datacenters.0.nodes.1`. */
   readonly errors: Readonly<Record<string, number>>;
   /** Names of the hosts with a failed check. */
   readonly failedHosts?: readonly string[];
+  /** Running operations by node name. */
+  readonly operations?: ReadonlyMap<string, NodeOperation>;
 }
 
 /** Returns the live data of an area; undefined if there is none. */
@@ -89,12 +93,22 @@ export function liveOf(view: View, area: PlacedArea): LiveDatacenter | undefined
   return view.liveState?.datacenters.find((dc) => dc.name === area.draft.name);
 }
 
-const shownOf = ({ status, leader, voter, version, container, checks, maintenance }: LiveNode): CardLive => ({
+const shownOf = ({
   status,
   leader,
   voter,
   version,
   container,
+  reachable,
+  checks,
+  maintenance,
+}: LiveNode): CardLive => ({
+  status,
+  leader,
+  voter,
+  version,
+  container,
+  reachable,
   critical: checks.critical,
   maintenance,
 });
@@ -158,12 +172,13 @@ export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData
   const [live] = membersNamed(liveOf(view, area)?.nodes, draft.name);
   const server = draft.role === 'server';
   const checkFailed = view.failedHosts?.includes(draft.host ?? '') === true;
+  const operation = view.operations?.get(draft.name ?? '');
   return {
     kind: 'card',
     name: draft.name ?? '',
     address: host?.advertise ?? host?.address ?? '',
     role: draft.role,
-    flag: !server ? null : draft.bootstrap ? 'chosen' : view.bootstrap === 'robust' ? 'same' : null,
+    flag: server && draft.bootstrap,
     ref: node.ref,
     host: draft.host,
     compact: node.height === COMPACT.height,
@@ -176,6 +191,7 @@ export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData
         entry.node === undefined ? entry.host === draft.host : entry.node === draft.name,
       ) ?? null,
     errors: (view.errors[draft.path.join('.')] ?? 0) + (checkFailed ? 1 : 0),
+    ...(operation === undefined ? {} : { operation }),
     ...(checkFailed ? { checkFailed } : {}),
     ...servicesOf(view, area.draft.name, draft.name, draft.services),
   };
@@ -203,7 +219,7 @@ export function ghostsOf(area: PlacedArea, view: View): Ghost[] {
       name: live.name,
       address: live.address,
       role: live.role,
-      flag: null,
+      flag: false,
       ref: { datacenter: area.index, node: -1 },
       host: undefined,
       compact: false,

@@ -3,6 +3,7 @@
 import { applyNodeChanges, type NodeChange } from '@xyflow/react';
 import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { reuse } from '../../../../shared/live/index.js';
+import { useNodeOperations } from '../../../commands/nodes.js';
 import { useDocument } from '../../../stores/document.js';
 import { useFailedChecks } from '../../../stores/host-problems.js';
 import { useLive } from '../../../stores/live.js';
@@ -38,20 +39,21 @@ export function useGraph(): Graph {
   const selection = useUi((state) => state.selection);
   const collapsed = useCanvas((state) => state.collapsed);
   const doing = useActivities();
+  const operations = useNodeOperations((state) => state.pending);
   const areas = useMemo(() => arrange(model.draft, layout, collapsed), [model, layout, collapsed]);
   const errors = useMemo(() => errorsByNode(model.draft, model.findings), [model]);
   const failed = useFailedChecks();
   const view: View = useMemo(
     () => ({
-      bootstrap: model.draft.bootstrap,
       hosts: model.draft.hosts,
       liveState,
       hostPresence,
       doing,
       errors,
+      operations,
       failedHosts: failed.map(({ host }) => host),
     }),
-    [model, liveState, hostPresence, doing, errors, failed],
+    [model, liveState, hostPresence, doing, errors, operations, failed],
   );
   const drawn = useKept(useMemo(() => flowNodes(areas, view), [areas, view]));
   const nodes = useMemo(() => withSelection(drawn, selection), [drawn, selection]);

@@ -49,7 +49,7 @@ export function useCanvasView(): void {
       return (
         x >= pane.left &&
         y >= pane.top &&
-        x + (node.width ?? 0) * zoom <= pane.right &&
+        x + (node.width ?? 0) * zoom <= pane.right - overlay() &&
         y + (node.height ?? 0) * zoom <= pane.bottom
       );
     },

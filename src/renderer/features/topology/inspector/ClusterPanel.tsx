@@ -1,7 +1,7 @@
 import { type ReactNode, useState } from 'react';
 import { msg, plural, type Text } from '../../../../shared/text/index.js';
 import { SETTINGS, writtenAt } from '../../../../shared/topology/index.js';
-import type { Fields } from '../../../../shared/topology/lenient.js';
+import { type Fields, fields } from '../../../../shared/topology/lenient.js';
 import { allowsSnapshots } from '../../../../shared/topology/settings.js';
 import { UNCHANGED } from '../../../../shared/topology/settings-groups.js';
 import { versionNamed } from '../../../../shared/values/index.js';
@@ -14,16 +14,20 @@ import { RegistrarFields, registrationSummary } from './ContainerFields.js';
 import { asText } from './fields.js';
 import { ImageField } from './ImageField.js';
 import { ImageSource } from './ImageSource.js';
+import { useWritten } from './inputs.js';
+import styles from './inspector.module.css';
 import { Panel } from './Panel.js';
 import { Section, Settings } from './Section.js';
 import { SecureFields } from './SecureFields.js';
 import { SettingField, SettingFields } from './SettingField.js';
+import { LoginFields } from './SshFields.js';
 import { isChanged, SECTIONS, type SectionName } from './settings.js';
 import { BackupsLink, UpgradeButton } from './TaskLinks.js';
 
 const FIELDS = [
   'name',
   'label',
+  'ssh',
   ...Object.values(SECTIONS).flat(),
   // Shown on the canvas and in their own panels.
   'datacenters',
@@ -113,7 +117,22 @@ export function ClusterPanel() {
             {sections[section].after}
           </Section>
         ))}
+        <SharedSsh />
       </Settings>
     </Panel>
+  );
+}
+
+/** Edits the SSH settings that all hosts share. */
+function SharedSsh() {
+  const say = useSay();
+  const shared = fields(useWritten(['ssh']));
+  const shown = ['user', 'port', 'identity'].map((key) => asText(shared[key])).filter((text) => text !== '');
+  const summary = Object.keys(shared).length === 0 ? msg`Set for each host` : msg`Shared by all hosts`;
+  return (
+    <Section name="ssh" summary={shown.length > 0 ? shown.join(' · ') : say(summary)}>
+      <p className={styles.note}>{say(msg`Used for every host, unless the host sets its own value.`)}</p>
+      <LoginFields path={['ssh']} />
+    </Section>
   );
 }

@@ -1,20 +1,44 @@
-import { english, msg } from '../../../../shared/text/index.js';
+import type { HostCheck } from '../../../../shared/plan/checks/index.js';
+import { english, type Message, msg } from '../../../../shared/text/index.js';
+import type { DocumentPath } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
-import { useFailedChecks } from '../../../stores/host-problems.js';
+import { useDocument } from '../../../stores/document.js';
+import { fieldOfCheck, useFailedChecks } from '../../../stores/host-problems.js';
+import { HintButtons } from '../../../ui/HintButtons.js';
 import { CHECK_NAMES } from '../../../ui/labels.js';
+import { fieldKey } from './fields.js';
 import styles from './inspector.module.css';
 
-/** Shows why the last check of a host failed, above the fields that can correct it. */
-export function FailedChecks({ host }: { readonly host: string }) {
+/** Returns the failed host checks that the field at a path can correct. */
+export function useChecksAt([top, index, ...field]: DocumentPath): readonly HostCheck[] {
+  const host = useDocument((state) =>
+    top === 'hosts' ? state.shown.draft.hosts[Number(index)]?.name : undefined,
+  );
+  return useFailedChecks().filter(
+    (one) => one.host === host && fieldKey(fieldOfCheck(one)) === fieldKey(field),
+  );
+}
+
+/** Returns the sentence for a failed check. */
+export const checkFailure = ({ check, message }: HostCheck): Message =>
+  msg`${CHECK_NAMES[check]} check failed: ${message}`;
+
+interface FailedChecksProps {
+  readonly host: string;
+  /** Keys of the host's fields in the panel, which show their own checks: `ssh.user`. */
+  readonly except: readonly string[];
+}
+
+/** Shows the failed checks of a host that belong to no field of the panel. */
+export function FailedChecks({ host, except }: FailedChecksProps) {
   const say = useSay();
   return useFailedChecks()
-    .filter((one) => one.host === host)
-    .map(({ check, message, hint }) => (
-      <div key={`${check}/${english(message)}`} role="status" data-testid="failed-check">
-        <div className={styles.error}>
-          <strong>{say(msg`${CHECK_NAMES[check]} check failed:`)}</strong> {say(message)}
-        </div>
-        {hint !== undefined && <div className={styles.note}>{say(hint)}</div>}
+    .filter((one) => one.host === host && !except.includes(fieldKey(fieldOfCheck(one))))
+    .map((one) => (
+      <div key={`${one.check}/${english(one.message)}`} role="status" data-testid="failed-check">
+        <div className={styles.error}>{say(checkFailure(one))}</div>
+        {one.hint !== undefined && <div className={styles.note}>{say(one.hint)}</div>}
+        <HintButtons of={one} />
       </div>
     ));
 }

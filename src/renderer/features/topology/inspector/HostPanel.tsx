@@ -7,13 +7,15 @@ import { isIpAddress } from '../../../../shared/values/index.js';
 import { runCommand } from '../../../commands/commands.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
+import { useUi } from '../../../stores/ui.js';
+import { AddressField } from './AddressField.js';
 import { rename, write } from './edit.js';
 import { FailedChecks } from './FailedChecks.js';
 import { asList, fieldKey, isFreeName } from './fields.js';
-import { NumberField, SwitchField, TextField, useWritten } from './inputs.js';
+import { TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
-import { Panel } from './Panel.js';
-import { ClientField, Identity, JumpField, SecretField, TestConnection } from './SshFields.js';
+import { GroupNote, Panel, useNotes } from './Panel.js';
+import { LoginFields } from './SshFields.js';
 
 const SSH = [
   'client',
@@ -28,25 +30,20 @@ const SSH = [
   'hostKeys',
 ];
 
+const CHECKED_FIELDS = ['address', 'advertise', ...SSH.map((key) => `ssh.${key}`)];
+
 export function HostPanel({ index }: { readonly index: number }) {
   const say = useSay();
   const draft = useDocument((state) => state.shown.draft);
   const host = draft.hosts[index];
   const own = (field: string): DocumentPath => ['hosts', index, field];
   const ssh = (field: string): DocumentPath => ['hosts', index, 'ssh', field];
-  const written = {
-    agent: useWritten(ssh('agent')),
-    identity: useWritten(ssh('identity')),
-    password: useWritten(ssh('password')),
-  };
   if (host === undefined) return null;
   const name = host.name ?? '';
   const node = draft.datacenters
     .flatMap((datacenter) => datacenter.nodes)
     .find((entry) => name !== '' && entry.host === name);
   const address = host.address ?? '';
-  // Same default as the document parser: the SSH agent is used if neither a key nor a password is given.
-  const usual = written.identity === undefined && written.password === undefined;
   return (
     <Panel
       title={say(msg`${name === '' ? say(msg`unnamed`) : name} · host`)}
@@ -56,14 +53,10 @@ export function HostPanel({ index }: { readonly index: number }) {
       <p className={styles.note}>
         {node === undefined ? say(msg`No node runs here yet.`) : say(msg`Runs ${node.name ?? ''}`)}
       </p>
-      <FailedChecks host={name} />
+      {node?.grouped && <GroupNote />}
+      <FailedChecks host={name} except={CHECKED_FIELDS} />
       <HostName index={index} />
-      <TextField
-        path={own('address')}
-        label={say(msg`Address`)}
-        help={say(msg`Address for SSH: an IP address or a DNS name.`)}
-        mono
-      />
+      <AddressField index={index} />
       <TextField
         path={own('advertise')}
         label={say(msg`Advertise address`)}
@@ -90,32 +83,16 @@ export function HostPanel({ index }: { readonly index: number }) {
         />
       )}
       <h3 className={styles.section}>{say(msg`SSH`)}</h3>
-      <ClientField path={ssh('client')} />
-      <div className={styles.pair}>
-        <TextField path={ssh('user')} label={say(msg`User`)} optional placeholder="root" />
-        <NumberField path={ssh('port')} label={say(msg`Port`)} min={1} max={65_535} fallback={22} />
-      </div>
-      <Identity path={ssh('identity')} />
-      <SwitchField
-        path={ssh('agent')}
-        label={say(msg`Use the SSH agent`)}
-        help={say(msg`Uses the keys in this computer’s SSH agent.`)}
-        checked={typeof written.agent === 'boolean' ? written.agent : usual}
-        onSwitch={(on) => write(ssh('agent'), on === usual ? undefined : on)}
-      />
-      <SecretField path={ssh('passphrase')} label={say(msg`Key passphrase`)} />
-      <SecretField path={ssh('password')} label={say(msg`Password`)} />
-      <SecretField
-        path={ssh('sudoPassword')}
-        label={say(msg`sudo password`)}
-        help={say(msg`Only if the user is not root and sudo requires it.`)}
-      />
-      <p className={styles.note}>
-        {say(msg`The document stores only a reference to the secret, never the secret itself.`)}
-      </p>
-      <JumpField path={ssh('jump')} host={name} />
+      <button
+        type="button"
+        className={styles.link}
+        onClick={() => useUi.getState().goToField(['ssh', 'user'])}
+        data-testid="edit-shared-ssh"
+      >
+        {say(msg`Edit the settings shared by all hosts`)}
+      </button>
+      <LoginFields path={own('ssh')} host={name} />
       <HostKeys path={ssh('hostKeys')} />
-      <TestConnection key={index} index={index} />
       <div className={styles.buttons}>
         <Button
           variant="default"
@@ -158,6 +135,7 @@ function HostName({ index }: { readonly index: number }) {
 function HostKeys({ path }: { readonly path: DocumentPath }) {
   const say = useSay();
   const count = asList(useWritten(path)).length;
+  const { error } = useNotes(path, {});
   return (
     <div className={styles.field} data-field={fieldKey(path)}>
       <div className={styles.labelRow}>
@@ -174,6 +152,7 @@ function HostKeys({ path }: { readonly path: DocumentPath }) {
               ),
         )}
       </div>
+      {error !== null && <div className={styles.error}>{error}</div>}
       {count > 0 && (
         <button type="button" className={styles.link} onClick={() => write(path, undefined)}>
           {say(msg`Remove them{#keys}`)}

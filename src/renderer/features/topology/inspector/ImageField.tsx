@@ -4,13 +4,13 @@ import { imageFamily } from '../../../../shared/consul/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
+import { releaseNotes, releaseSentences } from '../../../ui/releases.js';
 import { useDraft, write } from './edit.js';
 import { asText } from './fields.js';
 import {
   askRegistry,
   cancelRegistry,
   offersOf,
-  releaseNotes,
   sourceKey,
   useRegistry,
   type Versions,
@@ -31,12 +31,6 @@ const HEADING = {
   listed: msg`Other images`,
 };
 
-const RELEASE_MARK_LABELS = {
-  fault: msg`has a known issue`,
-  ended: msg`no longer supported`,
-  untried: msg`not tested with Raftyard`,
-};
-
 /** Renders an image in the list, with notes on its Consul release. */
 function Offer({ image }: { readonly image: string }) {
   const say = useSay();
@@ -44,10 +38,9 @@ function Offer({ image }: { readonly image: string }) {
   return (
     <span className={styles.offer}>
       <span className={styles.offered}>{image}</span>
-      {marks.map(({ mark, reason }) => (
-        <span key={`${mark}${reason}`} className={mark === 'untried' ? styles.offerNote : styles.mark}>
-          {say(RELEASE_MARK_LABELS[mark])}
-          {reason !== undefined && say(msg`: ${reason}`)}
+      {marks.map(({ mark, label }, index) => (
+        <span key={index} className={styles.mark} data-mark={mark}>
+          {say(label)}
         </span>
       ))}
     </span>
@@ -66,13 +59,7 @@ const imageFamilyLabels = (version: string, dataDir: string) => ({
   plain: msg`Custom image, Consul ${version}: its entrypoint must be the consul binary. Data in ${dataDir}.`,
 });
 
-const releaseLabels = (reason: string) => ({
-  fault: msg`This version has a known issue: ${reason}.`,
-  ended: msg`It is no longer supported and receives no fixes.`,
-  untried: msg`Raftyard has not been tested with this version; support is based on its documentation only.`,
-});
-
-/** Edits the Docker image, with notes on its image family and Consul release. The registry is queried when the list opens. */
+/** Edits the Docker image, with notes on its image family and Consul release. The registry is queried only on request. */
 export function ImageField() {
   const say = useSay();
   const image = asText(useWritten(PATH));
@@ -80,19 +67,12 @@ export function ImageField() {
   const versions = useRegistry(place);
   const [typing, setTyping] = useState(false);
   const draft = useDraft(image, (next) => write(PATH, next));
-  const ask = (thorough: boolean): void => {
-    const { model } = useDocument.getState();
-    // The registry of an invalid document is unknown.
-    if (model.topology !== undefined) void askRegistry(place, thorough);
-  };
   const { family, version, dataDir } = imageFamily(image);
   const kind =
     version === undefined
       ? say(familyWithoutVersion(dataDir)[family])
       : say(imageFamilyLabels(version, dataDir)[family]);
-  const notes = releaseNotes(image, version).map(({ mark, reason }) =>
-    say(releaseLabels(reason === undefined ? '' : say(reason))[mark]),
-  );
+  const notes = releaseSentences(image, version).map((sentence) => say(sentence));
   const found = versions?.state === 'listed' ? versions : undefined;
   const { listed, known } = offersOf(image, found?.versions, typing ? draft.value : '');
   const groups = [
@@ -120,10 +100,7 @@ export function ImageField() {
               setTyping(true);
               draft.onChange(next);
             }}
-            onDropdownOpen={() => {
-              setTyping(false);
-              ask(false);
-            }}
+            onDropdownOpen={() => setTyping(false)}
             data={groups}
             // No filtering: the options are alternatives to the current text and do not start with it.
             filter={({ options }) => options}
@@ -134,7 +111,7 @@ export function ImageField() {
           />
           <RegistryLine
             versions={versions}
-            onThorough={() => ask(true)}
+            onAsk={(thorough) => void askRegistry(place, thorough)}
             onCancel={() => void cancelRegistry(place)}
           />
         </>
@@ -143,18 +120,34 @@ export function ImageField() {
   );
 }
 
-/** Shows the state of the registry query, and why only known images are listed. */
+/** Offers the registry query, and shows its state or why only known images are listed. */
 function RegistryLine({
   versions,
-  onThorough,
+  onAsk,
   onCancel,
 }: {
   readonly versions: Versions | undefined;
-  readonly onThorough: () => void;
+  readonly onAsk: (thorough: boolean) => void;
   readonly onCancel: () => void;
 }) {
   const say = useSay();
-  if (versions?.state === 'asking')
+  // The registry of an invalid document is unknown.
+  const valid = useDocument((state) => state.model.topology !== undefined);
+  if (versions === undefined)
+    return (
+      <div className={styles.description}>
+        <button
+          type="button"
+          className={styles.link}
+          disabled={!valid}
+          onClick={() => onAsk(false)}
+          data-testid="ask-registry"
+        >
+          {say(msg`Query the registry for more versions`)}
+        </button>
+      </div>
+    );
+  if (versions.state === 'asking')
     return (
       <div className={styles.description} role="status" data-testid="registry-line">
         <span>{say(msg`Querying the registry…`)}</span>
@@ -163,7 +156,12 @@ function RegistryLine({
         </button>
       </div>
     );
-  if (versions?.state !== 'failed') return null;
+  if (versions.state === 'listed')
+    return (
+      <div className={styles.description} role="status" data-testid="registry-listed">
+        {say(msg`The list now shows the versions at ${versions.registry}.`)}
+      </div>
+    );
   const { code, message, hint, retryable } = versions.error;
   const again =
     code === 'secrets-needed'
@@ -175,7 +173,7 @@ function RegistryLine({
     <div className={styles.description} role="status" data-testid="registry-line">
       <span>{say(msg`Showing Raftyard’s built-in list: ${message}.`)}</span>
       {hint !== undefined && <span>{say(hint)}</span>}
-      <button type="button" className={styles.link} onClick={onThorough} data-testid="registry-again">
+      <button type="button" className={styles.link} onClick={() => onAsk(true)} data-testid="registry-again">
         {say(again)}
       </button>
     </div>

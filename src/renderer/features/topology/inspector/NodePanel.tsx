@@ -1,7 +1,6 @@
 import { ActionIcon, Button } from '@mantine/core';
 import { Copy, Trash2 } from 'lucide-react';
 import { useMemo } from 'react';
-import { type DesiredNode, desiredNodes } from '../../../../shared/desired/index.js';
 import { commandLine } from '../../../../shared/shell/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import {
@@ -11,7 +10,6 @@ import {
   renameNode,
   setBootstrap,
   setRole,
-  type Topology,
   writtenAt,
 } from '../../../../shared/topology/index.js';
 import { isIpAddress } from '../../../../shared/values/index.js';
@@ -20,13 +18,16 @@ import { copyText } from '../../../commands/notify.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
+import { AddressField } from './AddressField.js';
+import { agentCommand } from './agent-command.js';
 import { ConfigField } from './ConfigFields.js';
 import { change, rename, write } from './edit.js';
+import { FailedChecks } from './FailedChecks.js';
 import { asText, commandLines } from './fields.js';
 import { type Choice, ChoiceField, LinesField, SwitchField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { LiveFacts } from './LiveFacts.js';
-import { Glossary, Panel } from './Panel.js';
+import { Glossary, GroupNote, Panel } from './Panel.js';
 import { ServicesFields } from './Services.js';
 
 const FIELDS = [
@@ -69,6 +70,8 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
     !datacenter.nodes.some((other) => other !== node && other.role === 'server' && other.bootstrap);
   return (
     <Panel title={say(kindLabels(name)[node.role])} path={node.path} fields={FIELDS.map(path)}>
+      <LiveFacts datacenter={datacenter.name ?? ''} node={node.name ?? ''} />
+      {node.grouped && <GroupNote />}
       <TextField
         path={path('name')}
         label={say(msg`Name`)}
@@ -122,8 +125,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
         />
       )}
       <ServicesFields at={at} services={node.services} />
-      <Command datacenter={datacenter.name ?? ''} node={node.name ?? ''} />
-      <LiveFacts datacenter={datacenter.name ?? ''} node={node.name ?? ''} />
+      <Command node={node.name ?? ''} />
       <div className={styles.buttons}>
         <Button
           variant="default"
@@ -152,6 +154,9 @@ interface HostOfNodeProps {
   readonly path: DocumentPath;
 }
 
+/** The host's fields that a node's panel has too. */
+const NODE_HOST_FIELDS = ['address', 'advertise'];
+
 /** With more hosts than this, unavailable ones are not listed. */
 const MAX_LISTED = 100;
 
@@ -168,7 +173,8 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
     if (entry.name === undefined || entry.name === '') return [];
     const other = entry.name === host ? undefined : running.get(entry.name);
     if (other !== undefined && draft.hosts.length > MAX_LISTED) return [];
-    const user = asText(writtenAt(value, ['hosts', i, 'ssh', 'user'])) || 'root';
+    const user =
+      asText(writtenAt(value, ['hosts', i, 'ssh', 'user']) ?? writtenAt(value, ['ssh', 'user'])) || 'root';
     const address = entry.address ?? '';
     const label =
       other !== undefined
@@ -197,7 +203,8 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
       />
       {index >= 0 && (
         <>
-          <TextField path={['hosts', index, 'address']} label={say(msg`Address`)} mono />
+          <AddressField key={index} index={index} />
+          <FailedChecks host={host} except={NODE_HOST_FIELDS} />
           <TextField
             path={['hosts', index, 'advertise']}
             label={say(msg`Advertise address`)}
@@ -219,25 +226,11 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
   );
 }
 
-function desiredOf(
-  topology: Topology | undefined,
-  datacenter: string,
-  node: string,
-): DesiredNode | undefined {
-  if (topology === undefined) return undefined;
-  try {
-    return desiredNodes(topology).find((entry) => entry.node === node && entry.datacenter === datacenter);
-  } catch {
-    // The plan reports why a document cannot be applied; here no command is shown.
-    return undefined;
-  }
-}
-
 /** Shows the exact agent command of a node, from the same source as the plan. */
-function Command({ datacenter, node }: { readonly datacenter: string; readonly node: string }) {
+function Command({ node }: { readonly node: string }) {
   const say = useSay();
   const topology = useDocument((state) => state.model.topology);
-  const desired = useMemo(() => desiredOf(topology, datacenter, node), [topology, datacenter, node]);
+  const command = useMemo(() => topology && agentCommand(topology, node), [topology, node]);
   return (
     <div>
       <div className={styles.commandRow}>
@@ -245,24 +238,24 @@ function Command({ datacenter, node }: { readonly datacenter: string; readonly n
           <span className={styles.label}>{say(msg`Command`)}</span>
           <Glossary term="retry-join" />
         </span>
-        {desired !== undefined && (
+        {command !== undefined && (
           <ActionIcon
             variant="subtle"
             color="gray"
             size="sm"
             aria-label={say(msg`Copy the command`)}
             title={say(msg`Copy the command`)}
-            onClick={() => copyText(commandLine(desired.container.command), say(msg`Copied the command.`))}
+            onClick={() => copyText(commandLine(command), say(msg`Copied the command.`))}
           >
             <Copy size={14} />
           </ActionIcon>
         )}
       </div>
-      {desired === undefined ? (
+      {command === undefined ? (
         <p className={styles.note}>{say(msg`Shown once the document has no errors.`)}</p>
       ) : (
         <pre className={styles.command} data-testid="agent-command">
-          {commandLines(desired.container.command).join('\n')}
+          {commandLines(command).join('\n')}
         </pre>
       )}
     </div>

@@ -6,10 +6,12 @@ import type { DocumentPath } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
+import { checkFailure, useChecksAt } from './FailedChecks.js';
 import { fieldKey, findingsFor, otherFindings } from './fields.js';
 import { GLOSSARY } from './glossary.js';
 import styles from './inspector.module.css';
 import { BackToDefault, useSetting } from './Section.js';
+import { Inherited } from './shared-ssh.js';
 
 interface PanelProps {
   readonly title: string;
@@ -95,7 +97,7 @@ interface NoteOptions {
   readonly itself?: boolean;
 }
 
-/** Returns the texts below an input: help with the warnings about a path, and the errors. */
+/** Returns the texts below an input: help with the warnings about a path, and the errors, including failed host checks. */
 export function useNotes(
   path: DocumentPath,
   { help, hint, problem, itself = false }: NoteOptions,
@@ -108,6 +110,7 @@ export function useNotes(
   const helps = [help, hint].filter((text) => text !== undefined);
   const errors = [...(problem === undefined ? [] : [problem]), ...texts('error')];
   const warnings = texts('warning');
+  const checks = useChecksAt(path);
   return {
     description:
       helps.length + warnings.length === 0 ? null : (
@@ -123,13 +126,21 @@ export function useNotes(
         </>
       ),
     error:
-      errors.length === 0
-        ? null
-        : errors.map((text, i) => (
+      errors.length + checks.length === 0 ? null : (
+        <>
+          {errors.map((text, i) => (
             <span key={key(text, i)} data-severity="error">
               {text}
             </span>
-          )),
+          ))}
+          {checks.map((check) => (
+            <span key={check.check} data-testid="failed-check">
+              {say(checkFailure(check))}
+              {check.hint !== undefined && <span className={styles.note}>{say(check.hint)}</span>}
+            </span>
+          ))}
+        </>
+      ),
   };
 }
 
@@ -158,6 +169,7 @@ export function Field({
         </label>
         {term !== undefined && <Glossary term={term} />}
         <BackToDefault path={path} {...(onDefault === undefined ? {} : { onDefault })} />
+        {path[2] === 'ssh' && <Inherited path={path} />}
       </div>
       {children({
         id,
@@ -199,5 +211,17 @@ export function Glossary({ term }: { readonly term: Term }) {
         </div>
       </Popover.Dropdown>
     </Popover>
+  );
+}
+
+/** Explains that a node or host comes from a client group. */
+export function GroupNote() {
+  const say = useSay();
+  return (
+    <p className={styles.groupNote} data-testid="group-note">
+      {say(
+        msg`Part of a client group. A change here lists every group member separately in the document. To change the whole group, edit the YAML.`,
+      )}
+    </p>
   );
 }

@@ -51,7 +51,8 @@ export function Settings({ words, onSearch, children }: SettingsProps) {
   );
 }
 
-const TITLES: Record<SectionName, Message> = {
+const TITLES: Record<SectionName | 'ssh', Message> = {
+  ssh: msg`SSH`,
   containers: msg`Containers`,
   config: msg`Configuration`,
   image: msg`Image`,
@@ -65,7 +66,7 @@ const TITLES: Record<SectionName, Message> = {
 };
 
 interface SectionProps {
-  readonly name: SectionName;
+  readonly name: SectionName | 'ssh';
   /** Summary of the values, shown while the section is collapsed. */
   readonly summary: string;
   readonly children: ReactNode;
@@ -76,7 +77,7 @@ export function Section({ name, summary, children }: SectionProps) {
   const say = useSay();
   const searching = useSearching();
   const { sections, openSection } = useUi();
-  const paths = SECTIONS[name].map((key) => [key]);
+  const paths = (name === 'ssh' ? [name] : SECTIONS[name]).map((key) => [key]);
   const changed = useDocument((state) => paths.some((path) => isChanged(state.shown.value, path)));
   const wrong = useDocument((state) =>
     paths.some((path) =>

@@ -1,29 +1,25 @@
-/** Fields of the SSH login: sources of secrets, private key, jump hosts, connection test. */
+/** Fields of the SSH login: user, port, private key, sources of secrets, jump hosts. */
 
-import { Button, MultiSelect, Select, TextInput } from '@mantine/core';
-import { CircleCheck, PlugZap } from 'lucide-react';
+import { MultiSelect, Select, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import type { HostTest } from '../../../../shared/ipc/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { DocumentPath } from '../../../../shared/topology/index.js';
-import { writtenAt } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
-import { testFacts, testHost } from '../../../lib/login.js';
 import { useDocument } from '../../../stores/document.js';
-import { noteHostTest } from '../../../stores/host-problems.js';
-import { ChooseKeyFile, ErrorNote } from '../../../ui/parts.js';
+import { ChooseKeyFile } from '../../../ui/parts.js';
 import { useDraft, write } from './edit.js';
 import {
   asList,
+  asText,
   formatReference,
-  hostInputOf,
   isReferenceKind,
   parseReference,
   REFERENCE_KINDS,
 } from './fields.js';
-import { ChoiceField, TextField, useWritten } from './inputs.js';
+import { ChoiceField, NumberField, SwitchField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { Field, type FieldProps } from './Panel.js';
+import { useEffective, useInherited } from './shared-ssh.js';
 
 interface SecretFieldProps extends FieldProps {
   /** Placeholders. */
@@ -42,7 +38,9 @@ const SECRET_LABELS = {
 /** Selects the source of a secret; there is no field for the secret itself. */
 export function SecretField({ examples = EXAMPLES, ...field }: SecretFieldProps) {
   const say = useSay();
-  const { kind, target } = parseReference(useWritten(field.path));
+  const { kind, target } = parseReference(useEffective(field.path));
+  // A host can replace a shared secret, but not remove it.
+  const inherited = useInherited(field.path) !== undefined;
   const [chosen, setChosen] = useState(false);
   const draft = useDraft(
     target,
@@ -61,7 +59,11 @@ export function SecretField({ examples = EXAMPLES, ...field }: SecretFieldProps)
             value={kind === 'unclear' ? null : kind}
             placeholder={say(msg`Invalid reference; choose one`)}
             allowDeselect={false}
-            data={REFERENCE_KINDS.map((value) => ({ value, label: say(SECRET_LABELS[value]) }))}
+            data={REFERENCE_KINDS.map((value) => ({
+              value,
+              label: say(SECRET_LABELS[value]),
+              disabled: inherited && value === 'none',
+            }))}
             onChange={(next) => {
               if (!isReferenceKind(next) || next === kind) return;
               setChosen(true);
@@ -98,9 +100,10 @@ const CLIENT_LABELS = {
 };
 
 /** Selects the SSH client that connects to the host. */
-export function ClientField({ path }: { readonly path: DocumentPath }) {
+function ClientField({ path }: { readonly path: DocumentPath }) {
   const say = useSay();
-  const written = useWritten(path);
+  const written = useEffective(path);
+  const inherited = useInherited(path) !== undefined;
   const value = written === undefined ? 'usual' : String(written);
   return (
     <ChoiceField
@@ -117,6 +120,7 @@ export function ClientField({ path }: { readonly path: DocumentPath }) {
       data={(['usual', 'builtin', 'openssh'] as const).map((one) => ({
         value: one,
         label: say(CLIENT_LABELS[one]),
+        disabled: inherited && one === 'usual',
       }))}
       onChoose={(next) => write(path, next === 'usual' ? undefined : next)}
     />
@@ -124,8 +128,9 @@ export function ClientField({ path }: { readonly path: DocumentPath }) {
 }
 
 /** Edits the path of the private key: typed, or selected with a file picker. */
-export function Identity({ path }: { readonly path: DocumentPath }) {
+function Identity({ path }: { readonly path: DocumentPath }) {
   const say = useSay();
+  const inherited = asText(useInherited(path));
   return (
     <TextField
       path={path}
@@ -133,18 +138,20 @@ export function Identity({ path }: { readonly path: DocumentPath }) {
       help={say(msg`A path on this computer. The key itself is never written to the document.`)}
       mono
       optional
-      placeholder="~/.ssh/id_ed25519"
+      placeholder={inherited || '~/.ssh/id_ed25519'}
       rightSection={<ChooseKeyFile onChoose={(chosen) => write(path, chosen)} />}
     />
   );
 }
 
 /** Edits the jump hosts of a host, first hop first. */
-export function JumpField({ path, host }: { readonly path: DocumentPath; readonly host: string }) {
+function JumpField({ path, host }: { readonly path: DocumentPath; readonly host: string }) {
   const say = useSay();
   const hosts = useDocument((state) => state.shown.draft.hosts);
   // A duplicate hop is reported as a finding; the input requires unique values.
-  const jump = [...new Set(asList(useWritten(path)))];
+  const jump = [...new Set(asList(useEffective(path)))];
+  // An empty list overrides shared jump hosts.
+  const direct = asList(useInherited(path)).length === 0 ? undefined : [];
   const names = hosts.flatMap(({ name }) =>
     name === undefined || name === '' || name === host ? [] : [name],
   );
@@ -160,11 +167,12 @@ export function JumpField({ path, host }: { readonly path: DocumentPath; readonl
           // Names of missing hosts stay visible, so that they can be removed.
           data={[...new Set([...names, ...jump])]}
           value={jump}
-          onChange={(next) => write(path, next.length === 0 ? undefined : next)}
+          onChange={(next) => write(path, next.length === 0 ? direct : next)}
           placeholder={jump.length === 0 ? say(msg`Add a jump host`) : ''}
           maxValues={8}
           // Searchable only for longer lists, because the search input takes a line of its own.
           searchable={names.length > 10}
+          limit={100}
           hidePickedOptions
         />
       )}
@@ -172,66 +180,55 @@ export function JumpField({ path, host }: { readonly path: DocumentPath; readonl
   );
 }
 
-/** Tests the login to a host with the document's settings; the result is shown below the button. */
-export function TestConnection({ index }: { readonly index: number }) {
+/** Edits an `ssh` mapping: that of a host, or the one that all hosts share. */
+export function LoginFields({ path, host = '' }: { readonly path: DocumentPath; readonly host?: string }) {
   const say = useSay();
-  const [result, setResult] = useState<HostTest | null>(null);
-  const [testing, setTesting] = useState(false);
-  const written = useDocument((state) => writtenAt(state.shown.value, ['hosts']));
-  const hosts = Array.isArray(written) ? written : [];
-  const host = hostInputOf(hosts[index]);
-  const run = async (): Promise<void> => {
-    if (host === undefined) return;
-    setTesting(true);
-    setResult(null);
-    const { key } = useDocument.getState();
-    const tested = await testHost(
-      host,
-      hosts.flatMap((entry) => hostInputOf(entry) ?? []),
-    );
-    setResult(tested);
-    if (useDocument.getState().key === key) noteHostTest(tested);
-    setTesting(false);
+  const at = (key: string): DocumentPath => [...path, key];
+  const inherited = {
+    user: useInherited(at('user')),
+    port: useInherited(at('port')),
+    agent: useInherited(at('agent')),
   };
+  const agent = useWritten(at('agent'));
+  const logins = [useEffective(at('identity')), useEffective(at('password'))];
+  // Same default as the document parser: the SSH agent is used if neither a key nor a password is given.
+  const usual =
+    typeof inherited.agent === 'boolean' ? inherited.agent : logins.every((login) => login === undefined);
   return (
-    <div>
-      <Button
-        variant="default"
-        size="xs"
-        fullWidth
-        leftSection={<PlugZap size={14} />}
-        disabled={host === undefined}
-        loading={testing}
-        onClick={() => void run()}
-        data-testid="test-connection"
-      >
-        {say(msg`Test connection`)}
-      </Button>
-      {result?.error !== undefined && (
-        <div className={styles.testFailed}>
-          <ErrorNote error={result.error}>
-            {result.error.remedy === 'openssh' && (
-              <Button
-                variant="default"
-                size="xs"
-                data-testid="use-openssh"
-                onClick={() => {
-                  write(['hosts', index, 'ssh', 'client'], 'openssh');
-                  setResult(null);
-                }}
-              >
-                {say(msg`Use this computer’s ssh`)}
-              </Button>
-            )}
-          </ErrorNote>
-        </div>
-      )}
-      {result !== null && result.error === undefined && (
-        <p className={styles.testPassed} role="status" data-testid="host-test-ok">
-          <CircleCheck size={16} aria-hidden /> {say(msg`Connected:`)}{' '}
-          {testFacts(result, say(msg`Docker cannot be used`))}
-        </p>
-      )}
-    </div>
+    <>
+      <TextField
+        path={at('user')}
+        label={say(msg`User`)}
+        optional
+        placeholder={asText(inherited.user) || 'root'}
+      />
+      <NumberField
+        path={at('port')}
+        label={say(msg`Port`)}
+        min={1}
+        max={65_535}
+        fallback={typeof inherited.port === 'number' ? inherited.port : 22}
+      />
+      <Identity path={at('identity')} />
+      <SwitchField
+        path={at('agent')}
+        label={say(msg`Use the SSH agent`)}
+        help={say(msg`Uses the keys in this computer’s SSH agent.`)}
+        checked={typeof agent === 'boolean' ? agent : usual}
+        onSwitch={(on) => write(at('agent'), on === usual ? undefined : on)}
+      />
+      <SecretField path={at('passphrase')} label={say(msg`Key passphrase`)} />
+      <SecretField path={at('password')} label={say(msg`Password`)} />
+      <SecretField
+        path={at('sudoPassword')}
+        label={say(msg`sudo password`)}
+        help={say(msg`Only if the user is not root and sudo requires it.`)}
+      />
+      <p className={styles.note}>
+        {say(msg`The document stores only a reference to the secret, never the secret itself.`)}
+      </p>
+      <JumpField path={at('jump')} host={host} />
+      <ClientField path={at('client')} />
+    </>
   );
 }

@@ -1,11 +1,9 @@
-/** Images offered for selection: from the registry and from the built-in release table, with notes on each release. */
+/** Images offered for selection: from the registry and from the built-in release table. */
 
-import { isEnterprise } from '../../../../shared/consul/index.js';
 import type { ErrorEnvelope } from '../../../../shared/errors.js';
 import type { Response } from '../../../../shared/ipc/index.js';
-import type { Message } from '../../../../shared/text/index.js';
 import { pullReference, repositoryOf, withoutTag } from '../../../../shared/values/index.js';
-import { faultsOf, isOutOfSupport, isUntried, offeredImages } from '../../../../shared/versions/index.js';
+import { offeredImages } from '../../../../shared/versions/index.js';
 import { call } from '../../../lib/ipc.js';
 import { queryClient, readQuery, useRead } from '../../../lib/queries.js';
 import { useDocument } from '../../../stores/document.js';
@@ -42,25 +40,6 @@ export function offersOf(image: string, versions: readonly string[] | undefined,
   const narrow = (entries: readonly string[]): string[] => entries.filter((entry) => entry.includes(typed));
   const some: Offers = { listed: narrow(all.listed), known: narrow(all.known) };
   return some.listed.length + some.known.length === 0 ? all : some;
-}
-
-type ReleaseMark = 'ended' | 'fault' | 'untried';
-
-interface ReleaseNote {
-  readonly mark: ReleaseMark;
-  /** Reason of a `fault`. */
-  readonly reason?: Message;
-}
-
-/** Returns the notes on a release, most important first. */
-export function releaseNotes(image: string, version: string | undefined): readonly ReleaseNote[] {
-  const enterprise = isEnterprise(image, version);
-  return [
-    ...faultsOf(version, enterprise).map(({ reason }): ReleaseNote => ({ mark: 'fault', reason })),
-    // Some Enterprise releases are supported longer than the community edition.
-    ...(isOutOfSupport(version) === true && !enterprise ? [{ mark: 'ended' as const }] : []),
-    ...(isUntried(version) ? [{ mark: 'untried' as const }] : []),
-  ];
 }
 
 export type Versions =

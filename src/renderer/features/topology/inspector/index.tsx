@@ -1,12 +1,13 @@
 import { Button } from '@mantine/core';
 import { Copy, Trash2 } from 'lucide-react';
-import { type RefObject, useEffect, useRef } from 'react';
+import { type KeyboardEvent, type RefObject, useEffect, useRef } from 'react';
 import { hostsIn, msg, plural } from '../../../../shared/text/index.js';
 import { type NodeRef, type Role, setRole } from '../../../../shared/topology/index.js';
 import { runCommand } from '../../../commands/commands.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
+import { focusItem } from '../canvas/focus.js';
 import { keptSelection } from '../canvas/state.js';
 import { ClusterPanel } from './ClusterPanel.js';
 import { DatacenterPanel } from './DatacenterPanel.js';
@@ -28,10 +29,26 @@ export function Inspector() {
   useEffect(() => panel.current?.scrollTo(0, 0), [key]);
   useFocusField(panel);
   return (
-    <div ref={panel} className={styles.panel} data-testid="inspector">
+    <div
+      ref={panel}
+      className={styles.panel}
+      onKeyDownCapture={(event) => leaveOnEscape(event, there)}
+      data-testid="inspector"
+    >
       <Chosen selection={there} />
     </div>
   );
+}
+
+/** Returns the focus to the selected item. An open list, popover or dialog takes the key instead. */
+function leaveOnEscape(
+  { key, target, currentTarget, nativeEvent }: KeyboardEvent,
+  selection: readonly Selected[],
+): void {
+  if (key !== 'Escape' || nativeEvent.isComposing || !(target instanceof Element)) return;
+  // React also passes on the events of portals.
+  if (currentTarget.contains(target) && !target.matches('[aria-expanded="true"], [data-expanded]'))
+    focusItem(...selection.slice(0, 1));
 }
 
 /** Renders the selection's panel. The key discards drafts when the selection changes. */
@@ -70,7 +87,10 @@ function useFocusField(panel: RefObject<HTMLElement | null>): void {
     const section = field.closest('details');
     if (section !== null) section.open = true;
     field.scrollIntoView({ block: 'nearest' });
-    field.querySelector<HTMLElement>('input:not([type="hidden"]), textarea')?.focus();
+    (
+      field.querySelector<HTMLElement>('input:not([type="hidden"]), textarea') ??
+      field.querySelector('button')
+    )?.focus();
   }, [wanted, panel]);
 }
 

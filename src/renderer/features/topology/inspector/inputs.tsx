@@ -9,6 +9,7 @@ import { asList, asText, fieldKey, linesToList, linesToMeta, listToLines, metaTo
 import styles from './inspector.module.css';
 import { Field, type FieldProps, Glossary, useNotes } from './Panel.js';
 import { useSetting } from './Section.js';
+import { Inherited } from './shared-ssh.js';
 
 /** Returns the value at a path in the last text that could be parsed. */
 export function useWritten(path: FieldProps['path']): unknown {
@@ -24,15 +25,17 @@ interface TextFieldProps extends FieldProps {
   readonly rightSection?: ReactNode;
   /** Replaces writing to the path itself. */
   readonly commit?: (value: string) => void;
+  /** Returns what `commit` writes to the path, if that differs from the typed text. */
+  readonly normalise?: (value: string) => string;
   /** Called when the field loses focus. */
   readonly onLeave?: () => void;
 }
 
 export function TextField(props: TextFieldProps) {
-  const { mono, placeholder, optional, rightSection, commit, onLeave, ...field } = props;
+  const { mono, placeholder, optional, rightSection, commit, normalise, onLeave, ...field } = props;
   const value = asText(useWritten(field.path));
   const store = commit ?? ((next: string) => write(field.path, next === '' && optional ? undefined : next));
-  const draft = useDraft(value, store);
+  const draft = useDraft(value, store, normalise);
   return (
     <Field {...field} {...(commit === undefined ? {} : { onDefault: () => commit('') })}>
       {(input) => (
@@ -242,6 +245,7 @@ export function SwitchField({
           onChange={(event) => onSwitch(event.currentTarget.checked)}
         />
         {term !== undefined && <Glossary term={term} />}
+        {path[2] === 'ssh' && <Inherited path={path} />}
       </div>
       <div id={`${id}-notes`}>
         {description !== null && <div className={styles.description}>{description}</div>}

@@ -54,12 +54,12 @@ function card(data: CardData, { width, height }: Size, { c, say }: Brush): strin
 <circle cx="15" cy="${height / 2}" r="4.5" fill="${dot}"/>
 ${text(27, height / 2 + 4, data.name, { size: 12, fill: c.text, width: width - 36, name: true })}`;
   const leader = data.live?.leader === true && !data.stale;
-  const marks = (leader ? 24 : 0) + (data.flag === null ? 0 : 22);
+  const marks = (leader ? 24 : 0) + (data.flag ? 22 : 0);
   return `<rect width="${width}" height="${height}" rx="12" fill="${fill}" ${border} stroke-width="1.5"/>
 ${roleMark(12, 14, c, data.role === 'client')}
 ${text(50, 26, data.name === '' ? say(msg`no name`) : data.name, { size: 13.5, weight: 650, fill: gone ? c.muted : c.text, width: width - 62 - marks, name: true })}
 ${text(50, 43, data.address === '' ? say(msg`no address yet`) : data.address, { size: 11.5, mono: true, fill: c.muted, width: width - 60 })}
-${data.flag === null ? '' : flag(width - 24 - (leader ? 24 : 0), 10, c, data.flag === 'chosen')}
+${data.flag ? flag(width - 24 - (leader ? 24 : 0), 10, c) : ''}
 ${leader ? crown(width - 27, 10, c) : ''}
 <path d="M 12 ${height - 29} H ${width - 12}" stroke="${c.line}"/>
 <circle cx="16.5" cy="${height - 14.5}" r="4.5" fill="${dot}"/>

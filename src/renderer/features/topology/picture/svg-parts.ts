@@ -11,7 +11,6 @@ export const LIGHT = {
   accent: '#0f766e',
   'accent-soft': '#e0eeec',
   area: '#eaf1f1',
-  flag: '#c2410c',
   leader: '#b45309',
   good: '#047857',
   warn: '#b45309',
@@ -28,7 +27,6 @@ export const DARK: Colours = {
   accent: '#2dd4bf',
   'accent-soft': '#123a38',
   area: '#121b20',
-  flag: '#fb923c',
   leader: '#fbbf24',
   good: '#34d399',
   warn: '#fbbf24',
@@ -98,8 +96,8 @@ export function text(x: number, y: number, words: string, options: TextOptions):
 export const group = (x: number, y: number, inner: string): string =>
   `<g transform="translate(${x} ${y})">${inner}</g>`;
 
-export function flag(x: number, y: number, c: Colours, solid: boolean): string {
-  return `<path d="M ${x} ${y + 15} V ${y} h 12 l -3 4.5 l 3 4.5 h -12" fill="${solid ? c.flag : 'none'}" stroke="${c.flag}" stroke-width="1.6" stroke-linejoin="round"/>`;
+export function flag(x: number, y: number, c: Colours): string {
+  return `<path d="M ${x} ${y + 15} V ${y} h 12 l -3 4.5 l 3 4.5 h -12" fill="${c.muted}" stroke="${c.muted}" stroke-width="1.6" stroke-linejoin="round"/>`;
 }
 
 export function crown(x: number, y: number, c: Colours): string {
