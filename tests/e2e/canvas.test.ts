@@ -89,7 +89,7 @@ describe('cards', () => {
     await page.keyboard.press('Delete');
     await canvas.node('node4').waitFor({ state: 'detached' });
     await page.keyboard.press('Control+f');
-    await page.getByLabel('Node, host or address').fill('192.0.2.13');
+    await page.getByTestId('palette-input').fill('192.0.2.13');
     await page.keyboard.press('Enter');
     await page.locator('[data-testid="node-card-node3"][data-selected="true"]').waitFor();
     expect(names(await saved(app, file))).toEqual([['dc1', ['node1', 'node2', 'node3']]]);

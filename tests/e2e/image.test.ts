@@ -72,10 +72,12 @@ describe('the image', () => {
     try {
       await field('Mirror or private registry').fill(registry.at);
       await field('Image').click();
-      await page.getByText(`the registry ${registry.at} requires a password for puller`).waitFor();
-      await page.getByRole('option', { name: 'hashicorp/consul:2.0.3' }).waitFor();
+      await page.getByRole('option', { name: 'hashicorp/consul:2.0.3 recommended' }).waitFor();
       // The dropdown covers the text below the field.
       await field('Image').press('Escape');
+      expect(registry.asked).toEqual([]);
+      await page.getByTestId('ask-registry').click();
+      await page.getByText(`the registry ${registry.at} requires a password for puller`).waitFor();
       await page.getByTestId('registry-again').click();
       await questions.secret('kept-nowhere-4712');
       await page.getByTestId('registry-line').waitFor({ state: 'detached' });

@@ -26,7 +26,7 @@ const colourAt = (page: Page, at: { x: number; y: number }): Promise<string> =>
 /** Finds client-500. Returns window positions by column and row offset from it, each on a card, after its name. */
 async function found(page: Page, canvas: CanvasPage) {
   await page.getByTestId('tool-find').click();
-  await page.getByLabel('Node, host or address').fill('client-500');
+  await page.getByTestId('palette-input').fill('client-500');
   await page.keyboard.press('Enter');
   const { x, y } = await canvas.centreOf(page.getByTestId('canvas'));
   const away = async (): Promise<number> => {
@@ -95,6 +95,26 @@ describe('a thousand nodes', () => {
     await page.getByLabel('Host', { exact: true }).first().click();
     await expect.poll(() => page.getByRole('option').count(), SOON).toBe(1);
     await page.keyboard.press('Escape');
+  });
+
+  it('are validated after an edit, and after a syntax error in the YAML', async ({ page, canvas }) => {
+    await found(page, canvas);
+    const name = page.getByTestId('inspector').getByLabel('Name', { exact: true });
+    const duplicate = page.getByText('another node is already named "client-499"').first();
+    await name.fill('client-499');
+    await duplicate.waitFor();
+    await name.blur();
+    await page.keyboard.press('Control+z');
+    await duplicate.waitFor({ state: 'detached' });
+    await page.getByRole('tab', { name: 'YAML' }).click();
+    await page.locator('.cm-line', { hasText: 'raftyard: 1' }).click();
+    await page.keyboard.press('End');
+    await page.keyboard.type(':');
+    await page.locator('.cm-lintRange-error').first().waitFor();
+    await page.keyboard.press('Backspace');
+    await page.locator('.cm-lintRange-error').first().waitFor({ state: 'detached' });
+    expect(await name.isEnabled()).toBe(true);
+    await page.getByRole('tab', { name: 'Problems' }).click();
   });
 
   it('show their live status', async ({ app, page, canvas }) => {

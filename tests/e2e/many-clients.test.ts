@@ -84,7 +84,7 @@ describe('sixty clients', () => {
 
   it('are found by what is known of them, also while they are put away', async ({ page, canvas }) => {
     await page.keyboard.press('Control+f');
-    await page.getByLabel('Node, host or address').fill('worker-47');
+    await page.getByTestId('palette-input').fill('worker-47');
     await page.keyboard.press('Enter');
     const found = page.locator('[data-testid="node-card-client-worker-47"][data-selected="true"]');
     await found.waitFor();

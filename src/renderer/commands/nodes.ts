@@ -7,8 +7,8 @@ import { has } from '../../shared/versions/index.js';
 import { sayNow } from '../i18n/index.js';
 import { call, newTask } from '../lib/ipc.js';
 import { useDocument } from '../stores/document.js';
-import { useUi } from '../stores/ui.js';
 import { notify, notifyError } from './notify.js';
+import { showLog } from './pages.js';
 
 export type NodeOperation = 'start' | 'stop' | 'restart' | 'transfer';
 export type NodeAction = NodeOperation | 'logs';
@@ -103,20 +103,11 @@ export function nodeActions(liveState: LiveState | null, name: NodeName): readon
     label: ACTION_LABELS[action],
     title: actionTitles(name.node)[action],
     run: () => {
-      if (action === 'logs') showLogs(name);
+      if (action === 'logs') showLog(name.node);
       else if (action === 'start') void operateNode(name, action);
       else useNodeOperations.setState({ confirming: { ...name, operation: action } });
     },
   }));
-}
-
-/** Opens the Logs view, which shows the selected node. */
-function showLogs(name: NodeName): void {
-  const { datacenters } = useDocument.getState().shown.draft;
-  const datacenter = datacenters.findIndex((entry) => entry.name === name.datacenter);
-  const node = datacenters[datacenter]?.nodes.findIndex((entry) => entry.name === name.node) ?? -1;
-  if (node >= 0) useUi.getState().select([{ kind: 'node', datacenter, node }]);
-  useUi.getState().show('logs');
 }
 
 async function request({ datacenter, node }: NodeName, operation: NodeOperation, anyway: boolean) {

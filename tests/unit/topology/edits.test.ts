@@ -11,6 +11,7 @@ import {
   freeHosts,
   moveNodes,
   readModel,
+  removeDatacenter,
   removeHost,
   removeNodes,
   renameHost,
@@ -174,4 +175,14 @@ describe('an edit of the text that was read last', () => {
     const text = 'hosts: [{name:   a}]  # kept\ndatacenters: [{nodes: [{host: "a"},  {host: a}]}]\n';
     expect(renameHost(text, 0, 'longer')).toBe(text.replace(/\ba\b/g, 'longer'));
   });
+});
+
+it('removes a host without an address together with its node', () => {
+  const { text, ref } = addNode(three, { role: 'server' });
+  const hostsOf = (edited: string) => readModel(edited).draft.hosts.map(({ name }) => name);
+  expect(hostsOf(text)).toHaveLength(4);
+  expect(readModel(removeNodes(text, [ref])).findings).toEqual(readModel(three).findings);
+  expect(hostsOf(removeDatacenter(text, 0))).toEqual(hostsOf(three));
+  const asJump = setField(text, ['hosts', 0, 'ssh', 'jump'], ['docker04']);
+  expect(hostsOf(removeNodes(asJump, [ref]))).toHaveLength(4);
 });

@@ -8,7 +8,6 @@ import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
 import { EmptyState, Stale } from '../../ui/parts.js';
 import { Canvas } from './canvas/Canvas.js';
-import { PAINT_THRESHOLD } from './canvas/detail.js';
 import { Drawer } from './drawer/index.js';
 import { Inspector } from './inspector/index.js';
 import { Palette } from './Palette.js';
@@ -22,9 +21,8 @@ export function TopologyView() {
   const empty = useDocument((state) => state.shown.draft.datacenters.length === 0 && !state.model.readable);
   const [height, setHeight] = useDrawerHeight();
   useNarrow();
-  // For a large document, render the cards first and defer the lists and forms.
-  const small = useDocument((state) => state.shown.draft.hosts.length <= PAINT_THRESHOLD);
-  const complete = useDeferredValue(true, small);
+  // Render the cards first, and defer the lists and forms.
+  const complete = useDeferredValue(true, false);
   return (
     <ReactFlowProvider zIndexMode="manual">
       <div className={styles.view} data-inspector={inspectorOpen}>
@@ -36,7 +34,7 @@ export function TopologyView() {
             <>
               <Splitter height={height} onHeight={setHeight} />
               <div className={styles.drawer} style={{ height }}>
-                <Drawer />
+                {complete && <Drawer />}
               </div>
             </>
           ) : (

@@ -1,15 +1,32 @@
 import { expect, it } from 'vitest';
-import { releaseNotes } from '../../../../src/renderer/features/topology/inspector/image-offers.js';
+import { releaseNotes, releaseSentences, upgradeTargets } from '../../../../src/renderer/ui/releases.js';
+import { english } from '../../../../src/shared/text/index.js';
 
 it.each([
-  ['hashicorp/consul:1.19.0', '1.19.0', ['fault', 'ended']],
-  ['hashicorp/consul:1.22.7', '1.22.7', ['ended']],
+  ['hashicorp/consul:1.19.0', '1.19.0', ['fault', 'ended', 'untried']],
+  ['hashicorp/consul:1.22.7', '1.22.7', ['ended', 'untried']],
   ['hashicorp/consul:2.0.4', '2.0.4', ['fault', 'untried']],
-  ['hashicorp/consul:2.0.3', '2.0.3', ['untried']],
+  ['hashicorp/consul:2.0.3', '2.0.3', ['recommended', 'untried']],
   ['hashicorp/consul-enterprise:1.21.4-ent', '1.21.4', []],
   ['hashicorp/consul:latest', undefined, []],
 ])('%s is marked %j', (image, version, marks) => {
-  const notes = releaseNotes(image, version);
-  expect(notes.map(({ mark }) => mark)).toEqual(marks);
-  for (const { mark, reason } of notes) expect(reason === undefined).toBe(mark !== 'fault');
+  expect(releaseNotes(image, version).map(({ mark }) => mark)).toEqual(marks);
+});
+
+it('explains the chosen version, and names the recommended one', () => {
+  const about = (version: string): string =>
+    releaseSentences(`hashicorp/consul:${version}`, version)
+      .map((one) => english(one))
+      .join(' ');
+  expect(about('2.0.3')).toMatch(/^Recommended .* has not been run on Consul 2\.0\.$/);
+  expect(about('1.19.0')).toMatch(
+    /^This version has a known issue: DNS .* The recommended version is 2\.0\.3\.$/,
+  );
+});
+
+it('offers no downgrade, and lets a partial upgrade be completed', () => {
+  expect(upgradeTargets(['1.22.7'])).toEqual({ versions: ['2.1.0', '2.0.3'], preselected: '2.0.3' });
+  expect(upgradeTargets(['1.21.4', '1.22.7']).versions).toEqual(['2.1.0', '2.0.3', '1.22.7']);
+  expect(upgradeTargets(['2.0.3']).preselected).toBe('2.1.0');
+  expect(upgradeTargets(['2.1.0'])).toEqual({ versions: [], preselected: undefined });
 });

@@ -21,7 +21,6 @@ function drawn(text: string) {
   const { draft } = readModel(text);
   const areas = arrange(draft, {});
   const view: View = {
-    bootstrap: 'robust',
     hosts: draft.hosts,
     liveState: null,
     hostPresence: 'unseen',

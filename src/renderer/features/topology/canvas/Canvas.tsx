@@ -42,7 +42,6 @@ import { arc, type Box, GRID, straight } from './geometry.js';
 import { labelOf } from './links.js';
 import { NodeCard } from './NodeCard.js';
 import { PaintedCards, Painting } from './Painting.js';
-import { Search } from './Search.js';
 import { Announcer, useAriaLabels } from './screen-reader.js';
 import { currentAreas, useCanvas, useFollowDocument } from './state.js';
 import { useDetail } from './useDetail.js';
@@ -188,7 +187,6 @@ export function Canvas() {
         </ReactFlow>
       </PaintedCards>
       <CanvasControls />
-      <Search />
       <Announcer />
       <ContextMenu place={menu} onClose={() => setMenu(null)} />
     </section>

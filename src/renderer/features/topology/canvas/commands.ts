@@ -31,7 +31,6 @@ export function useCanvasCommands(): void {
       registerCommand('duplicate', duplicateSelected),
       registerCommand('delete', removeSelected),
       registerCommand('select-all', selectAll),
-      registerCommand('find', () => useCanvas.setState({ searching: true })),
       registerCommand('zoom-in', () => {
         useCanvas.setState({ moved: true });
         void flow.zoomIn({ duration: MS });

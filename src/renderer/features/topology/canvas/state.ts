@@ -21,7 +21,6 @@ interface CanvasStore {
   /** Ids of areas whose clients are hidden. */
   readonly collapsed: ReadonlySet<string>;
   readonly clipboard: readonly Copied[];
-  readonly searching: boolean;
   /** Id of the card or area that would receive the dragged item if it were dropped now. */
   readonly target: string | null;
   /** Id of a card or area to bring into view; a new object for each request. */
@@ -40,7 +39,6 @@ interface CanvasStore {
 export const useCanvas = create<CanvasStore>((set, get) => ({
   collapsed: new Set(),
   clipboard: [],
-  searching: false,
   target: null,
   reveal: null,
   toggled: null,

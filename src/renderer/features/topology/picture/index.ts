@@ -117,7 +117,6 @@ function topologySvg(
   const { draft } = model;
   const areas = arrange(draft, layout);
   const view: View = {
-    bootstrap: draft.bootstrap,
     hosts: draft.hosts,
     liveState,
     hostPresence: 'unseen',
