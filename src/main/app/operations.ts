@@ -7,6 +7,7 @@ import { ClusterOperations } from '../cluster/index.js';
 import { applicationHandlers } from '../features/applications/ipc.js';
 import { dailyHandlers } from '../features/daily/ipc.js';
 import { deployHandlers } from '../features/deploy/ipc.js';
+import { doctorHandlers } from '../features/doctor/ipc.js';
 import { driftHandlers } from '../features/drift/ipc.js';
 import { exportHandlers } from '../features/export/ipc.js';
 import { historyHandlers } from '../features/history/ipc.js';
@@ -107,6 +108,7 @@ export function setupOperations({
     ...keyHandlers(cluster, live.watched, dialogs, window),
     ...consulUiHandlers(consulUi),
     ...exportHandlers(dialogs),
+    ...doctorHandlers(tasks),
   };
   /** Ends all work for the page. */
   const endPage = (): void => {

@@ -10,6 +10,7 @@ import { applicationChannels } from './applications.js';
 import { consulUiChannels } from './consul-ui.js';
 import { dailyChannels } from './daily.js';
 import { deployChannels } from './deploy.js';
+import { doctorChannels } from './doctor.js';
 import { documentChannels } from './documents.js';
 import { driftChannels } from './drift.js';
 import type { EventName, Events } from './events.js';
@@ -39,6 +40,7 @@ export const channels = {
   ...consulUiChannels,
   ...dailyChannels,
   ...deployChannels,
+  ...doctorChannels,
   ...documentChannels,
   ...driftChannels,
   ...exportChannels,

@@ -148,7 +148,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   'range down': LOCAL,
   'range tidy': LOCAL,
   'range topology': LOCAL,
-  doctor: LOCAL,
+  doctor: ['doctor:check'],
   completion: LOCAL,
   complete: LOCAL,
   man: LOCAL,

@@ -1,11 +1,11 @@
 /** Request handler for the checks of this computer. */
+import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { checkComputer } from './operations.js';
 
 /** Returns the handlers. */
 export function doctorHandlers(tasks: Tasks) {
   return {
-    'doctor:check': ({ task }: { readonly task: string }) =>
-      tasks.run(task, (signal) => checkComputer({ env: process.env, signal })),
-  };
+    'doctor:check': ({ task }) => tasks.run(task, (signal) => checkComputer({ env: process.env, signal })),
+  } satisfies SomeHandlers;
 }

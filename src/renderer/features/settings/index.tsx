@@ -8,6 +8,7 @@ import { call } from '../../lib/ipc.js';
 import { useApp } from '../../stores/app.js';
 import { useUi } from '../../stores/ui.js';
 import { Logo } from '../../ui/parts.js';
+import { ComputerCheck } from './ComputerCheck.js';
 import styles from './settings.module.css';
 
 export function SettingsDialogs() {
@@ -91,6 +92,9 @@ function SettingsDialog() {
         <Button variant="default" onClick={() => call('app:reveal-logs').catch(notifyError)}>
           {say(msg`Show in folder`)}
         </Button>
+      </Row>
+      <Row label={say(msg`Prerequisites`)} text={say(msg`Disk space, OpenSSH, Docker and a keyring.`)}>
+        <ComputerCheck />
       </Row>
       <UpdateRow />
     </Modal>

@@ -2,6 +2,9 @@
 import type { Sentences } from '../types.js';
 
 export const backups: Sentences = [
+  ['Prerequisites', '运行环境'],
+  ['Disk space, OpenSSH, Docker and a keyring.', '磁盘空间、OpenSSH、Docker 和密钥环。'],
+  ['Check this computer', '检查本机'],
   [
     'The file must be a JSON list of entries with a key and a base64 value, as Consul exports it. Nothing was imported.',
     '文件必须是 Consul 导出格式的 JSON 列表，每项包含 key 和 base64 编码的 value。未导入任何内容。',
