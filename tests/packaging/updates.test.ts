@@ -128,7 +128,7 @@ describe.runIf(process.platform === 'linux')('an AppImage', () => {
     // The log file is created with its first line.
     expect(readFileSync(join(folder, 'home', 'logs', 'raftyard.log'), 'utf8')).toContain('update: ');
     await settings.close();
-    await settings.page.getByTestId('template-three').waitFor();
+    await settings.page.getByTestId('welcome-open').waitFor();
   });
 });
 

@@ -99,6 +99,8 @@ export interface PlanOptionsInput {
   readonly snapshot?: boolean | undefined;
   /** The cluster's name, typed by the user to confirm that agents are recreated although there is no leader. */
   readonly withoutLeader?: string | undefined;
+  /** Check and change only the servers and these hosts. */
+  readonly limit?: readonly string[] | undefined;
   /** Recover datacenters that have lost quorum. Lists the servers that the user declared permanently lost by typing their names. */
   readonly recover?: readonly string[] | undefined;
   readonly adopt?: boolean | undefined;

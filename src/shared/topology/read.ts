@@ -21,6 +21,7 @@ import { checkServices } from './services.js';
 import { servicesFrom } from './services-shape.js';
 import { readSettings } from './setting-kinds.js';
 import { SETTINGS } from './settings.js';
+import { checkNetworks } from './settings-networks.js';
 import { inheritedSsh } from './shared-ssh.js';
 import { readSource, type Source } from './source.js';
 import { show } from './text.js';
@@ -175,6 +176,7 @@ function checkSource({ value, report, readable }: Source, draft: Draft): ReadRes
   const written = checkShape(value, report);
   crossCheck(draft, report);
   checkRisks(draft, report);
+  checkNetworks(value, draft, report);
   checkAgentOptions(value, report);
   checkSecure(draft, report);
   checkCertificateLifetime(draft, report);

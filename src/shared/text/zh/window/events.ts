@@ -88,7 +88,7 @@ export const events: Sentences = [
   ['Problems {0}', '问题 {0}'],
   ['line {0}', '第 {0} 行'],
   ['Show in YAML', '在 YAML 中显示'],
-  ['Recover…', '恢复…'],
+  ['Recover…', '故障恢复…'],
   ['Go to the problem', '定位问题'],
   ['The document is valid, and no other problems were found.', '文档有效，未发现其他问题。'],
   ['No events yet', '暂无事件'],

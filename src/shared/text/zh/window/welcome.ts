@@ -21,7 +21,7 @@ export const welcome: Sentences = [
     'Three servers in the classic style: one bootstrap server, which the others join.',
     '经典模式的三台 server：一台负责引导，其余两台加入。',
   ],
-  ['Five servers', '五个 server'],
+  ['Five servers', '五台 server'],
   ['Tolerates the loss of two servers.', '可容忍两台 server 故障。'],
   ['Servers and clients', 'server 与 client'],
   ['Three servers, and two clients for your services.', '三台 server，以及两个与服务同机运行的 client。'],
