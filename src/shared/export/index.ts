@@ -1,6 +1,9 @@
 /** Exports a topology as files. Pure, from the same desired state as the plan. */
 
+import { RaftyardError } from '../errors.js';
+import { msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
+import { MAX_PEER_HOSTS } from '../values/index.js';
 import { ansibleFiles } from './ansible/index.js';
 import { composeFiles } from './compose.js';
 import { configFiles } from './config/index.js';
@@ -19,10 +22,13 @@ const WRITERS: { readonly [F in ExportFormat]: (input: ExportInput) => ExportedF
   prometheus: prometheusFiles,
 };
 
+/** Formats whose README for each host lists all the others. */
+const LISTING_PEERS: ReadonlySet<ExportFormat> = new Set(['scripts', 'compose', 'config']);
+
 /**
  * Returns a topology as files, in a stable order, the top-level README first.
  *
- * @throws RaftyardError invalid-topology for a document that validation rejects.
+ * @throws RaftyardError invalid-topology for a document that validation rejects; blocked for too many hosts without networks.
  */
 export function exportTopology(
   topology: Topology,
@@ -39,6 +45,13 @@ export function previewExport(
   format: ExportFormat,
   options: ExportOptions = {},
 ): ExportedFile[] {
+  const { hosts, networks } = topology;
+  if (hosts.length > MAX_PEER_HOSTS && networks === undefined && LISTING_PEERS.has(format))
+    throw new RaftyardError(
+      'blocked',
+      msg`the document has ${hosts.length} hosts, and firewall rules for each host are limited to ${MAX_PEER_HOSTS}`,
+      { hint: msg`Set networks in the document, such as networks: [10.0.0.0/16].` },
+    );
   return WRITERS[format](exportInput(topology, options));
 }
 

@@ -33,6 +33,25 @@ export function skippedHosts(
   );
 }
 
+/**
+ * Returns the document without the nodes that a limit leaves out. Only for work that concerns each host alone, such as installing Docker:
+ * to an apply, those nodes would seem removed.
+ * @throws RaftyardError usage for a host that the document does not have
+ */
+export function withinLimit(topology: Topology, limit: readonly string[] | undefined): Topology {
+  const skipped = skippedHosts(topology, limit);
+  if (skipped.size === 0) return topology;
+  const jumps = new Set(topology.hosts.flatMap(({ ssh }) => ssh.jump));
+  return {
+    ...topology,
+    hosts: topology.hosts.filter(({ name }) => !skipped.has(name) || jumps.has(name)),
+    datacenters: topology.datacenters.map((datacenter) => ({
+      ...datacenter,
+      nodes: datacenter.nodes.filter(({ host }) => !skipped.has(host)),
+    })),
+  };
+}
+
 /** Returns whether a limit left a host out. */
 export function isSkipped(facts: Facts, host: string): boolean {
   const found = facts[host];

@@ -13,7 +13,7 @@ import {
   type PlanOptions,
   planApply,
 } from '../../../src/shared/plan/index.js';
-import { skippedHosts } from '../../../src/shared/plan/limit.js';
+import { skippedHosts, withinLimit } from '../../../src/shared/plan/limit.js';
 import { refuseOversized, routeTargets } from '../../../src/shared/plan/scale.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
@@ -115,6 +115,12 @@ describe('a limit', () => {
       expect(isConverged(plan)).toBe(false);
     },
   );
+
+  it('also narrows the installation of Docker', () => {
+    const { hosts, datacenters } = withinLimit(topology, ['h5']);
+    expect(hosts.map(({ name }) => name)).toEqual(['h1', 'h2', 'h3', 'h5']);
+    expect(datacenters[0]?.nodes.map(({ host }) => host)).toEqual(['h1', 'h2', 'h3', 'h5']);
+  });
 
   it('rejects an unknown host', () => {
     expect(() => skippedHosts(topology, ['h9'])).toThrow('no host h9 in the document');

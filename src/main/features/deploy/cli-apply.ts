@@ -1,5 +1,6 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { isStillValid } from '../../../shared/plan/index.js';
+import { withinLimit } from '../../../shared/plan/limit.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
@@ -44,7 +45,9 @@ export async function apply(app: App, file: string, options: ApplyCommandOptions
       hint: msg`Pass the same --image-archive that was used to create the plan.`,
     });
   const installed =
-    options.installDocker === true ? await installMissingDocker(app, topology, options) : EXIT.good;
+    options.installDocker === true
+      ? await installMissingDocker(app, withinLimit(topology, chosen.limit), options)
+      : EXIT.good;
   if (installed !== EXIT.good) return installed;
   const outdated = (plan: Plan): boolean => input.saved !== undefined && !isStillValid(input.saved, plan);
   return await changeCluster(app, topology, options, {

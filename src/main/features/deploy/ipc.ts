@@ -4,6 +4,7 @@ import { RaftyardError } from '../../../shared/errors.js';
 import type { PlanOptionsInput, PlanView } from '../../../shared/ipc/index.js';
 import { abridged } from '../../../shared/plan/abridged.js';
 import { type PlanOptions, presenceOn } from '../../../shared/plan/index.js';
+import { withinLimit } from '../../../shared/plan/limit.js';
 import { msg } from '../../../shared/text/index.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { type Change, type PlannedChange, plannedOperation } from '../../cluster/index.js';
@@ -18,10 +19,14 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
     task: string,
     text: string,
     change: Change,
-    { image, imageArchive }: Pick<PlanOptionsInput, 'image' | 'imageArchive'> = {},
+    {
+      image,
+      imageArchive,
+      limit,
+    }: Pick<PlanOptionsInput, 'image' | 'imageArchive'> & Pick<PlanOptions, 'limit'> = {},
   ): Promise<PlanView> =>
     tasks.run(task, async (signal) => {
-      const written = topologyOf(text);
+      const written = withinLimit(topologyOf(text), change.kind === 'install-docker' ? limit : undefined);
       const topology = image === undefined ? written : { ...written, image };
       const planned = await cluster.plan(topology, change, { signal, imageArchive });
       plans.add(planned);
