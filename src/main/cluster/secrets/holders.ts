@@ -45,6 +45,8 @@ async function recordOf(store: SecretStore, cluster: string): Promise<ReadonlySe
 export class Holders {
   readonly #store: SecretStore;
   readonly #topology: Topology;
+  /** Names of the hosts that have a node. */
+  readonly #placed: ReadonlySet<string>;
   /** null if there is no record, because the secrets are from an earlier version or a recovery kit. */
   #known: ReadonlySet<string> | null;
   readonly #met = new Map<string, HostConnection>();
@@ -54,6 +56,7 @@ export class Holders {
   private constructor(store: SecretStore, topology: Topology, known: ReadonlySet<string> | null) {
     this.#store = store;
     this.#topology = topology;
+    this.#placed = new Set(allNodes(topology).map(({ host }) => host.name));
     this.#known = known;
   }
 
@@ -83,7 +86,7 @@ export class Holders {
 
   /** Notes a host inspected for a plan. Hosts without a node, such as jump hosts, must not get secrets. */
   async noteHost(connection: HostConnection, values: Values): Promise<void> {
-    if (!allNodes(this.#topology).some(({ host }) => host.name === connection.host.name)) return;
+    if (!this.#placed.has(connection.host.name)) return;
     this.#met.set(connection.host.name, connection);
     await this.holds(connection, values);
   }

@@ -117,8 +117,9 @@ function quorumIssues(
   const found = Object.values(facts).flatMap((entry) =>
     entry.reachable && entry.agent?.datacenter === datacenter ? [entry.agent] : [],
   );
+  const voters = [...new Set(found.flatMap(({ peers }) => peers))].map(addressOf);
   const votes = ({ advertise }: DesiredNode): boolean =>
-    found.some(({ peers }) => peers.some((peer) => sameAddress(addressOf(peer), advertise)));
+    voters.some((voter) => sameAddress(voter, advertise));
   const isAlive = ({ advertise }: DesiredNode): boolean =>
     found.some(({ members = [] }) => members.some((one) => one.alive && sameAddress(one.address, advertise)));
   const servers = nodes.filter(({ role }) => role === 'server');
