@@ -1,8 +1,9 @@
 #!/usr/bin/env node
 /**
- * npm run bench [-- --rounds N] [--only PART] [--consul FILE] [--registrator FILE] [--keep]: runs the PARTS below, each figure beside
- * its comparison, on a practice range of its own.
- * Five rounds or more write docs/benchmarks.md. Exit code 1 when a target is missed.
+ * npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--keep]: runs the PARTS below,
+ * each figure beside its comparison, on a practice range of its own.
+ * Five rounds or more write docs/benchmarks.md, unless --sizes replaces the numbers of hosts of `planning` or `fleet`.
+ * Exit code 1 when a target is missed.
  */
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,6 +13,7 @@ import { parseArgs } from 'node:util';
 import { heading, main, root, Stop } from '../../scripts/lib/run.mjs';
 import { setUp, systemPackages } from '../../scripts/lib/setup.mjs';
 import { backgroundPart } from './lib/background.mjs';
+import { FLEET_SIZES, fleetPart } from './lib/fleet.mjs';
 import { Hosts, output } from './lib/hosts.mjs';
 import { leaderPart } from './lib/live.mjs';
 import { ansible, apply, floor, scripts, seedScript } from './lib/methods.mjs';
@@ -30,6 +32,7 @@ function options() {
         rounds: { type: 'string', default: String(MINIMUM) },
         keep: { type: 'boolean' },
         only: { type: 'string' },
+        sizes: { type: 'string' },
         registrator: { type: 'string' },
         consul: { type: 'string', multiple: true, default: [] },
       },
@@ -42,10 +45,18 @@ function options() {
       !statSync(values.registrator, { throwIfNoEntry: false })?.isFile()
     )
       throw new Error('--registrator is the file of a registrator program for Linux');
-    return { ...values, rounds: Number(values.rounds), keep: values.keep === true };
+    const sizes = values.sizes
+      ?.split(',')
+      .map(Number)
+      .sort((a, b) => a - b);
+    if (sizes !== undefined && !['planning', 'fleet'].includes(values.only))
+      throw new Error('--sizes needs --only planning or --only fleet');
+    if (sizes?.some((size) => !Number.isInteger(size) || size < 4))
+      throw new Error('--sizes are whole numbers from 4');
+    return { ...values, sizes, rounds: Number(values.rounds), keep: values.keep === true };
   } catch (error) {
     throw new Stop(
-      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--consul FILE] [--registrator FILE] [--keep]`,
+      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--keep]`,
     );
   }
 }
@@ -157,6 +168,14 @@ const PARTS = {
     const hosts = await hostsOf(3);
     return await hostsPart(hosts, modernImage(hosts), rounds);
   },
+  planning: async (_hostsOf, folder, rounds, _rangeTopology, { sizes }) =>
+    (await import('./lib/planning.mjs')).planningPart(folder, rounds, sizes),
+  async fleet(hostsOf, _folder, rounds, rangeTopology, { sizes = FLEET_SIZES }) {
+    const hosts = await hostsOf(Math.max(...sizes));
+    const textOf = (clients) =>
+      rangeTopology(RANGE, { firewall: 'open', image: modernImage(hosts), clients });
+    return await fleetPart(hosts, rounds, textOf, sizes);
+  },
   canvas: async (_hostsOf, folder, rounds) => (await import('./lib/nodes.mjs')).canvasPart(folder, rounds),
   nodes: async (_hostsOf, folder, rounds) => (await import('./lib/nodes.mjs')).nodesPart(folder, rounds),
   async rolling(hostsOf, folder, rounds, rangeTopology) {
@@ -168,12 +187,12 @@ const PARTS = {
     );
     return { verdicts: judgeRolling(measured), text: rollingSection(measured) };
   },
-  registrar: async (hostsOf, _folder, rounds, rangeTopology, registrator) =>
+  registrar: async (hostsOf, _folder, rounds, rangeTopology, { registrator }) =>
     registrarPart(await hostsOf(2), rounds, rangeTopology, registrator),
 };
 
 await main(async () => {
-  const { rounds, keep, only, consul, registrator } = options();
+  const { rounds, keep, only, consul, registrator, sizes } = options();
   heading('Set-up');
   await setUp();
   await systemPackages({ ssh: 'openssh-client', 'ansible-playbook': 'ansible-core' }, 'The bench');
@@ -199,16 +218,19 @@ await main(async () => {
         verdicts,
         text,
         pictures = {},
-      } = await part(hostsOf, folder, rounds, rangeTopology, registrator);
+      } = await part(hostsOf, folder, rounds, rangeTopology, { registrator, sizes });
       for (const { what, ratio, target, met } of verdicts)
         console.log(`${String(ratio).padStart(6)}    ${what}: ${target}, ${met ? 'met' : 'MISSED'}`);
       missed ||= verdicts.some(({ met }) => !met);
-      if (rounds >= MINIMUM) {
+      if (rounds >= MINIMUM && sizes === undefined) {
         const path = join(root, 'docs', 'benchmarks.md');
         writeFileSync(path, withSections(readFileSync(path, 'utf8'), text));
         for (const [name, svg] of Object.entries(pictures)) writeFileSync(join(root, 'docs', name), svg);
         console.log('\nWrote docs/benchmarks.md.');
-      } else console.log(`\n${text}\nFewer than ${MINIMUM} rounds: docs/benchmarks.md is left as it is.`);
+      } else
+        console.log(
+          `\n${text}\nFewer than ${MINIMUM} rounds, or other sizes: docs/benchmarks.md is left as it is.`,
+        );
     }
     return missed ? 1 : 0;
   } finally {

@@ -1,6 +1,6 @@
 /** Measures how preflight scales with the number of hosts, compared with Ansible. */
 import { plot } from '../plot.mjs';
-import { atMost, median, preflightTable, section } from './report.mjs';
+import { atMost, median, preflightTable, section, within } from './report.mjs';
 import { measurePreflight, SIZES as REPORTED } from './speed.mjs';
 
 const SIZES = [1, 4, 16, 64, 256];
@@ -17,6 +17,7 @@ export async function hostsPart(hosts, image, rounds) {
   const most = rows.at(-1);
   const verdicts = [
     atMost(`plan of ${most.size} addresses ÷ Ansible’s setup`, median(most.look), median(most.ansible), 1),
+    within(`peak memory for ${most.size} addresses`, Math.max(...most.peak) * 1.024 ** 2, 300, 'MB'),
   ];
   const line = (name, what) => ({ name, points: rows.map((row) => [row.size, median(row[what]) / 1000]) });
   const title = 'Time to check and plan all hosts';

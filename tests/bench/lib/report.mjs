@@ -40,10 +40,15 @@ function judgeSpeed({ looks, lives }) {
   const peak = Math.max(...looks.flatMap((row) => row.peak));
   return [
     ...looks.map(({ size, look, ansible }) =>
-      atMost(`plan of ${size} addresses ÷ Ansible’s setup`, median(look), median(ansible), 1),
+      atMost(
+        `plan of ${size} addresses ÷ Ansible’s setup`,
+        median(look),
+        median(ansible),
+        size < 64 ? 1 : 0.25,
+      ),
     ),
     within('peak memory of these plans', peak, MAX_MIB, 'MiB'),
-    atMost('`apply` until exit ÷ `docker run` over new SSH connections', of('apply'), of('floor'), 2.5),
+    atMost('`apply` until exit ÷ `docker run` over new SSH connections', of('apply'), of('floor'), 1.25),
     atMost('`apply` again ÷ `plan`', of('again'), of('plan'), 1.2),
     atMost('`destroy` ÷ (`docker stop` + `plan`)', of('destroy'), of('stop') + of('plan'), 1.5),
   ];

@@ -1,0 +1,22 @@
+/**
+ * Plans once, in a process of its own, and prints the time and the peak memory as JSON.
+ * Argument: a JSON file with `topology` and `facts`.
+ */
+import { readFileSync } from 'node:fs';
+import { checkHosts } from '../../../dist/shared/plan/checks/index.js';
+import { blockingIssues, groupsOf, planApply } from '../../../dist/shared/plan/index.js';
+
+const { topology, facts } = JSON.parse(readFileSync(process.argv[2], 'utf8'));
+const [began, cpu] = [performance.now(), process.cpuUsage()];
+const plan = planApply(topology, facts, { secrets: { rotate: false, digest: () => undefined } });
+checkHosts(topology, facts);
+groupsOf(plan.steps);
+const { user, system } = process.cpuUsage(cpu);
+console.log(
+  JSON.stringify({
+    ms: performance.now() - began,
+    cpu: (user + system) / 1000,
+    mb: (process.resourceUsage().maxRSS * 1024) / 1e6,
+    steps: blockingIssues(plan).length === 0 ? plan.steps.length : 0,
+  }),
+);

@@ -1,0 +1,82 @@
+/** Measures how the time and memory of a plan grow with the number of hosts. Needs no hosts. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { runnerImport } from 'vite';
+import { root, Stop } from '../../../scripts/lib/run.mjs';
+import { plot } from '../plot.mjs';
+import { output } from './hosts.mjs';
+import { atMost, median, s, section, within } from './report.mjs';
+
+const { fleet, fleetFacts, NETWORKS } = (await runnerImport(join(root, 'tests/unit/plan/fleet.ts'))).module;
+
+const ONCE = fileURLToPath(new URL('./plan-once.mjs', import.meta.url));
+const SIZES = [40, 200, 1000, 5000];
+/** The size that the goals are for, and the limit for rules for each host. */
+const GOAL = 1000;
+const WAYS = {
+  networks: { name: 'networks', change: { networks: NETWORKS }, most: Number.POSITIVE_INFINITY },
+  peers: { name: 'rules for each host', change: {}, most: GOAL },
+};
+const PICTURES = { ms: 'images/planning-time.svg', mb: 'images/planning-memory.svg' };
+
+async function measure(folder, size, change, rounds) {
+  const topology = fleet(size, { ...change, secure: { gossip: true, tls: true, acl: true } });
+  const file = join(folder, 'planning.json');
+  writeFileSync(file, JSON.stringify({ topology, facts: fleetFacts(topology) }));
+  const runs = [];
+  for (let round = 0; round < rounds; round++)
+    runs.push(JSON.parse(await output(process.execPath, [ONCE, file])));
+  if (runs.some(({ steps }) => steps < size)) throw new Stop('The plan leaves hosts out.');
+  return Object.fromEntries(['ms', 'cpu', 'mb'].map((what) => [what, median(runs.map((run) => run[what]))]));
+}
+
+function judge(rows) {
+  const at = (way, size) => rows.find((row) => row.way === way && row.size === size);
+  const [small, large, peers] = [at('networks', GOAL), at('networks', 5 * GOAL), at('peers', GOAL)];
+  if ([small, large, peers].includes(undefined)) return [];
+  return [
+    within('time for 1,000 hosts with `networks`', small.ms / 1000, 2, 's', 2),
+    within('memory for 1,000 hosts with `networks`', small.mb, 300, 'MB'),
+    atMost('time for 5,000 hosts ÷ 1,000 hosts', large.ms, small.ms, 6),
+    atMost('memory for 5,000 hosts ÷ 1,000 hosts', large.mb, small.mb, 6),
+    within('memory for 1,000 hosts with rules for each host', peers.mb, 1000, 'MB'),
+  ];
+}
+
+/** The part `planning` of the bench. */
+export async function planningPart(folder, rounds, sizes = SIZES) {
+  const rows = [];
+  for (const [way, { name, change, most }] of Object.entries(WAYS))
+    for (const size of sizes.filter((one) => one <= most)) {
+      console.log(`${size} hosts, ${name}`);
+      rows.push({ way, name, size, ...(await measure(folder, size, change, rounds)) });
+    }
+  const chart = (what, title, y) =>
+    plot({
+      title,
+      x: 'hosts',
+      y,
+      series: Object.values(WAYS).map(({ name }) => ({
+        name,
+        points: rows.filter((row) => row.name === name).map((row) => [row.size, row[what]]),
+      })),
+    });
+  const body = `The first plan of a fully secured cluster with firewalld, from generated host facts: the plan, its host checks, and the grouping of its
+steps for display. Each of the ${rounds} rounds is a new process; memory is its peak.
+
+| Firewall | Hosts | Time, s | CPU time, s | Memory, MB |
+|---|---|---|---|---|
+${rows.map(({ name, size, ms, cpu, mb }) => `| ${name} | ${size} | ${s(ms)} | ${s(cpu)} | ${mb.toFixed(0)} |`).join('\n')}
+
+![Time to plan](${PICTURES.ms})
+
+![Memory to plan](${PICTURES.mb})`;
+  return {
+    ...section('planning', 'Planning up to 5,000 hosts', judge(rows), body),
+    pictures: {
+      [PICTURES.ms]: chart('ms', 'Time to plan', 'milliseconds'),
+      [PICTURES.mb]: chart('mb', 'Memory to plan', 'MB'),
+    },
+  };
+}
