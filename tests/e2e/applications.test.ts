@@ -103,7 +103,7 @@ it.runIf(more.MORE)(
     await page.getByTestId('stale-web').getByRole('button').click();
     await page.getByTestId('remove-instance').click();
     await page.getByTestId('stale-web').waitFor({ state: 'detached' });
-    await services.tab('Services');
+    await services.tab('Catalog');
     await page.getByTestId('service-web').waitFor({ state: 'detached' });
     await main.show('Topology');
     await page.getByTestId('problem-registrar-down').getByTestId('hint-apply').click({ timeout: 90_000 });

@@ -239,7 +239,7 @@ export const useRun = create<RunState & RunActions>((set, get) => {
   };
 });
 
-/** Returns the choices made for the last plan, without those that select another operation or drop the snapshot. */
+/** Returns the choices made for the last plan, without those that select another operation, drop the snapshot or limit the hosts. */
 export function applyOptions(): PlanOptionsInput {
   const {
     recover: _gone,
@@ -248,7 +248,14 @@ export function applyOptions(): PlanOptionsInput {
     resetAcl: _tokens,
     ...rest
   } = useRun.getState().options;
-  const { snapshot: _dropped, rotation: _token, upgrade: _upgrade, installDocker: _done, ...kept } = rest;
+  const {
+    snapshot: _dropped,
+    rotation: _token,
+    upgrade: _upgrade,
+    installDocker: _done,
+    limit: _some,
+    ...kept
+  } = rest;
   return kept;
 }
 

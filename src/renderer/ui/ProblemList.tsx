@@ -17,7 +17,7 @@ import { useProblems } from '../stores/problems.js';
 import { useUi } from '../stores/ui.js';
 import { RemedyButtons } from './HintButtons.js';
 import { CHECK_NAMES } from './labels.js';
-import { pathLabel, useSentence } from './problem-text.js';
+import { findingText, useSentence } from './problem-text.js';
 import styles from './problems.module.css';
 
 const KINDS = {
@@ -203,8 +203,11 @@ function FindingRow({ findings }: { readonly findings: readonly [Finding, ...Fin
 function FindingLinks({ finding, more }: { readonly finding: Finding; readonly more: number }) {
   const say = useSay();
   const sentence = useSentence();
-  const { path, line, column, message } = finding;
-  const place = useDocument((state) => pathLabel(state.model.draft, path));
+  const { path, line, column } = finding;
+  const { place, message } = findingText(
+    useDocument((state) => state.model.draft),
+    finding,
+  );
   const toText = (): void => {
     useUi.getState().show('topology');
     useUi.getState().goToText(line ?? 1, column ?? 1);

@@ -1,6 +1,6 @@
 /** Formats the texts of problems. */
-import { isMessage, type MessageValue, type Text } from '../../shared/text/index.js';
-import type { Draft } from '../../shared/topology/index.js';
+import { isMessage, type Message, type MessageValue, msg, type Text } from '../../shared/text/index.js';
+import type { Draft, Finding } from '../../shared/topology/index.js';
 import { type Say, useLanguage, useSay } from '../i18n/index.js';
 
 /** Programs whose names keep their case. */
@@ -37,4 +37,15 @@ export function pathLabel(draft: Draft, path: readonly (string | number)[]): str
   if (inner === 'nodes' && typeof node === 'number')
     return join(named(datacenter?.nodes[node]?.name, node), rest);
   return join(named(datacenter?.name, index), path.slice(2));
+}
+
+/** Returns a finding's message and its place. A new host has no address yet, which is common enough for a sentence of its own. */
+export function findingText(
+  draft: Draft,
+  { code, path, message }: Finding,
+): { readonly place: string; readonly message: Message } {
+  const [top, , field] = path;
+  return code === 'empty' && top === 'hosts' && field === 'address'
+    ? { place: '', message: msg`${pathLabel(draft, path.slice(0, 2))} needs an address` }
+    : { place: pathLabel(draft, path), message };
 }

@@ -8,7 +8,8 @@ import { Dot, type Tone } from '../../ui/parts.js';
 import { type Lane, type LaneState, laneState, STEP_STATES } from './steps.js';
 import styles from './steps.module.css';
 
-const MAX_BUTTONS = 24;
+/** More hosts than this are counted instead of listed. */
+export const MAX_BUTTONS = 24;
 
 const TONE: Readonly<Record<LaneState, Tone>> = {
   planned: 'muted',

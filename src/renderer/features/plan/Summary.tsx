@@ -45,6 +45,7 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
   const retry = useRun((run) => run.retry);
   const result = resultKey(view, summary);
   const purposes = useMemo(() => summaryOf(plan, 'apply', false).purposes.slice(0, MAX_PURPOSES), [plan]);
+  const limited = plan.issues.find(({ code }) => code === 'limited');
   const good = summary.result === 'done';
   const Icon = good ? CircleCheck : summary.result === 'cancelled' ? Ban : TriangleAlert;
   return (
@@ -65,6 +66,7 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
         {result === 'created' && (
           <p>{say(msg`The Overview lists what is still to do, such as the first snapshot.`)}</p>
         )}
+        {good && limited !== undefined && <p>{say(limited.message)}</p>}
         {causes.map(({ error, hosts, notBegun }) => (
           <ErrorNote key={say(error.message)} error={error} hosts={hosts} testId="cause">
             {notBegun.length > 0 && (

@@ -11,6 +11,7 @@ import {
 } from '../../../shared/plan/index.js';
 import { summaryOf } from '../../../shared/plan/summary.js';
 import type { Plan } from '../../../shared/plan/types.js';
+import { tallyText } from '../../../shared/run/tally.js';
 import { durationText, msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { actionLabel } from '../../commands/plan-action.js';
@@ -25,6 +26,7 @@ import {
   isDestructive,
   isFirstApply,
   isPending,
+  type RunState,
   unconfirmed,
   useRun,
 } from '../../stores/run.js';
@@ -32,12 +34,14 @@ import { useUi } from '../../stores/ui.js';
 import { EmptyState } from '../../ui/parts.js';
 import { RehearsalReport, TwinDialog } from '../../ui/Twin.js';
 import { Checks } from './Checks.js';
+import { MAX_BUTTONS } from './HostFilter.js';
 import { Issues } from './Issues.js';
+import { Limit } from './Limit.js';
 import styles from './plan.module.css';
 import { SnapshotChoice } from './SnapshotChoice.js';
 import { StepList } from './StepList.js';
 import { RunError, Summary } from './Summary.js';
-import { progressOf } from './steps.js';
+import { lanesOf, progressOf, tallyOf } from './steps.js';
 import { UpgradeSection } from './Upgrade.js';
 
 /** Check hosts → plan → apply on one page; earlier results stay visible during the next phase. */
@@ -107,6 +111,7 @@ export function PlanPage() {
           <PlanHead onDiscard={discard} />
           {summary === null && <Outline view={view} />}
           {summary === null && phase !== 'applying' && <SnapshotChoice />}
+          {summary === null && phase !== 'applying' && isPlainApply(view, run) && <Limit />}
           {summary === null && run.rehearsal?.plan === view.plan.id && (
             <RehearsalReport report={run.rehearsal} />
           )}
@@ -147,6 +152,10 @@ function WithoutChanges({ plan }: { readonly plan: Plan }) {
     </p>
   );
 }
+
+/** Returns whether a plan only applies the document. A step of an upgrade or of a token rotation cannot be limited. */
+const isPlainApply = ({ operation }: PlanView, { options }: RunState): boolean =>
+  operation === 'apply' && options.image === undefined && options.rotation === undefined;
 
 /** States what a plan is for. */
 function Headline({ view }: { readonly view: PlanView }) {
@@ -196,6 +205,7 @@ function Nothing() {
         {say(msg`Check hosts`)}
       </Button>
       <Button onClick={() => runCommand('plan')}>{say(msg`Plan{#verb}`)}</Button>
+      <Limit />
     </EmptyState>
   );
 }
@@ -259,15 +269,20 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
   const applying = run.phase === 'applying';
   const now = useNow(applying);
   const { view } = run;
+  const lanes = useMemo(() => (view === null ? [] : lanesOf(view.plan)), [view]);
   const counts = useMemo(() => view && changesOn(view.plan), [view]);
   if (view === null || counts === null) return null;
+  const tally =
+    applying && lanes.length > MAX_BUTTONS
+      ? tallyText(tallyOf(lanes, run.steps, now - (run.startedAt ?? now)))
+      : null;
   const open = unconfirmed(run).length;
   const waiting = !applying && run.summary === null;
   return (
     <div className={styles.planHead}>
       <h2 className={styles.heading}>{say(TITLES[view.operation])}</h2>
       <span className="muted" data-testid="plan-counts">
-        {say(counts)}
+        {say(tally ?? counts)}
       </span>
       <span className={styles.grow}>
         {applying && (

@@ -3,6 +3,7 @@ import { groupBy } from '../../../shared/group-by.js';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import type { UpgradePath } from '../../../shared/plan/index.js';
 import type { Plan, Step } from '../../../shared/plan/types.js';
+import type { Tally } from '../../../shared/run/tally.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Upgrade } from '../../commands/upgrade.js';
@@ -57,6 +58,20 @@ export function progressOf(steps: readonly Step[], runs: Runs): number {
     return run.state === 'running' ? (run.progress ?? 0.3) : 1;
   };
   return steps.reduce((sum, step) => sum + share(step), 0) / steps.length;
+}
+
+/** Returns the numbers of hosts and steps that have finished. */
+export function tallyOf(lanes: readonly Lane[], runs: Runs, elapsedMs: number): Tally {
+  const states = lanes.map(({ steps }) => laneState(steps, runs));
+  const all = lanes.flatMap(({ steps }) => steps.map(({ id }) => runs[id]?.state ?? 'waiting'));
+  return {
+    hosts: lanes.length,
+    done: states.filter((state) => state === 'done').length,
+    failed: states.filter((state) => state === 'failed').length,
+    steps: all.length,
+    endedSteps: all.filter((state) => state !== 'waiting' && state !== 'running').length,
+    elapsedMs,
+  };
 }
 
 /** Returns the key of the headline of a run's result, which says what happened. */

@@ -76,4 +76,11 @@ export const remedies: Sentences = [
   ['Add {0} on {1}', '在 {1} 上添加{0}'],
   ['Update {0} on {1}', '更新 {1} 上的{0}'],
   ['reading {0} requires its ACL tokens', '读取 {0} 需要该集群的 ACL 令牌'],
+
+  ['{0} needs an address', '请填写 {0} 的地址'],
+
+  ['Limit to hosts…', '限定主机…'],
+  ['Plan for all hosts', '为所有主机生成计划'],
+  ['Client hosts to check and change', '要检查和变更的 client 主机'],
+  ['The servers are always included.', '始终包含所有 server。'],
 ];

@@ -7,9 +7,9 @@ import {
 } from '../../../../src/renderer/features/topology/drawer/events.js';
 import { groupFindings } from '../../../../src/renderer/stores/problems.js';
 import type { RunState } from '../../../../src/renderer/stores/run.js';
-import { pathLabel } from '../../../../src/renderer/ui/problem-text.js';
+import { findingText, pathLabel } from '../../../../src/renderer/ui/problem-text.js';
 import type { LiveEvent } from '../../../../src/shared/live/index.js';
-import { msg } from '../../../../src/shared/text/index.js';
+import { english, msg } from '../../../../src/shared/text/index.js';
 import { type Finding, fromTemplate, readModel, setField } from '../../../../src/shared/topology/index.js';
 
 const text = fromTemplate('three', { name: 'x', addresses: ['192.0.2.1', '192.0.2.2', '192.0.2.3'] });
@@ -23,6 +23,12 @@ describe('places of the document', () => {
     expect(pathLabel(draft, ['hosts', 2, 'name'])).toBe('#3 · name');
     expect(pathLabel(draft, ['image'])).toBe('image');
     expect(pathLabel(draft, [])).toBe('');
+  });
+
+  it('are part of the sentence for a host without an address', () => {
+    const model = readModel(setField(text, ['hosts', 0, 'address'], ''));
+    const shown = model.findings.map((finding) => english(findingText(model.draft, finding).message));
+    expect(shown).toContain('docker01 needs an address');
   });
 
   it('are found for what a live problem names', () => {

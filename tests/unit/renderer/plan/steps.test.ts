@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { laneState, lanesOf, progressOf } from '../../../../src/renderer/features/plan/steps.js';
+import { laneState, lanesOf, progressOf, tallyOf } from '../../../../src/renderer/features/plan/steps.js';
 import type { StepRun } from '../../../../src/renderer/stores/run.js';
 import type { Plan, Step } from '../../../../src/shared/plan/types.js';
 import { msg } from '../../../../src/shared/text/index.js';
@@ -41,6 +41,11 @@ describe('lanes of a plan', () => {
     expect(laneState(lane.steps, runs({ a1: 'done', a2: 'skipped' }))).toBe('done');
     expect(laneState(lane.steps, runs({ a1: 'failed', a2: 'running' }))).toBe('failed');
     expect(laneState(lane.steps, runs({ a1: 'done', a2: 'cancelled' }))).toBe('cancelled');
+  });
+
+  it('are counted for a run on many hosts', () => {
+    const tally = tallyOf(lanesOf(plan), runs({ a1: 'done', a2: 'running', b1: 'failed' }), 5);
+    expect(tally).toEqual({ hosts: 2, done: 0, failed: 1, steps: 3, endedSteps: 2, elapsedMs: 5 });
   });
 
   it('count a running step by what it says of itself', () => {

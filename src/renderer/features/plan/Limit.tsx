@@ -1,0 +1,70 @@
+import { Button, MultiSelect } from '@mantine/core';
+import { useMemo, useState } from 'react';
+import { msg } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
+import { useDocument } from '../../stores/document.js';
+import { applyOptions, useRun } from '../../stores/run.js';
+import styles from './plan.module.css';
+
+/** Limits a plan to the servers and some of the clients' hosts. Renders nothing for a document without clients. */
+export function Limit() {
+  const say = useSay();
+  const topology = useDocument((state) => state.model.topology);
+  const limit = useRun((run) => run.options.limit);
+  const busy = useRun((run) => run.phase !== 'idle');
+  const [chosen, setChosen] = useState<string[] | null>(null);
+  const hosts = useMemo(
+    () =>
+      (topology?.datacenters ?? []).flatMap(({ nodes }) =>
+        nodes.flatMap(({ role, host }) => (role === 'client' ? [host] : [])),
+      ),
+    [topology],
+  );
+  if (hosts.length === 0) return null;
+  const plan = (next: string[] | null): void => {
+    setChosen(null);
+    void useRun.getState().plan({ ...applyOptions(), ...(next === null ? {} : { limit: next }) });
+  };
+  const common = { size: 'compact-sm', variant: 'default', disabled: busy } as const;
+  if (chosen === null)
+    return (
+      <div className={styles.limit}>
+        <Button
+          {...common}
+          onClick={() => setChosen((limit ?? []).filter((host) => hosts.includes(host)))}
+          data-testid="limit"
+        >
+          {say(msg`Limit to hosts…`)}
+        </Button>
+        {limit !== undefined && (
+          <Button {...common} onClick={() => plan(null)} data-testid="no-limit">
+            {say(msg`Plan for all hosts`)}
+          </Button>
+        )}
+      </div>
+    );
+  return (
+    <div className={styles.limit}>
+      <MultiSelect
+        size="xs"
+        flex="1 1 320px"
+        maw={560}
+        searchable
+        autoFocus
+        limit={50}
+        data={hosts}
+        value={chosen}
+        onChange={setChosen}
+        label={say(msg`Client hosts to check and change`)}
+        description={say(msg`The servers are always included.`)}
+        data-testid="limit-hosts"
+      />
+      <Button {...common} variant="filled" onClick={() => plan(chosen)} data-testid="plan-limited">
+        {say(msg`Plan{#verb}`)}
+      </Button>
+      <Button {...common} onClick={() => setChosen(null)}>
+        {say(msg`Cancel`)}
+      </Button>
+    </div>
+  );
+}
