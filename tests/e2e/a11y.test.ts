@@ -56,7 +56,17 @@ describe.each(['light', 'dark'] as const)('in the %s theme', (theme) => {
     expect(await findings(app.page)).toEqual([]);
     await app.page.getByTestId('host-docker01').click();
     expect(await findings(app.page)).toEqual([]);
-    for (const view of ['Plan', 'Services', 'Access', 'Logs', 'Export'] as const) {
+    for (const view of [
+      'Overview',
+      'Plan',
+      'Services',
+      'Key/value',
+      'Access',
+      'Backups',
+      'Metrics',
+      'Logs',
+      'Export',
+    ] as const) {
       await main.show(view);
       expect(await findings(app.page)).toEqual([]);
     }

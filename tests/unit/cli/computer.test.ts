@@ -30,7 +30,7 @@ it.each(['en', 'zh'])(
     // The first title is that of the options.
     const [, ...groups] = [...help.matchAll(/^(\S.*):\n {2}(\S+)/gm)];
     expect(groups.map(([, , first]) => first)).toEqual([
-      'validate',
+      'init',
       'status',
       'consul',
       'snapshot',

@@ -96,7 +96,7 @@ export function useAriaLabels(): Partial<AriaLabelConfig> {
       ),
       'node.a11yDescription.ariaLiveMessage': ({ direction }) =>
         isDirection(direction) ? say(MOVED_LABELS[direction]) : '',
-      'minimap.ariaLabel': say(msg`Overview`),
+      'minimap.ariaLabel': say(msg`Minimap`),
     }),
     [say],
   );

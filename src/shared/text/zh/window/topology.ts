@@ -153,7 +153,7 @@ export const topology: Sentences = [
   ['show 1 client', '显示 1 个 client'],
   ['show {0} clients', '显示 {0} 个 client'],
   ['hide clients', '隐藏 client'],
-  ['Overview', '缩略图'],
+  ['Minimap', '缩略图'],
   ['Canvas tools', '画布工具'],
   ['Zoom in', '放大'],
   ['Zoom out', '缩小'],
