@@ -9,7 +9,7 @@ directories:
   output: release
   buildResources: assets
 
-# What the app needs at run time, and nothing else: production dependencies are added by electron-builder.
+# What the app needs at run time, and nothing else. All packages are bundled into dist.
 files:
   - package.json
   - LICENSE
@@ -19,16 +19,6 @@ files:
   - assets/range/**/*
   - "!dist/**/*.map"
   - "!dist/**/*.test.*"
-  - "!**/node_modules/**/*.{map,ts,mts,cts,md,markdown,flow,tsbuildinfo}"
-  - "!**/node_modules/**/{test,tests,__tests__,spec,benchmark,bench,example,examples,.github}/**"
-  # ssh2 has optional native parts. Without them app and command line do the same cryptography in the
-  # same code, and nothing must be compiled for each release of Electron.
-  - "!**/node_modules/cpu-features/**"
-  - "!**/node_modules/buildcheck/**"
-  - "!**/node_modules/nan/**"
-  - "!**/node_modules/ssh2/{install.js,util}/**"
-  - "!**/node_modules/ssh2/lib/protocol/crypto/{build,src,binding.gyp}/**"
-  - "!**/*.node"
 
 asar: true
 # Docker and the shell read these files, and neither sees into an archive.

@@ -11,14 +11,30 @@ const withoutGrpc: Plugin = {
   load: (id) => (id === '\0without-grpc' ? 'module.exports = {};' : null),
 };
 
+/** Leaves source maps, and the chunks that only the app loads, out of the npm package. */
+const npmIgnore: Plugin = {
+  name: 'npm-ignore',
+  generateBundle(_options, bundle) {
+    const needed = new Set(['cli.js']);
+    for (const name of needed) {
+      const chunk = bundle[name];
+      if (chunk?.type === 'chunk')
+        for (const next of [...chunk.imports, ...chunk.dynamicImports]) needed.add(next);
+    }
+    const unneeded = Object.keys(bundle).filter((name) => name.endsWith('.js') && !needed.has(name));
+    this.emitFile({ type: 'asset', fileName: '.npmignore', source: ['*.map', ...unneeded, ''].join('\n') });
+  },
+};
+
 /**
- * Bundles the command line and main process into about 50 files instead of 1,000, which start in a third of the time. They are at the same
- * depth as tsc's output, so that both resolve the same relative paths.
+ * Bundles the command line and main process with all their packages: they start in a third of the time, and installing them runs no
+ * package's script. The files are at the same depth as tsc's output, so that both resolve the same relative paths.
  */
 export default defineConfig({
-  plugins: [withoutGrpc],
-  // Electron's modules come from its own loader; ssh2 finds its native parts relative to itself.
-  ssr: { noExternal: true, external: ['electron', 'electron-log', 'electron-updater', 'ssh2'] },
+  plugins: [withoutGrpc, npmIgnore],
+  ssr: { noExternal: true, external: ['electron'] },
+  // ssh2 reads this variable, which ES modules lack.
+  define: { __dirname: 'import.meta.dirname' },
   build: {
     ssr: true,
     outDir: path('dist/main/bundled'),
@@ -26,7 +42,11 @@ export default defineConfig({
     target: 'node20',
     minify: false,
     sourcemap: true,
+    // The licences of bundled packages require their full text to be shipped.
+    license: { fileName: 'licences.md' },
     rolldownOptions: {
+      // ssh2's optional native parts. It falls back to Node's own cryptography when they do not load.
+      external: ['cpu-features', /sshcrypto\.node$/],
       input: { app: path('src/main/app/main.ts'), cli: path('src/main/cli/main.ts') },
       output: { entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },
     },

@@ -9,6 +9,9 @@ if (process.argv.length === 3 && process.argv[2] === '--version') {
   if (process.env.RAFTYARD_DEBUG === '1') process.setSourceMapsEnabled(true);
   import('../dist/main/bundled/cli.js').then(({ main }) => main());
 } else {
-  process.stderr.write('error: Raftyard is not built yet — run: npm install && npm run build\n');
+  const remedy = existsSync(`${__dirname}/../src`)
+    ? 'run: npm install && npm run build'
+    : 'npm skipped its build script; install it without --ignore-scripts, or from the file that npm run package creates';
+  process.stderr.write(`error: Raftyard is not built yet — ${remedy}\n`);
   process.exitCode = 1;
 }

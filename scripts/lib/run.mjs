@@ -27,8 +27,16 @@ export async function must(what, program, argv, options) {
   if (code !== 0) throw new Stop(`${what} failed (exit code ${code}); see above.`);
 }
 
+/** Runs npm like `must`. On Windows npm is a batch file, which only a shell can start; the arguments must need no quoting. */
+export function npm(what, argv) {
+  return process.platform === 'win32'
+    ? must(what, ['npm', ...argv].join(' '), [], { shell: true })
+    : must(what, 'npm', argv);
+}
+
 /** Whether a program is in PATH. */
 export function has(program) {
+  if (process.platform === 'win32') return spawnSync('where', [program], { stdio: 'ignore' }).status === 0;
   return spawnSync('sh', ['-c', 'command -v "$1"', 'sh', program], { stdio: 'ignore' }).status === 0;
 }
 

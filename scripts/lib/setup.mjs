@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { has, must, root, run, Stop } from './run.mjs';
+import { has, must, npm, root, run, Stop } from './run.mjs';
 
 /** The same as `engines` in package.json: what Vite runs on. */
 export function checkNode(version = process.versions.node) {
@@ -70,14 +70,23 @@ function newest(path) {
   return Math.max(info.mtimeMs, ...readdirSync(path).map((name) => newest(join(path, name))));
 }
 
-async function dependencies() {
+/** Installs the npm dependencies, unless they are up to date. */
+export async function dependencies() {
   const installed = time(join(root, 'node_modules', '.package-lock.json'));
   if (installed > 0 && installed >= time(join(root, 'package-lock.json'))) {
     console.log('The npm dependencies are up to date.');
     return;
   }
   console.log('Installing the npm dependencies.');
-  await must('npm ci', 'npm', ['ci', '--no-audit', '--no-fund']);
+  // A script inherits the options of the npm command that runs it, such as `install --global` or `pack --dry-run`.
+  const inherited = [
+    '--global=false',
+    '--location=project',
+    '--dry-run=false',
+    '--include=dev',
+    '--ignore-scripts',
+  ];
+  await npm('npm ci', ['ci', '--no-audit', '--no-fund', ...inherited]);
 }
 
 async function build() {
@@ -101,7 +110,7 @@ async function build() {
     return;
   }
   console.log('Building.');
-  await must('The build', 'npm', ['run', '--silent', 'build']);
+  await npm('The build', ['run', '--silent', 'build']);
   writeFileSync(mark, `${started.toISOString()}\n`);
 }
 

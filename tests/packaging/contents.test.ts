@@ -44,9 +44,7 @@ describe('app.asar', () => {
   const files = listPackage(asar, { isPack: false }).map((name) => name.replaceAll('\\', '/').slice(1));
 
   test('holds the three parts of the app, the licence and what they need at run time', () => {
-    const manifest: { main: string; dependencies: Record<string, string> } = JSON.parse(
-      extractFile(asar, 'package.json').toString('utf8'),
-    );
+    const manifest: { main: string } = JSON.parse(extractFile(asar, 'package.json').toString('utf8'));
     const wanted = [
       manifest.main,
       'dist/main/bundled/registrar.cjs',
@@ -56,20 +54,17 @@ describe('app.asar', () => {
       'dist/renderer/licences.md',
       'assets/examples/three-servers.raftyard',
       'assets/icons/linux/256x256.png',
-      ...Object.keys(manifest.dependencies).map((name) => `node_modules/${name}/package.json`),
+      'dist/main/bundled/licences.md',
     ];
     expect(wanted.filter((name) => !files.includes(name))).toEqual([]);
   });
 
-  test('holds no sources, tests, source maps or native modules', () => {
-    const own = files.filter((name) => !name.startsWith('node_modules/'));
+  test('holds no sources, tests, source maps, native modules or unbundled packages', () => {
     expect(
-      own.filter((name) => /(^|\/)(src|tests|scripts|docs)(\/|$)|\.tsx?$|\.test\.|\.map$/.test(name)),
+      files.filter((name) => /(^|\/)(src|tests|scripts|docs)(\/|$)|\.tsx?$|\.test\.|\.map$/.test(name)),
     ).toEqual([]);
     expect(files.filter((name) => /\.(node|map|gyp|cc|d\.[cm]?ts)$/.test(name))).toEqual([]);
-    expect(
-      files.filter((name) => /^node_modules\/(cpu-features|nan|buildcheck|electron|vite)(\/|$)/.test(name)),
-    ).toEqual([]);
+    expect(files.filter((name) => name.startsWith('node_modules'))).toEqual([]);
   });
 
   test('is the only app that the runtime could load', () => {

@@ -1,6 +1,5 @@
 /** The app's log file, with secrets redacted. */
 
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { format } from 'node:util';
 import type { MainLogger } from 'electron-log';
@@ -14,8 +13,9 @@ let opened: MainLogger | undefined;
 /** Logs to `<folder>/raftyard.log`, including errors that nothing has caught. */
 export function setupLog(folder: string, redactor: Redactor): void {
   // Load the logger lazily, since most starts log nothing. Not `import()`: the process may exit right after the line is logged.
+  // The bundler resolves `require`.
   open = () => {
-    const log: MainLogger = createRequire(import.meta.url)('electron-log/main');
+    const log: MainLogger = require('electron-log/main');
     log.transports.file.resolvePathFn = () => join(folder, 'raftyard.log');
     log.transports.file.maxSize = MAX_BYTES;
     log.transports.console.level = process.env['RAFTYARD_DEBUG'] === '1' ? 'debug' : 'error';

@@ -8,6 +8,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, w
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { cachePath } from '../../../src/main/range/paths.js';
+import { condaFile } from '../../conda.js';
 import { temporaryFolder } from '../../temporary.js';
 
 const SPRING = 'tests/compatibility/applications/spring';
@@ -57,23 +58,7 @@ async function debian(root: string, ...packages: string[]): Promise<void> {
 
 /** Returns the path of a program from conda-forge. @param spec `NAME=VERSION` */
 export async function conda(spec: string): Promise<string> {
-  const [name = ''] = spec.split('=');
-  const prefix = join(cachePath(), 'programs', spec.replace('=', '-'));
-  const program = join(prefix, 'bin', name);
-  if (!existsSync(program))
-    await run(
-      'micromamba',
-      'create',
-      '-y',
-      '-q',
-      '-p',
-      prefix,
-      '--override-channels',
-      '-c',
-      'conda-forge',
-      spec,
-    );
-  return program;
+  return await condaFile(spec, join('bin', spec.split('=')[0] ?? ''));
 }
 
 interface Image {
