@@ -65,15 +65,15 @@ To use a virtual display: xvfb-run -a npm start`);
   }
   await setUp();
   await installElectronPackages();
-  const { executable, version, source } = await electronRuntime();
-  if (source === 'npm') {
-    console.log(`Using Electron ${version} from the npm registry. This build is for development only.`);
-  }
+  const { executable, source } = await electronRuntime();
+  // The window then shows a warning.
+  if (source === 'npm') process.env.RAFTYARD_FALLBACK_RUNTIME = '1';
   if (sandboxBlocked(executable)) {
     console.log('This computer restricts user namespaces, which the Chromium sandbox requires.');
     console.log('If the app exits immediately, see “Linux sandbox errors” in docs/install.md.');
   }
-  // Chromium cannot use its sandbox as root; it stays enabled for all other users.
-  const flags = isRoot && process.platform === 'linux' ? ['--no-sandbox'] : [];
+  // Chromium cannot use its sandbox as root; other users keep it unless they ask.
+  const unsandboxed = (isRoot && process.platform === 'linux') || process.argv.includes('--allow-no-sandbox');
+  const flags = unsandboxed ? ['--no-sandbox'] : [];
   return await open(executable, [...flags, root, ...process.argv.slice(2)]);
 });

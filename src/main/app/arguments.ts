@@ -20,6 +20,15 @@ export function parseArguments(argv: readonly string[], packaged: boolean, cwd: 
   return { file: given === undefined ? null : pathOf(given, cwd), apply: argv.includes('--apply') };
 }
 
+/**
+ * Returns the arguments for the command line; null if the app was started for a window. The launchers in assets/packaging put them after
+ * `--command-line --`, where Chromium no longer takes options for its own.
+ */
+export function commandOf(argv: readonly string[]): readonly string[] | null {
+  const end = argv.indexOf('--');
+  return argv[end - 1] === '--command-line' ? argv.slice(end + 1) : null;
+}
+
 /** Returns an absolute path. AppImages and some desktops pass files as URLs. */
 function pathOf(word: string, cwd: string): string {
   if (word.startsWith('file:')) {

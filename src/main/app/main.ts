@@ -13,17 +13,21 @@ import { Questions, questionHandlers } from '../ipc/questions.js';
 import { DraftStore, LayoutStore } from '../store/drafts.js';
 import { raftyardHome } from '../store/paths.js';
 import { RecentStore } from '../store/recent.js';
+import type { Encryption } from '../store/secrets/keyring.js';
 import { SettingsStore } from '../store/settings.js';
 import { appHandlers, PAGES } from './app-handlers.js';
-import { parseArguments } from './arguments.js';
+import { commandOf, parseArguments } from './arguments.js';
 import { setupBackground } from './background.js';
 import { systemDialogs } from './dialogs.js';
+import { openKeyring } from './keyring.js';
 import { setupLog, write } from './log.js';
+import { loginPath } from './login-path.js';
 import { MainWindow } from './main-window.js';
 import { AppMenu } from './menu.js';
 import { CONSUL_SCHEME, ORIGIN, SCHEME, servePage } from './page.js';
 import { quitGracefully } from './quit.js';
 import { Redactor } from './redact.js';
+import { lacksSandbox, refuseWithoutSandbox } from './sandbox.js';
 import { KeyringSecrets } from './secrets.js';
 import { setupSecurity } from './security.js';
 import { Updates, updateMode } from './updates.js';
@@ -35,19 +39,39 @@ const STORED_MS = 3000;
 const redactor = new Redactor();
 const learn = (secret: string): void => redactor.learn(secret);
 
-/** Must run before the app is ready: Electron accepts folders and schemes only until then. */
+/** Must run before the app is ready: Electron accepts folders only until then. */
 function setupProcess(): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   if (!app.commandLine.hasSwitch('user-data-dir')) app.setPath('userData', join(folder, 'electron'));
-  setupLog(logs, redactor);
-  setupSecurity();
   // Otherwise Electron builds a default menu first.
   Menu.setApplicationMenu(null);
+}
+
+/** Must run before the app is ready: Electron accepts schemes only until then. */
+function setupPages(): void {
+  setupSecurity();
   const privileges = { standard: true, secure: true, supportFetchAPI: true, stream: true };
   protocol.registerSchemesAsPrivileged([
     { scheme: SCHEME, privileges: { ...privileges, codeCache: true } },
     { scheme: CONSUL_SCHEME, privileges: { ...privileges, corsEnabled: true } },
   ]);
+}
+
+/**
+ * Handles documents opened in the Finder. macOS reports the one that starts the app before the app is ready.
+ * @returns the function that sets the handler, and passes it that document
+ */
+function listenToFinder(): (open: (path: string) => void) => void {
+  const early: string[] = [];
+  let handle = (path: string): void => void early.push(path);
+  app.on('open-file', (event, path) => {
+    event.preventDefault();
+    handle(path);
+  });
+  return (open) => {
+    handle = open;
+    for (const path of early) open(path);
+  };
 }
 
 function revealLogs(): void {
@@ -104,7 +128,7 @@ function setupUpdates(window: MainWindow): Updates {
   });
 }
 
-/** Handles files opened through the operating system, and further instances of the app. */
+/** Handles quitting, the Dock, and further instances of the app. */
 function setupSystem(
   window: MainWindow,
   openWindow: () => void,
@@ -118,10 +142,6 @@ function setupSystem(
     if (window.quitting || (process.platform !== 'darwin' && !watches())) app.quit();
   });
   app.on('activate', openWindow);
-  app.on('open-file', (event, path) => {
-    event.preventDefault();
-    window.show(path);
-  });
   app.on('second-instance', (_event, argv, cwd) => {
     // If this instance watches, or waits for hosts before it quits, reopen its window. If it quits immediately, the other one takes over.
     if (isLeaving() || watches()) openWindow();
@@ -141,17 +161,18 @@ async function tidy(): Promise<void> {
   }
 }
 
-function start(): void {
+function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToFinder>): void {
   session.defaultSession.protocol.handle(SCHEME, servePage);
   const { settings, language, applySettings } = setupSettings();
   const applied = applySettings();
   const { window, menu, recent, layouts } = setupWindow(language);
-  const secrets = new KeyringSecrets(folder);
+  const secrets = new KeyringSecrets(folder, keyring);
   const questions = new Questions(window, secrets, learn);
   const updates = setupUpdates(window);
   const dialogs = systemDialogs(() => window.current, language);
   let hidden = false;
   const operations = new OnDemand(async () => {
+    if (process.platform === 'darwin') process.env['PATH'] = await loginPath(process.env);
     const { setupOperations } = await import('./operations.js');
     const loaded = setupOperations({ folder, window, settings, questions, dialogs, language, learn });
     // An unlocked vault may have the token that a watch lacks.
@@ -220,6 +241,11 @@ function start(): void {
     close: async () => await operations.current?.cluster.connections.close(),
   });
   setupSystem(window, openWindow, isLeaving, () => clusterList.watches);
+  onFinder((path) => {
+    openWindow();
+    window.focus();
+    window.show(path);
+  });
   // The menu and the tray are first drawn before the catalogue has loaded.
   void applied.then(() => {
     if (language() !== 'en') menu.renew();
@@ -229,9 +255,19 @@ function start(): void {
   if (settings.current.lookForUpdates) void updates.check();
 }
 
+async function runApp(): Promise<void> {
+  setupLog(logs, redactor);
+  if (process.argv.includes('--tidy')) return await tidy().then(() => app.exit());
+  if (lacksSandbox()) return await refuseWithoutSandbox();
+  // A second instance passes its file to the first one and quits.
+  if (!app.requestSingleInstanceLock()) return app.quit();
+  setupPages();
+  const onFinder = listenToFinder();
+  await app.whenReady();
+  start(await openKeyring(), onFinder);
+}
+
 setupProcess();
-if (process.argv.includes('--tidy')) void tidy().then(() => app.exit());
-// A second instance passes its file to the first one and quits.
-else if (app.requestSingleInstanceLock())
-  app.whenReady().then(start, (error: unknown) => write('error', String(error)));
-else app.quit();
+const command = commandOf(process.argv);
+if (command === null) void runApp();
+else void import('./command-line.js').then(({ runCommandLine }) => runCommandLine(command, folder));

@@ -65,6 +65,21 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
     click: () => deps.command(command),
     ...(accelerator === undefined ? {} : { accelerator }),
   });
+  // The page handles the keys of these commands, unless the focus is in a text field.
+  const edit = (command: MenuCommand, label: string, accelerator: string, enabled = true): Item => {
+    const entry = item(command, label, accelerator, enabled);
+    if (!mac) return { ...entry, registerAccelerator: false };
+    // macOS registers every accelerator, and passes the menu the keys that the page left alone. Text fields get their undo only from there.
+    const forText = command === 'undo' || command === 'redo';
+    return {
+      ...entry,
+      ...(forText ? { enabled: true } : {}),
+      click: (_item, _window, { triggeredByAccelerator }) => {
+        if (triggeredByAccelerator !== true) deps.command(command);
+        else if (forText) Menu.sendActionToFirstResponder(`${command}:`);
+      },
+    };
+  };
   const separator: Item = { type: 'separator' };
   const recentItems: Item[] =
     recent.length === 0
@@ -91,8 +106,6 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
       { role: 'quit', label: say(msg`Quit Raftyard`) },
     ],
   };
-  // Edit accelerators are shown but not registered, so that text fields handle them.
-  const shown = (entry: Item): Item => ({ ...entry, registerAccelerator: false });
   return Menu.buildFromTemplate([
     ...(mac ? [appMenu] : []),
     {
@@ -112,14 +125,14 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
     {
       label: say(msg`Edit`),
       submenu: [
-        shown(item('undo', say(msg`Undo`), 'CmdOrCtrl+Z', state.canUndo)),
-        shown(item('redo', say(msg`Redo`), mac ? 'Cmd+Shift+Z' : 'CmdOrCtrl+Shift+Z', state.canRedo)),
+        edit('undo', say(msg`Undo`), 'CmdOrCtrl+Z', state.canUndo),
+        edit('redo', say(msg`Redo`), mac ? 'Cmd+Shift+Z' : 'CmdOrCtrl+Shift+Z', state.canRedo),
         separator,
         { role: 'cut', label: say(msg`Cut`) },
         { role: 'copy', label: say(msg`Copy`) },
         { role: 'paste', label: say(msg`Paste`) },
-        shown(item('duplicate', say(msg`Duplicate`), 'CmdOrCtrl+D', state.selection)),
-        shown(item('delete', say(msg`Delete`), 'Delete', state.selection)),
+        edit('duplicate', say(msg`Duplicate`), 'CmdOrCtrl+D', state.selection),
+        edit('delete', say(msg`Delete`), 'Delete', state.selection),
         { role: 'selectAll', label: say(msg`Select All`) },
         separator,
         item('find', say(msg`Find…`), 'CmdOrCtrl+K'),
@@ -172,6 +185,7 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
         item('destroy', say(msg`Destroy…`)),
       ],
     },
+    ...(mac ? [{ role: 'windowMenu' as const, label: say(msg`Window`) }] : []),
     {
       label: say(msg`Help`),
       role: 'help',

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import type { SecretKeeper } from '../ipc/questions.js';
 import { writeFileAtomic } from '../store/atomic.js';
 import { readPersistentFile } from '../store/json-file.js';
+import type { Encryption } from '../store/secrets/keyring.js';
 import { write } from './log.js';
 
 /** Returns whether safeStorage uses a real keyring: on Linux, it may use a constant key in the program. */
@@ -26,11 +27,13 @@ function keptIn(path: string): Readonly<Record<string, string>> | null {
 export class KeyringSecrets implements SecretKeeper {
   readonly durable: boolean;
   readonly #path: string;
+  readonly #keyring: Encryption | null;
   #kept: Readonly<Record<string, string>>;
 
-  constructor(folder: string) {
+  constructor(folder: string, keyring: Encryption | null) {
+    this.#keyring = keyring;
     this.#path = join(folder, 'secrets.json');
-    const kept = hasKeyring() ? keptIn(this.#path) : null;
+    const kept = keyring === null ? null : keptIn(this.#path);
     this.durable = kept !== null;
     if (kept === null) {
       this.#kept = {};
@@ -42,11 +45,11 @@ export class KeyringSecrets implements SecretKeeper {
     if (bound.length < Object.keys(kept).length) this.#write(this.#kept);
   }
 
-  get(name: string): string | null {
+  async get(name: string): Promise<string | null> {
     const kept = this.#kept[name];
-    if (kept === undefined) return null;
+    if (kept === undefined || this.#keyring === null) return null;
     try {
-      return safeStorage.decryptString(Buffer.from(kept, 'base64'));
+      return await this.#keyring.decryptString(Buffer.from(kept, 'base64'));
     } catch {
       // The keyring was reset: secrets encrypted before are lost, and asked for again.
       this.forget(name);
@@ -54,8 +57,9 @@ export class KeyringSecrets implements SecretKeeper {
     }
   }
 
-  set(name: string, secret: string): void {
-    this.#write({ ...this.#kept, [name]: safeStorage.encryptString(secret).toString('base64') });
+  async set(name: string, secret: string): Promise<void> {
+    const encrypted = await this.#keyring?.encryptString(secret);
+    if (encrypted !== undefined) this.#write({ ...this.#kept, [name]: encrypted.toString('base64') });
   }
 
   forget(name?: string): void {

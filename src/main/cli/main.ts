@@ -1,17 +1,20 @@
-/** Entry point of `bin/raftyard.js`. */
+/** Entry point of `bin/raftyard.js`, and of the desktop packages' command. */
 import { msg } from '../../shared/text/index.js';
 import { EXIT } from './exit.js';
 import { languageOf } from './language.js';
 import { styleIn } from './print/style.js';
 import { run } from './run.js';
+import { type Services, services } from './services.js';
 import { processIo } from './terminal.js';
 
 /** After this many internal errors, the process exits without waiting for running work. */
 const MAX_ERRORS = 10;
 
 /** Runs the command line and sets the exit code of the process. */
-export async function main(): Promise<void> {
-  const argv = process.argv.slice(2);
+export async function main(
+  argv: readonly string[] = process.argv.slice(2),
+  use: Services = services,
+): Promise<void> {
   const io = processIo();
   let errors = 0;
   process.on('uncaughtException', (error) => {
@@ -26,7 +29,7 @@ export async function main(): Promise<void> {
   process.once('exit', () => {
     process.exitCode ??= EXIT.failed;
   });
-  const code = await run(argv, io);
+  const code = await run(argv, io, use);
   process.exitCode = errors > 0 ? EXIT.failed : code;
   // Nothing should be open any more; if something is, exit anyway after 3 seconds.
   setTimeout(() => process.exit(), 3000).unref();

@@ -10,8 +10,8 @@ import type { Outbox, SomeHandlers } from './gateway.js';
 export interface SecretKeeper {
   /** Whether secrets can be stored for later runs. */
   readonly durable: boolean;
-  get(name: string): string | null;
-  set(name: string, secret: string): void;
+  get(name: string): string | null | Promise<string | null>;
+  set(name: string, secret: string): void | Promise<void>;
   forget(name?: string): void;
 }
 
@@ -65,8 +65,9 @@ export class Questions implements ConnectorPrompts {
   async secret(question: SecretQuestion): Promise<string | null> {
     const once = question.boundTo === undefined;
     const name = nameOf(question);
-    const kept = once || this.#tried.has(name) ? null : this.#keeper.get(name);
+    const useKept = !once && !this.#tried.has(name);
     if (!once) this.#tried.add(name);
+    const kept = useKept ? await this.#keeper.get(name) : null;
     if (kept !== null) {
       this.#onSecret(kept);
       return kept;
@@ -81,7 +82,7 @@ export class Questions implements ConnectorPrompts {
     });
     if (answer === null || !('secret' in answer)) return null;
     this.#onSecret(answer.secret);
-    if (answer.keep && !once && this.#keeper.durable) this.#keeper.set(name, answer.secret);
+    if (answer.keep && !once && this.#keeper.durable) await this.#keeper.set(name, answer.secret);
     return answer.secret;
   }
 
@@ -109,8 +110,9 @@ export class Questions implements ConnectorPrompts {
         onAsked?.();
         const name = nameOf(question);
         const attempt = `${question.host} ${name}`;
-        const kept = question.boundTo === undefined || tried.has(attempt) ? null : this.#keeper.get(name);
+        const useKept = question.boundTo !== undefined && !tried.has(attempt);
         tried.add(attempt);
+        const kept = useKept ? await this.#keeper.get(name) : null;
         if (kept !== null) this.#onSecret(kept);
         return kept;
       },

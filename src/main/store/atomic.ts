@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { type FileHandle, mkdir, open, readFile, rename, rm } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { renameWhenFree } from './rename.js';
 
 /** Writes the entries of a directory to the disk. Windows and some network file systems cannot do that for a directory. */
 async function syncDirectory(path: string): Promise<void> {
@@ -30,7 +31,7 @@ async function replaceAtomic<T>(
       await file.close();
     }
     accepted = await accept(temporary);
-    await rename(temporary, path);
+    await renameWhenFree(temporary, path);
   } catch (error) {
     await rm(temporary, { force: true });
     throw error;

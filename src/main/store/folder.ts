@@ -1,6 +1,6 @@
 /** Writes a folder of files and a zip of it, completely or not at all. */
 import { randomBytes } from 'node:crypto';
-import { chmod, lstat, mkdir, readdir, rename, rm, rmdir, writeFile } from 'node:fs/promises';
+import { chmod, lstat, mkdir, readdir, rm, rmdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type Zippable, zipSync } from 'fflate';
 import { RaftyardError } from '../../shared/errors.js';
@@ -8,6 +8,7 @@ import type { ExportedFile } from '../../shared/export/index.js';
 import { msg } from '../../shared/text/index.js';
 import { writeFileAtomic } from './atomic.js';
 import { fileError } from './file-error.js';
+import { renameWhenFree } from './rename.js';
 
 /** "made by Unix" in a zip's central directory; the upper half of the attributes then holds the file mode. */
 const UNIX = 3;
@@ -107,7 +108,7 @@ async function writeWhole(directory: string, state: State, files: readonly Expor
     await mkdir(temporary);
     await writeInto(temporary, files);
     if (state === 'empty') await rmdir(directory);
-    await rename(temporary, directory);
+    await renameWhenFree(temporary, directory);
   } catch (error) {
     await rm(temporary, { recursive: true, force: true });
     throw error;

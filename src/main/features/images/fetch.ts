@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { createWriteStream, existsSync } from 'node:fs';
-import { mkdir, readdir, rename, rm, stat, utimes } from 'node:fs/promises';
+import { mkdir, readdir, rm, stat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -10,6 +10,7 @@ import type Docker from 'dockerode';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { msg, sizeText, type Text } from '../../../shared/text/index.js';
 import { localDocker, pull, type RegistryLogin } from '../../host/index.js';
+import { renameWhenFree } from '../../store/rename.js';
 
 /** Archives unused for this long are deleted. */
 const KEPT_MS = 7 * 24 * 3_600_000;
@@ -169,7 +170,7 @@ async function save(docker: Docker, path: string, options: FetchOptions): Promis
   try {
     const image = await forPlatform<NodeJS.ReadableStream>(docker, 'get', options);
     await pipeline(image, count, createWriteStream(part, { mode: 0o600 }), { signal });
-    await rename(part, path);
+    await renameWhenFree(part, path);
   } catch (error) {
     await rm(part, { force: true });
     if (signal.aborted) throw new RaftyardError('cancelled', msg`cancelled`, { cause: error });

@@ -10,8 +10,8 @@ import type { Changes, SecretStore } from './types.js';
 
 /** Encrypts with a key held by the system, such as Electron's safeStorage. */
 export interface Encryption {
-  encryptString(text: string): Buffer;
-  decryptString(data: Buffer): string;
+  encryptString(text: string): Buffer | Promise<Buffer>;
+  decryptString(data: Buffer): string | Promise<string>;
 }
 
 /** Secrets in a file that is encrypted with a key of the system's keyring. */
@@ -27,27 +27,29 @@ export class KeyringStore implements SecretStore {
 
   async read(prefix: string): Promise<Readonly<Record<string, string>>> {
     const named = Object.entries(this.#kept()).filter(([name]) => name.startsWith(prefix));
-    return Object.fromEntries(named.map(([name, value]) => [name, this.#decrypt(value)]));
+    return Object.fromEntries(
+      await Promise.all(named.map(async ([name, value]) => [name, await this.#decrypt(value)])),
+    );
   }
 
   async write(changes: Changes): Promise<void> {
-    await this.#change(() => changes);
+    await this.#change(async () => changes);
   }
 
   async update(name: string, next: (present: string | undefined) => string): Promise<void> {
-    await this.#change((kept) => {
+    await this.#change(async (kept) => {
       const present = kept.get(name);
-      return { [name]: next(present === undefined ? undefined : this.#decrypt(present)) };
+      return { [name]: next(present === undefined ? undefined : await this.#decrypt(present)) };
     });
   }
 
-  async #change(changesOf: (kept: ReadonlyMap<string, string>) => Changes): Promise<void> {
+  async #change(changesOf: (kept: ReadonlyMap<string, string>) => Promise<Changes>): Promise<void> {
     // The lock keeps concurrent Raftyard processes from losing each other's changes.
     await withLock(`${this.#path}.lock`, async () => {
       const kept = new Map(Object.entries(this.#kept()));
-      for (const [name, value] of Object.entries(changesOf(kept)))
+      for (const [name, value] of Object.entries(await changesOf(kept)))
         if (value === null) kept.delete(name);
-        else kept.set(name, this.#encryption.encryptString(value).toString('base64'));
+        else kept.set(name, (await this.#encryption.encryptString(value)).toString('base64'));
       try {
         await replaceFile(this.#path, JSON.stringify(Object.fromEntries(kept)), 0o600);
       } catch (error) {
@@ -61,9 +63,9 @@ export class KeyringStore implements SecretStore {
   }
 
   /** Fails instead of dropping a secret that cannot be decrypted now: the keyring may only be locked. */
-  #decrypt(value: string): string {
+  async #decrypt(value: string): Promise<string> {
     try {
-      return this.#encryption.decryptString(Buffer.from(value, 'base64'));
+      return await this.#encryption.decryptString(Buffer.from(value, 'base64'));
     } catch (cause) {
       throw new RaftyardError(
         'secrets-needed',

@@ -1,0 +1,34 @@
+/** The `raftyard` command of the desktop packages. It runs in the main process, because the fuses prevent running Electron as Node. */
+import { app } from 'electron';
+import { main } from '../cli/main.js';
+import { services } from '../cli/services.js';
+import { twinServices } from '../features/range/ipc.js';
+import { setWebClient } from '../store/web.js';
+import { clusterKeyring, openKeyring } from './keyring.js';
+import { systemWebClient } from './web-client.js';
+
+const flushed = (stream: NodeJS.WriteStream): Promise<unknown> =>
+  new Promise((done) => stream.write('', done));
+
+/**
+ * Runs one command and exits. It uses the app's keyring, unless there is none or an option selects the vault.
+ * @param folder the app's data folder
+ */
+export async function runCommandLine(argv: readonly string[], folder: string): Promise<void> {
+  if (process.platform === 'darwin') app.setActivationPolicy('prohibited');
+  // Electron installs its signal handlers until it is ready; those of the command must come after them.
+  await app.whenReady();
+  // The fuses disable NODE_EXTRA_CA_CERTS, so a private CA must come from the system.
+  setWebClient(systemWebClient);
+  const usesVault = argv.some((word) => word.startsWith('--vault'));
+  await main(argv, {
+    ...services,
+    tidyCommand: twinServices.tidyCommand,
+    cluster: async (caller) => {
+      const keyring = usesVault || (await openKeyring()) === null ? null : clusterKeyring(folder);
+      return await services.cluster({ ...caller, secrets: { ...caller.secrets, keyring } });
+    },
+  });
+  await Promise.all([process.stdout, process.stderr].map(flushed));
+  app.exit(Number(process.exitCode));
+}
