@@ -24,6 +24,7 @@ asar: true
 # Docker and the shell read these files, and neither sees into an archive.
 asarUnpack:
   - assets/range/**/*
+afterPack: scripts/lib/package-manuals.mjs
 npmRebuild: false
 removePackageScripts: true
 
@@ -69,6 +70,13 @@ linux:
     - rpm
     - tar.gz
   icon: icons/linux
+  extraResources: &command
+    - from: assets/packaging/raftyard
+      to: bin/raftyard
+  # Copied over electron-builder's own launcher when the AppImage is put together.
+  extraFiles:
+    - from: assets/packaging/linux/AppRun
+      to: AppRun
   category: Development
   synopsis: Design, deploy and monitor HashiCorp Consul clusters
   description: Design, deploy, monitor and maintain HashiCorp Consul clusters on Docker hosts over SSH.
@@ -84,16 +92,17 @@ linux:
       StartupWMClass: raftyard
 
 appImage:
-  # electron-builder starts AppImages with --no-sandbox unless this is said. An app that does not start where
-  # user namespaces are refused (docs/install.md, “Linux sandbox errors”) is better than one without its sandbox everywhere.
+  # Otherwise the desktop entry passes --no-sandbox, which the app refuses.
   executableArgs: []
 
+# Packed by scripts/lib/deb.mjs.
 deb:
   # A path for a document that is opened, not the file:// address that the default, %U, would give.
   executableArgs: ["%F"]
-  # Installs /etc/apparmor.d/raftyard as well, which lets the sandbox work on Ubuntu 24.04 (electron-builder's own).
+  afterInstall: assets/packaging/linux/after-install.sh
+  afterRemove: assets/packaging/linux/after-remove.sh
   packageCategory: devel
-  # electron-builder's list, and the sound library, which it forgets; Ubuntu 24.04 renamed some.
+  # electron-builder's list, and the sound and graphics libraries, which it forgets; Ubuntu 24.04 renamed some.
   depends:
     - libgtk-3-0 | libgtk-3-0t64
     - libnotify4
@@ -105,9 +114,15 @@ deb:
     - libuuid1
     - libsecret-1-0
     - libasound2 | libasound2t64
+    - libgbm1
+  recommends:
+    - bash-completion
+    - openssh-client
 
 rpm:
   executableArgs: ["%F"]
+  afterInstall: assets/packaging/linux/after-install.sh
+  afterRemove: assets/packaging/linux/after-remove.sh
 
 mac:
   target:
@@ -116,6 +131,7 @@ mac:
     - target: zip
       arch: [x64, arm64]
   icon: icons/icon.icns
+  extraResources: *command
   category: public.app-category.developer-tools
   darkModeSupport: true
   # Signing: CSC_LINK and CSC_KEY_PASSWORD, or a “Developer ID Application” identity in the keychain.
@@ -139,6 +155,9 @@ win:
     - target: portable
       arch: [x64]
   icon: icons/icon.ico
+  extraResources:
+    - from: assets/packaging/windows/raftyard.cmd
+      to: bin/raftyard.cmd
   # Signing: WIN_CSC_LINK and WIN_CSC_KEY_PASSWORD for a certificate file, or azureSignOptions here for
   # Azure Trusted Signing. Updates are accepted from this publisher only:
   # signtoolOptions:
@@ -147,6 +166,7 @@ win:
 
 nsis:
   oneClick: false
+  include: packaging/windows/installer.nsh
   perMachine: false
   allowToChangeInstallationDirectory: true
   deleteAppDataOnUninstall: false

@@ -4,7 +4,7 @@
  * (`npm run dist -- --linux deb`, `-- --mac --arm64`, `-- --dir`). docs/development/releasing.md has the whole of it.
  */
 import { join } from 'node:path';
-import { heading, main, must, root, Stop } from './lib/run.mjs';
+import { heading, main, root, Stop } from './lib/run.mjs';
 import { setUp } from './lib/setup.mjs';
 
 /** Returns the electron-builder options for the update feed; without one, installed apps do not check for updates. */
@@ -36,7 +36,12 @@ await main(async () => {
   }
   // Nothing is published unless explicitly requested.
   const upload = words.some((word) => /^(-p|--publish)\b/.test(word)) ? [] : ['--publish', 'never'];
-  const builder = join(root, 'node_modules', 'electron-builder', 'cli.js');
-  await must('Packaging', process.execPath, [builder, ...publish, ...upload, ...words]);
+  // With hard links, its default in CI, electron-builder cannot replace the AppImage's launcher with ours.
+  process.env.USE_HARD_LINKS = 'false';
+  // Imported only now: the setup may have installed them.
+  const { build, configureBuildCommand, createYargs } = await import('electron-builder/out/builder.js');
+  const { debWithDpkg } = await import('./lib/deb.mjs');
+  const options = configureBuildCommand(createYargs()).parseSync([...publish, ...upload, ...words]);
+  await build({ ...options, projectDir: root, effectiveOptionComputed: debWithDpkg() });
   console.log(`\nThe packages are in ${join(root, 'release')}.`);
 });

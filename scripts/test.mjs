@@ -85,7 +85,7 @@ await main(async () => {
         report.vitest('integration', { env: { ...ranges, ...lanes(3), ...extra } }),
       );
       await report.part('End-to-end tests', () => report.vitest('e2e', { env: { ...ranges, ...lanes(2) } }));
-      await report.part('Packages', () => report.vitest('packaging'));
+      await report.part('Packages', () => report.vitest('packaging', { env: extra }));
     } finally {
       await report.part('Removing the practice hosts', rangesDown);
     }

@@ -1,7 +1,9 @@
 /** A cluster with encrypted gossip on a system that has a keyring: its key is kept there, and nothing is asked for. */
+import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, expect } from 'vitest';
+import { promisify } from 'node:util';
+import { beforeEach, describe, expect, inject } from 'vitest';
 import { consulApi } from '../../src/main/consul/client.js';
 import { afterEarlierTests } from '../integration/steps.js';
 import { onHost, rangeDocument } from '../integration/support.js';
@@ -10,8 +12,10 @@ import { keyring } from './desktop.js';
 import { appOnRange } from './fixture.js';
 
 const home = temporaryFolder('raftyard-e2e-keyring-');
+let session: Readonly<Record<string, string>>;
 const it = appOnRange(async () => {
   const ring = await keyring();
+  session = ring.env;
   return { home, env: ring.env, end: ring.close };
 });
 beforeEach(afterEarlierTests);
@@ -45,13 +49,32 @@ describe('a system with a keyring', () => {
     for (const key of keys) expect(text).not.toContain(key);
   });
 
-  it('has it in the next run; without the keyring the app says that it has none, and makes no other', async ({
+  it('shares it with the command of the desktop packages, unless that is given a vault', async ({
     app,
     file,
-    plan,
   }) => {
     await app.menu('save');
     await expect.poll(() => readFileSync(file.path, 'utf8')).toContain('gossip: true');
+    // As assets/packaging/raftyard starts the app.
+    const switches =
+      /exec "\$app" (.*--command-line --)/.exec(readFileSync('assets/packaging/raftyard', 'utf8'))?.[1] ?? '';
+    const env = { ...session, PATH: process.env['PATH'], RAFTYARD_HOME: home };
+    const plan = (...more: string[]) =>
+      promisify(execFile)(
+        inject('window').executable,
+        [process.cwd(), ...switches.split(' '), 'plan', file.path, ...more],
+        { env },
+      );
+    expect((await plan()).stdout).toContain('0 changes');
+    await expect(plan('--vault', join(home, 'other.json'))).rejects.toMatchObject({
+      stdout: expect.stringContaining('gossip key'),
+    });
+  });
+
+  it('has it in the next run; without the keyring the app says that it has none, and makes no other', async ({
+    app,
+    plan,
+  }) => {
     await app.restart();
     await plan.make();
     expect(await plan.counts.textContent()).toMatch(/^0 changes/);

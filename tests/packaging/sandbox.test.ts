@@ -24,6 +24,8 @@ const isRoot = process.getuid?.() === 0;
 let folder: string;
 let child: ChildProcess;
 let output = '';
+/** Starts the app as the normal user. */
+let launch: (...words: string[]) => ChildProcess;
 
 beforeAll(async () => {
   if (process.platform !== 'linux') return;
@@ -43,13 +45,15 @@ beforeAll(async () => {
   }
   if (isRoot) chownSync(home, NOBODY, NOBODY);
   const { args, env } = start(home, screen);
-  const words = [...args.filter((word) => word !== '--no-sandbox'), '--remote-debugging-port=0'];
-  child = spawn(join(copy, basename(from)), words, {
-    env: { ...env, HOME: home, XDG_RUNTIME_DIR: home },
-    cwd: folder,
-    stdio: ['ignore', 'pipe', 'pipe'],
-    ...(isRoot ? { uid: NOBODY, gid: NOBODY } : {}),
-  });
+  const common = [...args.filter((word) => !word.endsWith('no-sandbox')), '--remote-debugging-port=0'];
+  launch = (...words) =>
+    spawn(join(copy, basename(from)), [...common, ...words], {
+      env: { ...env, LANGUAGE: 'en', HOME: home, XDG_RUNTIME_DIR: home },
+      cwd: folder,
+      stdio: ['ignore', 'pipe', 'pipe'],
+      ...(isRoot ? { uid: NOBODY, gid: NOBODY } : {}),
+    });
+  child = launch();
   for (const stream of [child.stdout, child.stderr])
     stream?.on('data', (chunk: Buffer) => {
       output += chunk.toString('utf8');
@@ -110,5 +114,24 @@ describe.runIf(process.platform === 'linux')('as a normal user', () => {
       expect(readFileSync(`/proc/${pid}/status`, 'utf8')).toMatch(/^Seccomp:\s+2$/m);
       expect(readFileSync(`/proc/${pid}/cmdline`, 'utf8')).not.toContain('--no-sandbox');
     }
+  });
+
+  test('refuses to start without it', async () => {
+    const refused = launch('--no-sandbox');
+    let said = '';
+    refused.stderr?.on('data', (chunk: Buffer) => {
+      said += chunk.toString('utf8');
+    });
+    try {
+      await expect.poll(() => said, { timeout: 30_000 }).toContain('accept the risk with --allow-no-sandbox');
+    } finally {
+      // It shows the same text in a dialog.
+      refused.kill('SIGKILL');
+    }
+  });
+
+  test('starts without it if the user consents', async () => {
+    // As a second instance, it passes over to the first and ends successfully.
+    expect(await once(launch('--no-sandbox', '--allow-no-sandbox'), 'exit')).toEqual([0, null]);
   });
 });

@@ -74,5 +74,6 @@ export function start(
   const env: NodeJS.ProcessEnv = { ...process.env, ...display, RAFTYARD_HOME: home };
   // Vitest's own settings must not reach the app: it would take them for a development run.
   for (const name of ['NODE_ENV', 'NODE_OPTIONS', 'VITEST', 'ELECTRON_RUN_AS_NODE']) delete env[name];
-  return { args: [...args, `--user-data-dir=${join(home, 'user-data')}`], env };
+  // Playwright disables the sandbox for every user.
+  return { args: [...args, '--allow-no-sandbox', `--user-data-dir=${join(home, 'user-data')}`], env };
 }

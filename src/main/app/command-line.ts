@@ -3,6 +3,7 @@ import { app } from 'electron';
 import { main } from '../cli/main.js';
 import { services } from '../cli/services.js';
 import { twinServices } from '../features/range/ipc.js';
+import type { SecretStore } from '../store/secrets/types.js';
 import { setWebClient } from '../store/web.js';
 import { clusterKeyring, openKeyring } from './keyring.js';
 import { systemWebClient } from './web-client.js';
@@ -21,11 +22,13 @@ export async function runCommandLine(argv: readonly string[], folder: string): P
   // The fuses disable NODE_EXTRA_CA_CERTS, so a private CA must come from the system.
   setWebClient(systemWebClient);
   const usesVault = argv.some((word) => word.startsWith('--vault'));
+  let keyring: SecretStore | null = null;
   await main(argv, {
     ...services,
     tidyCommand: twinServices.tidyCommand,
+    usesKeyring: () => keyring !== null,
     cluster: async (caller) => {
-      const keyring = usesVault || (await openKeyring()) === null ? null : clusterKeyring(folder);
+      if (!usesVault && (await openKeyring()) !== null) keyring = clusterKeyring(folder);
       return await services.cluster({ ...caller, secrets: { ...caller.secrets, keyring } });
     },
   });

@@ -13,6 +13,8 @@ export interface RangeServices {
 export interface Services {
   /** Program and arguments that remove the twin clusters of a killed process. */
   readonly tidyCommand?: readonly string[];
+  /** Returns whether {@link cluster} has chosen the app's keyring instead of the vault, as a desktop package's command can. */
+  usesKeyring?(): boolean;
   cluster(caller: Caller): Promise<ClusterOperations>;
   range(): Promise<RangeServices>;
 }
