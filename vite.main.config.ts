@@ -21,6 +21,7 @@ const npmIgnore: Plugin = {
       if (chunk?.type === 'chunk')
         for (const next of [...chunk.imports, ...chunk.dynamicImports]) needed.add(next);
     }
+    if (needed.has('electron')) this.error('The command line imports a chunk that needs Electron.');
     const unneeded = Object.keys(bundle).filter((name) => name.endsWith('.js') && !needed.has(name));
     this.emitFile({ type: 'asset', fileName: '.npmignore', source: ['*.map', ...unneeded, ''].join('\n') });
   },
@@ -47,6 +48,8 @@ export default defineConfig({
     rolldownOptions: {
       // ssh2's optional native parts. It falls back to Node's own cryptography when they do not load.
       external: ['cpu-features', /sshcrypto\.node$/],
+      // This optimization moves modules that both programs use into app.js, which only Electron can load.
+      experimental: { chunkOptimization: { avoidRedundantChunkLoads: false } },
       input: { app: path('src/main/app/main.ts'), cli: path('src/main/cli/main.ts') },
       output: { entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },
     },

@@ -39,7 +39,7 @@ describe.runIf(process.platform === 'linux')('the command', () => {
   test('reads files relative to where it is run, and returns exit codes', async () => {
     writeFileSync(join(folder, 'my cluster.raftyard'), example.replace('role: server', 'role: chief'));
     const { code, stdout, stderr } = await raftyard('validate', 'my cluster.raftyard');
-    expect(stdout + stderr).toContain('chief');
+    expect(stdout + stderr).toMatch(/^my cluster\.raftyard:\d+:\d+ error bad-choice/);
     expect(code).toBe(65);
   });
 

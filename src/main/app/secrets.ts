@@ -45,11 +45,14 @@ export class KeyringSecrets implements SecretKeeper {
     if (bound.length < Object.keys(kept).length) this.#write(this.#kept);
   }
 
-  async get(name: string): Promise<string | null> {
+  get(name: string): Promise<string | null> | null {
     const kept = this.#kept[name];
-    if (kept === undefined || this.#keyring === null) return null;
+    return kept === undefined || this.#keyring === null ? null : this.#decrypt(this.#keyring, name, kept);
+  }
+
+  async #decrypt(keyring: Encryption, name: string, kept: string): Promise<string | null> {
     try {
-      return await this.#keyring.decryptString(Buffer.from(kept, 'base64'));
+      return await keyring.decryptString(Buffer.from(kept, 'base64'));
     } catch {
       // The keyring was reset: secrets encrypted before are lost, and asked for again.
       this.forget(name);

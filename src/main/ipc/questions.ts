@@ -67,7 +67,9 @@ export class Questions implements ConnectorPrompts {
     const name = nameOf(question);
     const useKept = !once && !this.#tried.has(name);
     if (!once) this.#tried.add(name);
-    const kept = useKept ? await this.#keeper.get(name) : null;
+    const stored = useKept ? this.#keeper.get(name) : null;
+    // With nothing stored, ask in the same tick, so that a window that closes now withdraws the question.
+    const kept = stored === null ? null : await stored;
     if (kept !== null) {
       this.#onSecret(kept);
       return kept;
