@@ -48,8 +48,6 @@ export default defineConfig({
     rolldownOptions: {
       // ssh2's optional native parts. It falls back to Node's own cryptography when they do not load.
       external: ['cpu-features', /sshcrypto\.node$/],
-      // This optimization moves modules that both programs use into app.js, which only Electron can load.
-      experimental: { chunkOptimization: { avoidRedundantChunkLoads: false } },
       input: { app: path('src/main/app/main.ts'), cli: path('src/main/cli/main.ts') },
       output: { entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },
     },

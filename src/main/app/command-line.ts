@@ -1,12 +1,13 @@
 /** The `raftyard` command of the desktop packages. It runs in the main process, because the fuses prevent running Electron as Node. */
 import { app } from 'electron';
-import { main } from '../cli/main.js';
-import { services } from '../cli/services.js';
 import { twinServices } from '../features/range/ipc.js';
 import type { SecretStore } from '../store/secrets/types.js';
 import { setWebClient } from '../store/web.js';
 import { clusterKeyring, openKeyring } from './keyring.js';
 import { systemWebClient } from './web-client.js';
+
+/** Loaded as a file: if one entry point imports the other, the bundler moves modules that both use into the app's, which Node cannot load. */
+const CLI = new URL('cli.js', import.meta.url).href;
 
 const flushed = (stream: NodeJS.WriteStream): Promise<unknown> =>
   new Promise((done) => stream.write('', done));
@@ -23,7 +24,8 @@ export async function runCommandLine(argv: readonly string[], folder: string): P
   setWebClient(systemWebClient);
   const usesVault = argv.some((word) => word.startsWith('--vault'));
   let keyring: SecretStore | null = null;
-  await main(argv, {
+  const { main }: typeof import('../cli/main.js') = await import(/* @vite-ignore */ CLI);
+  await main(argv, (services) => ({
     ...services,
     tidyCommand: twinServices.tidyCommand,
     usesKeyring: () => keyring !== null,
@@ -31,7 +33,7 @@ export async function runCommandLine(argv: readonly string[], folder: string): P
       if (!usesVault && (await openKeyring()) !== null) keyring = clusterKeyring(folder);
       return await services.cluster({ ...caller, secrets: { ...caller.secrets, keyring } });
     },
-  });
+  }));
   await Promise.all([process.stdout, process.stderr].map(flushed));
   app.exit(Number(process.exitCode));
 }

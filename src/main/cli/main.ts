@@ -13,7 +13,7 @@ const MAX_ERRORS = 10;
 /** Runs the command line and sets the exit code of the process. */
 export async function main(
   argv: readonly string[] = process.argv.slice(2),
-  use: Services = services,
+  adapt = (standard: Services): Services => standard,
 ): Promise<void> {
   const io = processIo();
   let errors = 0;
@@ -29,7 +29,7 @@ export async function main(
   process.once('exit', () => {
     process.exitCode ??= EXIT.failed;
   });
-  const code = await run(argv, io, use);
+  const code = await run(argv, io, adapt(services));
   process.exitCode = errors > 0 ? EXIT.failed : code;
   // Nothing should be open any more; if something is, exit anyway after 3 seconds.
   setTimeout(() => process.exit(), 3000).unref();
