@@ -21,7 +21,7 @@ async function availableEncryption(): Promise<Encryption | null> {
     const storage: Encryption & { isEncryptionAvailable(): boolean } = safeStorage;
     return storage.isEncryptionAvailable() ? storage : null;
   }
-  const storage = safeStorage as AsyncStorage;
+  const storage = safeStorage as unknown as AsyncStorage;
   if (!(await storage.isAsyncEncryptionAvailable())) return null;
   return {
     encryptString: (text) => storage.encryptStringAsync(text),
