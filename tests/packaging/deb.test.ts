@@ -66,8 +66,12 @@ describe.runIf(process.platform === 'linux')('the deb package', () => {
       ...[
         'env',
         '-i',
-        'PATH=/usr/sbin:/usr/bin',
+        'PATH=/usr/sbin:/usr/bin:/sbin:/bin',
         'LANG=C.UTF-8',
+        'sh',
+        '-c',
+        '"$@"; exit $?',
+        'init',
         'runuser',
         '-u',
         user,
@@ -81,13 +85,16 @@ describe.runIf(process.platform === 'linux')('the deb package', () => {
 
     beforeAll(async () => {
       // Besides the package and its dependencies, only tools that look at the result. The display is outside.
-      const include = `--include=${deb},desktop-file-utils,libglib2.0-bin,bash-completion,passwd`;
+      const include = [
+        `--include=${deb}`,
+        '--include=desktop-file-utils,libglib2.0-bin,bash-completion,passwd',
+      ];
       const options = [
         '--variant=essential',
         '--dpkgopt=force-unsafe-io',
         '--hook-dir=/usr/share/mmdebstrap/hooks/file-mirror-automount',
       ];
-      await run('mmdebstrap', ...options, include, 'bookworm', system, ...(await debianMirror()));
+      await run('mmdebstrap', ...options, ...include, 'bookworm', system, ...(await debianMirror()));
       await run('chroot', system, 'useradd', '--create-home', 'user');
       await as('root', 'mkdir -p /dev/shm; chmod 1777 /dev/shm');
       cpSync(join(root, 'assets/examples/three-servers.raftyard'), join(system, DOCUMENT));
