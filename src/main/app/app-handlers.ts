@@ -40,6 +40,7 @@ export function appHandlers({
     'app:info': () => ({
       version: app.getVersion(),
       electron: process.versions.electron,
+      fallbackRuntime: process.env['RAFTYARD_FALLBACK_RUNTIME'] === '1',
       platform: platform === 'darwin' || platform === 'win32' ? platform : 'linux',
       locale: app.getLocale(),
       settings: settings.current,
@@ -76,8 +77,8 @@ export function appHandlers({
       window.answerClose(answer);
       return undefined;
     },
-    'app:write-clipboard': (text) => {
-      clipboard.writeText(text);
+    'app:write-clipboard': async (text) => {
+      await clipboard.writeText(text);
       return undefined;
     },
   } satisfies SomeHandlers;

@@ -1,10 +1,12 @@
 /** Connects the watched clusters with the system: tray, notifications, power and network. */
+
 import { networkInterfaces } from 'node:os';
 import { app, Menu, type NativeImage, Notification, nativeImage, powerMonitor, Tray } from 'electron';
 import { type KnownCluster, stateOf } from '../../shared/live/index.js';
 import { format, type Language, msg, type Text } from '../../shared/text/index.js';
 import { ClusterList, type ClusterListDeps } from '../features/watch/cluster-list.js';
 import type { Outbox } from '../ipc/gateway.js';
+import { write } from './log.js';
 import { type Notice, Notices } from './notices.js';
 import { ICON } from './window.js';
 
@@ -96,6 +98,11 @@ export function setupBackground(deps: BackgroundDeps): ClusterList {
   const latest = new Map<string, Notification>();
   const notify = ({ path, title, body }: Notice): void => {
     const notification = new Notification({ title, body }).on('click', () => deps.open(path));
+    // macOS shows notifications only for signed apps.
+    notification.on('failed', (_event, error) => {
+      write('warn', `cannot show the notification "${title}": ${error}`);
+      app.dock?.bounce('critical');
+    });
     latest.get(path)?.close();
     latest.set(path, notification);
     notification.show();

@@ -1,4 +1,6 @@
 /** Native dialogs of the window. */
+import { homedir } from 'node:os';
+import { join } from 'node:path';
 import { type BrowserWindow, dialog } from 'electron';
 import { format, type Language, msg, type Text } from '../../shared/text/index.js';
 import type { Dialogs } from '../ipc/dialogs.js';
@@ -16,7 +18,9 @@ export function systemDialogs(window: () => BrowserWindow, language: () => Langu
   };
   return {
     openTopology: () => first({ properties: ['openFile'], filters: [topologies()] }),
-    openIdentity: () => first({ properties: ['openFile', 'showHiddenFiles'] }),
+    // Linux ignores showHiddenFiles since Electron 43, so start in the hidden directory.
+    openIdentity: () =>
+      first({ properties: ['openFile', 'showHiddenFiles'], defaultPath: join(homedir(), '.ssh') }),
     openArchive: () =>
       first({
         properties: ['openFile'],

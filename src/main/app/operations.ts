@@ -1,7 +1,6 @@
 /** The part of the app that works with hosts and clusters. It is most of the code, and is loaded at its first use. */
 
 import { join } from 'node:path';
-import { safeStorage } from 'electron';
 import type { Language } from '../../shared/text/index.js';
 import { ClusterOperations } from '../cluster/index.js';
 import { applicationHandlers } from '../features/applications/ipc.js';
@@ -35,12 +34,11 @@ import type { Questions } from '../ipc/questions.js';
 import { Tasks, taskHandlers } from '../ipc/tasks.js';
 import { preparePracticeHosts } from '../range/index.js';
 import { raftyardHome } from '../store/paths.js';
-import { KeyringStore } from '../store/secrets/keyring.js';
 import type { SettingsStore } from '../store/settings.js';
 import { setWebClient } from '../store/web.js';
 import { ConsulUi, consulUiHandlers } from './consul-ui/index.js';
+import { clusterKeyring } from './keyring.js';
 import type { MainWindow } from './main-window.js';
-import { hasKeyring } from './secrets.js';
 import { systemWebClient } from './web-client.js';
 
 interface OperationsDeps {
@@ -71,7 +69,7 @@ export function setupOperations({
     prepareHosts: preparePracticeHosts,
     sshClient: () => settings.current.sshClient,
     secrets: {
-      keyring: hasKeyring() ? new KeyringStore(join(folder, 'cluster-secrets.json'), safeStorage) : null,
+      keyring: clusterKeyring(folder),
       vault: join(raftyardHome(), 'vault.json'),
       passphrase: questions.passphrase,
       learn,

@@ -1,18 +1,11 @@
 /** Stores secrets that the user agreed to keep: encrypted with the system's keyring, or for this run only. */
 import { join } from 'node:path';
-import { safeStorage } from 'electron';
 import { z } from 'zod';
 import type { SecretKeeper } from '../ipc/questions.js';
 import { writeFileAtomic } from '../store/atomic.js';
 import { readPersistentFile } from '../store/json-file.js';
 import type { Encryption } from '../store/secrets/keyring.js';
 import { write } from './log.js';
-
-/** Returns whether safeStorage uses a real keyring: on Linux, it may use a constant key in the program. */
-export function hasKeyring(): boolean {
-  if (!safeStorage.isEncryptionAvailable()) return false;
-  return process.platform !== 'linux' || safeStorage.getSelectedStorageBackend() !== 'basic_text';
-}
 
 /** Returns the secrets in a file; null if it cannot be read: it is then not overwritten, and secrets are stored for this session only. */
 function keptIn(path: string): Readonly<Record<string, string>> | null {

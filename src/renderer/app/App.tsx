@@ -7,6 +7,7 @@ import { useSay } from '../i18n/index.js';
 import { useApp } from '../stores/app.js';
 import { useDocument } from '../stores/document.js';
 import { useUi } from '../stores/ui.js';
+import { FallbackRuntime } from '../ui/FallbackRuntime.js';
 import { HintButtons } from '../ui/HintButtons.js';
 import { ERROR_TITLES } from '../ui/labels.js';
 import styles from './App.module.css';
@@ -46,8 +47,10 @@ function Toasts() {
   const say = useSay();
   const openDocument = useDocument((state) => state.key);
   const toasts = useToasts((state) => state.toasts);
+  const info = useApp((state) => state.info);
   return (
     <div className={styles.toasts} aria-live="polite">
+      {info?.fallbackRuntime === true && <FallbackRuntime version={info.electron} />}
       {toasts.map(({ id, kind, text, error, document }) => (
         <Notification
           key={id}

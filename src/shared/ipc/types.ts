@@ -36,6 +36,8 @@ export type UpdateState =
 export interface AppInfo {
   readonly version: string;
   readonly electron: string;
+  /** `npm start` could not download Electron, and runs an unsupported build. */
+  readonly fallbackRuntime?: boolean;
   readonly platform: 'linux' | 'darwin' | 'win32';
   /** The system's language, BCP 47. */
   readonly locale: string;

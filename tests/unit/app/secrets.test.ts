@@ -4,7 +4,6 @@ import { expect, it, vi } from 'vitest';
 import { KeyringSecrets } from '../../../src/main/app/secrets.js';
 import { temporaryFolder } from '../../temporary.js';
 
-vi.mock('electron', () => ({}));
 vi.mock('../../../src/main/app/log.js', () => ({ write: () => undefined }));
 
 const keyring = {

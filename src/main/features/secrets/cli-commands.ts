@@ -38,8 +38,11 @@ export async function exportKit(app: App, file: string, { out }: KitOptions): Pr
 export async function restoreKit(app: App, kit: string, options: RestoreOptions): Promise<number> {
   const { secrets } = await app.cluster();
   const count = await secrets.restore(kit, { force: options.force === true });
-  if (app.json) app.result<'secrets restore'>({ vault: vaultPath(options), secrets: count });
-  else app.out.line(msg`${secretsIn(count)} restored into ${vaultPath(options)}.`);
+  const inKeyring = app.services.usesKeyring?.() === true;
+  const vault = inKeyring ? 'keyring' : vaultPath(options);
+  if (app.json) app.result<'secrets restore'>({ vault, secrets: count });
+  else
+    app.out.line(msg`${secretsIn(count)} restored into ${inKeyring ? msg`this computer’s keyring` : vault}.`);
   return EXIT.good;
 }
 
