@@ -6,8 +6,10 @@
 import { create } from 'zustand';
 import type { Layout, OpenedDocument, Position } from '../../shared/ipc/index.js';
 import { type DocumentModel, readModel, writtenAt } from '../../shared/topology/index.js';
+import { preparePreview, previewModel } from '../../shared/topology/preview.js';
 import { MAX_TEXT } from '../../shared/values/index.js';
 import { newTask } from '../lib/ipc.js';
+import { validateLater } from '../lib/validation.js';
 
 interface Snapshot {
   readonly text: string;
@@ -22,6 +24,7 @@ export interface DocumentState {
   /** Content of the file; null for a document that was never saved. */
   readonly savedText: string | null;
   readonly layout: Layout;
+  /** For a large document, `findings` and `topology` follow the text after a moment. */
   readonly model: DocumentModel;
   /** The last model that could be parsed: shown on the canvas while the YAML is being edited. */
   readonly shown: DocumentModel;
@@ -64,9 +67,48 @@ const closed: DocumentState = {
   future: [],
 };
 
-function withText(state: DocumentState, text: string): Pick<DocumentState, 'text' | 'model' | 'shown'> {
-  if (text === state.text) return state;
+/** A document with more hosts is validated in the background. */
+const LARGE = 150;
+/** The merge key of the YAML view, whose text is often not readable while the user types. */
+export const TYPING = 'yaml';
+
+function readWhole(text: string): DocumentModel {
   const model = readModel(text);
+  if (model.draft.hosts.length > LARGE) preparePreview(text, model);
+  return model;
+}
+
+/** Returns the model of a large document at once, with the previous findings and topology until the new ones arrive. */
+function readLater(
+  { model, shown }: DocumentState,
+  text: string,
+  typing: boolean,
+): DocumentModel | undefined {
+  const preview = previewModel(text);
+  if (preview === undefined && !typing) return undefined;
+  const { topology: _previous, ...unchecked } = model;
+  const provisional =
+    preview === undefined
+      ? { ...unchecked, readable: false }
+      : { ...(model.readable ? model : shown), ...preview, readable: true };
+  validateLater({ text, whole: preview === undefined }, (result) => {
+    const state = useDocument.getState();
+    if (state.model !== provisional) return;
+    const checked = { value: provisional.value, draft: provisional.draft, ...result };
+    if (preview === undefined) preparePreview(text, checked);
+    useDocument.setState({ model: checked, shown: checked.readable ? checked : state.shown });
+  });
+  return provisional;
+}
+
+function withText(
+  state: DocumentState,
+  text: string,
+  typing = false,
+): Pick<DocumentState, 'text' | 'model' | 'shown'> {
+  if (text === state.text) return state;
+  const large = state.shown.draft.hosts.length > LARGE;
+  const model = (large ? readLater(state, text, typing) : undefined) ?? readWhole(text);
   return { text, model, shown: model.readable ? model : state.shown };
 }
 
@@ -74,7 +116,7 @@ export const useDocument = create<DocumentState & DocumentActions>((set, get) =>
   ...closed,
   open: ({ path, text, layout, recovered }) => {
     lastMerge = null;
-    const model = readModel(text);
+    const model = readWhole(text);
     set({
       ...closed,
       key: newTask('doc'),
@@ -102,7 +144,7 @@ export const useDocument = create<DocumentState & DocumentActions>((set, get) =>
       const steps = Math.min(LIMIT, Math.ceil(HISTORY / state.text.length));
       const before: Snapshot = { text: state.text, layout: state.layout };
       return {
-        ...withText(state, text),
+        ...withText(state, text, merge === TYPING),
         layout,
         past: joined ? state.past : [...state.past, before].slice(-steps),
         future: [],

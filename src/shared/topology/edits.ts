@@ -11,6 +11,7 @@ import { type Draft, type DraftDatacenter, type DraftNode, defaultContainer } fr
 import { fields, writtenAt } from './lenient.js';
 import { SETTINGS } from './settings.js';
 import { readSource } from './source.js';
+import { joinValues, splitText } from './split-text.js';
 import type { Role } from './types.js';
 
 /** Position of a node in the document. */
@@ -244,8 +245,13 @@ export function moveNodes(
 }
 
 /** Returns the value at a path as written; undefined if there is none. */
-export const valueAt = (text: string, path: DocumentPath): unknown =>
-  writtenAt(expandGroups(readSource(text).value).value, path);
+export function valueAt(text: string, path: DocumentPath): unknown {
+  const split = splitText(text);
+  return writtenAt(
+    expandGroups(split === undefined ? readSource(text).value : joinValues(split)).value,
+    path,
+  );
+}
 
 /** Adds several nodes as {@link addNode} does, on free hosts or new entries. */
 export function addNodes(

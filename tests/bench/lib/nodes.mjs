@@ -5,6 +5,7 @@ import { runnerImport } from 'vite';
 import { root, Stop } from '../../../scripts/lib/run.mjs';
 import { plot } from '../plot.mjs';
 import { documentOf } from './documents.mjs';
+import { EDITS, editRaftyard } from './editing.mjs';
 import { electron } from './electron.mjs';
 import { FRAMES, openRaftyard, panRaftyard, panVis, VIS } from './panning.mjs';
 import { atMost, median, section, within } from './report.mjs';
@@ -118,6 +119,10 @@ export async function nodesPart(folder, rounds) {
       walled: size <= PLANNED.walled ? planned(topology, true) : undefined,
     });
   }
+  const edits = [];
+  const { file: largest } = written(folder, SIZES.at(-1));
+  for (let round = 0; round < rounds; round++) edits.push(await editRaftyard(withApp, home, largest));
+  const blocked = Object.entries(EDITS).map(([kind, name]) => [name, median(edits.map((run) => run[kind]))]);
   const title = 'Cost by the number of nodes';
   const series = Object.entries(COSTS).map(([cost, name]) => ({
     name,
@@ -131,8 +136,23 @@ ${row(['nodes', 'document, KiB', ...Object.values(COSTS)])}
 |${'---|'.repeat(columns.length)}
 ${rows.map((one) => row(columns.map((column) => ms(one[column])))).join('\n')}
 
-![${title}](${PICTURE})`;
-  const verdicts = [within('frame of 5,000 nodes, 95th percentile', rows.at(-1).pan, 50, 'ms', 1)];
+![${title}](${PICTURE})
+
+An edit of 5,000 nodes blocks the window for the longest pause of its event loop in the next four seconds, which include validation and
+autosave. Median of ${rounds} app starts.
+
+| edit | window blocked, ms |
+|---|---|
+${blocked.map(([name, time]) => row([name, ms(time)])).join('\n')}`;
+  const verdicts = [
+    within('frame of 5,000 nodes, 95th percentile', rows.at(-1).pan, 50, 'ms', 1),
+    within(
+      'window blocked by an edit of 5,000 nodes',
+      Math.max(...blocked.map(([, time]) => time)),
+      100,
+      'ms',
+    ),
+  ];
   return {
     ...section('nodes', 'Documents of up to 5,000 nodes', verdicts, body),
     pictures: { [PICTURE]: plot({ title, x: 'nodes', y: 'milliseconds', series }) },

@@ -32,7 +32,7 @@ interface Graph {
 
 /** Returns the diagram of the document with live data and running steps; unchanged parts keep their identity. */
 export function useGraph(): Graph {
-  const model = useDocument((state) => state.shown);
+  const { draft, findings } = useDocument((state) => state.shown);
   const layout = useDocument((state) => state.layout);
   const liveState = useLive((state) => state.liveState);
   const hostPresence = useLive((state) => state.hostPresence);
@@ -40,12 +40,12 @@ export function useGraph(): Graph {
   const collapsed = useCanvas((state) => state.collapsed);
   const doing = useActivities();
   const operations = useNodeOperations((state) => state.pending);
-  const areas = useMemo(() => arrange(model.draft, layout, collapsed), [model, layout, collapsed]);
-  const errors = useMemo(() => errorsByNode(model.draft, model.findings), [model]);
+  const areas = useMemo(() => arrange(draft, layout, collapsed), [draft, layout, collapsed]);
+  const errors = useReused(useMemo(() => errorsByNode(draft, findings), [draft, findings]));
   const failed = useFailedChecks();
   const view: View = useMemo(
     () => ({
-      hosts: model.draft.hosts,
+      hosts: draft.hosts,
       liveState,
       hostPresence,
       doing,
@@ -53,7 +53,7 @@ export function useGraph(): Graph {
       operations,
       failedHosts: failed.map(({ host }) => host),
     }),
-    [model, liveState, hostPresence, doing, errors, operations, failed],
+    [draft, liveState, hostPresence, doing, errors, operations, failed],
   );
   const drawn = useKept(useMemo(() => flowNodes(areas, view), [areas, view]));
   const nodes = useMemo(() => withSelection(drawn, selection), [drawn, selection]);
@@ -72,11 +72,14 @@ export function useKept<T extends { readonly id: string }>(made: readonly T[]): 
 function useActivities(): readonly Activity[] {
   const plan = useRun((state) => state.view?.plan ?? null);
   const steps = useRun((state) => state.steps);
-  const before = useRef<readonly Activity[]>([]);
-  return useMemo(() => {
-    before.current = reuse(before.current, activitiesOf(plan, steps));
-    return before.current;
-  }, [plan, steps]);
+  return useReused(useMemo(() => activitiesOf(plan, steps), [plan, steps]));
+}
+
+/** Returns the value of the last render if it is equal. */
+function useReused<T>(made: T): T {
+  const before = useRef(made);
+  before.current = useMemo(() => reuse(before.current, made), [made]);
+  return before.current;
 }
 
 interface FlowNodes {

@@ -15,7 +15,7 @@ import {
 import { useEffect, useMemo, useRef } from 'react';
 import { msg } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
-import { useDocument } from '../../../stores/document.js';
+import { TYPING, useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { cssNonce } from '../../../ui/theme.js';
 import { changeBetween, fromEditor, hasCrlf, markAt, toEditor } from './editor-text.js';
@@ -39,7 +39,7 @@ const undoKeys = keymap.of([
 
 const write = EditorView.updateListener.of((update) => {
   if (!update.docChanged || update.transactions.some((tr) => tr.annotation(fromDocument) === true)) return;
-  doc().change({ text: fromEditor(update.state.doc.toString(), hasCrlf(doc().text)) }, 'yaml');
+  doc().change({ text: fromEditor(update.state.doc.toString(), hasCrlf(doc().text)) }, TYPING);
 });
 
 function makeView(parent: HTMLElement, words: Compartment): EditorView {
