@@ -5,6 +5,7 @@
 
 import { create } from 'zustand';
 import type { Layout, OpenedDocument, Position } from '../../shared/ipc/index.js';
+import { reuse } from '../../shared/live/index.js';
 import { type DocumentModel, readModel, writtenAt } from '../../shared/topology/index.js';
 import { preparePreview, previewModel } from '../../shared/topology/preview.js';
 import { MAX_TEXT } from '../../shared/values/index.js';
@@ -94,7 +95,12 @@ function readLater(
   validateLater({ text, whole: preview === undefined }, (result) => {
     const state = useDocument.getState();
     if (state.model !== provisional) return;
-    const checked = { value: provisional.value, draft: provisional.draft, ...result };
+    const checked = {
+      value: provisional.value,
+      draft: provisional.draft,
+      ...result,
+      findings: reuse(provisional.findings, result.findings),
+    };
     if (preview === undefined) preparePreview(text, checked);
     useDocument.setState({ model: checked, shown: checked.readable ? checked : state.shown });
   });

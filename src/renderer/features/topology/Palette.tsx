@@ -1,6 +1,6 @@
 import { Menu, TextInput } from '@mantine/core';
 import { Crosshair, Flag, Pencil, Plus, Search, SquareDashed, Trash2 } from 'lucide-react';
-import { type DragEvent, type MouseEvent, memo, useState } from 'react';
+import { type DragEvent, type MouseEvent, memo, useDeferredValue, useMemo, useState } from 'react';
 import { type HostReach, hostReach } from '../../../shared/live/index.js';
 import type { HostCheck } from '../../../shared/plan/checks/index.js';
 import { msg, plural } from '../../../shared/text/index.js';
@@ -76,13 +76,16 @@ const FILTER_FROM = 13;
 /** Lists the hosts of the document: they can be dragged onto the canvas or onto a card, and opened in the inspector. */
 function Inventory() {
   const say = useSay();
-  const draft = useDocument((state) => state.shown.draft);
+  const draft = useDeferredValue(useDocument((state) => state.shown.draft));
   const openDialog = useUi((state) => state.openDialog);
   const [filter, setFilter] = useState('');
   const [menu, setMenu] = useState<HostMenuPosition | null>(null);
-  const used = new Map(draft.datacenters.flatMap((dc) => dc.nodes.map((node) => [node.host, node.name])));
+  const used = useMemo(
+    () => new Map(draft.datacenters.flatMap((dc) => dc.nodes.map((node) => [node.host, node.name]))),
+    [draft],
+  );
   const many = draft.hosts.length >= FILTER_FROM;
-  const { shown, more } = visibleHosts(draft.hosts, many ? filter : '');
+  const { shown, more } = useMemo(() => visibleHosts(draft.hosts, many ? filter : ''), [draft, many, filter]);
   return (
     <>
       <h2>{say(msg`Hosts`)}</h2>
@@ -99,11 +102,12 @@ function Inventory() {
       {shown.map(({ host, index }) => (
         <HostItem
           key={index}
-          host={host}
+          name={host.name ?? ''}
+          written={host.address ?? ''}
           index={index}
           node={used.get(host.name)}
           free={!used.has(host.name)}
-          onMenu={(x, y) => setMenu({ x, y, index, name: host.name ?? '', free: !used.has(host.name) })}
+          onMenu={setMenu}
         />
       ))}
       {more > 0 && (
@@ -126,13 +130,15 @@ function Inventory() {
 }
 
 interface HostItemProps {
-  readonly host: DraftHost;
+  readonly name: string;
+  /** The address in the document; empty if there is none. */
+  readonly written: string;
   readonly index: number;
   /** The name of its node. */
   readonly node: string | undefined;
   /** Whether the host has no node. */
   readonly free: boolean;
-  onMenu(x: number, y: number): void;
+  onMenu(place: HostMenuPosition): void;
 }
 
 function reached(checks: readonly HostCheck[], name: string): HostReach | undefined {
@@ -150,9 +156,8 @@ const REACH_LABELS = {
 };
 
 /** Renders a host of the inventory. Its dot shows reachability from the live view, or else from the last check, plan or connection test. */
-const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: HostItemProps) {
+const HostItem = memo(function HostItem({ name, written, index, node, free, onMenu }: HostItemProps) {
   const say = useSay();
-  const name = host.name ?? '';
   const checked = useHostChecks((state) => reached(state.checks, name));
   const reach =
     useLive(({ watching, liveState }) =>
@@ -162,7 +167,7 @@ const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: Hos
     state.selection.some((item) => item.kind === 'host' && item.host === index),
   );
   const state = say(REACH_LABELS[reach ?? 'unknownHost']);
-  const address = host.address === undefined || host.address === '' ? say(msg`no address yet`) : host.address;
+  const address = written === '' ? say(msg`no address yet`) : written;
   const title = say(
     free
       ? msg`${address} · ${state} · unassigned: drag it onto the canvas or a node`
@@ -171,7 +176,7 @@ const HostItem = memo(function HostItem({ host, index, node, free, onMenu }: Hos
   const label = name === '' ? say(msg`no name`) : name;
   const openMenu = (event: MouseEvent): void => {
     event.preventDefault();
-    onMenu(event.clientX, event.clientY);
+    onMenu({ x: event.clientX, y: event.clientY, index, name, free });
   };
   return (
     <button

@@ -36,6 +36,8 @@ const { SettingFields } = await import(
 );
 const { isChanged } = await import('../../../../src/renderer/features/topology/inspector/settings.js');
 const { useDocument } = await import('../../../../src/renderer/stores/document.js');
+const { useUi } = await import('../../../../src/renderer/stores/ui.js');
+Object.assign(useUi.getInitialState(), { sections: ['network'] });
 
 afterAll(() => {
   vi.doUnmock(TABLE);

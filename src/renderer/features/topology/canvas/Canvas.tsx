@@ -84,7 +84,7 @@ export function Canvas() {
   const before = viewportOf(key);
   const spoken = useAriaLabels();
   useCanvasCommands();
-  useCanvasView();
+  useCanvasView(graph.current);
   useRequestedItem();
   useFollowDocument();
   const { select } = useUi.getState();

@@ -40,8 +40,12 @@ export interface PlacedArea {
 
 export const snap = (value: number): number => Math.round(value / GRID) * GRID;
 
+const knownIds = new WeakMap<Draft, ReadonlyMap<DraftNode, string>>();
+
 /** Returns an id for each node, unique even if the document contains a name twice. */
-export function nodeIds(draft: Draft): Map<DraftNode, string> {
+export function nodeIds(draft: Draft): ReadonlyMap<DraftNode, string> {
+  const known = knownIds.get(draft);
+  if (known !== undefined) return known;
   const taken = new Map<string, number>();
   const ids = new Map<DraftNode, string>();
   for (const datacenter of draft.datacenters)
@@ -51,6 +55,7 @@ export function nodeIds(draft: Draft): Map<DraftNode, string> {
       taken.set(name, count);
       ids.set(node, count === 1 ? name : `${name}#${count}`);
     }
+  knownIds.set(draft, ids);
   return ids;
 }
 
@@ -79,24 +84,27 @@ function placeArea(
   const drawn = datacenter.nodes.map((draft, node) => {
     const own = ids.get(draft) ?? '';
     const size = draft.role === 'client' && isCompact(clients) ? COMPACT : CARD;
-    return { id: own, ref: { datacenter: index, node }, draft, ...size, given: layout[own] };
+    const slot = automatic.get(draft) ?? { x: 0, y: 0 };
+    const given = layout[own];
+    const placed: PlacedNode = {
+      id: own,
+      ref: { datacenter: index, node },
+      draft,
+      width: size.width,
+      height: size.height,
+      x: given?.x ?? snap(slot.x + PAD),
+      y: given?.y ?? snap(slot.y + HEADER),
+    };
+    return { placed, moved: given !== undefined };
   });
   // If some cards were placed by hand, the others are placed in the free space between them.
-  const byHand: Box[] = drawn.flatMap(({ given, width, height }) =>
-    given === undefined ? [] : [{ ...given, width, height }],
-  );
-  const wanted = drawn.map(({ given, ...node }) => {
-    const slot = automatic.get(node.draft) ?? { x: 0, y: 0 };
-    const placed = { ...node, ...(given ?? { x: snap(slot.x + PAD), y: snap(slot.y + HEADER) }) };
-    const gap = node.height === COMPACT.height ? GRID : CARD_GAP;
-    return {
-      placed,
-      gap,
-      displaced: given === undefined && byHand.some((other) => overlaps(placed, other, gap)),
-    };
+  const byHand = drawn.filter(({ moved }) => moved).map(({ placed }) => placed);
+  const wanted = drawn.map(({ placed, moved }) => {
+    const gap = placed.height === COMPACT.height ? GRID : CARD_GAP;
+    return { placed, gap, displaced: !moved && byHand.some((other) => overlaps(placed, other, gap)) };
   });
   // Slots do not overlap each other: only a card whose slot is taken searches.
-  const taken: Box[] = wanted.flatMap(({ placed, displaced }) => (displaced ? [] : placed));
+  const taken: Box[] = wanted.filter(({ displaced }) => !displaced).map(({ placed }) => placed);
   const nodes = wanted.map(({ placed, gap, displaced }): PlacedNode => {
     if (!displaced) return placed;
     const spot = freeSpot(placed, taken, gap, { x: PAD, y: HEADER });

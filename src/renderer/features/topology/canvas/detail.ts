@@ -2,7 +2,6 @@
  * Level of detail (docs/design/window.md). On a crowded canvas most cards are painted, and React Flow gets only the nodes that someone can act on
  * next. Pure.
  */
-import { groupBy } from '../../../../shared/group-by.js';
 import type { CardNode, FlowNode, LinkEdge, Names } from './flow.js';
 import { type Box, overlaps, type Point } from './geometry.js';
 
@@ -119,17 +118,17 @@ export interface Tile extends Point {
 /** Returns the tiles that have cards on them. @param scale pixels of the screen per unit of the canvas */
 export function tilesOf(cards: readonly CardNode[], scale: number): Tile[] {
   const tile = (at: number): number => Math.floor((at * scale) / TILE);
-  const parts: (Point & { card: CardNode })[] = [];
+  const tiles = new Map<number, Tile & { cards: CardNode[] }>();
   for (const card of cards) {
     const box = boxOf(card);
     for (let x = tile(box.x - BLEED); x <= tile(box.x + box.width + BLEED); x++)
-      for (let y = tile(box.y - BLEED); y <= tile(box.y + box.height + BLEED); y++)
-        parts.push({ x, y, card });
+      for (let y = tile(box.y - BLEED); y <= tile(box.y + box.height + BLEED); y++) {
+        // A numeric key avoids a string for each card. No area is 2^20 tiles wide.
+        const key = y * 2 ** 20 + x;
+        const found = tiles.get(key);
+        if (found === undefined) tiles.set(key, { id: `${x}/${y}`, x, y, cards: [card] });
+        else found.cards.push(card);
+      }
   }
-  return [...groupBy(parts, ({ x, y }) => `${x}/${y}`)].map(([id, on]) => ({
-    id,
-    x: on[0].x,
-    y: on[0].y,
-    cards: on.map(({ card }) => card),
-  }));
+  return [...tiles.values()];
 }

@@ -1,6 +1,6 @@
 /** Converts cards, areas and links to React Flow nodes and edges; unchanged items keep their identity. Pure. */
 import type { Edge, Node } from '@xyflow/react';
-import { reuse } from '../../../../shared/live/index.js';
+import type { Fields } from '../../../../shared/topology/lenient.js';
 import type { Selected } from '../../../stores/ui.js';
 import type { PlacedArea } from './arrange.js';
 import {
@@ -74,7 +74,10 @@ export function flowNodes(areas: readonly PlacedArea[], view: View): FlowNode[] 
 /** Returns the nodes with a selection marked; the others keep their identity. */
 export function withSelection(nodes: readonly FlowNode[], selection: readonly Selected[]): FlowNode[] {
   const selected = new Set(selection.map(keyOf));
-  return nodes.map((node) => (selected.has(keyOf(itemOf(node))) ? { ...node, selected: true } : node));
+  const indexes = new Set(selection.map((item) => (item.kind === 'node' ? item.node : -1)));
+  const isSelected = (node: FlowNode): boolean =>
+    (node.type === 'area' || indexes.has(node.data.ref.node)) && selected.has(keyOf(itemOf(node)));
+  return nodes.map((node) => (isSelected(node) ? { ...node, selected: true } : node));
 }
 
 /** Returns the document item that a node represents. */
@@ -100,13 +103,37 @@ export function flowEdges(areas: readonly PlacedArea[], view: View): LinkEdge[] 
   }));
 }
 
+/** Returns a lookup by id that tries an index first: most edits leave the order as it is. */
+function finderOf<T extends { readonly id: string }>(
+  items: readonly T[],
+): (id: string, index: number) => T | undefined {
+  let byId: ReadonlyMap<string, T> | undefined;
+  return (id, index) => {
+    if (items[index]?.id === id) return items[index];
+    byId ??= new Map(items.map((item) => [item.id, item]));
+    return byId.get(id);
+  };
+}
+
+/** Compares plain data without allocating, since it runs for thousands of cards after each edit. */
+function isEqual(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
+  for (const key in a) if (!isEqual((a as Fields)[key], (b as Fields)[key])) return false;
+  for (const key in b) if (!(key in a)) return false;
+  return true;
+}
+
 /** Returns the new list, reusing old objects that are equal; the old list if nothing changed. */
 export function keep<T extends { readonly id: string }>(
   before: readonly T[],
   made: readonly T[],
 ): readonly T[] {
-  const old = new Map(before.map((item) => [item.id, item]));
-  const kept = made.map((item) => reuse(old.get(item.id), item));
+  const old = finderOf(before);
+  const kept = made.map((item, index) => {
+    const known = old(item.id, index);
+    return known !== undefined && isEqual(known, item) ? known : item;
+  });
   return kept.length === before.length && kept.every((item, i) => item === before[i]) ? before : kept;
 }
 
@@ -115,11 +142,12 @@ export function keep<T extends { readonly id: string }>(
  * their identity.
  */
 export function follow(before: readonly FlowNode[], derived: readonly FlowNode[]): FlowNode[] {
-  const old = new Map(before.map((node) => [node.id, node]));
-  return derived.map((node): FlowNode => {
-    const known = old.get(node.id);
+  const old = finderOf(before);
+  return derived.map((node, index): FlowNode => {
+    const known = old(node.id, index);
     if (known === undefined || known === node) return node;
     const held = known.dragging === true;
+    if (!held && known.data !== node.data) return node;
     const { dragging, position, ...rest } = known;
     const { position: wanted, ...other } = node;
     const unmoved = held || (position.x === wanted.x && position.y === wanted.y);

@@ -131,6 +131,12 @@ function indexed<S extends object, T>(index: (source: S) => ReadonlyMap<string, 
 }
 
 const hostsNamed = indexed((hosts: View['hosts']) => groupBy(hosts, ({ name }) => name ?? ''));
+const nodesOn = indexed((draft: Draft) =>
+  groupBy(
+    draft.datacenters.flatMap(({ nodes }) => nodes),
+    ({ host }) => host ?? '',
+  ),
+);
 const membersNamed = indexed((nodes: readonly LiveNode[]) => groupBy(nodes, ({ name }) => name));
 const instancesOn = indexed((services: NonNullable<View['liveState']>['services']) =>
   groupBy(
@@ -143,6 +149,8 @@ const instancesOn = indexed((services: NonNullable<View['liveState']>['services'
   ),
 );
 
+const NO_SERVICES = { services: 0, serviceNames: '', servicesHealth: null };
+
 /** Returns the services of a node without Consul's own. */
 function servicesOf(
   view: View,
@@ -151,6 +159,7 @@ function servicesOf(
   declared: readonly DraftService[],
 ): Pick<CardData, 'services' | 'serviceNames' | 'servicesHealth'> {
   const live = instancesOn(view.liveState?.services, `${datacenter}/${node}`);
+  if (declared.length + live.length === 0) return NO_SERVICES;
   const namesById = new Map([...declared, ...live].map(({ id, name }) => [id ?? '', name ?? '']));
   const names = [...groupBy([...namesById.values()].filter(Boolean).sort(), (name) => name)];
   // Maintenance mode is intentional and does not count as unhealthy.
@@ -190,7 +199,8 @@ export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData
       view.doing.findLast((entry) =>
         entry.node === undefined ? entry.host === draft.host : entry.node === draft.name,
       ) ?? null,
-    errors: (view.errors[draft.path.join('.')] ?? 0) + (checkFailed ? 1 : 0),
+    errors:
+      (view.errors[`datacenters.${node.ref.datacenter}.nodes.${node.ref.node}`] ?? 0) + (checkFailed ? 1 : 0),
     ...(operation === undefined ? {} : { operation }),
     ...(checkFailed ? { checkFailed } : {}),
     ...servicesOf(view, area.draft.name, draft.name, draft.services),
@@ -272,8 +282,7 @@ export function errorsByNode(draft: Draft, findings: readonly Finding[]): Record
     if (path[0] !== 'hosts' || typeof path[1] !== 'number') continue;
     const host = draft.hosts[path[1]]?.name;
     if (host === undefined) continue;
-    for (const dc of draft.datacenters)
-      for (const node of dc.nodes) if (node.host === host) add(node.path.join('.'));
+    for (const node of nodesOn(draft, host)) add(node.path.join('.'));
   }
   return counts;
 }

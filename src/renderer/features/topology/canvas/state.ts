@@ -2,6 +2,7 @@
 
 import { useEffect } from 'react';
 import { create } from 'zustand';
+import { shallow } from 'zustand/shallow';
 import type { Layout, Position } from '../../../../shared/ipc/index.js';
 import type { Draft, NodeRef } from '../../../../shared/topology/index.js';
 import { notifyError } from '../../../commands/notify.js';
@@ -70,9 +71,18 @@ useDocument.subscribe(({ key, layout, shown }, before) => {
   });
 });
 
+let arranged: { readonly inputs: readonly unknown[]; readonly areas: PlacedArea[] } | undefined;
+
+/** Returns what {@link arrange} does. The last result is kept, because an action and the next render both need it. */
+export function areasOf(...inputs: Required<Parameters<typeof arrange>>): PlacedArea[] {
+  if (arranged === undefined || !shallow(arranged.inputs, inputs))
+    arranged = { inputs, areas: arrange(...inputs) };
+  return arranged.areas;
+}
+
 export function currentAreas(): PlacedArea[] {
   const { shown, layout } = doc();
-  return arrange(shown.draft, layout, useCanvas.getState().collapsed);
+  return areasOf(shown.draft, layout, useCanvas.getState().collapsed);
 }
 
 export function idOf(ref: NodeRef): string | undefined {
@@ -111,12 +121,16 @@ function pairs(before: Draft, after: Draft): (readonly [string, string])[] | nul
   if (sizes(before) !== sizes(after)) return null;
   const ids = (draft: Draft): string[] => [...areaIds(draft), ...nodeIds(draft).values()];
   const [old, now] = [ids(before), ids(after)];
-  if ([...old].sort().join('\n') === [...now].sort().join('\n')) return null;
+  const known = new Set(old);
+  if (now.every((id) => known.has(id))) return null;
   return old.map((id, i) => [id, now[i] ?? id] as const);
 }
 
+const isEmpty = (layout: Layout): boolean => Object.keys(layout).length === 0;
+
 /** Returns the layout with the positions of renamed nodes and datacenters kept; the same layout if nothing was renamed. */
 function renamedLayout(before: Draft, after: Draft, layout: Layout): Layout {
+  if (before === after || isEmpty(layout)) return layout;
   const renamed = (pairs(before, after) ?? []).filter(([old, now]) => old !== now);
   if (!renamed.some(([old]) => layout[old] !== undefined)) return layout;
   const left = new Set(renamed.map(([old]) => old));
@@ -130,6 +144,7 @@ function renamedLayout(before: Draft, after: Draft, layout: Layout): Layout {
 
 /** Returns the layout without removed nodes and datacenters. */
 function prunedLayout(draft: Draft, layout: Layout): Layout {
+  if (isEmpty(layout)) return {};
   const known = new Set([...areaIds(draft), ...nodeIds(draft).values()]);
   return Object.fromEntries(Object.entries(layout).filter(([id]) => known.has(id)));
 }

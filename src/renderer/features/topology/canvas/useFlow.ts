@@ -1,7 +1,7 @@
 /** Provides the document as React Flow nodes and edges, and handles pointer changes. */
 
 import { applyNodeChanges, type NodeChange } from '@xyflow/react';
-import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'react';
+import { useCallback, useDeferredValue, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { reuse } from '../../../../shared/live/index.js';
 import { useNodeOperations } from '../../../commands/nodes.js';
 import { useDocument } from '../../../stores/document.js';
@@ -9,7 +9,8 @@ import { useFailedChecks } from '../../../stores/host-problems.js';
 import { useLive } from '../../../stores/live.js';
 import { useRun } from '../../../stores/run.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
-import { arrange, type PlacedArea } from './arrange.js';
+import type { PlacedArea } from './arrange.js';
+import { PAINT_THRESHOLD } from './detail.js';
 import { commitMoves } from './drag.js';
 import {
   type FlowNode,
@@ -22,27 +23,35 @@ import {
   withSelection,
 } from './flow.js';
 import { type Activity, activitiesOf, errorsByNode, type View } from './graph.js';
-import { useCanvas } from './state.js';
+import { areasOf, useCanvas } from './state.js';
 
 interface Graph {
   readonly nodes: readonly FlowNode[];
   readonly edges: readonly LinkEdge[];
   readonly areas: readonly PlacedArea[];
+  /** False while the last edit is not drawn yet. */
+  readonly current: boolean;
 }
 
 /** Returns the diagram of the document with live data and running steps; unchanged parts keep their identity. */
 export function useGraph(): Graph {
-  const { draft, findings } = useDocument((state) => state.shown);
-  const layout = useDocument((state) => state.layout);
+  const latest = useDocument((state) => state.shown.draft);
+  const findings = useDocument((state) => state.shown.findings);
+  // After an edit of a large document, the forms are updated first and the cards in a task of their own.
+  const deferred = useDeferredValue(latest);
+  const draft = Math.min(latest.hosts.length, deferred.hosts.length) > PAINT_THRESHOLD ? deferred : latest;
+  const positions = useDocument((state) => state.layout);
+  const deferredPositions = useDeferredValue(positions);
+  const layout = draft === latest ? positions : deferredPositions;
   const liveState = useLive((state) => state.liveState);
   const hostPresence = useLive((state) => state.hostPresence);
   const selection = useUi((state) => state.selection);
   const collapsed = useCanvas((state) => state.collapsed);
   const doing = useActivities();
   const operations = useNodeOperations((state) => state.pending);
-  const areas = useMemo(() => arrange(draft, layout, collapsed), [draft, layout, collapsed]);
+  const areas = useMemo(() => areasOf(draft, layout, collapsed), [draft, layout, collapsed]);
   const errors = useReused(useMemo(() => errorsByNode(draft, findings), [draft, findings]));
-  const failed = useFailedChecks();
+  const failed = useReused(useFailedChecks());
   const view: View = useMemo(
     () => ({
       hosts: draft.hosts,
@@ -58,7 +67,7 @@ export function useGraph(): Graph {
   const drawn = useKept(useMemo(() => flowNodes(areas, view), [areas, view]));
   const nodes = useMemo(() => withSelection(drawn, selection), [drawn, selection]);
   const edges = useKept(useMemo(() => flowEdges(areas, view), [areas, view]));
-  return { nodes, edges, areas };
+  return { nodes, edges, areas, current: draft === latest };
 }
 
 /** Returns a list in which items that equal those of the last render keep their identity. */

@@ -15,8 +15,8 @@ import { useCanvas } from './state.js';
 const MS = 180;
 const MAX_FRAMES = 60;
 
-/** Shows a newly opened document whole, and brings added or found items into view. */
-export function useCanvasView(): void {
+/** Shows a newly opened document whole, and brings added or found items into view. @param current whether the last edit is drawn */
+export function useCanvasView(current: boolean): void {
   const flow = useReactFlow();
   const fit = useFit();
   const store = useStoreApi();
@@ -24,7 +24,7 @@ export function useCanvasView(): void {
   const ready = useNodesInitialized();
   const shown = useRef(viewportOf(key) === null ? null : key);
   useEffect(() => {
-    if (!ready || key === shown.current) return;
+    if (!ready || !current || key === shown.current) return;
     shown.current = key;
     forgetCrowns();
     // A new empty set would trigger a full layout.
@@ -32,7 +32,7 @@ export function useCanvasView(): void {
     // React Flow has the nodes of the new document one frame later.
     const frame = requestAnimationFrame(() => fit({ readable: true }));
     return () => cancelAnimationFrame(frame);
-  }, [key, ready, fit]);
+  }, [key, ready, current, fit]);
   const width = useStore((state) => state.width);
   const height = useStore((state) => state.height);
   useEffect(() => {
@@ -57,7 +57,7 @@ export function useCanvasView(): void {
   );
   const reveal = useCanvas((state) => state.reveal);
   useEffect(() => {
-    if (reveal === null) return;
+    if (reveal === null || !current) return;
     // A newly added item is on the canvas one frame later.
     const frame = requestAnimationFrame(() => {
       useCanvas.setState({ reveal: null });
@@ -71,7 +71,7 @@ export function useCanvasView(): void {
       });
     });
     return () => cancelAnimationFrame(frame);
-  }, [reveal, flow, fit, isWhole]);
+  }, [reveal, current, flow, fit, isWhole]);
   const toggled = useCanvas((state) => state.toggled);
   useEffect(() => {
     if (toggled === null) return;

@@ -163,7 +163,8 @@ const MAX_LISTED = 100;
 /** Edits where a node runs: the host, its SSH address, and the address that Consul advertises. */
 function HostOfNode({ at, host, path }: HostOfNodeProps) {
   const say = useSay();
-  const { draft, value } = useDocument((state) => state.shown);
+  const draft = useDocument((state) => state.shown.draft);
+  const value = useDocument((state) => state.shown.value);
   const select = useUi((state) => state.select);
   const index = draft.hosts.findIndex((entry) => entry.name === host);
   const running = new Map(

@@ -76,7 +76,8 @@ interface SectionProps {
 export function Section({ name, summary, children }: SectionProps) {
   const say = useSay();
   const searching = useSearching();
-  const { sections, openSection } = useUi();
+  const expanded = useUi((state) => state.sections.includes(name));
+  const { openSection } = useUi.getState();
   const paths = (name === 'ssh' ? [name] : SECTIONS[name]).map((key) => [key]);
   const changed = useDocument((state) => paths.some((path) => isChanged(state.shown.value, path)));
   const wrong = useDocument((state) =>
@@ -84,7 +85,9 @@ export function Section({ name, summary, children }: SectionProps) {
       findingsFor(state.shown.findings, path).some(({ severity }) => severity === 'error'),
     ),
   );
-  const open = searching || sections.includes(name);
+  const open = searching || expanded;
+  // A field that another view requests must exist before its section is opened.
+  const requested = useUi(({ focusField }) => paths.some(([key]) => key === focusField?.path.split('.')[0]));
   return (
     <details
       className={styles.group}
@@ -105,7 +108,7 @@ export function Section({ name, summary, children }: SectionProps) {
           </span>
         )}
       </summary>
-      <div className={styles.fields}>{children}</div>
+      {(open || requested) && <div className={styles.fields}>{children}</div>}
     </details>
   );
 }
