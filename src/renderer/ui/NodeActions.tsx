@@ -130,21 +130,27 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
   const outlook = liveState === null ? null : maintenanceEffect(liveState, datacenter, node, service);
   const label = say(on ? msg`Put ${what} into maintenance` : msg`Take ${what} out of maintenance`);
   const id = service === undefined ? node : `${node}-${service}`;
+  const button = {
+    variant: on ? 'default' : 'light',
+    color: on ? 'gray' : 'orange',
+    loading: busy,
+    'aria-label': label,
+    'aria-pressed': !on,
+    onClick: () => (on ? setAsking(true) : go()),
+    'data-testid': `maintenance-${id}`,
+  };
   return (
     <>
       <Tooltip label={label}>
-        <ActionIcon
-          variant={on ? 'default' : 'light'}
-          color={on ? 'gray' : 'orange'}
-          size="md"
-          loading={busy}
-          aria-label={label}
-          aria-pressed={!on}
-          onClick={() => (on ? setAsking(true) : go())}
-          data-testid={`maintenance-${id}`}
-        >
-          <Wrench size={15} />
-        </ActionIcon>
+        {service === undefined ? (
+          <Button {...button} size="compact-sm" h={28} leftSection={<Wrench size={14} />}>
+            {say(on ? msg`Maintenance` : msg`End maintenance`)}
+          </Button>
+        ) : (
+          <ActionIcon {...button} size="md">
+            <Wrench size={15} />
+          </ActionIcon>
+        )}
       </Tooltip>
       <Modal opened={asking} onClose={() => setAsking(false)} title={<strong>{label}</strong>}>
         <form

@@ -4,7 +4,7 @@ import { SETTINGS, writtenAt } from '../../../../shared/topology/index.js';
 import { type Fields, fields } from '../../../../shared/topology/lenient.js';
 import { allowsSnapshots } from '../../../../shared/topology/settings.js';
 import { UNCHANGED } from '../../../../shared/topology/settings-groups.js';
-import { versionNamed } from '../../../../shared/values/index.js';
+import { versionNamed, withoutDigest } from '../../../../shared/values/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { documentName, useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
@@ -57,7 +57,7 @@ function sectionsOf(document: Fields): Record<SectionName, SectionContent> {
   const snapshots = plural(daily, msg`1 daily snapshot`, msg`${daily} daily snapshots`);
   return {
     image: {
-      summary: [asText(document['image'])],
+      summary: [withoutDigest(asText(document['image']))],
       before: (
         <>
           <ImageField />

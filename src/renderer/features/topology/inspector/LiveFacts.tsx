@@ -74,7 +74,7 @@ export function LiveFacts({ datacenter, node }: NodeName) {
       </Status>
       <NodeActions datacenter={datacenter} node={node} />
       <dl className={styles.facts}>
-        {found.role === 'server' && <Fact label={say(msg`Voter`)} value={say(voteWord(found))} />}
+        {found.role === 'server' && <Fact label="Raft" value={say(voteWord(found))} />}
         {found.version !== '' && <Fact label={say(msg`Consul`)} value={found.version} />}
         {found.container !== null && (
           <Fact label={say(msg`Container`)} value={say(CONTAINER_LABELS[found.container])} />

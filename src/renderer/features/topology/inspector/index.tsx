@@ -86,7 +86,7 @@ function useFocusField(panel: RefObject<HTMLElement | null>): void {
     if (field === undefined) return;
     const section = field.closest('details');
     if (section !== null) section.open = true;
-    field.scrollIntoView({ block: 'nearest' });
+    field.scrollIntoView({ block: section === null ? 'nearest' : 'center' });
     (
       field.querySelector<HTMLElement>('input:not([type="hidden"]), textarea') ??
       field.querySelector('button')

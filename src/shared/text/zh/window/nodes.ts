@@ -61,4 +61,5 @@ export const nodes: Sentences = [
     'Part of a client group. A change here lists every group member separately in the document. To change the whole group, edit the YAML.',
     '属于某个 client 组。在此修改会把所有组成员逐个写入文档。如需修改整个组，请编辑 YAML。',
   ],
+  ['End maintenance', '退出维护模式'],
 ];
