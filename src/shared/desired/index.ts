@@ -333,7 +333,13 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
  */
 export function desiredNodes(written: Topology, found?: DiscoveredByHost): DesiredNode[] {
   const topology = mapConfigs(written);
-  const familyOn = (host: string): ImageFamily => imageFamily(topology.image, found?.get(host)?.version);
+  const families = new Map<string | undefined, ImageFamily>();
+  const familyOn = (host: string): ImageFamily => {
+    const version = found?.get(host)?.version;
+    const family = families.get(version) ?? imageFamily(topology.image, version);
+    families.set(version, family);
+    return family;
+  };
   const context = {
     topology,
     familyOn,

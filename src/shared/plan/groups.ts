@@ -2,16 +2,17 @@
 import { groupBy } from '../group-by.js';
 import {
   causeOf,
-  english,
   groupSimilar,
   hostsIn,
   type Message,
+  type MessageValue,
   mergeTexts,
   msg,
   nameList,
   patternOf,
   type Text,
 } from '../text/index.js';
+import { isList } from '../text/message.js';
 import type { HostCheck } from './checks/index.js';
 import type { Risk, Step } from './types.js';
 
@@ -47,12 +48,16 @@ export function ownNames({ host, node = host, action }: Step): readonly string[]
 const toNamedText = (step: Step, text: Message) => ({ text, own: ownNames(step) });
 const patternIn = (step: Step, text: Message | undefined): string =>
   text === undefined ? '' : patternOf(toNamedText(step, text));
-const isLong = (text: Message): boolean => english(text).includes('\n');
+const isLong = (value: MessageValue): boolean => {
+  if (typeof value !== 'object') return String(value).includes('\n');
+  return isList(value) ? value.some(isLong) : isLong(value.template) || isLong(value.values);
+};
 
 function changeOf(steps: readonly Step[]): StepCase['change'] {
   const one = (text: (step: Step) => Message): Text | null => {
     if (steps.length > 1 && steps.some((step) => isLong(text(step)))) return null;
-    return new Set(steps.map((step) => patternIn(step, text(step)))).size > 1
+    const [first] = steps.slice(0, 1).map((step) => patternIn(step, text(step)));
+    return steps.some((step) => patternIn(step, text(step)) !== first)
       ? null
       : mergeTexts(steps.map((step) => toNamedText(step, text(step))));
   };

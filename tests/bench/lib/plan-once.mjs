@@ -12,11 +12,13 @@ const plan = planApply(topology, facts, { secrets: { rotate: false, digest: () =
 checkHosts(topology, facts);
 groupsOf(plan.steps);
 const { user, system } = process.cpuUsage(cpu);
+// Unlike maxRSS, this does not start at the memory of the parent process.
+const [, peakKib] = /^VmHWM:\s*(\d+)/m.exec(readFileSync('/proc/self/status', 'utf8'));
 console.log(
   JSON.stringify({
     ms: performance.now() - began,
     cpu: (user + system) / 1000,
-    mb: (process.resourceUsage().maxRSS * 1024) / 1e6,
+    mb: (Number(peakKib) * 1024) / 1e6,
     steps: blockingIssues(plan).length === 0 ? plan.steps.length : 0,
   }),
 );
