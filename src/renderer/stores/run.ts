@@ -142,6 +142,8 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       set({ phase: 'idle', task: null, cancelling: false });
     }
   };
+  /** The plan that stays on screen during the next planning. One that has run would look pending again. */
+  const unapplied = (): PlanView | null => (get().summary === null ? get().view : null);
   return {
     ...idle,
     check: async () => {
@@ -157,14 +159,14 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       // The typed confirmation is valid for one plan only.
       const { withoutLeader: _typed, ...kept } = chosen;
       await during('planning', async (task, text) => {
-        set({ ...notRun, options: kept, destroy: null });
+        set({ ...notRun, view: unapplied(), options: kept, destroy: null });
         const view = await call('cluster:plan', { task, text, options: chosen });
         set({ view, checks: view.checks, text, rehearsal: view.rehearsal });
       });
     },
     planDestroy: async (destroy) => {
       await during('planning', async (task, text) => {
-        set({ ...notRun, destroy });
+        set({ ...notRun, view: unapplied(), destroy });
         const view = await call('cluster:plan-destroy', { task, text, ...destroy });
         set({ view, checks: view.checks, text });
       });

@@ -1,10 +1,5 @@
 /** The cluster's health in a few words. */
-import {
-  type ClusterDiagnosis,
-  clusterPresence,
-  hasMembers,
-  type LastObservation,
-} from '../../shared/live/index.js';
+import { clusterPresence, hasMembers, type LastObservation } from '../../shared/live/index.js';
 import { msg, plural } from '../../shared/text/index.js';
 import { type Say, useSay, useTime } from '../i18n/index.js';
 import { useLive } from '../stores/live.js';
@@ -28,7 +23,6 @@ export function healthOf(
   live: LastObservation & { readonly watching: boolean },
   say: Say,
   time: (at: string) => string,
-  { problems, pending }: ClusterDiagnosis = diagnosisOf(live.liveState),
 ): Health {
   const { liveState, watching } = live;
   // An absent cluster is a current result, not stale data.
@@ -37,6 +31,7 @@ export function healthOf(
     const unwatched = live.hostPresence === 'present' ? msg`not connected` : msg`not connected yet`;
     return { tone: 'muted', text: say(watching ? msg`connecting…` : unwatched) };
   }
+  const { problems, pending } = diagnosisOf(liveState);
   const unapplied = pending.filter(({ code }) => code === 'container-not-running' || code === 'stale');
   const added = new Set(unapplied.map(({ node }) => node));
   const datacenters = liveState.datacenters.filter(({ name }) =>

@@ -4,6 +4,7 @@ import { statusOf } from './status.js';
 import type { LiveState } from './types.js';
 
 export interface ClusterSummary {
+  /** Unlike in `status`, the health checks of applications do not count. */
   readonly healthy: boolean;
   /** Problems, then warnings. */
   readonly findings: readonly Message[];
@@ -40,13 +41,13 @@ export interface KnownCluster {
 
 /** Summarizes a live state. @param savedAt time of the latest Consul snapshot */
 export function summariseCluster(liveState: LiveState, savedAt: string | undefined): ClusterSummary {
-  const { healthy, problems, warnings, datacenters } = statusOf(liveState);
+  const { problems, warnings, datacenters } = statusOf(liveState);
   const alive = liveState.datacenters
     .flatMap(({ nodes }) => nodes)
     .filter(({ status, reachable }) => status === 'alive' && reachable !== false);
   const tolerated = liveState.datacenters.flatMap(({ quorum }) => quorum?.tolerates ?? []);
   return {
-    healthy,
+    healthy: problems.every(({ code }) => code === 'check-critical'),
     findings: [...problems, ...warnings].map(({ message }) => message),
     leaders: datacenters.flatMap(({ leader }) => leader ?? []),
     alive: alive.map(({ name }) => name),

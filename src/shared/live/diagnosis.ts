@@ -15,8 +15,6 @@ export interface Diagnosis {
   /** Code of the most important problem. */
   readonly code: LiveProblemCode;
   readonly severity: ProblemSeverity;
-  /** A failing health check of an application, which does not affect Consul itself. */
-  readonly application: boolean;
   /** One sentence. */
   readonly summary: Message;
   /** Best first. */
@@ -132,12 +130,11 @@ function remediesFor(down: readonly Down[]): readonly Remedy[] {
 
 function diagnosisOf(first: LiveProblem, others: readonly LiveProblem[]): Diagnosis {
   const rule = REMEDIES[first.code];
-  const application = first.code === 'check-critical';
   return {
     key: `${keyOf(first)}${JSON.stringify(first.message)}`,
     code: first.code,
-    severity: application ? 'warning' : first.severity,
-    application,
+    // The health check of an application does not affect Consul itself.
+    severity: first.code === 'check-critical' ? 'warning' : first.severity,
     // The tokens may be in a vault whose passphrase is being requested.
     summary:
       first.code === 'token-needed'

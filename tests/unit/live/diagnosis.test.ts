@@ -14,6 +14,7 @@ import {
   pendingSubject,
   problem,
   statusOf,
+  summariseCluster,
   updateDatacenter,
   updateServer,
   withLeader,
@@ -174,6 +175,7 @@ it('reports the failing checks of a service as one warning, while status still f
       remedies: [{ kind: 'service', service: 'web', datacenter: 'dc1' }],
     },
   ]);
+  expect(summariseCluster(liveState, undefined)).toMatchObject({ healthy: true, findings: [{}, {}] });
   expect(statusOf(liveState).healthy).toBe(false);
 });
 

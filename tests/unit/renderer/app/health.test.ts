@@ -12,6 +12,10 @@ it('calls no cluster healthy that has an error among its problems', () => {
   const place = { datacenter: 'dc1', node: 'node3' };
   expect(after()).toBe(english(msg`Healthy · leader ${'node1'}`));
   expect(after(problem('disk-filling', place, msg`full`))).toBe(english(msg`Healthy · leader ${'node1'}`));
+  for (const code of ['check-critical', 'service-missing'] as const)
+    expect(after(problem(code, { ...place, service: 'web' }, msg`web`))).toBe(
+      english(msg`Healthy · leader ${'node1'}`),
+    );
   expect(after(problem('returned', place, msg`back`))).toBe(english(msg`1 problem`));
 });
 

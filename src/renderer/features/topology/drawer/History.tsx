@@ -1,4 +1,5 @@
 import { Button } from '@mantine/core';
+import type { Operation } from '../../../../shared/plan/operation.js';
 import type { RecordedRun } from '../../../../shared/run/history.js';
 import { endOf, operationOf, unreadNote } from '../../../../shared/run/history.js';
 import { changesIn, dateTimeText, durationText, msg } from '../../../../shared/text/index.js';
@@ -92,9 +93,14 @@ const HISTORY_OPERATION_LABELS = {
   deregister: msg`Instance removal`,
 };
 
+/** Operations whose title already begins with their name. */
+const TITLED: ReadonlySet<Operation> = new Set(['start', 'stop', 'restart']);
+
 function Row({ past }: { readonly past: RecordedRun }) {
   const say = useSay();
   const { at, who, plan, image, what, titles = what, end } = past;
+  const operation = operationOf(past);
+  const details = titles.map(say).join(' · ');
   const facts = [
     say(endOf(past)),
     ...(end === undefined
@@ -111,7 +117,13 @@ function Row({ past }: { readonly past: RecordedRun }) {
       <When at={at} />
       <Dot tone={end === undefined ? 'warn' : TONES[end.result]} />
       <span className={styles.problemText}>
-        <strong>{say(HISTORY_OPERATION_LABELS[operationOf(past)])}</strong> {titles.map(say).join(' · ')}
+        {TITLED.has(operation) && titles.length > 0 ? (
+          <strong>{details}</strong>
+        ) : (
+          <>
+            <strong>{say(HISTORY_OPERATION_LABELS[operation])}</strong> {details}
+          </>
+        )}
         <span className={styles.cause}>{facts.join(' · ')}</span>
       </span>
     </li>
