@@ -19,13 +19,22 @@ function decode(bytes: Uint8Array): string {
   return new TextDecoder(mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8').decode(bytes);
 }
 
+/** Returns the line of a syntax error. V8 gives no position for an unexpected token; it quotes the text, which can be a secret. */
+function lineOf(text: string, { message }: SyntaxError): number {
+  const token = /\s+|"[^"\\\n]*(?:\\.[^"\\\n]*)*"|-?\d[\d.eE+-]*|true|false|null|[[\]{}:]|,(?!\s*[\]}])/y;
+  let valid = 0;
+  while (token.test(text)) valid = token.lastIndex;
+  const reported = Number(/ JSON at position (\d+)/.exec(message)?.[1] ?? valid);
+  return text.slice(0, Math.min(valid, reported)).split('\n').length;
+}
+
 function entriesOf(text: string): readonly unknown[] {
   if (text.trim() === '') throw unreadable(msg`the file is empty`);
   let value: unknown;
   try {
     value = parseJson(text) ?? [];
   } catch (error) {
-    throw unreadable(msg`the file is not valid JSON: ${(error as SyntaxError).message}`);
+    throw unreadable(msg`the file is not valid JSON at line ${lineOf(text, error as SyntaxError)}`);
   }
   if (!Array.isArray(value)) throw unreadable(msg`the file is not a list of keys`);
   return value;

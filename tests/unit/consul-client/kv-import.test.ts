@@ -58,7 +58,9 @@ describe('a key/value import', () => {
   it.each([
     [' \n', 'the file is empty'],
     ['{}', 'the file is not a list of keys'],
-    ['[{"key":"a",}]', 'the file is not valid JSON'],
+    ['[\n{"key":"a"},\n]', 'the file is not valid JSON at line 2'],
+    ['[\n{"key":"a"}\n{"key":"b"}\n]', 'the file is not valid JSON at line 3'],
+    ['[\n{"key":"a",\n"flags":NaN}]', 'the file is not valid JSON at line 3'],
   ])('refuses the file %j', (file, message) => expect(() => read(file)).toThrow(message));
 });
 
