@@ -1,5 +1,5 @@
 /** Messages about restores and restore drills. */
-import { ago, type Language, type Message, msg } from '../text/index.js';
+import { ago, dateTimeText, type Language, type Message, msg } from '../text/index.js';
 import type { DrillReport, PlannedRestore, Restored } from './types.js';
 
 /** The parts of a topology that a restore is described with. */
@@ -28,10 +28,10 @@ export function restoreText(
     lines: [
       record === null
         ? msg`Snapshot with index ${content.index}.`
-        : msg`Snapshot of ${record.cluster.name}, ${record.datacenter}, taken ${ago(record.takenAt, now, language)} (${record.takenAt}), index ${content.index}, Consul ${record.consul || '?'}.`,
+        : msg`Snapshot of ${record.cluster.name}, ${record.datacenter}, taken ${ago(record.takenAt, now, language)} (${dateTimeText(record.takenAt, language)}), index ${content.index}, Consul ${record.consul || '?'}.`,
       msg`It replaces all keys, services, sessions, ACLs and settings in ${datacenter} of ${cluster.name}. The current state is saved first.`,
       ...(cluster.secure.acl
-        ? [msg`Raftyard’s own tokens stay valid. Application tokens revert to those in the snapshot.`]
+        ? [msg`Tokens that Raftyard manages stay valid. Other tokens revert to those in the snapshot.`]
         : []),
       ...(cluster.secure.tls && clients
         ? [

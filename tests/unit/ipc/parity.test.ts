@@ -45,6 +45,7 @@ const COMMON: Readonly<Record<string, Option>> = {
 
 const PLAN = {
   '--adopt': 'options.adopt',
+  '--limit': 'options.limit',
   '--keep-data': 'options.keepData',
   '--without-leader': 'options.withoutLeader',
 };
@@ -60,7 +61,14 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       '--host': because('output filter'),
     },
   ],
-  apply: ['cluster:plan', { ...PLAN, '--expose-api': because('a confirmation on the plan page') }],
+  apply: [
+    'cluster:plan',
+    {
+      ...PLAN,
+      '--install-docker': 'options.installDocker',
+      '--expose-api': because('a confirmation on the plan page'),
+    },
+  ],
   destroy: ['cluster:plan-destroy', { '--keep-data': 'keepData', '--no-snapshot': 'snapshot' }],
   rehearse: ['cluster:rehearse'],
   import: [

@@ -87,7 +87,7 @@ export async function saveSnapshot(
     async ({ api, place }) => {
       if (!stale && (await api.leader(place)) === '')
         throw new RaftyardError('consul-api', msg`the servers of ${datacenter} have no leader`, {
-          hint: msg`Without a leader, you can save the state of a single server: raftyard snapshot save --stale.`,
+          hint: msg`Without a leader, you can save the state of a single server as a stale snapshot${suggest('snapshot-stale')}.`,
         });
       const record = {
         cluster: { id: topology.id, name: topology.name },

@@ -78,7 +78,7 @@ export function ClusterKeys({ topology: { secure } }: { readonly topology: Topol
             }
           >
             {text(
-              msg`Apply installs and renews them. Save them only for exported scripts and playbooks. Your own CA must be set before TLS is first applied.`,
+              msg`Apply installs and renews them. Save them only for exported scripts and playbooks. Set your own CA before TLS is first applied, or when the CA is about to expire.`,
             )}
           </Part>
         )}

@@ -32,27 +32,29 @@ export function Summary({ topology, snapshots, complete, hostsListed, onDrill }:
   const daily = savesDaily(topology);
   const kept = topology.dailySnapshots ?? 0;
   const scheduled = snapshots.some(({ host }) => host !== undefined);
-  const old = latest !== undefined && hostsListed && daily && isTooOld(latest.takenAt, now);
   const [drill] = snapshots.flatMap((one) => one.drill ?? []).sort((a, b) => b.at.localeCompare(a.at));
+  const last = (): Pick<CardProps, 'tone' | 'value' | 'text'> => {
+    if (latest === undefined) {
+      if (hostsListed)
+        return {
+          tone: 'warn',
+          value: msg`None yet`,
+          text: msg`Without a snapshot, lost data cannot be restored.`,
+        };
+      return complete
+        ? { tone: 'warn', value: msg`None found`, text: msg`Some hosts have not been checked.` }
+        : { tone: 'muted', value: '–', text: msg`The snapshots have not been listed yet.` };
+    }
+    const age = now - Date.parse(latest.takenAt);
+    const value = age < MINUTE_MS ? msg`just now` : ago(latest.takenAt, now, language);
+    if (hostsListed && daily && isTooOld(latest.takenAt, now))
+      return { tone: 'warn', value, text: msg`The daily snapshot is overdue.` };
+    const text = latest.host === undefined ? msg`Stored on this computer.` : msg`Stored on ${latest.host}.`;
+    return { tone: 'good', value, text };
+  };
   return (
     <div className={styles.cards}>
-      <Card
-        title={msg`Last snapshot`}
-        tone={latest === undefined ? (complete ? 'warn' : 'muted') : old ? 'warn' : 'good'}
-        value={latest === undefined ? (complete ? msg`None yet` : '…') : ago(latest.takenAt, now, language)}
-        text={
-          latest === undefined
-            ? complete
-              ? msg`Without a snapshot, lost data cannot be restored.`
-              : msg`Listing snapshots…`
-            : old
-              ? msg`The daily snapshot is overdue.`
-              : latest.host === undefined
-                ? msg`Stored on this computer.`
-                : msg`Stored on ${latest.host}.`
-        }
-        testId="snapshot-age"
-      />
+      <Card title={msg`Last snapshot`} {...last()} testId="snapshot-age" />
       <Card
         title={msg`Schedule`}
         tone={daily && scheduled ? 'good' : 'muted'}

@@ -157,7 +157,9 @@ function Backups({ topology }: { readonly topology: Topology }) {
         {latest === undefined && complete && (
           <EmptyState
             icon={<DatabaseBackup size={26} />}
-            title={say(msg`No snapshots yet`)}
+            title={say(
+              connected && unread.length === 0 ? msg`No snapshots yet` : msg`No snapshots on this computer`,
+            )}
             text={say(
               deployed
                 ? msg`Back up to save the cluster’s keys, services and tokens on this computer.`

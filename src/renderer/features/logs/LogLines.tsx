@@ -67,6 +67,8 @@ interface LineProps {
 
 /** Memoized: lines arrive many times a second, and earlier lines do not change. */
 const Line = memo(function Line({ line: { text, level }, query, label, colour }: LineProps) {
+  // Only the level is colored, so that a run of errors stays readable. A line without one is colored as a whole.
+  const [, before = '', tag = text, after = ''] = /^(.*?)(\[[A-Z]{3,5}\])(.*)$/s.exec(text) ?? [];
   return (
     <div className={styles.line} data-level={level}>
       {label !== '' && (
@@ -75,7 +77,11 @@ const Line = memo(function Line({ line: { text, level }, query, label, colour }:
         </span>
       )}
       <span className={styles.text}>
-        <Marked text={text} query={query} />
+        <Marked text={before} query={query} />
+        <span className={styles.level}>
+          <Marked text={tag} query={query} />
+        </span>
+        <Marked text={after} query={query} />
       </span>
     </div>
   );

@@ -82,7 +82,14 @@ function Logs({ topology }: { readonly topology: Topology }) {
         title={msg`Logs`}
         actions={
           only && (
-            <NodeActions datacenter={only.datacenter} node={only.node} only={['start', 'restart', 'stop']} />
+            <>
+              <span className="muted">{say(msg`Agent on ${only.node}`)}</span>
+              <NodeActions
+                datacenter={only.datacenter}
+                node={only.node}
+                only={['start', 'restart', 'stop']}
+              />
+            </>
           )
         }
       >
