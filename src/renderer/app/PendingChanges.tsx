@@ -1,6 +1,6 @@
 import { Button, Popover } from '@mantine/core';
 import { PencilLine, SquareDot, SquareMinus, SquarePlus } from 'lucide-react';
-import { useDeferredValue, useMemo, useState } from 'react';
+import { useDeferredValue, useEffect, useMemo } from 'react';
 import { msg, plural } from '../../shared/text/index.js';
 import { runCommand } from '../commands/commands.js';
 import { useSay } from '../i18n/index.js';
@@ -8,6 +8,7 @@ import { type PendingChange, pendingChanges } from '../lib/pending-changes.js';
 import { useApplied } from '../stores/applied.js';
 import { useDocument } from '../stores/document.js';
 import { useRun } from '../stores/run.js';
+import { useUi } from '../stores/ui.js';
 import { useVisit } from '../stores/visit.js';
 import styles from './App.module.css';
 
@@ -31,11 +32,19 @@ export function usePendingChanges(): readonly PendingChange[] {
   );
 }
 
+/** The list counts as a dialog, so that the Consul UI, which lies above the page, makes way for it. */
+function setOpened(opened: boolean): void {
+  const { dialog, openDialog, closeDialog } = useUi.getState();
+  if (opened) openDialog({ kind: 'pending-changes' });
+  else if (dialog?.kind === 'pending-changes') closeDialog();
+}
+
 /** Counts the pending changes, and lists them on a click. */
 export function PendingChanges({ changes }: { readonly changes: readonly PendingChange[] }) {
   const say = useSay();
   const busy = useRun((state) => state.phase !== 'idle');
-  const [opened, setOpened] = useState(false);
+  const opened = useUi(({ dialog }) => dialog?.kind === 'pending-changes');
+  useEffect(() => () => setOpened(false), []);
   const title = say(plural(changes.length, msg`1 pending change`, msg`${changes.length} pending changes`));
   return (
     <Popover opened={opened} onChange={setOpened} width={340} shadow="md" radius={10} trapFocus returnFocus>

@@ -1,6 +1,7 @@
 /** Keyboard shortcuts for editing, active unless a text field handles the key. The menu handles the other shortcuts. */
 import type { MenuCommand } from '../../shared/ipc/index.js';
 import { runCommand } from '../commands/commands.js';
+import { useApp } from '../stores/app.js';
 import { useUi } from '../stores/ui.js';
 
 /** Commands by key, pressed together with Ctrl or Cmd. */
@@ -58,7 +59,9 @@ export function listenToKeys(): void {
     if (event.target instanceof Element && event.target.closest('[aria-modal="true"]') !== null) return;
     const command = commandOf(event);
     const undoing = (command === 'undo' || command === 'redo') && isChoosing(event.target);
-    if (isTyping(event.target) && !undoing && command !== 'find') return;
+    // On macOS, Ctrl+F and Ctrl+K edit text.
+    const finding = command === 'find' && (event.metaKey || useApp.getState().info?.platform !== 'darwin');
+    if (isTyping(event.target) && !undoing && !finding) return;
     const { view } = useUi.getState();
     if ((event.key === 'F2' || event.key === 'Enter') && view === 'topology' && editSelected(event)) return;
     if (command === null || (CANVAS_ONLY.has(command) && view !== 'topology')) return;

@@ -8,6 +8,7 @@ import {
   NO_HISTORY,
   rememberChanges,
   type Sample,
+  withoutRepeats,
   withSamples,
 } from '../../shared/live/index.js';
 import type { LiveEvent } from '../../shared/live/types.js';
@@ -87,6 +88,9 @@ export function listenToLive(): void {
   });
   listen('live:events', (events) => {
     if (!getState().watching) return;
-    setState({ events: [...[...events].reverse(), ...getState().events].slice(0, MAX_EVENTS) });
+    setState({ events: withoutRepeats([...events.toReversed(), ...getState().events]).slice(0, MAX_EVENTS) });
+    // The last drift check no longer holds.
+    if (events.some(({ kind }) => kind === 'container-started' || kind === 'container-stopped'))
+      setState({ drift: null });
   });
 }

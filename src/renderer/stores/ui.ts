@@ -32,6 +32,7 @@ export type Dialog =
   | { readonly kind: 'shortcuts' }
   | { readonly kind: 'about' }
   | { readonly kind: 'palette' }
+  | { readonly kind: 'pending-changes' }
   | { readonly kind: 'add-hosts'; readonly tab?: 'form' | 'paste' | 'ssh-config' }
   | { readonly kind: 'import' }
   | { readonly kind: 'range' }

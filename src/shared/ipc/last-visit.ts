@@ -25,7 +25,7 @@ const outlineSchema: z.ZodType<Outline> = z.object({
       state: z.enum(NODE_STATES),
     }),
   ),
-  serviceCount: count,
+  serviceCount: count.nullable(),
   services: list(z.object({ name, datacenter: name, instances: count, failing: count })),
 });
 

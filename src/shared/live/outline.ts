@@ -1,6 +1,6 @@
 /** The figures of a cluster that the Overview shows, and that the app stores as its last known state. Contains no secrets. Pure. */
-import type { Quorum } from '../values/index.js';
-import type { LiveNode, LiveService, LiveState } from './types.js';
+import { type Quorum, quorumOf } from '../values/index.js';
+import type { LiveDatacenter, LiveNode, LiveService, LiveState } from './types.js';
 
 const MAX_NODES = 12;
 const MAX_SERVICES = 6;
@@ -41,23 +41,26 @@ export interface Outline {
   readonly certificate: { readonly ends: string; readonly state: 'valid' | 'ends-soon' | 'expired' } | null;
   /** In document order. Of a large cluster, the nodes that need attention and then the servers. */
   readonly nodes: readonly NodeOutline[];
-  readonly serviceCount: number;
+  /** null if the catalog could not be read. */
+  readonly serviceCount: number | null;
   /** The first few, failing ones first, without Consul's own. */
   readonly services: readonly ReturnType<typeof serviceOutline>[];
 }
 
-/** @param known whether the datacenter's servers respond; otherwise Consul's member list is outdated */
-function stateOf(node: LiveNode, known: boolean): NodeState {
+const isStopped = ({ container }: LiveNode): boolean => container === 'exited' || container === 'paused';
+
+function stateOf(node: LiveNode, datacenter: LiveDatacenter): NodeState {
   const { status, container, reachable, role, leader, voter, maintenance } = node;
-  if (container === 'exited' || container === 'paused') return 'stopped';
+  if (isStopped(node)) return 'stopped';
   if (status === 'failed') return 'failed';
   if (status === 'left' || status === 'leaving') return 'left';
   if (status !== 'alive' && container === 'missing') return 'not-deployed';
   if (status === 'missing') return 'not-joined';
   if (status === 'unreachable' || reachable === false) return 'unreachable';
-  if (status === 'none' || !known) return 'unknown';
+  // The member list is outdated while no server responds.
+  if (status === 'none' || datacenter.staleSince !== null) return 'unknown';
   if (maintenance !== undefined) return 'maintenance';
-  if (role === 'client') return 'alive';
+  if (role === 'client' || datacenter.leader === null) return 'alive';
   return leader ? 'leader' : voter === false ? 'non-voter' : 'follower';
 }
 
@@ -81,6 +84,15 @@ function healthOf({ staleSince, datacenters }: LiveState, degraded: boolean): Ou
   if (staleSince !== null) return 'no-response';
   if (datacenters.some(({ leader }) => leader === null)) return 'no-leader';
   return degraded ? 'degraded' : 'healthy';
+}
+
+/** Returns the quorum of a datacenter, if it is known. Stopped voters do not count, although Consul needs seconds to detect them. */
+function quorumIn({ name, quorum, staleSince, nodes }: LiveDatacenter) {
+  if (quorum === null || staleSince !== null) return [];
+  const undetected = nodes.filter(
+    (node) => node.voter === true && node.status === 'alive' && isStopped(node),
+  );
+  return [{ name, ...quorumOf(quorum.voters, quorum.alive - undetected.length) }];
 }
 
 function certificateOf(nodes: readonly LiveNode[]): Outline['certificate'] {
@@ -107,14 +119,10 @@ export function outlineOf(liveState: LiveState, degraded: boolean): Outline | nu
         role: node.role,
         address: node.address,
         version: node.version,
-        state: stateOf(node, datacenter.staleSince === null),
+        state: stateOf(node, datacenter),
       })),
   );
-  const quorums = datacenters
-    .flatMap(({ name, quorum, staleSince }) =>
-      quorum === null || staleSince !== null ? [] : { name, ...quorum },
-    )
-    .sort((a, b) => a.alive - a.needed - (b.alive - b.needed));
+  const quorums = datacenters.flatMap(quorumIn).sort((a, b) => a.alive - a.needed - (b.alive - b.needed));
   const services = liveState.services.filter(({ name }) => name !== 'consul').map(serviceOutline);
   const servers = members.filter(({ role }) => role === 'server').length;
   return {
@@ -129,7 +137,8 @@ export function outlineOf(liveState: LiveState, degraded: boolean): Outline | nu
     ),
     certificate: certificateOf(members),
     nodes: chosenNodes(nodes),
-    serviceCount: services.length,
+    // The catalog always has the service `consul`.
+    serviceCount: liveState.services.length === 0 ? null : services.length,
     services: services.sort((a, b) => Math.sign(b.failing) - Math.sign(a.failing)).slice(0, MAX_SERVICES),
   };
 }

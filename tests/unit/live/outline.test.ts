@@ -22,6 +22,7 @@ it('outlines a healthy cluster', () => {
     weakest: { name: 'dc1', tolerates: 1 },
     versions: ['1.8.7'],
     certificate: null,
+    serviceCount: null,
   });
   expect(outline?.nodes.map(({ state }) => state)).toEqual(['leader', 'follower', 'follower', 'alive']);
 });
@@ -29,6 +30,7 @@ it('outlines a healthy cluster', () => {
 it('shows a stopped container as stopped while Consul still lists it as alive', () => {
   const outline = outlineOf(liveStateOf({ ...healthy(), containers: { node2: 'exited' } }), true);
   expect([outline?.health, outline?.nodes[1]?.state]).toEqual(['degraded', 'stopped']);
+  expect(outline?.weakest).toMatchObject({ alive: 2, tolerates: 0 });
 });
 
 it('claims neither a leader nor a tolerance while no server responds', () => {

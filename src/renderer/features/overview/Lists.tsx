@@ -113,10 +113,11 @@ export function Services({ state: { services, serviceCount, datacenters }, curre
   return (
     <Card
       title={say(msg`Services`)}
-      count={serviceCount}
+      count={serviceCount ?? 0}
       testId="overview-services"
       actions={<Action label={msg`Add service…`} run={addService} />}
     >
+      {serviceCount === null && <p className={styles.none}>{say(msg`The catalog has not been read.`)}</p>}
       {serviceCount === 0 && <p className={styles.none}>{say(msg`No services are registered yet.`)}</p>}
       <ul className={styles.rows}>
         {services.map(({ name, datacenter, instances, failing }) => (
@@ -136,7 +137,7 @@ export function Services({ state: { services, serviceCount, datacenters }, curre
           </li>
         ))}
       </ul>
-      {serviceCount > services.length && (
+      {serviceCount !== null && serviceCount > services.length && (
         <div className={styles.more}>
           <Action
             variant="subtle"

@@ -8,6 +8,7 @@ import { useSay } from '../../i18n/index.js';
 import type { useSnapshots } from '../../lib/snapshots.js';
 import { useDocument } from '../../stores/document.js';
 import { useVisit } from '../../stores/visit.js';
+import { useAppliedAccess } from './applied.js';
 import { Action, Card } from './Card.js';
 import type { Kit } from './kit.js';
 import styles from './overview.module.css';
@@ -23,8 +24,7 @@ export function NextSteps({ state, backups, kit }: NextStepsProps) {
   const say = useSay();
   const hidden = useVisit((visit) => visit.nextStepsHidden);
   const saved = useDocument((document) => document.path !== null);
-  const acl = useDocument((document) => document.shown.draft.secure.acl);
-  const applications = useDocument((document) => document.model.topology?.applications?.length ?? 0);
+  const { acl, applications } = useAppliedAccess();
   const steps = [
     {
       id: 'save',
@@ -49,7 +49,7 @@ export function NextSteps({ state, backups, kit }: NextStepsProps) {
     },
     {
       id: 'application',
-      done: applications + state.serviceCount > 0,
+      done: applications + (state.serviceCount ?? 0) > 0,
       title: msg`Connect an application`,
       why: acl ? msg`Give it a token and the cluster’s address.` : msg`Give it the cluster’s address.`,
       action: { label: msg`Add application…`, run: connectApplication },

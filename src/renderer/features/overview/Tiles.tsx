@@ -17,10 +17,10 @@ import { backUp, connectApplication, restoreBackup } from '../../commands/pages.
 import { chooseUpgrade } from '../../commands/upgrade.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import type { useSnapshots } from '../../lib/snapshots.js';
-import { useDocument } from '../../stores/document.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { useAge } from '../../ui/last-known.js';
+import { useAppliedAccess } from './applied.js';
 import { Action } from './Card.js';
 import { accessFact, certificateFact, type Fact, kitFact, toleranceFact, versionFact } from './facts.js';
 import type { Kit } from './kit.js';
@@ -38,8 +38,7 @@ interface TilesProps {
 /** Shows the six things that a cluster's owner checks, each with its action. */
 export function Tiles({ state, current, backups, kit }: TilesProps) {
   const language = useLanguage();
-  const { tls, acl } = useDocument((document) => document.shown.draft.secure);
-  const applications = useDocument((document) => document.model.topology?.applications?.length ?? 0);
+  const { tls, acl, applications } = useAppliedAccess();
   const busy = useRun((run) => run.phase !== 'idle');
   const snapshot = useSnapshotFact(backups);
   const certificate = certificateFact(state, tls, (at) => dateText(at, language));
@@ -53,8 +52,8 @@ export function Tiles({ state, current, backups, kit }: TilesProps) {
         <Action label={msg`Upgrade…`} disabled={!current || busy} run={chooseUpgrade} />
       </Tile>
       <Tile id="snapshot" icon={DatabaseBackup} title={msg`Last snapshot`} fact={snapshot}>
-        <Action label={msg`Back up…`} disabled={!current} run={backUp} />
-        <Action label={msg`Restore…`} disabled={!current} run={restoreBackup} />
+        <Action label={msg`Back up…`} run={backUp} />
+        <Action label={msg`Restore…`} run={restoreBackup} />
       </Tile>
       <Tile id="access" icon={KeyRound} title={msg`Access`} fact={accessFact(acl, applications)}>
         <Action label={msg`Connect an application…`} run={connectApplication} />
@@ -90,7 +89,7 @@ function useSnapshotFact({ snapshots: [latest], unread, complete, connected, err
   if (!complete && error === null) return { value: '…', note: msg`Listing snapshots…` };
   if (error !== null) return { value: msg`Unknown`, note: error.message };
   return connected && unread.length === 0
-    ? { value: msg`None yet`, note: msg`Lost data could not be restored.`, tone: 'warn' }
+    ? { value: msg`None yet`, note: msg`Back up, so that you can restore lost data.`, tone: 'warn' }
     : { value: msg`None found`, note: msg`Snapshots on some hosts were not checked.` };
 }
 

@@ -3,7 +3,13 @@ import { Settings, Zap } from 'lucide-react';
 import type { MenuCommand } from '../../../shared/ipc/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { runCommand, showPlan } from '../../commands/commands.js';
-import { importCa, restoreKit, saveKit } from '../../commands/keys.js';
+import {
+  importCa,
+  restoreKit,
+  saveCertificates,
+  saveKit,
+  savePrometheusCredentials,
+} from '../../commands/keys.js';
 import { notifyError } from '../../commands/notify.js';
 import {
   addService,
@@ -78,6 +84,15 @@ export function appEntries(): readonly Entry[] {
     action(msg`Try on this computer`, dialog({ kind: 'range' }), msg`practice range demo{#synonyms}`, {
       suggested,
     }),
+    ...(suggested
+      ? [
+          action(
+            msg`Open the lab`,
+            () => useUi.setState({ lab: true }),
+            msg`learn experiments tutorial{#synonyms}`,
+          ),
+        ]
+      : []),
     action(msg`Keyboard shortcuts`, 'shortcuts', msg`hotkeys help{#synonyms}`),
     action(msg`User Guide`, showGuide, msg`help documentation manual{#synonyms}`),
     action(msg`Show Log Files`, showLogs, msg`debug app logs{#synonyms}`),
@@ -101,7 +116,7 @@ export function clusterActions(): readonly Entry[] {
   const needs = (on: boolean, otherwise = invalid): Extras => ({
     unavailable: on ? otherwise : msg`Not enabled in the security settings`,
   });
-  const live = { unavailable: offline, suggested: true };
+  const daily = { unavailable: invalid, suggested: true };
   const keys = needs(gossip || tls || acl);
   return [
     action(msg`Connect`, () => void watch(), msg`watch monitor live{#synonyms}`, {
@@ -112,10 +127,10 @@ export function clusterActions(): readonly Entry[] {
       unavailable: busy,
       suggested: true,
     }),
-    action(msg`Back up…`, 'back-up', msg`backup take save snapshot{#synonyms}`, live),
-    action(msg`Restore…`, 'restore', msg`backup snapshot roll back rollback{#synonyms}`, live),
+    action(msg`Back up…`, 'back-up', msg`backup take save snapshot{#synonyms}`, daily),
+    action(msg`Restore…`, 'restore', msg`backup snapshot roll back rollback{#synonyms}`, daily),
     action(msg`Upgrade…`, 'upgrade', msg`update Consul version{#synonyms}`, {
-      ...live,
+      suggested: true,
       unavailable: offline ?? busy,
     }),
     action(msg`Add service…`, addService, msg`register new health check{#synonyms}`, { suggested: true }),
@@ -123,10 +138,7 @@ export function clusterActions(): readonly Entry[] {
       msg`Connect an application…`,
       connectApplication,
       msg`get create token ACL policy env{#synonyms}`,
-      {
-        ...needs(acl),
-        suggested: true,
-      },
+      daily,
     ),
     action(msg`Check hosts`, 'check-hosts', msg`preflight test SSH connection doctor{#synonyms}`, {
       unavailable: busy,
@@ -167,6 +179,13 @@ export function clusterActions(): readonly Entry[] {
     action(msg`Export recovery kit…`, saveKit, msg`backup keys secrets{#synonyms}`, keys),
     action(msg`Import recovery kit…`, restoreKit, msg`restore keys secrets{#synonyms}`, keys),
     action(msg`Use your own CA…`, importCa, msg`import certificate authority TLS{#synonyms}`, needs(tls)),
+    action(msg`Save certificates…`, saveCertificates, msg`export TLS CA secrets{#synonyms}`, needs(tls)),
+    action(
+      msg`Save Prometheus credentials…`,
+      savePrometheusCredentials,
+      msg`export metrics scrape token{#synonyms}`,
+      needs(tls || acl),
+    ),
     action(msg`Show problems`, drawer('problems'), msg`errors warnings{#synonyms}`),
     action(msg`Show events`, drawer('events'), msg`timeline activity{#synonyms}`),
     action(msg`Run history`, drawer('history'), msg`audit who changed{#synonyms}`),
