@@ -50,6 +50,9 @@ async function raise(ui, shoot, hosts, topology) {
   await shoot('applying');
   await ui.part('summary').waitFor();
   await shoot('applied');
+  await ui.menu('view-overview');
+  await ui.part('next-steps').waitFor();
+  await shoot('next-steps');
 }
 
 async function watch(ui, shoot, hosts) {
@@ -59,12 +62,11 @@ async function watch(ui, shoot, hosts) {
   await shoot('services');
   await ui.tab('health');
   await shoot('health');
-  await ui.tab('raft');
-  await shoot('raft');
-  await ui.tab('kv');
+  await ui.menu('view-kv');
   await ui.page.getByRole('button', { name: 'checkout' }).click();
   await ui.part('kv-value').waitFor();
   await shoot('keys');
+  await ui.menu('view-services');
   await ui.tab('look-up');
   await ui.part('lookup-name').fill('web');
   await ui.part('lookup-go').click();
@@ -91,8 +93,7 @@ async function watch(ui, shoot, hosts) {
   await shoot('live', () => ui.showInspector());
   await ui.part('host-docker01').click();
   await shoot('host', () => ui.showInspector());
-  await ui.menu('view-services');
-  await ui.tab('metrics');
+  await ui.menu('view-metrics');
   await ui.page.locator('figure canvas').first().waitFor();
   await shoot('metrics');
 }
@@ -103,16 +104,21 @@ async function keep(ui, shoot, topology) {
     await ui.part(part).evaluate((element) => element.scrollIntoView({ block: 'center' }));
   };
   await connect(ui, { ...topology, clientsAtOnce: 2 });
-  await ui.toggleSection('data');
+  await ui.menu('back-up');
+  await ui.part('save-snapshot').waitFor();
+  await shoot('back-up');
   await ui.part('save-snapshot').click();
-  await ui.page.getByRole('alert').getByRole('button').click();
-  await shoot('snapshots', async () => {
-    await ui.showInspector();
-    if ((await ui.part('list-snapshots').getAttribute('aria-expanded')) === 'false')
-      await ui.part('list-snapshots').click();
-    await reveal('snapshots');
-  });
-  await ui.toggleSection('data');
+  await ui.part('snapshot').waitFor();
+  await ui.page.getByRole('alert').waitFor({ state: 'detached' });
+  await shoot('snapshots');
+  await ui.menu('view-overview');
+  await ui.part('overview-services').getByText('web').waitFor();
+  await shoot('overview');
+  await ui.menu('find');
+  await ui.part('palette-input').fill('backup');
+  await shoot('palette');
+  await ui.closeDialog();
+  await ui.menu('view-topology');
   await shoot('search', async () => {
     await ui.showInspector();
     await ui.part('search-settings').fill('DNS');
@@ -121,9 +127,10 @@ async function keep(ui, shoot, topology) {
   await ui.part('search-settings').clear();
   await ui.toggleSection('upkeep');
   await shoot('changed', () => reveal('section-upkeep'));
-  await ui.showInspector();
+  await ui.menu('upgrade');
   await ui.part('upgrade-to').click();
   await ui.page.getByRole('option').last().click();
+  await ui.part('upgrade-show').click();
   await ui.part('upgrade-way').waitFor();
   await shoot('upgrade');
   await ui.open({ ...topology, secure: { gossip: true, tls: true, acl: true } });
@@ -132,6 +139,9 @@ async function keep(ui, shoot, topology) {
   await shoot('secure', () => reveal('section-security'));
   await ui.toggleSection('security');
   await ui.open({ ...topology, label: 'production' });
+  await ui.menu('view-overview');
+  await ui.part('overview').waitFor();
+  await shoot('last-known');
   await ui.menu('close-document');
   await ui.page.getByRole('switch').click();
   await ui.part('known-cluster').getByText('Leader').waitFor();
@@ -159,6 +169,8 @@ async function fail(ui, shoot, hosts, topology) {
       .filter({ hasText: /failed|故障/ })
       .waitFor();
   await shoot('quorum-lost');
+  await ui.menu('view-overview');
+  await shoot('outage');
   await ui.part('hint-recover').click();
   await ui.part('gone-node2').waitFor();
   await shoot('recover');

@@ -46,7 +46,7 @@ export class AppWindow {
     await this.app.evaluate(({ Menu }, id) => Menu.getApplicationMenu().getMenuItemById(id).click(), command);
   }
 
-  /** Saves a topology under its name, and opens it. */
+  /** Saves a topology under its name, and opens it on the canvas. */
   async open(topology, text = stringify(topology, { aliasDuplicateObjects: false })) {
     const path = join(this.home, `${topology.name}.raftyard`);
     writeFileSync(path, text);
@@ -56,6 +56,7 @@ export class AppWindow {
     await this.menu('close-document');
     await this.part('welcome-open').click();
     await this.part('health').waitFor();
+    await this.menu('view-topology');
   }
 
   async closeDialog() {
@@ -65,7 +66,8 @@ export class AppWindow {
 
   /** Opens the inspector, which a small window closes. */
   async showInspector() {
-    if (!(await this.part('inspector').isVisible())) await this.part('toggle-inspector').click();
+    const toggle = this.part('toggle-inspector');
+    if ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
   }
 
   /** Opens or closes a section of the cluster's settings. */
