@@ -16,7 +16,8 @@ export function followApplied(): () => void {
       if (key !== before.key) useApplied.setState({ topology: model.topology });
     }),
     useRun.subscribe(({ view, summary, text }, before) => {
-      if (view === null || text === null) return;
+      // A plan that is limited to some hosts says nothing about the others.
+      if (view === null || text === null || view.plan.issues.some(({ code }) => code === 'limited')) return;
       const applied =
         summary !== before.summary &&
         summary?.result === 'done' &&

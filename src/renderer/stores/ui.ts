@@ -2,7 +2,6 @@
 
 import { create } from 'zustand';
 import type { ExportFormat } from '../../shared/export/types.js';
-import type { TemplateName } from '../../shared/topology/index.js';
 
 /** The pages of a cluster, in the groups of the navigation: the cluster, its data, diagnosis, export. */
 export const VIEW_GROUPS = [
@@ -36,7 +35,7 @@ export type Dialog =
   | { readonly kind: 'add-hosts'; readonly tab?: 'form' | 'paste' | 'ssh-config' }
   | { readonly kind: 'import' }
   | { readonly kind: 'range' }
-  | { readonly kind: 'templates'; readonly template?: TemplateName }
+  | { readonly kind: 'templates' }
   | FeatureDialogs[keyof FeatureDialogs]
   | { readonly kind: 'access'; readonly which: 'add' | 'edit' | 'remove' | 'token' }
   | { readonly kind: 'copy'; readonly original: string }
