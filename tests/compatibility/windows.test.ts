@@ -1,15 +1,8 @@
 /** The command line on Node for Windows, under Wine: Windows paths, files with CRLF, and a vault in %APPDATA%. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
@@ -82,8 +75,8 @@ it('runs as on Windows', async () => {
 
 it('deploys a secured cluster, and keeps its keys in a vault in %APPDATA%', async () => {
   await raftyard('apply', DOCUMENT, '--yes', ...UNLOCK);
-  const files = readdirSync(join(prefix, 'drive_c', 'users'), { recursive: true, encoding: 'utf8' });
-  expect(files).toContainEqual(expect.stringMatching(/AppData\/Roaming\/raftyard\/vault\.json$/));
+  const vault = join(prefix, 'drive_c', 'users', userInfo().username, 'AppData/Roaming/raftyard/vault.json');
+  expect(existsSync(vault)).toBe(true);
   expect(await raftyard('plan', '.\\shop.raftyard', '--detailed-exitcode', ...UNLOCK)).toContain('0 changes');
 });
 
