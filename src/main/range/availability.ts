@@ -5,11 +5,17 @@ import type { RangeAvailability } from '../../shared/ipc/range.js';
 import { msg } from '../../shared/text/index.js';
 import { hasDebianConsul } from './consul-images.js';
 import { findRunningEngine, ownEngineProblem, requireLinuxEngine } from './engine.js';
-import { BASE_IMAGE, hasHostImage, hasImage, registryHas, SLOW_REGISTRY_MS } from './images.js';
+import { BASE_IMAGE, hasHostImage, hasImage, registryHas } from './images.js';
 import { canProvide, IMAGE_NEEDS } from './packages.js';
+
+/** Nothing else can provide the image, so the answer is worth a longer wait. */
+const SLOW_REGISTRY_MS = 15_000;
 
 async function requireImageSource(docker: Docker): Promise<void> {
   if ((await hasHostImage(docker)) || (await hasImage(docker, BASE_IMAGE))) return;
+  // The engine's check may not use its mirrors, although a pull does.
+  const { RegistryConfig } = (await docker.info()) as { RegistryConfig?: { Mirrors?: string[] | null } };
+  if ((RegistryConfig?.Mirrors ?? []).length > 0) return;
   if (await registryHas(docker, BASE_IMAGE, SLOW_REGISTRY_MS)) return;
   throw new RaftyardError(
     'image-unavailable',

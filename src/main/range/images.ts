@@ -28,9 +28,6 @@ const BUILD_MS = 45 * 60_000;
 /** The image that the Dockerfile starts from. */
 export const BASE_IMAGE = 'debian:bookworm';
 
-/** How long to wait for a registry if nothing else can provide an image. */
-export const SLOW_REGISTRY_MS = 15_000;
-
 const HOST_ASSETS = ['packages.txt', 'customize.sh', 'Dockerfile'];
 
 /** Returns a digest of an image's recipe: a changed recipe gives another image. */

@@ -5,14 +5,14 @@ import { mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
-import { RaftyardError } from '../../shared/errors.js';
+import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { parseImage } from '../../shared/values/index.js';
 import { readArchive } from '../host/index.js';
 import { withLock } from '../store/file-lock.js';
 import { type ConsulArchive, hasDebianConsul } from './consul-images.js';
 import { consulVersion, versionedName } from './consul-version.js';
-import { type BuildOptions, follow, hasImage, registryHas, SLOW_REGISTRY_MS } from './images.js';
+import { type BuildOptions, follow, hasImage, registryHas } from './images.js';
 import { cachePath } from './paths.js';
 
 export interface PullTo {
@@ -22,17 +22,31 @@ export interface PullTo {
   readonly prefix: string;
 }
 
-async function pullInto(
+/** Pulls an image. @param had the engine has a copy, which is used if the pull fails */
+async function pull(docker: Docker, reference: string, had: boolean, options: BuildOptions): Promise<void> {
+  try {
+    await follow(await docker.pull(reference), options);
+  } catch (error) {
+    if (options.signal?.aborted === true) throw error;
+    if (!had)
+      throw new RaftyardError(
+        'image-unavailable',
+        msg`Docker on this computer cannot pull ${reference}: ${toEnvelope(error).message}`,
+        { hint: msg`Check its network and proxy settings, or add a registry mirror to them.` },
+      );
+  }
+}
+
+/** Saves an image of the engine. @param before the engine had it before, so it stays there */
+async function saveInto(
   { docker, range }: PullTo,
   reference: string,
   file: string,
-  pull: boolean,
+  before: boolean,
   options: BuildOptions,
 ): Promise<void> {
-  const before = await hasImage(docker, reference);
   let own = '';
   try {
-    if (pull) await follow(await docker.pull(reference), options);
     const { version, printed } = await consulVersion(docker, {
       range,
       image: reference,
@@ -81,12 +95,11 @@ export async function pulledArchive(
     `${file}.lock`,
     async () => {
       if (existsSync(file)) return;
-      const pull = await registryHas(
-        to.docker,
-        reference,
-        (await hasDebianConsul()) ? undefined : SLOW_REGISTRY_MS,
-      );
-      if (!pull && !(await hasImage(to.docker, reference))) {
+      const had = await hasImage(to.docker, reference);
+      // Without Debian's build to fall back on, the pull itself decides: an engine's quick check may not use its registry mirrors.
+      const worthTrying = !(await hasDebianConsul()) || (await registryHas(to.docker, reference));
+      if (worthTrying) await pull(to.docker, reference, had, options);
+      else if (!had)
         throw new RaftyardError(
           'image-unavailable',
           msg`${reference} is not in any registry that this computer can reach`,
@@ -94,8 +107,7 @@ export async function pulledArchive(
             hint: msg`Provide a \`docker save\` archive or a consul binary: raftyard range up --consul FILE`,
           },
         );
-      }
-      await pullInto(to, reference, file, pull, options);
+      await saveInto(to, reference, file, had, options);
     },
     { signal: options.signal },
   );

@@ -188,4 +188,5 @@ export const dockerInstall: Sentences = [
     'Docker Engine and its images stay on the hosts, also where Raftyard installed it',
     'Docker Engine 及其镜像会保留在主机上，由 Raftyard 安装的也不例外',
   ],
+  ['Docker on this computer cannot pull {0}: {1}', '本机的 Docker 无法拉取 {0}：{1}'],
 ];
