@@ -112,7 +112,7 @@ export type Fakes = {
   [Name in keyof typeof MODULES]: (typeof MODULES)[Name] extends Record<Name, infer F> ? F : never;
 };
 
-const RANGE = ['rangeUp', 'rangeStatus', 'rangeDown', 'rangeTopology'];
+const RANGE = ['rangeAvailability', 'rangeUp', 'rangeStatus', 'rangeDown', 'rangeTopology'];
 
 function only(names: readonly string[], given: object): object {
   return { ...Object.fromEntries(names.map((name) => [name, unexpected])), ...given };

@@ -1,3 +1,4 @@
+import { RaftyardError } from '../../../shared/errors.js';
 import { hostsIn, msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
 import { writeNew } from '../../cli/documents.js';
@@ -49,8 +50,13 @@ function rangeLines(raw: RangeStatus, style: Style): string[] {
 const isUp = (range: RangeStatus): boolean =>
   range.hosts.length > 0 && range.hosts.every((host) => host.running);
 
-/** Explains practice hosts, and asks whether to start them. @throws RaftyardError cancelled */
+/** Explains practice hosts, and asks whether to start them. @throws RaftyardError cancelled; the reason if they cannot work here */
 export async function agreeToHosts(app: App): Promise<void> {
+  const here = await (await app.services.range()).rangeAvailability();
+  if (!here.available) {
+    const { code, message, hint } = here.problem;
+    throw new RaftyardError(code, msg`${message}`, hint === undefined ? {} : { hint: msg`${hint}` });
+  }
   for (const line of ABOUT) app.err.line(line);
   if (!(await app.confirm(msg`Start them?`))) throw declined();
 }
