@@ -36,7 +36,8 @@ async function release(): Promise<readonly string[]> {
 }
 let released: ReturnType<typeof release> | undefined;
 
-async function fetched(names: readonly string[]): Promise<string[]> {
+/** Downloads packages to this computer; returns their files. */
+export async function fetched(names: readonly string[]): Promise<string[]> {
   const folder = join(temporaryFolder('raftyard-packages-'), 'debs');
   mkdirSync(folder);
   released ??= release();
