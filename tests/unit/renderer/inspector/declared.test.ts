@@ -91,7 +91,7 @@ it('is found by its label, help and key', () => {
   };
   for (const words of ['spare servers', 'reserve', 'spareServers'])
     expect(found(words)).toEqual(['spareServers']);
-  expect(found('firewall')).toEqual(['firewall']);
+  expect(found('firewall')).toEqual(['firewall', 'networks']);
 });
 
 it('is in the reference page and the JSON Schema', () => {
