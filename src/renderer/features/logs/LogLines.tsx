@@ -1,4 +1,4 @@
-import { memo, useEffect, useRef, useState } from 'react';
+import { memo, useLayoutEffect, useRef, useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import styles from './logs.module.css';
@@ -25,7 +25,8 @@ export function LogLines({ lines, nodes, query, wrap, follow, empty }: LogLinesP
   const box = useRef<HTMLElement>(null);
   const [atEnd, setAtEnd] = useState(true);
   const width = Math.max(...nodes.map(({ length }) => length));
-  useEffect(() => {
+  // Before the next scroll event, which would take lines that were just inserted for the user scrolling up.
+  useLayoutEffect(() => {
     if (follow && atEnd && lines.length > 0) box.current?.scrollTo({ top: box.current.scrollHeight });
   }, [lines, follow, atEnd]);
   return (
