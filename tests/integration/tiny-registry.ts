@@ -16,13 +16,14 @@ const MANIFEST = 'application/vnd.docker.distribution.manifest.v2+json';
 export async function tinyRegistry(
   layers: readonly string[],
   architecture: string,
+  entrypoint: readonly string[] = ['docker-entrypoint.sh'],
 ): Promise<{ server: Server; at: string }> {
   const tars = layers.map((file) => readFileSync(file));
   const config = Buffer.from(
     JSON.stringify({
       architecture,
       os: 'linux',
-      config: { Entrypoint: ['docker-entrypoint.sh'], Env: ['PATH=/usr/local/bin:/usr/bin:/bin'] },
+      config: { Entrypoint: entrypoint, Env: ['PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin'] },
       rootfs: { type: 'layers', diff_ids: tars.map(sha) },
     }),
   );
