@@ -34,7 +34,11 @@ it('is told once in plan, checks and problems, and for each host on demand', asy
   await main.show('Topology');
   expect(await page.getByTestId('host-host8').getAttribute('title')).toContain('unreachable');
   await page.getByRole('banner').getByTestId('connect').click();
-  await page.getByTestId('problems').getByText('7 more like this').waitFor();
+  const problem = page.getByTestId(/^problem-/);
+  await problem.getByText('No server of dc1 responds: 8 hosts are unreachable').waitFor();
+  expect(await problem.count()).toBe(1);
+  await problem.getByRole('button', { name: 'Details' }).click();
+  await problem.getByText('127.1.0.8 port 1').waitFor();
   // No server has ever answered, so there is no earlier data to call stale.
   await page.getByTestId('health').getByText('no server responds').waitFor();
   expect(await page.getByTestId('stale').count()).toBe(0);

@@ -48,6 +48,8 @@ export interface RunState {
   readonly rehearsal?: PlanView['rehearsal'];
   /** Whether the main process refused the plan because the hosts have changed. */
   readonly superseded: boolean;
+  /** Hosts are being selected for a limit that the displayed plan does not have yet. */
+  readonly limiting?: boolean;
   readonly options: PlanOptionsInput;
   /** Options of the last plan if it was for a destroy. */
   readonly destroy: DestroyOptions | null;
@@ -330,7 +332,7 @@ export function snapshotChoice({ view, destroy, options }: RunState): boolean | 
 
 /** Returns whether a pending plan still matches the document and the hosts, and nothing else is running. */
 export const canApply = (run: RunState, text: string): boolean =>
-  run.phase === 'idle' && isPending(run) && isCurrent(run, text) && !run.superseded;
+  run.phase === 'idle' && isPending(run) && isCurrent(run, text) && !run.superseded && run.limiting !== true;
 
 /** Returns whether the plan can run now: it is on the screen, current, and has all its confirmations. */
 export function canRunHere(): boolean {

@@ -191,7 +191,7 @@ function outageOf(
   { wan }: LiveState,
 ): Diagnosis {
   const { datacenter, code } = outage;
-  const down = all.filter((one) => one.datacenter === datacenter && one.node.role === 'server');
+  const down = all.filter((one) => one.datacenter === datacenter);
   const isCutOff = (from: string): boolean =>
     code === 'stale' &&
     wan.every(({ a, b, state }) => a !== from || state !== 'cut' || a === datacenter || b === datacenter);
@@ -252,14 +252,19 @@ export function diagnose(liveState: LiveState, edits: Edits): ClusterDiagnosis {
   const down = downAgents(liveState, failures, edits);
   const left = new Unexplained(liveState.problems);
   const outages = failures.filter(({ code }) => LEADERLESS.has(code));
-  const inOutage = ({ datacenter, node }: Down): boolean =>
+  const reasonOf = ({ datacenter, state, cause }: Down): string =>
+    `${datacenter}/${state === 'stopped' ? state : causeOf(cause)}`;
+  const isMissed = ({ datacenter, node }: Down): boolean =>
     node.role === 'server' && outages.some((one) => one.datacenter === datacenter);
+  // Clients whose hosts are unreachable for the same reason belong to the outage.
+  const reasons = new Set(down.filter((one) => isMissed(one) && one.state === 'cut-off').map(reasonOf));
+  const inOutage = (one: Down): boolean => isMissed(one) || reasons.has(reasonOf(one));
   const alike = groupBy(
     down.filter((one) => !inOutage(one)),
-    ({ datacenter, state, cause }) => `${datacenter}/${state === 'stopped' ? state : causeOf(cause)}`,
+    reasonOf,
   );
   const explained = [
-    ...outages.map((outage) => outageOf(outage, down, left, liveState)),
+    ...outages.map((outage) => outageOf(outage, down.filter(inOutage), left, liveState)),
     ...[...alike.values()].map((group) => failureOf(group, left)),
   ];
   const blockedSync = groupBy(

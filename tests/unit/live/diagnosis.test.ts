@@ -103,6 +103,12 @@ describe('an outage', () => {
     ]);
   });
 
+  it('includes the clients that are unreachable for the same reason', () => {
+    expect(causes(liveStateOf(without(['node2', 'node3', 'node4'], null)))).toMatchObject([
+      { summary: 'dc1 has lost quorum: host-node2, host-node3 and host-node4 are unreachable' },
+    ]);
+  });
+
   it('offers no recovery while the servers are starting', () => {
     expect(causes(liveStateOf(without(['node2', 'node3'], 'running')))).toMatchObject([
       { code: 'quorum-lost', actions: ['log', 'place'] },

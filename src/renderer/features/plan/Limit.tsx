@@ -1,5 +1,5 @@
 import { Button, MultiSelect } from '@mantine/core';
-import { useMemo, useState } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
@@ -20,6 +20,11 @@ export function Limit() {
       ),
     [topology],
   );
+  const limiting = chosen !== null;
+  useEffect(() => {
+    useRun.setState({ limiting });
+    return () => useRun.setState({ limiting: false });
+  }, [limiting]);
   if (hosts.length === 0) return null;
   const plan = (next: string[] | null): void => {
     setChosen(null);
