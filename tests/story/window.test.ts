@@ -56,7 +56,7 @@ describe('the story of a cluster', () => {
     for (const name of ['node1', 'node2', 'node3'])
       await canvas
         .status(name)
-        .filter({ hasText: /(?<!non-)voter · / })
+        .filter({ hasText: /(?<!non-)voter · |leader · / })
         .waitFor({ timeout: 30_000 });
     expect(await page.getByLabel('leader', { exact: true }).count()).toBe(1);
     await page.locator('[data-kind="lan"]').filter({ hasText: ' ms' }).first().waitFor({ timeout: 60_000 });
