@@ -4,7 +4,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { english } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { install } from './packages.js';
-import { afterEarlierSteps } from './steps.js';
+import { afterEarlierSteps, more } from './steps.js';
 import {
   applyTo,
   bareHosts,
@@ -208,4 +208,21 @@ describe('a cluster on hosts with iptables, nftables and ufw', () => {
     ).toEqual([host(2)]);
     await at(0, 'systemctl enable netfilter-persistent 2>/dev/null');
   });
+});
+
+more.it('networks of both families replace the rules for each host, and are removed again', async () => {
+  const network = (topology.hosts[0]?.advertise ?? '').replace(/\d+$/, '0/24');
+  const wide = { ...topology, networks: [network, 'fd00:7::/64', '203.0.113.9/32', 'fd00:8::1/128'] };
+  const listed = ['iptables -S INPUT; ip6tables -S INPUT', 'nft list table inet filter', 'ufw show added'];
+  const rules = () => Promise.all(listed.map((command, index) => at(index, command)));
+  for (const document of [topology, wide])
+    expect((await applyTo(document)).summary).toMatchObject({ result: 'done', failed: [] });
+  expect(await changesLeft(wide)).toBe(0);
+  expect(await reached(8301)).toEqual(['open', 'open', 'open']);
+  for (const text of await rules()) {
+    expect(text).toContain(network);
+    for (const { advertise } of topology.hosts) expect(text).not.toContain(advertise);
+  }
+  await destroyAll(wide);
+  for (const text of await rules()) expect(text).not.toContain('raftyard');
 });

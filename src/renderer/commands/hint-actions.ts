@@ -51,6 +51,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   openssh: null,
   pin: { label: msg`Show the image`, run: () => useUi.getState().goToField(['image']) },
   plan,
+  'prometheus-credentials': null,
   'range-up': null,
   recover: { label: msg`Recover…`, run: () => showPlan({ recover: [] }) },
   'rehearsal-consul': null,

@@ -27,6 +27,7 @@ const COMMANDS = {
   openssh: '--ssh-client openssh',
   pin: 'raftyard pin',
   plan: 'raftyard plan',
+  'prometheus-credentials': 'raftyard secrets prometheus',
   'range-up': 'raftyard range up',
   recover: 'raftyard recover',
   'rehearsal-consul': '--consul FILE FILE',

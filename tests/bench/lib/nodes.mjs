@@ -130,7 +130,7 @@ export async function nodesPart(folder, rounds) {
   }));
   const columns = ['size', 'kib', ...Object.keys(COSTS)];
   const body = `Times in milliseconds. Validate, layout and plan are computation only, with generated host facts, in up to ${rounds} rounds. Open is one app
-start. Frame is the 95th percentile of one drag. Plans grow with the square of the number of hosts, so the largest are not measured.
+start. Frame is the 95th percentile of one drag. Without \`networks\`, plans grow with the square of the number of hosts, so the largest are not measured.
 
 ${row(['nodes', 'document, KiB', ...Object.values(COSTS)])}
 |${'---|'.repeat(columns.length)}

@@ -27,7 +27,7 @@ export const WIPE_HINT = msg`Run a recovery to delete its old data${suggest('wip
  * plan, which would mistake it for that node.
  */
 export function reportReturned(builder: PlanBuilder, topology: Topology, facts: Facts): void {
-  const placed = new Set(desiredNodes(topology).map(({ host }) => host));
+  const placed = new Set(topology.datacenters.flatMap(({ nodes }) => nodes.map(({ host }) => host)));
   for (const { gone, facts: found, container } of returnedServers(topology.id, facts)) {
     const { host } = found;
     const removed = builder.steps.some(

@@ -73,7 +73,7 @@ function reportAffected(builder: PlanBuilder, { topology, nodes, facts }: Draft)
       found === undefined
         ? msg`If Prometheus has a token from Raftyard, it cannot scrape ${topology.name} until it gets the new one`
         : msg`Prometheus cannot scrape ${topology.name} until it gets its new token`,
-      msg`Write the new token with: raftyard secrets prometheus.`,
+      msg`Save the new token for Prometheus afterwards${suggest('prometheus-credentials')}.`,
     );
   const away = nodes.flatMap(({ node, host }) => (facts[host]?.reachable === true ? [] : [node]));
   if (away.length > 0)

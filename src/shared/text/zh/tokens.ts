@@ -92,7 +92,7 @@ export const tokens: Sentences = [
     '如果 Prometheus 使用 Raftyard 创建的令牌，它在拿到新令牌之前无法采集 {0}',
   ],
   ['Prometheus cannot scrape {0} until it gets its new token', 'Prometheus 在拿到新令牌之前无法采集 {0}'],
-  ['Write the new token with: raftyard secrets prometheus.', '请用 raftyard secrets prometheus 导出新令牌。'],
+  ['Save the new token for Prometheus afterwards{0}.', '之后请为 Prometheus 保存新令牌{0}。'],
   ['{0} cannot be reached, and will have no valid token', '无法连接 {0}，它将没有有效的令牌'],
   ['Apply again when their hosts are reachable.', '这些主机恢复后请重新执行变更。'],
   ['Revoke the tokens that are no longer used', '吊销不再使用的令牌'],
