@@ -76,10 +76,10 @@ it('keeps moved cards without saving, and the automatic arrangement too', async 
   canvas,
 }) => {
   const place = () => page.locator('[data-id="node:dc1/server-1"]').evaluate((card) => card.style.transform);
-  const reopen = async (path: string): Promise<void> => {
+  await app.answerOpenDialog(file.path);
+  const reopen = async (): Promise<void> => {
     await app.menu('close-document');
     await canvas.node('server-1').waitFor({ state: 'detached' });
-    await app.answerOpenDialog(path);
     await app.menu('open');
     await canvas.node('server-1').waitFor();
   };
@@ -88,9 +88,9 @@ it('keeps moved cards without saving, and the automatic arrangement too', async 
   await page.keyboard.press('ArrowRight');
   await expect.poll(place).not.toBe(automatic);
   const moved = await place();
-  await reopen(file.path);
+  await reopen();
   expect(await place()).toBe(moved);
   await page.getByTestId('tool-auto-layout').click();
-  await reopen(file.path);
+  await reopen();
   expect(await place()).toBe(automatic);
 });
