@@ -16,7 +16,7 @@ import {
   addRevocations,
 } from '../../features/applications/plan-tokens.js';
 import { registrarToken } from '../../features/registrar/acl.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import { PlanBuilder } from '../builder.js';
 import { addTokenRemoval } from '../cluster/former-nodes.js';
 import { type Draft, nodeWorkOf, type Phase } from '../draft.js';

@@ -150,7 +150,6 @@ export const commandHelp: Sentences = [
   ['Manage practice hosts: disposable containers on this computer', '管理练习主机：本机上的一次性容器'],
   ['Start practice hosts, installing and building anything missing', '启动练习主机；会安装并构建缺少的内容'],
   ['Practice range name', '练习环境名称'],
-  ['Number of hosts, 1 to 16 (default: 3)', '主机数量，1 到 16（默认：3）'],
   [
     'Consul to install on the hosts: a Linux binary or a docker save archive; topologies use the first one',
     '主机使用的 Consul：Linux 可执行文件或 docker save 归档；拓扑使用第一个',

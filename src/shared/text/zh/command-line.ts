@@ -83,7 +83,6 @@ export const commandLine: Sentences = [
     '多台主机共有的步骤只显示一次；--verbose 显示每台主机的步骤。',
   ],
   ['{0} in other states', '{0}处于其他状态'],
-  ['{0} of {1} done', '{1}中已完成 {0} 台'],
   ['{0} on 1 host', '1 台主机上的 {0}'],
   ['{0} on {1} hosts', '{1} 台主机上的 {0}'],
   ['{0}.', '{0}。'],

@@ -233,7 +233,6 @@ export const hosts: Sentences = [
     '请用 `systemctl enable --now docker` 启动；若无法保持运行，请查看 `journalctl -u docker`。',
   ],
   ['Docker did not respond within {0} s', 'Docker 在 {0} 秒内没有响应'],
-  ['See `journalctl -u docker` on the host.', '请在主机上查看 `journalctl -u docker`。'],
   ["Docker's response is larger than {0} MB", 'Docker 的响应超过 {0} MB'],
   ['{0} sent nothing for {1} s', '{0} 已有 {1} 秒没有发送任何数据'],
   ['{0} sent more than {1} MB', '{0} 发送的数据超过 {1} MB'],

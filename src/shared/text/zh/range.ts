@@ -33,8 +33,6 @@ export const range: Sentences = [
   ['copying the C library failed: {0}', '复制 C 库失败：{0}'],
   ['{0} failed ({1}, exit code {2}):\n{3}', '{0}失败（{1}，退出码 {2}）：\n{3}'],
   ['cannot run {0}: {1}', '无法运行 {0}：{1}'],
-  // Prerequisites
-  ['{0} needs Docker Engine, and none is running', '{0}需要 Docker Engine，而它没有运行'],
   ['Install and start Docker Desktop, then run this again.', '请安装并启动 Docker Desktop，然后重试。'],
   ['{0} needs packages that are not installed: {1}', '{0}需要尚未安装的软件包：{1}'],
   [
@@ -49,10 +47,6 @@ export const range: Sentences = [
   [
     'a practice range needs Docker Engine on this computer, not {0}',
     '练习环境需要本机的 Docker Engine，而不是 {0}',
-  ],
-  [
-    'Unset DOCKER_HOST, or point it at a local unix:// socket.',
-    '请取消设置 DOCKER_HOST，或让它指向本机的 unix:// 套接字。',
   ],
   ['the Docker Engine of this range does not respond: {0}', '此练习环境的 Docker Engine 没有响应：{0}'],
   ['Start Docker, then run this again.', '请启动 Docker，然后重试。'],

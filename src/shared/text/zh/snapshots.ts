@@ -54,10 +54,6 @@ export const snapshots: Sentences = [
     '快照包含该集群的全部键值和令牌，请存放在仅本人可读的位置。',
   ],
   ['the servers of {0} have no leader', '{0} 的 server 没有 leader'],
-  [
-    'Without a leader, you can save the state of a single server: raftyard snapshot save --stale.',
-    '没有 leader 时，可以保存单台 server 的状态：raftyard snapshot save --stale。',
-  ],
   // List, inspect, verify, delete
   ['No snapshots of {0}.', '没有 {0} 的快照。'],
   ['Could not list snapshots on these hosts: {0}.', '无法向这些主机查询快照：{0}。'],

@@ -8,10 +8,6 @@ export const tokens: Sentences = [
     'apply 会删除过时的条目，各 agent 随后重新注册',
   ],
   [
-    'Raftyard’s own tokens stay valid. Application tokens revert to those in the snapshot.',
-    'Raftyard 自己的令牌保持有效；应用的令牌以快照中的为准。',
-  ],
-  [
     'If the snapshot has a different Connect CA, the client agents are restarted to get new certificates.',
     '如果快照中的 Connect CA 不同，将重启 client agent 以获取新证书。',
   ],

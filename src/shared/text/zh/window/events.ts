@@ -2,7 +2,6 @@ import type { Sentences } from '../types.js';
 
 export const events: Sentences = [
   ['Error', '错误'],
-  ['Live', '实时状态'],
   ['Leader elected: {0}', '选出 leader：{0}'],
   [
     '{0} is no longer leader, and there is no new one: writes have stopped',

@@ -140,7 +140,6 @@ export const inspector: Sentences = [
   ['Now', '当前'],
   ['{0} of {1} voters alive, {2} needed for writes.', '{1} 个投票成员中 {0} 个存活，写入需要 {2} 个。'],
   ['The name used for this host in the document.', '文档中引用此主机时使用的名称。'],
-  ['Address for SSH: an IP address or a DNS name.', 'SSH 连接的目标：IP 地址或 DNS 名称。'],
   ['If empty, Consul advertises the address above.', '留空时，Consul 通告上面的地址。'],
   ['WAN address', 'WAN 地址'],
   [

@@ -50,7 +50,6 @@ export const nodes: Sentences = [
   ['unknown version', '版本未知'],
   ['Back up and restore snapshots', '备份与恢复快照'],
   ['Bootstrap{#section}', '引导'],
-  ['Details', '详情'],
   ['Use shared value', '使用共用值'],
   ['shared', '共用'],
   ['Edit the settings shared by all hosts', '编辑所有主机共用的设置'],
@@ -61,5 +60,4 @@ export const nodes: Sentences = [
     'Part of a client group. A change here lists every group member separately in the document. To change the whole group, edit the YAML.',
     '属于某个 client 组。在此修改会把所有组成员逐个写入文档。如需修改整个组，请编辑 YAML。',
   ],
-  ['End maintenance', '退出维护模式'],
 ];

@@ -108,7 +108,6 @@ export const overview: Sentences = [
   ['Notes', '提示'],
   ['New cluster…', '新建集群…'],
   ['Import a running cluster…', '导入运行中的集群…'],
-  ['Try on this computer', '在本机试用'],
   ['Another task is running', '正在执行其他任务'],
   ['Connect first', '请先连接'],
   ['Not enabled in the security settings', '未在安全设置中启用'],
