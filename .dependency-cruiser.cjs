@@ -7,8 +7,8 @@ const only = (name, from, allowed) => ({
 });
 /** Messages: whoever says something to a person makes them. */
 const text = '^src/shared/text/';
-/** What everything stands on: messages, the parsers and rules of single values, the tables of Consul's versions, and groupBy. */
-const ground = '^src/shared/((text|values|versions)/|group-by)';
+/** What everything stands on: messages, the parsers and rules of single values, the tables of Consul's versions, groupBy and memo. */
+const ground = '^src/shared/((text|values|versions)/|group-by|memo)';
 /**
  * A file in src/shared/features/NAME belongs to the layer that its name, or its folder's, begins with: `document`, `plan`, `export` or
  * `live`. All others belong to `desired`.
@@ -72,6 +72,7 @@ module.exports = {
         '^src/shared/(desired|consul|topology|shell|digest)',
         '^src/shared/errors',
         ground,
+        ...npm('yaml'),
       ],
     ),
     only(

@@ -11,7 +11,7 @@ import { FallbackRuntime } from '../ui/FallbackRuntime.js';
 import { HintButtons } from '../ui/HintButtons.js';
 import { ERROR_TITLES } from '../ui/labels.js';
 import styles from './App.module.css';
-import { useParts } from './parts.js';
+import { useParts } from './loaded-parts.js';
 import { afterFirstScreen } from './start.js';
 
 const LabView = lazy(() => import('../features/lab/index.js'));

@@ -6,7 +6,7 @@ import { documentLabel, useDocument } from '../stores/document.js';
 import { useUi, VIEW_GROUPS } from '../stores/ui.js';
 import { VIEW_NAMES } from '../ui/views.js';
 import styles from './App.module.css';
-import { useParts } from './parts.js';
+import { useParts } from './loaded-parts.js';
 import { TopBar } from './TopBar.js';
 
 /** Renders the open document with navigation rail, top bar and selected view. */

@@ -3,10 +3,8 @@
  * delays a loaded component by up to 300 ms.
  */
 import type { ComponentType } from 'react';
-import { create } from 'zustand';
 import type { View } from '../stores/ui.js';
-
-type Part = View | 'workspace' | 'dialogs';
+import { type Part, useParts } from './loaded-parts.js';
 
 /** In the order in which they are loaded in the background. */
 const LOADERS: Readonly<Record<Part, () => Promise<ComponentType>>> = {
@@ -24,8 +22,6 @@ const LOADERS: Readonly<Record<Part, () => Promise<ComponentType>>> = {
   'consul-ui': async () => (await import('../features/consul-ui/index.js')).ConsulUiView,
   export: async () => (await import('../features/export/index.js')).ExportView,
 };
-
-export const useParts = create<Partial<Record<Part, ComponentType>>>(() => ({}));
 
 export async function loadPart(part: Part): Promise<void> {
   if (useParts.getState()[part] === undefined) useParts.setState({ [part]: await LOADERS[part]() });

@@ -1,4 +1,5 @@
 /** Plans that are limited to some clients. The other clients are not contacted, and count as unreachable: nothing is concluded about them. */
+
 import { RaftyardError } from '../errors.js';
 import { hostsIn, type Message, msg, nameList } from '../text/index.js';
 import { allNodes } from '../topology/index.js';
@@ -7,8 +8,9 @@ import type { Topology } from '../topology/types.js';
 import { addressOf, canonicalAddress } from '../values/index.js';
 import type { PlanBuilder } from './builder.js';
 import { type Draft, nodeWorkOf } from './draft.js';
-import type { Facts, UnreachableFacts } from './facts.js';
+import type { UnreachableFacts } from './facts.js';
 import { hasPeerRules } from './scale.js';
+import { isSkipped } from './skipped.js';
 import { changesHost } from './step-kinds.js';
 
 /**
@@ -50,12 +52,6 @@ export function withinLimit(topology: Topology, limit: readonly string[] | undef
       nodes: datacenter.nodes.filter(({ host }) => !skipped.has(host)),
     })),
   };
-}
-
-/** Returns whether a limit left a host out. */
-export function isSkipped(facts: Facts, host: string): boolean {
-  const found = facts[host];
-  return found?.reachable === false && found.skipped === true;
 }
 
 /** Returns why a plan cannot leave these nodes out; empty if it can. */

@@ -33,7 +33,6 @@ export * from './service-edits.js';
 export * from './services-draft.js';
 export { ALL_CHECK_KINDS, type AnyCheckKind, kindOf } from './services-shape.js';
 export { DEFAULT_CERTIFICATE_LIFETIME, SETTINGS } from './settings.js';
-export { inheritedSsh } from './shared-ssh.js';
 export * from './templates.js';
 export { suggest } from './text.js';
 export * from './types.js';

@@ -1,14 +1,12 @@
 /** The key `networks`: firewalls allow these networks instead of single hosts. */
 import { msg } from '../text/message.js';
-import { canonicalNetwork, insideOf, isIpAddress } from '../values/index.js';
-import type { Draft } from './draft.js';
+import { canonicalNetwork, insideOf } from '../values/index.js';
 import type { Rule } from './fields.js';
-import { fields, list as listOf, text } from './lenient.js';
-import type { Report } from './report.js';
+import { list as listOf } from './lenient.js';
 import { list, type Setting } from './setting-kinds.js';
 import { show } from './text.js';
 
-const network: Rule = (value) => {
+export const network: Rule = (value) => {
   const canonical = canonicalNetwork(value);
   const code = 'bad-network';
   if (canonical === undefined)
@@ -42,32 +40,3 @@ export const networksSetting: Setting<readonly string[] | undefined> = {
     return networks.length === 0 ? undefined : [...new Set(networks)];
   },
 };
-
-/** Reports the addresses of nodes that are outside `networks`. */
-export function checkNetworks(value: unknown, { datacenters, hosts, firewall }: Draft, report: Report): void {
-  const networks = listOf(fields(value)['networks']).map((one) => text(one) ?? '');
-  if (networks.length === 0 || networks.some((one) => network(one) !== undefined)) return;
-  if (firewall === 'disable' || firewall === 'leave')
-    report.warn(
-      'networks-unused',
-      ['networks'],
-      msg`networks changes firewall rules only with firewall: open`,
-    );
-  const isInside = insideOf(networks);
-  const roles = new Map(datacenters.flatMap(({ nodes }) => nodes.map(({ host, role }) => [host, role])));
-  for (const host of hosts) {
-    const role = roles.get(host.name);
-    if (role === undefined) continue;
-    const lan = host.advertise === undefined ? 'address' : 'advertise';
-    const wan = role === 'server' && datacenters.length > 1 ? (['advertiseWan'] as const) : [];
-    for (const key of [lan, ...wan] as const) {
-      const address = host[key] ?? '';
-      if (isIpAddress(address) && !isInside(address))
-        report.add(
-          'outside-networks',
-          [...host.path, key],
-          msg`${address} is outside networks, so the other hosts would block it: add its network`,
-        );
-    }
-  }
-}

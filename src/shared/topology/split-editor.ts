@@ -37,6 +37,7 @@ const ENDING = /(?:\r?\n)+$/;
 
 const entryOf = (text: string): Entry => ({ text, value: list(parsePart(text))[0] });
 
+/** Edits a large text by parsing and printing only the hosts and nodes that change. */
 export class SplitEditor implements Editor {
   #skeleton: Entry;
   readonly #lists: Map<string, Entry[]>;

@@ -13,9 +13,6 @@ function valuesOf([, from, to, first, last, by = '1']: RegExpExecArray): string[
   return values;
 }
 
-/** Returns whether a word contains a range. */
-export const hasRange = (word: string): boolean => RANGE.test(word);
-
 /** Returns the words that a pattern stands for, in order; a word without a range stands for itself. */
 export function expandRanges(pattern: string, limit: number): string[] | 'invalid' | 'too-many' {
   let words = [''];

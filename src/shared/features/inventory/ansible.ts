@@ -31,6 +31,7 @@ const CONSUL_GROUP = /^consul([_-]?(cluster|instances|nodes|hosts))?$/i;
 const JUMP_GROUP = /^(bastion|jump([_-]?(host|box))?)s?$/i;
 const MAX_NESTING = 16;
 
+/** Collects groups and hosts in any order, and resolves their variables at the end. */
 export class Inventory {
   readonly #groups = new Map<string, Group>();
   readonly #hosts = new Map<string, InventoryHost>();
@@ -152,6 +153,7 @@ function itemsOf(line: number, name: string, variables: Variables, groupRole: Ro
   return /proxy(jump|command)|(^|\s)-J/i.test(options) ? [entry, jumpLeftOut(line)] : [entry];
 }
 
+/** Returns the warning for a host that the list reaches through a jump host. */
 export const jumpLeftOut = (line: number): Item =>
   warning(
     line,

@@ -2,7 +2,6 @@
 import type { Message } from '../../text/message.js';
 import type { Role } from '../../topology/index.js';
 
-/** An error is a line that was not understood; a warning is a line or value that was left out on purpose. */
 export interface ListProblem {
   readonly line: number;
   readonly severity: 'error' | 'warning';
@@ -26,7 +25,9 @@ export interface Entry {
 
 export type Item = Entry | ListProblem;
 
+/** Returns the problem of a line that was not understood. */
 export const error = (line: number, message: Message): ListProblem => ({ line, severity: 'error', message });
+/** Returns the problem of a line or value that was left out on purpose. */
 export const warning = (line: number, message: Message): ListProblem => ({
   line,
   severity: 'warning',

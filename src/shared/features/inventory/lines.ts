@@ -66,6 +66,7 @@ function refusePairs(items: Item[]): Item[] {
   return [...counts.keys()].map((line) => error(line, message));
 }
 
+/** Reads each line in the form that it has, so that one list can mix them. */
 export function readLines(text: string): Item[] {
   const inventory = new Inventory();
   const plain: Item[] = [];

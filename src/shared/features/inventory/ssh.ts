@@ -58,6 +58,7 @@ export function fromSshCommand(line: number, words: readonly string[]): Item[] {
     : itemsOf(line, destination, options);
 }
 
+/** Returns whether a text has a `Host` block with login settings. */
 export const isSshConfig = (text: string): boolean =>
   /^[ \t]*Host[ \t]+\S/im.test(text) &&
   /^[ \t]*(HostName|User|Port|IdentityFile)[ \t=]+\S+[ \t]*$/im.test(text);

@@ -82,6 +82,7 @@ function parse(text: string): { value: unknown } | Item {
   }
 }
 
+/** Reads JSON or YAML, and tells the format by its keys. */
 export function readStructured(text: string): Item[] {
   let parsed: ReturnType<typeof parse>;
   try {

@@ -23,7 +23,7 @@ import type { Facts, InForce } from '../facts.js';
 import { fileAt } from '../host/files.js';
 import { type HostInput, securedParts } from '../host/steps.js';
 import type { IssueCode } from '../issue-codes.js';
-import { isSkipped } from '../limit.js';
+import { isSkipped } from '../skipped.js';
 import { type CertificateDates, caIssue } from './certificate-dates.js';
 import type { LegacyTokens } from './legacy-tokens.js';
 import { restartDueOf, restartDuePath } from './restart-due.js';
