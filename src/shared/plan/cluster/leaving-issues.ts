@@ -6,8 +6,10 @@ import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
 import type { Facts } from '../facts.js';
 import { certificateValidity } from '../security/certificate-dates.js';
-import type { FormerMember } from './former-nodes.js';
+import { isSkipped } from '../skipped.js';
+import { type FormerMember, temporaryName } from './former-nodes.js';
 import { isLeaderless, leadershipOf } from './leadership.js';
+import { votersOf } from './migration.js';
 import { leaveCommands } from './stepping-down.js';
 
 type Input = Pick<Draft, 'topology' | 'nodes' | 'facts' | 'membership' | 'options'>;
@@ -30,6 +32,38 @@ function stuckIssue(
       : msg`${name} (${address}) is no longer in the document, but is still a cluster member, on a host that is unreachable or not in the document`,
     hint: msg`Keep its host in \`hosts\` without a node, so that the plan can remove it from the cluster. Or run this on that host: ${leaveCommands(container).join(' && ')}. Then plan again.`,
   });
+}
+
+/** Blocks the cleanup of a moved node's old host while its new host was not inspected: the node would get no leave and no replacement. */
+function unseenMoveIssues(builder: PlanBuilder, { nodes, facts, membership }: Input): void {
+  if (membership.hosts.length === 0) return;
+  const members = Object.values(facts).flatMap((found) =>
+    found.reachable ? (found.agent?.members ?? []) : [],
+  );
+  for (const { node: name, host, datacenter, advertise } of nodes) {
+    if (facts[host]?.reachable === true) continue;
+    const old = membership.hosts.find(({ node }) => [name, temporaryName(name)].includes(node.node))?.node;
+    if (old === undefined) continue;
+    const hasMoved =
+      members.some((one) => one.name === name && one.alive && sameAddress(one.address, advertise)) &&
+      !votersOf(datacenter, facts).some((voter) => sameAddress(voter, old.advertise));
+    if (hasMoved) continue;
+    builder.issue({
+      severity: 'blocker',
+      node: name,
+      ...(isSkipped(facts, host)
+        ? {
+            code: 'limit-refused',
+            message: msg`${name} is moving from ${old.host} to ${host}, which is outside the limit`,
+            hint: msg`Add ${host} to the limit.`,
+          }
+        : {
+            code: 'node-still-member',
+            message: msg`${name} is moving from ${old.host} to ${host}, which is unreachable`,
+            hint: msg`Restore ${host}, or put the node back on ${old.host} in the document.`,
+          }),
+    });
+  }
 }
 
 /** @param former agents on these hosts that are still members */
@@ -171,6 +205,7 @@ export function leavingIssues(builder: PlanBuilder, given: Input): void {
     return;
   }
   for (const member of stuck) stuckIssue(builder, member);
+  unseenMoveIssues(builder, given);
   removalIssues(builder, given);
   datacenterIssues(builder, given);
   for (const { name, own } of all) quorumIssues(builder, name, own, facts, leaving);

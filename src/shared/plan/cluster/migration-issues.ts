@@ -1,24 +1,59 @@
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { type Message, msg, suggest } from '../../text/index.js';
+import { type Message, msg, nameList, suggest } from '../../text/index.js';
 import { SECURE_PARTS } from '../../topology/index.js';
 import { sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
+import type { Facts } from '../facts.js';
 import { existingContainer, sameImage } from '../host/compare.js';
 import { securedParts } from '../host/steps.js';
 import { datacenterOfContainer, runsServer } from '../server-data.js';
+import { isSkipped } from '../skipped.js';
 import { formerServers, leadershipOf } from './leadership.js';
 import { allServersNew, joinTargets, votersOf } from './migration.js';
 import { soleServerOf } from './sole-server.js';
 
 const RESTORE = msg`Restore them and apply again. If some are lost, add them back to the document and recover the rest${suggest('recover')}. If all are lost, remove their hosts from the document, apply, and restore a snapshot${suggest('snapshot-restore')}.`;
 
-/** Reports hosts without a node that cannot be reached, and may have the servers of a datacenter that looks new. */
+/** Returns the clients that were not inspected while a new server can start: the document may have made clients of the old servers. */
+function unseenClients(own: readonly DesiredNode[], facts: Facts): readonly DesiredNode[] {
+  const isSeen = ({ host }: DesiredNode): boolean => facts[host]?.reachable === true;
+  if (!own.some((node) => node.role === 'server' && isSeen(node))) return [];
+  return own.filter((node) => node.role === 'client' && !isSeen(node));
+}
+
+/** Returns whether a host recorded one of these clients at a time when the cluster had none of the datacenter's servers. */
+function predateServers(clients: readonly DesiredNode[], own: readonly DesiredNode[], facts: Facts): boolean {
+  if (clients.length === 0) return false;
+  const servers = own.filter(({ role }) => role === 'server');
+  return Object.values(facts).some((found) => {
+    const state = found.reachable ? found.workdir.state : undefined;
+    if (state?.clusterId !== own[0]?.clusterId) return false;
+    const recorded = new Set(state?.nodes?.map(({ address }) => address));
+    const isRecorded = ({ advertise }: DesiredNode): boolean => recorded.has(advertise);
+    return clients.some(isRecorded) && !servers.some(isRecorded);
+  });
+}
+
+/** Reports hosts that were not inspected, and may have the servers of a datacenter that looks new. */
 function unseenServers(builder: PlanBuilder, draft: Draft, own: readonly DesiredNode[], name: string): void {
   const { topology, facts, membership, options } = draft;
+  const clients = unseenClients(own, facts);
+  const unseen = new Set(clients.map(({ host }) => host));
+  const skipped = [...unseen].filter((host) => isSkipped(facts, host));
+  if (skipped.length > 0) {
+    builder.issue({
+      severity: 'blocker',
+      code: 'limit-refused',
+      message: msg`All servers of ${name} are new and would start an empty cluster, but the limit leaves out hosts that may have its data: ${nameList(skipped)}`,
+      hint: msg`Apply without a limit.`,
+    });
+    return;
+  }
   const away = topology.hosts.filter(
-    (host) => !membership.placed.has(host.name) && facts[host.name]?.reachable !== true,
+    (host) =>
+      unseen.has(host.name) || (!membership.placed.has(host.name) && facts[host.name]?.reachable !== true),
   );
   if (away.length === 0) return;
   const joined = own.flatMap((node) => {
@@ -27,6 +62,7 @@ function unseenServers(builder: PlanBuilder, draft: Draft, own: readonly Desired
   });
   const hadServers =
     (options.deployed === true && topology.datacenters.length === 1) ||
+    predateServers(clients, own, facts) ||
     away.some(({ advertise }) => joined.some((address) => sameAddress(address, advertise)));
   if (!hadServers) return;
   builder.issue({
@@ -84,6 +120,8 @@ function migrationIssues(builder: PlanBuilder, draft: Draft, name: string): void
       message: msg`The new servers of ${name} would start without its data: the old servers on ${former.map((one) => one.facts.host)} have no leader or do not respond`,
       hint: RESTORE,
     });
+  else if (leadership === 'leaderless' && unseenClients(own, facts).length > 0)
+    unseenServers(builder, draft, own, name);
   else if (leadership === 'led' && !membership.known)
     builder.issue({
       severity: 'blocker',

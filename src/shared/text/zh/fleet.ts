@@ -117,4 +117,15 @@ export const fleet: Sentences = [
   ['{0} failed{#hosts}', '{0} 台失败'],
   ['{0} of {1} steps', '{0}/{1} 个步骤'],
   ['about {0} left', '预计还需 {0}'],
+  [
+    'All servers of {0} are new and would start an empty cluster, but the limit leaves out hosts that may have its data: {1}',
+    '{0} 的 server 都是新的，将启动一个空集群，但限定范围之外的主机上可能存有它的数据：{1}',
+  ],
+  [
+    '{0} is moving from {1} to {2}, which is outside the limit',
+    '{0} 要从 {1} 迁移到 {2}，但后者不在限定范围内',
+  ],
+  ['Add {0} to the limit.', '请将 {0} 加入限定范围。'],
+  ['{0} is moving from {1} to {2}, which is unreachable', '{0} 要从 {1} 迁移到 {2}，但后者无法连接'],
+  ['Restore {0}, or put the node back on {1} in the document.', '请恢复 {0}，或在文档中将该节点放回 {1}。'],
 ];
