@@ -60,7 +60,12 @@ export const ENVIRONMENT = [
   ['USERNAME', 'Selects the Pageant pipe on Windows'],
   ['AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY', 'Credentials for `--bucket`'],
   ['AWS_SESSION_TOKEN AWS_REGION', 'Optional session token and region for `--bucket`'],
-  ['DOCKER_HOST', 'Local Docker Engine; must be a `unix://` socket for practice hosts'],
+  ['DOCKER_HOST', 'Local Docker Engine; must be a `unix://` socket or `npipe://` pipe for practice hosts'],
+  [
+    'DOCKER_CONTEXT DOCKER_CONFIG',
+    'Docker context that names that engine; the directory of Docker’s configuration',
+  ],
+  ['RAFTYARD_FALLBACK_RUNTIME', 'Set by `npm start` when the app runs on the fallback build of Electron'],
   ['XDG_CACHE_HOME', 'Parent of the image cache for practice hosts. Default: `~/.cache`'],
   ['RAFTYARD_DEBIAN_MIRROR', 'Debian mirror for building practice hosts. Default: the one that apt uses'],
   ['RAFTYARD_RANGE_REGISTRY', '`off` treats registries as unreachable when preparing practice hosts'],

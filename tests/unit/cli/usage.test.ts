@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readTopology } from '../../../src/shared/topology/index.js';
@@ -223,6 +223,7 @@ describe('bin/raftyard.js', () => {
     expect(statSync('bin/raftyard.js').mode & 0o111).toBe(0o111);
     const bin = join(folder, 'clone', 'bin');
     cpSync('bin', bin, { recursive: true });
+    mkdirSync(join(folder, 'clone', 'src'));
     writeFileSync(join(folder, 'clone', 'package.json'), '{"type":"module"}');
     const ran = spawnSync(process.execPath, [join(bin, 'raftyard.js'), 'validate', SEED], {
       encoding: 'utf8',
