@@ -40,7 +40,7 @@ import { dockerFacts, Engine } from './docker.js';
 import { withLastSeen } from './last-seen.js';
 import { obstacleFacts } from './obstacles.js';
 import * as parse from './parse.js';
-import { CLOCK_SCRIPT, DISK_SCRIPT, FIREWALL, NAMES, PREFLIGHT_SCRIPT } from './script.js';
+import { CLOCK_SCRIPT, DISK_SCRIPT, FIREWALL, MAX_STATE_BYTES, NAMES, PREFLIGHT_SCRIPT } from './script.js';
 import { withVotes } from './voted.js';
 
 /** Long, because firewalld's commands are slow on small machines where D-Bus is not available. */
@@ -80,7 +80,20 @@ async function askHost(connection: HostConnection, args: readonly string[], sign
     },
   });
   if (answer.code !== 0) throw cannotAnswer(connection, answer);
-  return { all: sections(answer.stdout), root: answer.as, time: watch.best };
+  // A part of the answer would read as a host without state, rules or files.
+  const host = connection.host.name;
+  if (answer.truncated)
+    throw new RaftyardError('command-failed', msg`the output of the host’s checks is too large to read`, {
+      host,
+    });
+  const all = sections(answer.stdout);
+  if (Buffer.byteLength(first(all, 'state'), 'base64') >= MAX_STATE_BYTES)
+    throw new RaftyardError(
+      'command-failed',
+      msg`the host’s state file is too large to read: the limit is ${MAX_STATE_BYTES / 1024 / 1024} MiB`,
+      { host },
+    );
+  return { all, root: answer.as, time: watch.best };
 }
 
 /** Returns the free space in the engine's data directory, if it is not the one that the main script checked. */

@@ -68,8 +68,11 @@ for protocol in tcp tcp6 udp udp6; do
   sed 1d "/proc/net/$protocol" 2>/dev/null | section "proc-$protocol"
 done`;
 
+/** Bytes of the state file that the scripts print. */
+export const MAX_STATE_BYTES = 2 * 1024 * 1024;
+
 const SECTION = 'section() { sed "s/^/$1=/"; }';
-const PRINT_STATE = `echo "state=$(head -c 2097152 -- "$state" | base64 | tr -d '\\n')"`;
+const PRINT_STATE = `echo "state=$(head -c ${MAX_STATE_BYTES} -- "$state" | base64 | tr -d '\\n')"`;
 const PRINT_DISK = "df -Pk /var/lib/docker /var/lib /var / 2>/dev/null | sed -n '2s/^/df=/p'";
 
 /**

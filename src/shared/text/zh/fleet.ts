@@ -128,4 +128,10 @@ export const fleet: Sentences = [
   ['Add {0} to the limit.', '请将 {0} 加入限定范围。'],
   ['{0} is moving from {1} to {2}, which is unreachable', '{0} 要从 {1} 迁移到 {2}，但后者无法连接'],
   ['Restore {0}, or put the node back on {1} in the document.', '请恢复 {0}，或在文档中将该节点放回 {1}。'],
+  ['Test the ports from {0} to {1}', '测试从 {0} 到 {1} 的端口'],
+  ['the output of the host’s checks is too large to read', '主机检查的输出过大，无法读取'],
+  [
+    'the host’s state file is too large to read: the limit is {0} MiB',
+    '主机的状态文件过大，无法读取：上限为 {0} MiB',
+  ],
 ];
