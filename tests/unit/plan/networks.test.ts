@@ -154,6 +154,49 @@ describe('a plan with networks', () => {
     expect(closed).not.toContain('203.0.113.8');
   });
 
+  it('closes old rules on one server at a time, and tests the ports after each closing', () => {
+    const plan = planApply(byNetwork, deployed(byPeer));
+    const checksOf = (host: string) =>
+      stepsOfKind(plan, 'network-check').filter(
+        ({ action, needs }) =>
+          action.kind === 'network-check' &&
+          action.peers.some((peer) => peer.host === host) &&
+          needs.includes(`${host}/firewall-close/1`),
+      );
+    for (const { name } of byNetwork.hosts) expect(checksOf(name)).not.toEqual([]);
+    for (const [earlier, later] of [
+      ['h1', 'h2'],
+      ['h2', 'h3'],
+      ['h3', 'h8'],
+    ] as const)
+      expect(stepsOfKind(plan, 'firewall-close').find(({ host }) => host === later)?.needs).toEqual(
+        expect.arrayContaining(checksOf(earlier).map(({ id }) => id)),
+      );
+    expect(stepsOfKind(planApply(byPeer, running), 'network-check')).toEqual([]);
+  });
+
+  it('keeps the rule for another address of a client, as long as its host has it', () => {
+    const address = '203.0.113.8';
+    const routed = changed(fleetFacts(byPeer), 'h8', ({ sourceTowards }) => ({
+      sourceTowards: { ...sourceTowards, h4: address },
+    }));
+    // The route from h8 to h4 is not in the sample.
+    const facts = changed(
+      deployed(byPeer, routed),
+      'h8',
+      ({ sourceTowards: { h4: _, ...sourceTowards } }) => ({
+        sourceTowards,
+      }),
+    );
+    const homed = changed(facts, 'h8', ({ addresses }) => ({
+      addresses: [...addresses, { interface: 'eth1', address, private: false }],
+    }));
+    expect(sourcesOf(planApply(byNetwork, facts), 'firewall-close', 'h4')).toContain(address);
+    const closed = sourcesOf(planApply(byNetwork, homed), 'firewall-close', 'h4');
+    expect(closed).toContain('198.18.0.8');
+    expect(closed).not.toContain(address);
+  });
+
   it('leaves unmanaged members alone, and refuses to cut them off', () => {
     const topology = fleet(8, { networks: [...NETWORKS, '203.0.113.9/32'] });
     expect(codes(planApply(topology, withMember(deployed(topology), '203.0.113.9')))).not.toContain(

@@ -1,6 +1,6 @@
 /** Steps that test the ports between nodes. */
 import { commandLine } from '../../shell/quote.js';
-import { msg } from '../../text/index.js';
+import { type Message, msg } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { NodeWork } from '../host/work.js';
 import { samplesOf } from '../scale.js';
@@ -11,7 +11,7 @@ function addCheck(
   builder: PlanBuilder,
   { node }: NodeWork,
   peers: readonly NodeWork[],
-  { needs, all }: { readonly needs: readonly string[]; readonly all: boolean },
+  { needs, title }: { readonly needs: readonly string[]; readonly title: Message },
 ): string {
   return builder.add(
     node.host,
@@ -25,9 +25,7 @@ function addCheck(
     },
     {
       node: node.node,
-      title: all
-        ? msg`Test the ports from ${node.node} to every other node`
-        : msg`Test the ports from ${node.node} to the servers and a sample of clients`,
+      title,
       before: msg`untested`,
       after: msg`8300/tcp, 8301/tcp and 8301/udp are reachable`,
       risk: 'none',
@@ -56,7 +54,7 @@ export function addNetworkChecks(
         builder,
         work,
         works.filter((other) => other !== work),
-        { needs, all: true },
+        { needs, title: msg`Test the ports from ${work.node.node} to every other node` },
       ),
     );
   const needed = new Set(needs);
@@ -68,6 +66,27 @@ export function addNetworkChecks(
     const own = [work, ...peers].flatMap(({ node }) => last.get(node.host) ?? []);
     return own.length === 0 && scope === 'changed'
       ? []
-      : addCheck(builder, work, peers, { needs: own, all: false });
+      : addCheck(builder, work, peers, {
+          needs: own,
+          title: msg`Test the ports from ${work.node.node} to the servers and a sample of clients`,
+        });
   });
+}
+
+/**
+ * Adds port checks towards one server, from the other servers and some clients.
+ * @param works the nodes of its datacenter
+ */
+export function addChecksTowards(
+  builder: PlanBuilder,
+  server: NodeWork,
+  works: readonly NodeWork[],
+  needs: readonly string[],
+): string[] {
+  return (samplesOf(works, isServer).get(server) ?? []).map((work) =>
+    addCheck(builder, work, [server], {
+      needs,
+      title: msg`Test the ports from ${work.node.node} to ${server.node.node}`,
+    }),
+  );
 }

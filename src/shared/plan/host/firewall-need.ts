@@ -1,6 +1,7 @@
 /** Compares a host's firewall with the rules that the cluster needs. */
 import type { DesiredNode } from '../../desired/types.js';
 import { containerApiRules } from '../../features/container-api/plan-need.js';
+import { groupBy } from '../../group-by.js';
 import { oncePer, textPool } from '../../memo.js';
 import {
   firewallOfRule,
@@ -11,7 +12,7 @@ import {
   sourceOfRule,
 } from '../../shell/firewall.js';
 import { fileOf, isPacketFilter } from '../../shell/packet-filter.js';
-import { insideOf } from '../../values/index.js';
+import { canonicalAddress, insideOf } from '../../values/index.js';
 import type { Membership } from '../cluster/former-nodes.js';
 import type { Facts, FirewallFacts, ReachableFacts } from '../facts.js';
 
@@ -71,6 +72,20 @@ const seesAll = ({ node, all, membership }: Input): boolean =>
     );
   });
 
+/** Returns the inspected hosts by each address of their interfaces. */
+const ownersOf = oncePer((all: Facts) =>
+  groupBy(
+    Object.values(all).flatMap((facts) =>
+      facts.reachable ? facts.addresses.map(({ address }) => ({ address, host: facts.host })) : [],
+    ),
+    ({ address }) => canonicalAddress(address),
+  ),
+);
+
+/** Returns whether the host of a node has an address. */
+const isOfNode = ({ all, membership }: Input, address: string): boolean =>
+  (ownersOf(all).get(canonicalAddress(address)) ?? []).some(({ host }) => membership.placed.has(host));
+
 /** Returns the rules, among those that the document does not call for, that no agent can depend on. */
 function unusedRules(input: Input, unwanted: readonly string[]): readonly string[] {
   const { node, membership } = input;
@@ -92,6 +107,8 @@ function unusedRules(input: Input, unwanted: readonly string[]): readonly string
     const source = sourceOfRule(rule);
     if (source === undefined) return seen;
     if (isAllowed(source)) return true;
+    // Only a sample of routes is known, so a host may send from any of its addresses.
+    if (byNetwork && isOfNode(input, source)) return false;
     const allows = insideOf([source]);
     return seen && !isSpare(source) && !stuck.some(({ address }) => allows(address) && !isAllowed(address));
   });
