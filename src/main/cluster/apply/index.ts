@@ -195,8 +195,11 @@ export async function applyPlan(
     const locked = lockedHosts(plan);
     await locks.take(locked);
     const refused = locks.refusedOn(locked);
-    // Snapshots are saved on this computer, and no agent is stopped before.
-    const steps = plan.steps.filter(({ host, action }) => !refused.has(host) || action.kind === 'snapshot');
+    const steps = plan.steps.filter(({ host, action }) => {
+      if (!refused.has(host)) return true;
+      // Snapshots are saved on this computer, and no agent is stopped before. Other hosts wait for the checks of a host that only records.
+      return changing.includes(host) ? action.kind === 'snapshot' : action.kind !== 'record';
+    });
     const starting = new Map(
       plan.steps.flatMap(({ id, node, action }) =>
         node !== undefined && STEP_KINDS[action.kind].startsAgent ? [[id, node] as const] : [],
