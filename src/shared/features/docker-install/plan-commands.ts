@@ -44,6 +44,10 @@ const aptInstall = (...packages: readonly string[]) =>
     ...packages,
   ] as const;
 
+/** Without the option, dnf replaces installed packages that a new one declares obsolete, such as runc or containerd. */
+const dnfInstall = (...packages: readonly string[]) =>
+  ['dnf', 'install', '-y', '--setopt=obsoletes=0', ...packages] as const;
+
 const baseOf = ({ mirror = DOCKER_DOWNLOADS }: DockerSource): string => `${mirror.replace(/\/$/, '')}/linux`;
 
 function aptDistribution({ family, debianVersion, needsAppArmor }: InstallerFacts): Installation {
@@ -103,7 +107,7 @@ const DNF_PACKAGES: ReadonlyMap<string, string> = new Map([
 
 function dnfDistribution({ family: [id = ''] }: InstallerFacts): Installation | null {
   const name = DNF_PACKAGES.get(id);
-  return name === undefined ? null : { name, action: { ...COMMON, install: ['dnf', 'install', '-y', name] } };
+  return name === undefined ? null : { name, action: { ...COMMON, install: dnfInstall(name) } };
 }
 
 function dnfRepository({ family, version }: InstallerFacts, source: DockerSource): Installation | null {
@@ -142,7 +146,7 @@ gpgkey=file://${key}
           'makecache',
         ],
       },
-      install: ['dnf', 'install', '-y', ...DOCKER_PACKAGES],
+      install: dnfInstall(...DOCKER_PACKAGES),
     },
   };
 }

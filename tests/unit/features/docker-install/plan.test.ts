@@ -87,8 +87,8 @@ describe('installing Docker', () => {
     ['Debian 13', { debianVersion: '13.1', needsAppArmor: true }, 'docker.io docker-cli apparmor ca-cert'],
     ['Debian unstable', { debianVersion: 'forky/sid' }, 'docker.io docker-cli ca-certificates'],
     ['Ubuntu', UBUNTU, 'docker.io ca-certificates'],
-    ['Fedora', rpm('fedora', '42'), 'dnf install -y moby-engine\n'],
-    ['Amazon Linux', rpm('amzn fedora', '2023'), 'dnf install -y docker\n'],
+    ['Fedora', rpm('fedora', '42'), 'dnf install -y --setopt=obsoletes=0 moby-engine\n'],
+    ['Amazon Linux', rpm('amzn fedora', '2023'), 'dnf install -y --setopt=obsoletes=0 docker\n'],
     ['Rocky Linux', rpm('rocky rhel centos fedora', '9.5'), 'docker.com/linux/centos/9/$basearch/stable'],
     ['RHEL', rpm('rhel fedora', '10.0'), 'docker.com/linux/rhel/10/$basearch/stable'],
   ])('chooses the packages for %s', (_name, host, expected) => {
@@ -105,6 +105,7 @@ describe('installing Docker', () => {
     const dnf = commands(rpm('fedora', '42'), source);
     expect(dnf).toContain('\ngpgcheck=1\nrepo_gpgcheck=1\ngpgkey=file:///');
     expect(dnf).toContain(RPM_KEY);
+    expect(dnf).toContain('dnf install -y --setopt=obsoletes=0 docker-ce ');
     expect(apt + dnf).not.toMatch(/\bcurl |\bwget |\|/);
   });
 
