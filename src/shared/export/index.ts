@@ -1,9 +1,7 @@
 /** Exports a topology as files. Pure, from the same desired state as the plan. */
 
-import { RaftyardError } from '../errors.js';
-import { msg } from '../text/index.js';
+import { refuseTooManyPeers } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
-import { MAX_PEER_HOSTS } from '../values/index.js';
 import { ansibleFiles } from './ansible/index.js';
 import { composeFiles } from './compose.js';
 import { configFiles } from './config/index.js';
@@ -45,13 +43,7 @@ export function previewExport(
   format: ExportFormat,
   options: ExportOptions = {},
 ): ExportedFile[] {
-  const { hosts, networks } = topology;
-  if (hosts.length > MAX_PEER_HOSTS && networks === undefined && LISTING_PEERS.has(format))
-    throw new RaftyardError(
-      'blocked',
-      msg`the document has ${hosts.length} hosts, and firewall rules for each host are limited to ${MAX_PEER_HOSTS}`,
-      { hint: msg`Set networks in the document, such as networks: [10.0.0.0/16].` },
-    );
+  if (topology.networks === undefined && LISTING_PEERS.has(format)) refuseTooManyPeers(topology);
   return WRITERS[format](exportInput(topology, options));
 }
 

@@ -5,8 +5,9 @@ import { hostsIn, type Message, msg, nameList } from '../text/index.js';
 import { allNodes } from '../topology/index.js';
 import { show } from '../topology/text.js';
 import type { Topology } from '../topology/types.js';
-import { addressOf, canonicalAddress } from '../values/index.js';
+import { canonicalAddress } from '../values/index.js';
 import type { PlanBuilder } from './builder.js';
+import { agentsOf, peerAddresses } from './cluster/migration.js';
 import { type Draft, nodeWorkOf } from './draft.js';
 import type { UnreachableFacts } from './facts.js';
 import { hasPeerRules } from './scale.js';
@@ -56,11 +57,7 @@ export function withinLimit(topology: Topology, limit: readonly string[] | undef
 
 /** Returns why a plan cannot leave these nodes out; empty if it can. */
 function refusals({ rollOut, options, nodes, facts, steps }: Draft, skipped: Draft['nodes']): Message[] {
-  const voters = new Set(
-    Object.values(facts).flatMap((found) =>
-      found.reachable ? (found.agent?.peers ?? []).map(addressOf) : [],
-    ),
-  );
+  const voters = new Set(peerAddresses(agentsOf(facts)));
   const voting = skipped.filter(({ advertise }) => voters.has(canonicalAddress(advertise)));
   const allowed = new Set([
     ...(options.limit ?? []),

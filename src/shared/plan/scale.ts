@@ -2,15 +2,9 @@
 import { RaftyardError } from '../errors.js';
 import { groupBy } from '../group-by.js';
 import { msg } from '../text/index.js';
-import { allNodes } from '../topology/index.js';
+import { allNodes, refuseTooManyPeers } from '../topology/index.js';
 import type { Host, Topology } from '../topology/types.js';
-import {
-  HOSTS_AT_ONCE,
-  insideOf,
-  LARGE_CLUSTER,
-  MAX_MANAGED_HOSTS,
-  MAX_PEER_HOSTS,
-} from '../values/index.js';
+import { HOSTS_AT_ONCE, insideOf, LARGE_CLUSTER, MAX_MANAGED_HOSTS } from '../values/index.js';
 
 /** Number of clients that each node is checked against, besides the servers. */
 const SAMPLED_CLIENTS = 3;
@@ -88,10 +82,5 @@ export function refuseOversized(topology: Topology): void {
       msg`the document has ${count} hosts, and Raftyard manages at most ${MAX_MANAGED_HOSTS}`,
       { hint: msg`Export an Ansible playbook, and run it from a machine near the hosts.` },
     );
-  if (count > MAX_PEER_HOSTS && hasPeerRules(topology))
-    throw new RaftyardError(
-      'blocked',
-      msg`the document has ${count} hosts, and firewall rules for each host are limited to ${MAX_PEER_HOSTS}`,
-      { hint: msg`Set networks in the document, such as networks: [10.0.0.0/16].` },
-    );
+  if (hasPeerRules(topology)) refuseTooManyPeers(topology);
 }

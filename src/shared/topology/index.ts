@@ -19,6 +19,7 @@ export type { Draft, DraftDatacenter, DraftHost, DraftNode } from './draft.js';
 
 export * from './edits.js';
 export { writtenAt } from './lenient.js';
+export { refuseTooManyPeers } from './peer-limit.js';
 export { type DocumentModel, readModel, readTopology, sshSettings } from './read.js';
 export { MAX_FINDINGS } from './report.js';
 export {

@@ -1,7 +1,7 @@
 /** Issues shown before nodes leave: the resources removed, the remaining failure tolerance, and unreachable hosts. */
 import type { DesiredNode } from '../../desired/types.js';
 import { failuresIn, type Message, msg, serversIn, suggest } from '../../text/index.js';
-import { addressOf, quorumOf, sameAddress } from '../../values/index.js';
+import { quorumOf, sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
 import type { Facts } from '../facts.js';
@@ -9,7 +9,7 @@ import { certificateValidity } from '../security/certificate-dates.js';
 import { isSkipped } from '../skipped.js';
 import { type FormerMember, temporaryName } from './former-nodes.js';
 import { isLeaderless, leadershipOf } from './leadership.js';
-import { votersOf } from './migration.js';
+import { agentsOf, peerAddresses, votersOf } from './migration.js';
 import { leaveCommands } from './stepping-down.js';
 
 type Input = Pick<Draft, 'topology' | 'nodes' | 'facts' | 'membership' | 'options'>;
@@ -37,9 +37,7 @@ function stuckIssue(
 /** Blocks the cleanup of a moved node's old host while its new host was not inspected: the node would get no leave and no replacement. */
 function unseenMoveIssues(builder: PlanBuilder, { nodes, facts, membership }: Input): void {
   if (membership.hosts.length === 0) return;
-  const members = Object.values(facts).flatMap((found) =>
-    found.reachable ? (found.agent?.members ?? []) : [],
-  );
+  const members = agentsOf(facts).flatMap((agent) => agent.members ?? []);
   for (const { node: name, host, datacenter, advertise } of nodes) {
     if (facts[host]?.reachable === true) continue;
     const old = membership.hosts.find(({ node }) => [name, temporaryName(name)].includes(node.node))?.node;
@@ -148,10 +146,8 @@ function quorumIssues(
   facts: Facts,
   leaving: readonly FormerMember[],
 ): void {
-  const found = Object.values(facts).flatMap((entry) =>
-    entry.reachable && entry.agent?.datacenter === datacenter ? [entry.agent] : [],
-  );
-  const voters = [...new Set(found.flatMap(({ peers }) => peers))].map(addressOf);
+  const found = agentsOf(facts).filter((agent) => agent.datacenter === datacenter);
+  const voters = peerAddresses(found);
   const votes = ({ advertise }: DesiredNode): boolean =>
     voters.some((voter) => sameAddress(voter, advertise));
   const isAlive = ({ advertise }: DesiredNode): boolean =>

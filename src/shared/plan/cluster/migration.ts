@@ -7,21 +7,23 @@ import { joiningCommand, parseAgentCommand } from '../../consul/index.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { addressOf, sameAddress } from '../../values/index.js';
-import type { Facts, ReachableFacts } from '../facts.js';
+import type { AgentFacts, Facts } from '../facts.js';
 import { existingContainer, isOurs } from '../host/compare.js';
 import { runsServer } from '../server-data.js';
 import { leadershipOf } from './leadership.js';
 
-const reachableFacts = (facts: Facts): readonly ReachableFacts[] =>
-  Object.values(facts).filter((found): found is ReachableFacts => found.reachable);
+/** Returns the agents that responded. */
+export const agentsOf = (facts: Facts): readonly AgentFacts[] =>
+  Object.values(facts).flatMap((found) => (found.reachable ? (found.agent ?? []) : []));
+
+/** Returns the addresses of the Raft peers that any of these agents reports. */
+export const peerAddresses = (agents: readonly AgentFacts[]): readonly string[] => [
+  ...new Set(agents.flatMap(({ peers }) => peers.map(addressOf))),
+];
 
 /** Returns the addresses of a datacenter's Raft peers, as the agents that know a leader report them. */
-export function votersOf(datacenter: string, facts: Facts): readonly string[] {
-  const peers = reachableFacts(facts).flatMap(({ agent }) =>
-    agent?.datacenter === datacenter && agent.leader !== '' ? agent.peers.map(addressOf) : [],
-  );
-  return [...new Set(peers)];
-}
+export const votersOf = (datacenter: string, facts: Facts): readonly string[] =>
+  peerAddresses(agentsOf(facts).filter((agent) => agent.datacenter === datacenter && agent.leader !== ''));
 
 /** Returns whether a node's host has, or may have, a server that stays. */
 function hasServer(node: DesiredNode, facts: Facts, voters: readonly string[]): boolean {
