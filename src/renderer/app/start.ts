@@ -44,7 +44,8 @@ export async function startApp(): Promise<void> {
     if (dialog !== null) void loadPart('dialogs');
   });
   const [start] = await Promise.all([call('app:ready').catch(notifyError), useApp.getState().load()]);
-  await firstScreen(start?.open ?? null);
+  // If the requested file cannot be read, another cluster must not open in its place.
+  if (start) await firstScreen(start.open);
   followVisit();
   if (start?.open && start.applyAtOnce) void applyAtOnce();
 }
