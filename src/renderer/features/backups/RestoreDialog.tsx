@@ -1,9 +1,9 @@
 import { Button, Group, Loader, Modal, Select, TextInput } from '@mantine/core';
-import { useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import { restoredText, restoreText, type StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { dateTimeText, type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
-import { notifyError } from '../../commands/notify.js';
+import { notify, notifyError } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useFocusBack } from '../../lib/focus.js';
 import { call } from '../../lib/ipc.js';
@@ -43,13 +43,29 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
     (task) => call('snapshots:plan-restore', { task, text, name: '', ...chosen, datacenter }),
     { enabled: chosen !== undefined },
   );
+  const mounted = useRef(false);
+  useEffect(() => {
+    mounted.current = true;
+    return () => {
+      mounted.current = false;
+    };
+  }, []);
   const planned = plan.data;
   const ready = planned !== undefined && !running && typed === cluster.name;
   const restore = async (breakLock: boolean): Promise<void> => {
     if (!ready) return;
     const { archive } = planned;
-    const done = await run((task) => call('snapshots:restore', { task, archive, cluster: typed, breakLock }));
-    if (done !== null) setOutcome(restoredText(planned, done));
+    // A menu command can replace the dialog while the restore continues.
+    const done = await run((task) =>
+      call('snapshots:restore', { task, archive, cluster: typed, breakLock }).catch((failure: unknown) => {
+        if (!mounted.current) notifyError(failure);
+        throw failure;
+      }),
+    );
+    if (done === null) return;
+    const lines = restoredText(planned, done);
+    if (mounted.current) setOutcome(lines);
+    else notify(lines.map((line) => say(line)).join(' '));
   };
   const choose = (next: SnapshotRef | null): void => {
     if (next === null) return;
@@ -108,14 +124,14 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
               value={chosen?.file ?? chosen?.name ?? null}
               onChange={(name) => choose(name === null || name === chosen?.file ? null : { name })}
             />
-            {several && planned?.record === null && (
+            {several && (planned === undefined ? chosen?.file !== undefined : planned.record === null) && (
               <Select
                 w={130}
                 label={say(msg`Datacenter`)}
                 allowDeselect={false}
                 disabled={running}
                 data={cluster.datacenters.map(({ name }) => name)}
-                value={planned.datacenter}
+                value={planned?.datacenter ?? datacenter ?? null}
                 onChange={(name) => setDatacenter(name ?? undefined)}
               />
             )}
