@@ -13,7 +13,7 @@ const flushed = (stream: NodeJS.WriteStream): Promise<unknown> =>
   new Promise((done) => stream.write('', done));
 
 /**
- * Runs one command and exits. It uses the app's keyring, unless there is none or an option selects the vault.
+ * Runs one command and exits. It uses the app's keyring, unless there is none, an option selects the vault, or only the vault has the cluster.
  * @param folder the app's data folder
  */
 export async function runCommandLine(argv: readonly string[], folder: string): Promise<void> {
@@ -31,7 +31,10 @@ export async function runCommandLine(argv: readonly string[], folder: string): P
     usesKeyring: () => keyring !== null,
     cluster: async (caller) => {
       if (!usesVault && (await openKeyring()) !== null) keyring = clusterKeyring(folder);
-      return await services.cluster({ ...caller, secrets: { ...caller.secrets, keyring } });
+      return await services.cluster({
+        ...caller,
+        secrets: { ...caller.secrets, keyring, searchVault: true },
+      });
     },
   }));
   await Promise.all([process.stdout, process.stderr].map(flushed));

@@ -1,15 +1,18 @@
 /** Commands for the keys of the open cluster: its CA, recovery kits, and credentials for other tools. Each opens a file dialog. */
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
+import { clusterPresence, suggestedBy } from '../../shared/live/index.js';
 import { dateText, filesIn, msg, plural } from '../../shared/text/index.js';
 import { languageNow, sayNow } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
 import { useDocument } from '../stores/document.js';
+import { useLive } from '../stores/live.js';
 import { useUi } from '../stores/ui.js';
 import { notify, notifyError } from './notify.js';
 
 declare module '../stores/ui.js' {
   interface FeatureDialogs {
     readonly replaceKeys: { readonly kind: 'replace-keys'; readonly conflict: ErrorEnvelope };
+    readonly createCa: { readonly kind: 'create-ca' };
   }
 }
 
@@ -51,16 +54,30 @@ export function restoreKit(): void {
 /** Imports the recovery kit that {@link restoreKit} refused. */
 export const replaceKeys = (): void => void importKit(true).catch(notifyError);
 
-export function saveCertificates(): void {
-  call('secrets:certificates', document()).then((saved) => {
+function writeCertificates(createCa: boolean): Promise<void> {
+  return call('secrets:certificates', { ...document(), createCa }).then((saved) => {
     if (saved !== null)
       notify(
         sayNow(
           msg`Saved ${filesIn(saved.files)} to ${saved.path}. Delete the directory once each host has its private key.`,
         ),
       );
-  }, notifyError);
+  });
 }
+
+/** Saves each host's certificates. A missing CA needs a confirmation, unless the cluster is known not to exist. */
+export function saveCertificates(): void {
+  const { key } = useDocument.getState();
+  writeCertificates(clusterPresence(useLive.getState()) === 'absent').catch((error: unknown) => {
+    const lacksCa = suggestedBy(toEnvelope(error)).some(({ action }) => action === 'restore-kit');
+    if (!lacksCa || key !== useDocument.getState().key) return notifyError(error);
+    useUi.getState().show('access');
+    useUi.getState().openDialog({ kind: 'create-ca' });
+  });
+}
+
+/** Creates the CA that {@link saveCertificates} did not find, and saves the certificates. */
+export const saveWithNewCa = (): void => void writeCertificates(true).catch(notifyError);
 
 function savePrometheus(renew: boolean): void {
   call('secrets:prometheus', { ...document(), renew }).then((saved) => {

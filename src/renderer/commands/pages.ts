@@ -26,6 +26,8 @@ export function connectApplication(): void {
 
 export const createManagementToken = (): void => open('access', { kind: 'access', which: 'token' });
 
+export const replacePrometheusToken = (): void => open('access', { kind: 'access', which: 'prometheus' });
+
 /** Shows a key, or a folder if the name ends with `/`. @param datacenter default: the first */
 export function openKey(key: string, datacenter = ''): void {
   const prefix = key.slice(0, key.lastIndexOf('/') + 1);

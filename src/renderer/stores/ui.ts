@@ -37,7 +37,7 @@ export type Dialog =
   | { readonly kind: 'range' }
   | { readonly kind: 'templates' }
   | FeatureDialogs[keyof FeatureDialogs]
-  | { readonly kind: 'access'; readonly which: 'add' | 'edit' | 'remove' | 'token' }
+  | { readonly kind: 'access'; readonly which: 'add' | 'edit' | 'remove' | 'token' | 'prometheus' }
   | { readonly kind: 'copy'; readonly original: string }
   | { readonly kind: 'unsaved'; readonly next: () => void };
 

@@ -15,8 +15,10 @@ export const secretChannels = {
   } | null>(),
   /** Asks for the CA’s files. null if dismissed; `ends`: expiry, ISO 8601. */
   'secrets:ca': ask(z.strictObject({ text: documentText })).answers<{ readonly ends: string } | null>(),
-  /** Asks for a directory, and writes each host's certificates to it. */
-  'secrets:certificates': ask(z.strictObject({ text: documentText })).answers<Folder>(),
+  /** Asks for a directory, and writes each host's certificates to it. Creates a missing CA only with `createCa`. */
+  'secrets:certificates': ask(
+    z.strictObject({ text: documentText, createCa: z.boolean().optional() }),
+  ).answers<Folder>(),
   /** Asks for a directory, and writes the metrics token and the CA certificate to it. `renew` revokes the current token. */
   'secrets:prometheus': ask(z.strictObject({ text: documentText, renew: z.boolean() })).answers<Folder>(),
 };

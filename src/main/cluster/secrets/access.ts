@@ -2,7 +2,7 @@
  * Opens the store for clusters' secrets: the system's keyring if there is one, else a vault with a passphrase. The command line and the app
  * differ only in how they prompt.
  */
-import { hasSecrets } from '../../../shared/desired/index.js';
+import { CA_CERTIFICATE, hasSecrets } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -23,6 +23,8 @@ export interface SecretOptions {
   readonly keyring: SecretStore | null;
   /** Path of the vault, used if there is no keyring. */
   readonly vault: string;
+  /** Also looks in an existing vault for a cluster of which the keyring has no secrets. */
+  readonly searchVault?: boolean;
   /**
    * Prompts for the passphrase of a file.
    * @param wrong error of the previous attempt; null on the first
@@ -66,7 +68,8 @@ export class SecretAccess {
    */
   async of(topology: Topology, { create }: { readonly create: boolean }): Promise<KeptSecrets> {
     if (!hasSecrets(topology)) return undefined;
-    return await this.#from(await (create ? this.#made() : this.#existing()), topology);
+    const store = (await this.#vaultWith(topology)) ?? (await (create ? this.#made() : this.#existing()));
+    return await this.#from(store, topology);
   }
 
   /** Returns the secrets for querying a running cluster; undefined without ACLs, so that no vault is unlocked needlessly. */
@@ -76,16 +79,12 @@ export class SecretAccess {
 
   /** Like {@link forQueries}, but only from a store that is already open: never prompts for a passphrase. */
   async ifUnlocked(topology: Topology): Promise<KeptSecrets> {
-    return topology.secure.acl
-      ? await this.#from(this.#options.keyring ?? this.#opened, topology)
-      : undefined;
+    return topology.secure.acl ? await this.#from(await this.#unlocked(topology), topology) : undefined;
   }
 
   /** Like {@link of}, but only from a store that is already open: never prompts for a passphrase. */
   async opened(topology: Topology): Promise<KeptSecrets> {
-    return hasSecrets(topology)
-      ? await this.#from(this.#options.keyring ?? this.#opened, topology)
-      : undefined;
+    return hasSecrets(topology) ? await this.#from(await this.#unlocked(topology), topology) : undefined;
   }
 
   /** Creates the secrets that a change needs, once its plan is confirmed. */
@@ -111,10 +110,21 @@ export class SecretAccess {
     return secrets?.certificates.find(({ node }) => node === null)?.ends ?? '';
   }
 
+  /** Rejects a cluster whose CA this computer does not have. @throws RaftyardError secrets-needed, cancelled, io */
+  async requireCa(topology: Topology): Promise<void> {
+    if ((await this.of(topology, { create: false }))?.has(CA_CERTIFICATE) === true) return;
+    throw new RaftyardError('secrets-needed', msg`this computer has no CA for ${topology.name}`, {
+      hint: msg`Restore the recovery kit of the cluster first${suggest('restore-kit')}.`,
+    });
+  }
+
   /** Returns the secrets of a topology with TLS; creates missing certificates. @throws RaftyardError usage, cancelled */
   async withCertificates(topology: Topology): Promise<ClusterSecrets> {
     requireTls(topology);
-    const secrets = await ClusterSecrets.of(topology, await this.#made());
+    const secrets = await ClusterSecrets.of(
+      topology,
+      (await this.#vaultWith(topology)) ?? (await this.#made()),
+    );
     await secrets.make();
     this.#learn(secrets);
     return secrets;
@@ -128,7 +138,7 @@ export class SecretAccess {
 
   /** Returns the secrets for a cluster's recovery kit, by name. @throws RaftyardError secrets-needed if it has none yet */
   async forKit(topology: Topology): Promise<Readonly<Record<string, string>>> {
-    const store = await this.#existing();
+    const store = (await this.#vaultWith(topology)) ?? (await this.#existing());
     const kept = (await store?.read(clusterPrefix(topology.id))) ?? {};
     if (Object.keys(kept).length > 0) return kept;
     throw new RaftyardError('secrets-needed', msg`this cluster has no keys yet`, {
@@ -204,8 +214,28 @@ export class SecretAccess {
 
   /** Returns the store; creates a missing one. @throws RaftyardError cancelled, secrets-needed, io */
   async #made(): Promise<SecretStore> {
-    const { keyring, vault: path } = this.#options;
-    if (keyring !== null) return keyring;
+    return this.#options.keyring ?? (await this.#openVault());
+  }
+
+  /** Returns the vault if it has a cluster's secrets and the keyring has none; see `searchVault`. @throws RaftyardError cancelled, secrets-needed, io */
+  async #vaultWith({ id }: Topology): Promise<SecretStore | null> {
+    const { keyring, vault, searchVault } = this.#options;
+    if (searchVault !== true || keyring === null || !vaultExists(vault)) return null;
+    const has = async (store: SecretStore): Promise<boolean> =>
+      Object.keys(await store.read(clusterPrefix(id))).length > 0;
+    if (await has(keyring)) return null;
+    const opened = await this.#openVault();
+    return (await has(opened)) ? opened : null;
+  }
+
+  /** Returns a cluster's store if it is already open. */
+  async #unlocked(topology: Topology): Promise<SecretStore | null> {
+    return (this.#opened && (await this.#vaultWith(topology))) ?? this.#options.keyring ?? this.#opened;
+  }
+
+  /** Unlocks the vault, or creates it. @throws RaftyardError cancelled, secrets-needed, io */
+  async #openVault(): Promise<SecretStore> {
+    const { vault: path } = this.#options;
     this.#vault ??= vaultExists(path) ? this.#unlock(path, 'vault') : this.#create(path, 'new-vault');
     const opening = this.#vault;
     // Prompt again next time if it was dismissed or failed.
@@ -225,9 +255,14 @@ export class SecretAccess {
    * @param content from {@link forKit}
    * @throws RaftyardError cancelled, usage, io
    */
-  async createKit({ id }: Topology, path: string, content: Readonly<Record<string, string>>): Promise<void> {
+  async createKit(
+    topology: Topology,
+    path: string,
+    content: Readonly<Record<string, string>>,
+  ): Promise<void> {
     const kit = await this.#create(path, 'new-kit', content);
-    await (await this.#made()).write({ [sealName(id)]: kit.seal });
+    const store = (await this.#vaultWith(topology)) ?? (await this.#made());
+    await store.write({ [sealName(topology.id)]: kit.seal });
   }
 
   /** Creates a file of secrets with a passphrase from the user. @throws RaftyardError cancelled, usage, io */

@@ -50,9 +50,10 @@ export function secretHandlers(cluster: ClusterOperations, dialogs: Dialogs) {
       if (chosenKit === null) return null;
       return { secrets: await secrets.restore(chosenKit, { force: replace, cluster: topology.id }) };
     },
-    'secrets:certificates': async ({ text }) => {
+    'secrets:certificates': async ({ text, createCa = false }) => {
       const topology = topologyOf(text);
       requireTls(topology);
+      if (!createCa) await secrets.requireCa(topology);
       const out = await newFolder(topology, 'certificates');
       if (out === null) return null;
       const { directory, files } = await writeCertificates(cluster, topology, { out, force: false });

@@ -1,7 +1,6 @@
 /** The cluster's own secrets: saving, importing and replacing them. */
 import { Button, Modal } from '@mantine/core';
 import { ShieldOff } from 'lucide-react';
-import { useState } from 'react';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
@@ -14,7 +13,9 @@ import {
   saveCertificates,
   saveKit,
   savePrometheusCredentials,
+  saveWithNewCa,
 } from '../../commands/keys.js';
+import { replacePrometheusToken } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import { useFocusBack } from '../../lib/focus.js';
 import { useRun } from '../../stores/run.js';
@@ -26,7 +27,6 @@ import { Part } from './Part.js';
 export function ClusterKeys({ topology: { secure } }: { readonly topology: Topology }) {
   const say = useSay();
   const busy = useRun(({ phase }) => phase !== 'idle');
-  const [renewing, setRenewing] = useState(false);
   if (!secure.gossip && !secure.tls && !secure.acl)
     return (
       <EmptyState
@@ -95,7 +95,7 @@ export function ClusterKeys({ topology: { secure } }: { readonly topology: Topol
             title={msg`Prometheus`}
             actions={
               <>
-                {secure.acl && button(msg`Replace token…`, () => setRenewing(true))}
+                {secure.acl && button(msg`Replace token…`, replacePrometheusToken)}
                 {button(msg`Save credentials…`, savePrometheusCredentials)}
               </>
             }
@@ -106,15 +106,6 @@ export function ClusterKeys({ topology: { secure } }: { readonly topology: Topol
           </Part>
         )}
       </div>
-      {renewing && (
-        <Confirmation
-          title={msg`Replace the Prometheus token`}
-          lines={[msg`The current token is revoked. Scraping fails until Prometheus has the new one.`]}
-          action={msg`Revoke and save…`}
-          onConfirm={renewPrometheusToken}
-          onClose={() => setRenewing(false)}
-        />
-      )}
     </div>
   );
 }
@@ -139,23 +130,53 @@ export const ReplaceKeysDialog = ({
   />
 );
 
+export const PrometheusTokenDialog = ({ onClose }: { onClose(): void }) => (
+  <Confirmation
+    title={msg`Replace the Prometheus token`}
+    lines={[msg`The current token is revoked. Scraping fails until Prometheus has the new one.`]}
+    action={msg`Revoke and save…`}
+    onConfirm={renewPrometheusToken}
+    onClose={onClose}
+  />
+);
+
+/** Asks whether to create a CA for a cluster that may already have one. */
+export const CreateCaDialog = ({ onClose }: { onClose(): void }) => (
+  <Confirmation
+    title={msg`This computer has no CA for this cluster`}
+    lines={[
+      msg`If the cluster already uses TLS, import its recovery kit. Its agents reject certificates from a new CA.`,
+    ]}
+    action={msg`Create a CA and save…`}
+    alternative={{ label: msg`Import recovery kit…`, run: restoreKit }}
+    onConfirm={saveWithNewCa}
+    onClose={onClose}
+  />
+);
+
 interface ConfirmationProps {
   readonly title: Message;
   readonly lines: readonly Message[];
   readonly action: Message;
+  readonly alternative?: { readonly label: Message; run(): void };
   onConfirm(): void;
   onClose(): void;
 }
 
-function Confirmation({ title, lines, action, onConfirm, onClose }: ConfirmationProps) {
+function Confirmation({ title, lines, action, alternative, onConfirm, onClose }: ConfirmationProps) {
   useFocusBack();
   const say = useSay();
-  const confirm = (): void => {
+  const choose = (run: () => void) => (): void => {
     onClose();
-    onConfirm();
+    run();
   };
   return (
-    <Modal opened onClose={onClose} title={<strong>{say(title)}</strong>}>
+    <Modal
+      opened
+      {...(alternative && { size: 'lg' })}
+      onClose={onClose}
+      title={<strong>{say(title)}</strong>}
+    >
       <div className={styles.form}>
         {lines.map((line) => (
           <p key={line.template}>{say(line)}</p>
@@ -165,7 +186,12 @@ function Confirmation({ title, lines, action, onConfirm, onClose }: Confirmation
         <Button variant="default" data-autofocus onClick={onClose}>
           {say(msg`Cancel`)}
         </Button>
-        <Button color="red" onClick={confirm}>
+        {alternative && (
+          <Button variant="default" onClick={choose(alternative.run)}>
+            {say(alternative.label)}
+          </Button>
+        )}
+        <Button color="red" onClick={choose(onConfirm)}>
           {say(action)}
         </Button>
       </div>

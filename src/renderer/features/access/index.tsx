@@ -11,14 +11,14 @@ import { useDocument } from '../../stores/document.js';
 import { usePageDialog, usePages } from '../../stores/pages.js';
 import { useQuestions } from '../../stores/questions.js';
 import { useRun } from '../../stores/run.js';
-import { useUi } from '../../stores/ui.js';
+import { type Dialog, useUi } from '../../stores/ui.js';
 import { InvalidDocument } from '../../ui/InvalidDocument.js';
 import { PageBar } from '../../ui/PageBar.js';
 import { Dot, EmptyState } from '../../ui/parts.js';
 import { ApplicationDetail } from './ApplicationDetail.js';
 import { ApplicationDialog } from './ApplicationDialog.js';
 import styles from './access.module.css';
-import { ClusterKeys, ReplaceKeysDialog } from './ClusterKeys.js';
+import { ClusterKeys, CreateCaDialog, PrometheusTokenDialog, ReplaceKeysDialog } from './ClusterKeys.js';
 import { RemoveDialog } from './RemoveDialog.js';
 import { TokenDialog } from './TokenDialog.js';
 
@@ -28,7 +28,18 @@ const useSelected = create<{ readonly name: string | null }>(() => ({ name: null
 /** Shows who can use the cluster: the document's applications, temporary tokens for operators, and the cluster's own keys. */
 export function AccessView() {
   const topology = useDocument((state) => state.model.topology);
-  if (topology !== undefined) return <Access key={topology.id} topology={topology} />;
+  const open = usePageDialog('access')?.which;
+  const conflict = usePageDialog('replace-keys')?.conflict;
+  const creatingCa = usePageDialog('create-ca') !== null;
+  const { closeDialog } = useUi.getState();
+  if (topology !== undefined)
+    return (
+      <>
+        <Access key={topology.id} topology={topology} open={open} />
+        {conflict !== undefined && <ReplaceKeysDialog conflict={conflict} onClose={closeDialog} />}
+        {creatingCa && <CreateCaDialog onClose={closeDialog} />}
+      </>
+    );
   return (
     <InvalidDocument
       icon={<KeyRound size={26} />}
@@ -51,15 +62,18 @@ function useOverlaps({ secure, applications }: Topology): readonly string[] {
   return possible ? names : [];
 }
 
-function Access({ topology }: { readonly topology: Topology }) {
+interface AccessProps {
+  readonly topology: Topology;
+  readonly open: Extract<Dialog, { kind: 'access' }>['which'] | undefined;
+}
+
+function Access({ topology, open }: AccessProps) {
   const say = useSay();
   const { applications = [], secure } = topology;
   const selected = useSelected((state) => state.name);
   const overlaps = useOverlaps(topology);
   const { openDialog, closeDialog } = useUi.getState();
   const tab = usePages((state) => state.accessTab);
-  const open = usePageDialog('access')?.which;
-  const conflict = usePageDialog('replace-keys')?.conflict;
   const show = (which: NonNullable<typeof open>) => (): void => openDialog({ kind: 'access', which });
   const index = Math.max(
     0,
@@ -159,7 +173,7 @@ function Access({ topology }: { readonly topology: Topology }) {
       {open === 'remove' && application !== undefined && (
         <RemoveDialog name={application.name} index={index} onClose={closeDialog} />
       )}
-      {conflict !== undefined && <ReplaceKeysDialog conflict={conflict} onClose={closeDialog} />}
+      {open === 'prometheus' && <PrometheusTokenDialog onClose={closeDialog} />}
       {open === 'token' && <TokenDialog cluster={topology.name} onClose={closeDialog} />}
     </div>
   );

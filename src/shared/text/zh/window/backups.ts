@@ -218,4 +218,11 @@ export const backups: Sentences = [
     'Tokens that Raftyard manages stay valid. Other tokens revert to those in the snapshot.',
     '由 Raftyard 管理的令牌保持有效，其他令牌以快照为准。',
   ],
+  ['this computer has no CA for {0}', '本机没有 {0} 的 CA'],
+  ['This computer has no CA for this cluster', '本机没有该集群的 CA'],
+  [
+    'If the cluster already uses TLS, import its recovery kit. Its agents reject certificates from a new CA.',
+    '如果集群已启用 TLS，请导入它的恢复包。集群的 agent 不接受新 CA 签发的证书。',
+  ],
+  ['Create a CA and save…', '创建 CA 并保存…'],
 ];
