@@ -49,11 +49,18 @@ useDocument.subscribe((state, before) => {
   if (state.key !== before.key) usePages.setState(INITIAL);
 });
 
-/** Returns the open dialog if it is of this kind. Closes it with the page that mounts it, which the menu can replace at any time. */
+/**
+ * Returns the open dialog if it is of this kind. Closes it with the page that mounts it, which the menu can replace at any time, and while
+ * the document has errors. Call it in a component that is also mounted then: a dialog that nothing shows would block commands.
+ */
 export function usePageDialog<Kind extends Dialog['kind']>(
   kind: Kind,
 ): Extract<Dialog, { kind: Kind }> | null {
   const dialog = useUi((state) => state.dialog);
+  const valid = useDocument((state) => state.model.topology !== undefined);
+  useEffect(() => {
+    if (!valid && dialog?.kind === kind) useUi.getState().closeDialog();
+  }, [valid, dialog, kind]);
   useEffect(
     () => () => {
       const ui = useUi.getState();

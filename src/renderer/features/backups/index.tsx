@@ -12,7 +12,7 @@ import { useSnapshots } from '../../lib/snapshots.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { usePageDialog } from '../../stores/pages.js';
-import { useUi } from '../../stores/ui.js';
+import { type FeatureDialogs, useUi } from '../../stores/ui.js';
 import { InvalidDocument } from '../../ui/InvalidDocument.js';
 import { PageBar } from '../../ui/PageBar.js';
 import page from '../../ui/page.module.css';
@@ -29,6 +29,7 @@ import { Summary } from './Summary.js';
 /** Lists the cluster's snapshots, and saves, schedules, tests and restores them. */
 export function BackupsView() {
   const topology = useDocument((state) => state.model.topology);
+  const requested = usePageDialog('backups')?.which;
   if (topology === undefined)
     return (
       <InvalidDocument
@@ -36,7 +37,7 @@ export function BackupsView() {
         text={msg`Fix them to back up or restore the cluster.`}
       />
     );
-  return <Backups key={topology.id} topology={topology} />;
+  return <Backups key={topology.id} topology={topology} requested={requested} />;
 }
 
 /** Returns the datacenters whose servers respond but have no leader. */
@@ -50,13 +51,18 @@ function useLeaderless(): readonly string[] {
     .map(({ name }) => name);
 }
 
-function Backups({ topology }: { readonly topology: Topology }) {
+interface BackupsProps {
+  readonly topology: Topology;
+  /** The dialog that a command has opened. */
+  readonly requested: FeatureDialogs['backups']['which'] | undefined;
+}
+
+function Backups({ topology, requested }: BackupsProps) {
   const say = useSay();
   const { snapshots, unread, complete, connected, error, again } = useSnapshots();
   const deployed = useLive((state) => clusterPresence(state) !== 'absent');
   const watching = useLive((state) => state.watching);
   const leaderless = useLeaderless();
-  const requested = usePageDialog('backups')?.which;
   const [own, setOwn] = useState<{ readonly action: SnapshotAction; readonly snapshot?: SnapshotRef } | null>(
     null,
   );
