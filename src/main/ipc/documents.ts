@@ -3,7 +3,7 @@ import { RaftyardError } from '../../shared/errors.js';
 import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
 import type { DraftStore, LayoutStore } from '../store/drafts.js';
-import { originalOf } from '../store/drafts.js';
+import { clusterIdOf, originalOf } from '../store/drafts.js';
 import type { RecentStore } from '../store/recent.js';
 import { isTopologyFile, readTopologyFile, writeTopologyFile } from '../store/topology-file.js';
 import type { Dialogs } from './dialogs.js';
@@ -33,12 +33,23 @@ export async function openDocument(
       .catch(() => undefined)
       .then(deps.onRecent);
     const lastVisit = deps.recent.visitOf(path);
-    return { path, text, layout: await deps.layouts.read(text), ...copy, ...(lastVisit && { lastVisit }) };
+    const [layout, applied] = await Promise.all([deps.layouts.read(text), appliedNote(text)]);
+    return { path, text, layout, ...copy, ...applied, ...(lastVisit && { lastVisit }) };
   } catch (error) {
     await deps.recent.forget(path);
     deps.onRecent();
     throw error;
   }
+}
+
+async function appliedNote(text: string): Promise<{ readonly appliedAt?: string }> {
+  const id = await clusterIdOf(text);
+  if (id === null) return {};
+  // The document opens even if the journal cannot be read.
+  const run = await import('../features/watch/last-run.js')
+    .then(({ lastRunOf }) => lastRunOf(id))
+    .catch(() => undefined);
+  return run?.outcome === 'applied' ? { appliedAt: run.at } : {};
 }
 
 async function copyNote(

@@ -4,7 +4,7 @@ import { useDeferredValue, useEffect, useMemo } from 'react';
 import { msg, plural } from '../../shared/text/index.js';
 import { runCommand } from '../commands/commands.js';
 import { useSay } from '../i18n/index.js';
-import { type PendingChange, pendingChanges } from '../lib/pending-changes.js';
+import { deployedDigest, type PendingChange, pendingChanges } from '../lib/pending-changes.js';
 import { useApplied } from '../stores/applied.js';
 import { useDocument } from '../stores/document.js';
 import { useRun } from '../stores/run.js';
@@ -20,16 +20,19 @@ const KINDS = {
   removed: { icon: SquareMinus, label: msg`Removed{#edit}` },
 };
 
+const EARLIER: PendingChange = { kind: 'changed', subject: msg`Edits from before the document was opened` };
+
 /** Returns the edits to a running cluster's document that have not been applied. */
 export function usePendingChanges(): readonly PendingChange[] {
   const running = useVisit(({ state }) => state !== null);
-  const applied = useApplied(({ topology }) => topology);
+  const { topology: applied, earlier } = useApplied();
   // Comparing a large document must not delay the edit itself.
   const edited = useDeferredValue(useDocument(({ model }) => (running ? model.topology : undefined)));
-  return useMemo(
-    () => (running && applied && edited?.id === applied.id ? pendingChanges(applied, edited) : []),
-    [running, applied, edited],
-  );
+  return useMemo(() => {
+    if (!running || applied === undefined || edited?.id !== applied.id) return [];
+    if (earlier === undefined) return pendingChanges(applied, edited);
+    return earlier.digest === deployedDigest(edited) ? [] : [EARLIER, ...pendingChanges(applied, edited)];
+  }, [running, applied, earlier, edited]);
 }
 
 /** The list counts as a dialog, so that the Consul UI, which lies above the page, makes way for it. */

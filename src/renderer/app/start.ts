@@ -63,7 +63,7 @@ async function firstScreen(requested: OpenedDocument | null): Promise<void> {
     requested ?? (navigation?.type === 'reload' ? null : await call('document:reopen').catch(() => null));
   if (document === null || useDocument.getState().key !== null) return;
   // The files arrive while the document is parsed.
-  void loadPage(document.lastVisit?.state ? 'overview' : 'topology');
+  void loadPage(document.lastVisit?.state || document.appliedAt ? 'overview' : 'topology');
   if (requested === null) reopen(document);
   else show(document);
   await loadPage(useUi.getState().view);

@@ -1,6 +1,8 @@
 /** Decides when the window watches a cluster: only once one is known to exist. */
 import type { Presence } from '../../shared/live/index.js';
 import { presenceOn } from '../../shared/plan/index.js';
+import { readTopology } from '../../shared/topology/index.js';
+import { onNewClusterId, openClusterId } from '../stores/cluster-id.js';
 import { isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { type RunState, useRun } from '../stores/run.js';
@@ -16,10 +18,17 @@ export async function watch(): Promise<void> {
  * passwords.
  */
 export function startLivePolicy(): void {
+  onNewClusterId(() => {
+    clearTimeout(timer);
+    void useLive.getState().stop();
+    useLive.getState().clear();
+  });
   useRun.subscribe((state, before) => {
-    if (state.phase === 'applying' && before.phase !== 'applying' && state.view?.plan.kind === 'apply')
+    // The run may have begun before another document was opened.
+    const own = state.view?.plan.clusterId === openClusterId();
+    if (own && state.phase === 'applying' && before.phase !== 'applying' && state.view?.plan.kind === 'apply')
       void watch();
-    if (state.summary !== before.summary && state.summary !== null) {
+    if (own && state.summary !== before.summary && state.summary !== null) {
       if (state.view?.plan.kind === 'destroy') {
         void useLive.getState().stop();
         useLive.getState().clear();
@@ -76,9 +85,11 @@ export function startDriftPolicy(): void {
 
 /** Returns the result of a check or plan of the open document that has just finished; null if none has. */
 function observedPresence({ facts, view, text }: RunState, before: RunState): Presence | null {
-  const cluster = useDocument.getState().model.topology?.id;
   // It may have begun before another document was opened.
-  if (cluster === undefined || text?.includes(cluster) !== true) return null;
-  if (view !== null && view !== before.view) return view.hostPresence;
-  return facts === null || facts === before.facts ? null : presenceOn(facts, cluster);
+  const cluster = openClusterId();
+  if (view !== null && view !== before.view)
+    return view.plan.clusterId === cluster ? view.hostPresence : null;
+  if (facts === null || facts === before.facts || text === null) return null;
+  const own = text === useDocument.getState().text || readTopology(text).topology?.id === cluster;
+  return own ? presenceOn(facts, cluster) : null;
 }

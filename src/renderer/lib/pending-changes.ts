@@ -1,4 +1,5 @@
 /** Describes the edits between two versions of a document, as far as they affect the hosts. Pure. */
+import { sha256Hex } from '../../shared/digest.js';
 import { type Message, msg } from '../../shared/text/index.js';
 import type { Node, Topology } from '../../shared/topology/index.js';
 import { NAMED_SETTINGS } from './setting-labels.js';
@@ -44,19 +45,46 @@ function placedNodes({ datacenters, hosts }: Topology) {
   );
 }
 
+/** The settings that affect the hosts, other than applications and nodes. */
+const DEPLOYED = NAMED_SETTINGS.flatMap(({ path: [key = '', inner], label }) =>
+  inner === undefined && key !== 'applications' && !LOCAL.has(key)
+    ? { key: key as keyof Topology, label }
+    : [],
+);
+
+const digests = new WeakMap<Topology, string>();
+
+/** Returns a digest of everything that {@link pendingChanges} compares. It can be stored, unlike settings that may contain secrets. */
+export function deployedDigest(topology: Topology): string {
+  const known = digests.get(topology);
+  if (known !== undefined) return known;
+  const settings = Object.fromEntries(DEPLOYED.map(({ key }) => [key, topology[key]]));
+  const nodes = placedNodes(topology).sort((a, b) => (a.node.name < b.node.name ? -1 : 1));
+  const digest = sha256Hex(JSON.stringify([settings, topology.applications ?? [], nodes]));
+  digests.set(topology, digest);
+  return digest;
+}
+
+/** Returns a test for whether an edit changed a node's role or place, or added one of its services. */
+export function editedNodes(before: Topology, after: Topology): (node: string, service?: string) => boolean {
+  const [old, now] = [before, after].map(
+    (topology) => new Map(placedNodes(topology).map((placed) => [placed.node.name, placed])),
+  );
+  return (name, service) => {
+    const [a, b] = [old?.get(name), now?.get(name)];
+    if (differs([a?.node.role, a?.place], [b?.node.role, b?.place])) return true;
+    return service !== undefined && a?.services.some(({ id }) => id === service) !== true;
+  };
+}
+
 const nodeSubject = ({ name, role }: Node): Message =>
   role === 'server' ? msg`Server ${name}` : msg`Client ${name}`;
 
 /** Returns the changes from one topology to another: settings, applications, then nodes with their services. */
 export function pendingChanges(before: Topology, after: Topology): readonly PendingChange[] {
   if (before === after) return [];
-  const settings = NAMED_SETTINGS.flatMap(({ path: [key = '', inner], label }): PendingChange[] =>
-    inner === undefined &&
-    key !== 'applications' &&
-    !LOCAL.has(key) &&
-    differs(before[key as keyof Topology], after[key as keyof Topology])
-      ? [{ kind: 'changed', subject: label }]
-      : [],
+  const settings = DEPLOYED.flatMap(({ key, label }): PendingChange[] =>
+    differs(before[key], after[key]) ? [{ kind: 'changed', subject: label }] : [],
   );
   const applications = compare(
     [before.applications ?? [], after.applications ?? []],

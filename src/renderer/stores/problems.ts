@@ -9,7 +9,9 @@ import {
 import type { HostCheck } from '../../shared/plan/checks/index.js';
 import { causeOf, groupSimilar } from '../../shared/text/index.js';
 import type { Finding, Topology } from '../../shared/topology/index.js';
+import { editedNodes } from '../lib/pending-changes.js';
 import { useApplied } from './applied.js';
+import { openClusterId } from './cluster-id.js';
 import { useDocument } from './document.js';
 import { useFailedChecks } from './host-problems.js';
 import { useLive } from './live.js';
@@ -27,9 +29,9 @@ interface Problems extends ClusterDiagnosis {
 
 const NOTHING: ClusterDiagnosis = { problems: [], pending: [] };
 
-/** Returns whether the first apply of a cluster is running, during which it has no leader yet. */
+/** Returns whether the first apply of the open cluster is running, during which it has no leader yet. */
 export const isDeploying = ({ phase, view }: RunState): boolean =>
-  phase === 'applying' && view !== null && isFirstApply(view);
+  phase === 'applying' && view !== null && isFirstApply(view) && view.plan.clusterId === openClusterId();
 
 /** Returns the problems that a running cluster has until a changed setting is applied. */
 function expectedAfter(applied: Topology, edited: Topology): LiveProblemCode[] {
@@ -43,7 +45,7 @@ function expectedAfter(applied: Topology, edited: Topology): LiveProblemCode[] {
 /** Returns what a diagnosis needs to know about the open document. */
 function currentEdits(): Edits {
   const { draft, topology: edited } = useDocument.getState().shown;
-  const { topology: applied } = useApplied.getState();
+  const { topology: applied, earlier } = useApplied.getState();
   const nodes = draft.datacenters.flatMap((datacenter) => datacenter.nodes);
   const former = new Set(applied?.datacenters.flatMap((one) => one.nodes.map(({ name }) => name)));
   // After a document is reopened, only the host of a removed node is left.
@@ -51,6 +53,8 @@ function currentEdits(): Edits {
   return {
     hostOf: new Map(nodes.map(({ name = '', host = '' }) => [name, host])),
     wasRemoved: (node, address) => former.has(node) || addresses.has(address),
+    // Of edits made before the document was opened, only their existence is known.
+    wasEdited: applied && edited && earlier === undefined ? editedNodes(applied, edited) : () => true,
     expected: new Set(applied && edited && expectedAfter(applied, edited)),
   };
 }

@@ -5,6 +5,8 @@ import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { clusterPresence, type LiveState } from '../../shared/live/index.js';
 import { type Outline, outlineOf } from '../../shared/live/outline.js';
 import { call } from '../lib/ipc.js';
+import { appliedVersion, restoreApplied, useApplied } from './applied.js';
+import { onNewClusterId, openClusterId } from './cluster-id.js';
 import { useDocument } from './document.js';
 import { useLive } from './live.js';
 import { diagnosisOf } from './problems.js';
@@ -18,24 +20,26 @@ interface Visit {
   readonly nextStepsHidden: boolean;
 }
 
-export const useVisit = create<Visit>(() => ({ state: null, current: false, nextStepsHidden: false }));
+const UNSEEN: Visit = { state: null, current: false, nextStepsHidden: false };
+
+export const useVisit = create<Visit>(() => UNSEEN);
 
 /** How often an unchanged state is stored again, so that its age stays correct. */
 const REFRESH_MS = 30_000;
-
-const clusterId = (): string => String(useDocument.getState().shown.value['id'] ?? '').slice(0, 64);
 
 const isDegraded = (liveState: LiveState): boolean =>
   diagnosisOf(liveState).problems.some(({ severity }) => severity === 'error');
 
 const visitOf = ({ lastVisit }: OpenedDocument) =>
-  lastVisit?.cluster === clusterId() ? lastVisit : undefined;
+  lastVisit?.cluster.toLowerCase() === openClusterId() ? lastVisit : undefined;
 
-/** Restores the last visit of the document that was just opened. Returns its first page: the Overview if its cluster was running. */
+/** Restores the last visit of the document that was just opened. Returns its first page: the Overview if its cluster was running or deployed. */
 export function beginVisit(document: OpenedDocument): View {
-  const { state = null, nextStepsHidden = false } = visitOf(document) ?? {};
+  const { state = null, nextStepsHidden = false, applied } = visitOf(document) ?? {};
   useVisit.setState({ state, current: false, nextStepsHidden });
-  return state === null || useDocument.getState().model.topology === undefined ? 'topology' : 'overview';
+  restoreApplied(applied, document.appliedAt);
+  const running = state !== null || document.appliedAt !== undefined;
+  return running && useDocument.getState().model.topology !== undefined ? 'overview' : 'topology';
 }
 
 /** Returns the page on which the open document was left; undefined for a plan, which is not kept. */
@@ -60,11 +64,12 @@ export function followVisit(): () => void {
     const connected = useLive.getState().watching && state !== null && savedText !== null;
     if (connected && hashed.text !== savedText) hashed = { text: savedText, digest: sha256Hex(savedText) };
     const visit = {
-      cluster: clusterId(),
+      cluster: openClusterId(),
       view: useUi.getState().view,
       connected: connected ? hashed.digest : null,
       state,
       nextStepsHidden,
+      applied: state === null ? undefined : appliedVersion(),
     };
     const content = JSON.stringify(path && [path, { ...visit, state: state && { ...state, at: '' } }]);
     const at = state === null ? 0 : Date.parse(state.at);
@@ -95,7 +100,9 @@ export function followVisit(): () => void {
       if (presence === 'absent') useVisit.setState({ state: null, current: false });
       else useVisit.setState(state === null ? { current: false } : { state, current: true });
     }),
+    onNewClusterId(() => useVisit.setState(UNSEEN)),
     useVisit.subscribe(later),
+    useApplied.subscribe(later),
     useDocument.subscribe(later),
     useUi.subscribe(later),
   ];

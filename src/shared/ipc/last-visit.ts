@@ -38,6 +38,8 @@ export const lastVisitSchema = z.object({
   /** null if the cluster has not been seen running. */
   state: outlineSchema.nullable(),
   nextStepsHidden: z.boolean(),
+  /** Digest of the settings that the running cluster has, and since when that is known. */
+  applied: z.object({ digest: z.string().max(64), at: z.iso.datetime() }).optional(),
 });
 
 export type LastVisit = z.infer<typeof lastVisitSchema>;

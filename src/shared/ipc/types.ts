@@ -66,6 +66,8 @@ export interface OpenedDocument {
   /** Opened from a watched cluster's status: connect to the cluster and show its problems. */
   readonly connect?: boolean;
   readonly lastVisit?: LastVisit;
+  /** ISO 8601: end of the cluster's last run from this computer, if that run deployed it successfully. */
+  readonly appliedAt?: string;
 }
 
 export interface RecentFile {

@@ -5,6 +5,7 @@
 import { groupBy } from '../group-by.js';
 import { causeOf, groupSimilar, type Message, msg, namesOr, plural } from '../text/index.js';
 import { keyOf } from './alerts.js';
+import { isStopped } from './deployed.js';
 import { type Edits, isPendingChange } from './pending.js';
 import { REMEDIES, type Remedy } from './remedies.js';
 import { LEADERLESS } from './status.js';
@@ -76,9 +77,8 @@ function downAgents(liveState: LiveState, problems: readonly LiveProblem[], { ho
       if (ofHost !== undefined)
         return isSilent ? [{ datacenter, node, state: 'cut-off', cause: ofHost }] : [];
       if (own === undefined) return [];
-      const isStopped =
-        (node.container === 'exited' || node.container === 'paused') && own.hint === undefined;
-      return [{ datacenter, node, state: isStopped ? 'stopped' : 'other', cause: own }];
+      const canStart = isStopped(node) && own.hint === undefined;
+      return [{ datacenter, node, state: canStart ? 'stopped' : 'other', cause: own }];
     }),
   );
 }
@@ -105,7 +105,7 @@ function describe(down: readonly Down[]): Message {
 
 function startOf(down: readonly Down[]): Remedy[] {
   const nodes = down
-    .filter(({ node }) => node.container === 'exited' || node.container === 'paused')
+    .filter(({ node }) => isStopped(node))
     .map(({ datacenter, node }) => ({ datacenter, node: node.name }));
   return nodes.length === 0 ? [] : [{ kind: 'start', nodes }];
 }

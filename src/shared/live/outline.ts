@@ -1,5 +1,6 @@
 /** The figures of a cluster that the Overview shows, and that the app stores as its last known state. Contains no secrets. Pure. */
 import { type Quorum, quorumOf } from '../values/index.js';
+import { isStopped, isUndeployed } from './deployed.js';
 import type { LiveDatacenter, LiveNode, LiveService, LiveState } from './types.js';
 
 const MAX_NODES = 12;
@@ -47,8 +48,6 @@ export interface Outline {
   readonly services: readonly ReturnType<typeof serviceOutline>[];
 }
 
-const isStopped = ({ container }: LiveNode): boolean => container === 'exited' || container === 'paused';
-
 function stateOf(node: LiveNode, datacenter: LiveDatacenter): NodeState {
   const { status, container, reachable, role, leader, voter, maintenance } = node;
   if (isStopped(node)) return 'stopped';
@@ -80,7 +79,11 @@ const serviceOutline = ({ name, datacenter, instances }: LiveService) => ({
   failing: instances.filter(({ checks }) => checks.some(({ status }) => status === 'critical')).length,
 });
 
-function healthOf({ staleSince, datacenters }: LiveState, degraded: boolean): Outline['health'] {
+function healthOf(
+  { staleSince }: LiveState,
+  datacenters: readonly LiveDatacenter[],
+  degraded: boolean,
+): Outline['health'] {
   if (staleSince !== null) return 'no-response';
   if (datacenters.some(({ leader }) => leader === null)) return 'no-leader';
   return degraded ? 'degraded' : 'healthy';
@@ -122,16 +125,18 @@ export function outlineOf(liveState: LiveState, degraded: boolean): Outline | nu
         state: stateOf(node, datacenter),
       })),
   );
-  const quorums = datacenters.flatMap(quorumIn).sort((a, b) => a.alive - a.needed - (b.alive - b.needed));
+  // A datacenter that is not deployed yet has no leader or quorum to lose.
+  const deployed = datacenters.filter((datacenter) => !isUndeployed(datacenter));
+  const quorums = deployed.flatMap(quorumIn).sort((a, b) => a.alive - a.needed - (b.alive - b.needed));
   const services = liveState.services.filter(({ name }) => name !== 'consul').map(serviceOutline);
   const servers = members.filter(({ role }) => role === 'server').length;
   return {
     at: asOf,
-    health: healthOf(liveState, degraded),
+    health: healthOf(liveState, deployed.length === 0 ? datacenters : deployed, degraded),
     datacenters: datacenters.length,
     servers,
     clients: members.length - servers,
-    weakest: quorums.length === datacenters.length ? (quorums[0] ?? null) : null,
+    weakest: quorums.length === deployed.length ? (quorums[0] ?? null) : null,
     versions: [...new Set(members.flatMap(({ version }) => version || []))].sort((a, b) =>
       a.localeCompare(b, 'en', { numeric: true }),
     ),

@@ -1,5 +1,6 @@
 /** Separates edits that have not been applied yet from failures. Pure. */
 import { msg, type Text } from '../text/index.js';
+import { isNewNode, isUndeployed } from './deployed.js';
 import type { LiveProblem, LiveState } from './types.js';
 
 /** What the document contributes to a diagnosis. */
@@ -8,6 +9,8 @@ export interface Edits {
   readonly hostOf: ReadonlyMap<string, string>;
   /** Returns whether a member that is not in the document was removed from it. */
   wasRemoved(node: string, address: string): boolean;
+  /** Returns whether a node, or the service with this ID on it, may have been edited since the last apply. */
+  wasEdited(node: string, service?: string): boolean;
   /** Problems that are expected because a setting was changed since the last apply. */
   readonly expected: ReadonlySet<LiveProblem['code']>;
 }
@@ -15,25 +18,21 @@ export interface Edits {
 /** Returns a test for problems that only mean that the document is ahead of the cluster. */
 export function isPendingChange(liveState: LiveState, edits: Edits): (problem: LiveProblem) => boolean {
   const nodes = new Map(liveState.datacenters.flatMap((one) => one.nodes.map((node) => [node.name, node])));
-  // A node that Consul does not know is new. One that is alive without a container still runs on its previous host.
-  const isNew = (name: string | undefined): boolean => {
-    const node = nodes.get(name ?? '');
-    if (node?.container !== 'missing') return false;
-    return (
-      node.status === 'alive' || (node.voter !== true && node.status !== 'failed' && node.status !== 'left')
-    );
+  const isNew = (name: string): boolean => {
+    const node = nodes.get(name);
+    return node !== undefined && isNewNode(node);
   };
   const isNewDatacenter = (name: string): boolean =>
-    liveState.datacenters.some((one) => one.name === name && one.nodes.every((node) => isNew(node.name)));
+    liveState.datacenters.some((one) => one.name === name && isUndeployed(one));
   const onlyNewLinks = (from: string): boolean =>
     liveState.wan.every(
       ({ a, b, state }) => a !== from || state !== 'cut' || isNewDatacenter(a) || isNewDatacenter(b),
     );
-  return ({ code, node = '', datacenter }) => {
+  return ({ code, node = '', service, datacenter }) => {
     switch (code) {
       case 'service-missing':
       case 'node-differs':
-        return true;
+        return edits.wasEdited(node, service);
       case 'container-not-running':
         return isNew(node);
       case 'not-in-topology':

@@ -20,6 +20,7 @@ import {
   withLeader,
   withMemberList,
 } from '../../../src/shared/live/index.js';
+import { outlineOf } from '../../../src/shared/live/outline.js';
 import { english, msg } from '../../../src/shared/text/index.js';
 import { healthy, leaderAt, liveStateOf, member, NAMES, planned } from './fixture.js';
 
@@ -27,6 +28,7 @@ const ALL = [...NAMES, 'node4'];
 const edits: Edits = {
   hostOf: new Map(ALL.map((name) => [name, `host-${name}`])),
   wasRemoved: () => false,
+  wasEdited: () => true,
   expected: new Set(),
 };
 
@@ -206,12 +208,16 @@ describe('an edit that is not applied yet', () => {
     return { problems: problems.map(({ code }) => code), pending: pending.map(pendingSubject).map(english) };
   };
 
-  it('adds a service', () => {
+  it('adds a service, unlike a service that was applied and is lost', () => {
     const document = edited(
       nodes.map((node) => (node.name === 'node4' ? { ...node, services: ['web'] } : node)),
     );
     const seen = updateDatacenter(healthy(), 'dc1', (datacenter) => ({ ...datacenter, instances: [] }));
     expect(outcome(document, seen)).toEqual({ problems: [], pending: ['service web on node4'] });
+    expect(outcome(document, seen, { ...edits, wasEdited: () => false })).toEqual({
+      problems: ['service-missing'],
+      pending: [],
+    });
   });
 
   it('adds a node', () => {
@@ -230,6 +236,10 @@ describe('an edit that is not applied yet', () => {
       wanViews: [{ from: 'dc1', members: [] }],
     };
     expect(outcome(document, seen)).toEqual({ problems: [], pending: ['dc2', 'dc1'] });
+    expect(outlineOf(buildLiveState(document, seen, null, 2000), false)).toMatchObject({
+      health: 'healthy',
+      weakest: { name: 'dc1' },
+    });
   });
 
   it('removes a node, unlike a member that was never in the document', () => {

@@ -6,7 +6,7 @@ import { saveKit } from '../../commands/keys.js';
 import { backUp, connectApplication } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import type { useSnapshots } from '../../lib/snapshots.js';
-import { useDocument } from '../../stores/document.js';
+import { isDirty, useDocument } from '../../stores/document.js';
 import { useVisit } from '../../stores/visit.js';
 import { useAppliedAccess } from './applied.js';
 import { Action, Card } from './Card.js';
@@ -23,7 +23,7 @@ interface NextStepsProps {
 export function NextSteps({ state, backups, kit }: NextStepsProps) {
   const say = useSay();
   const hidden = useVisit((visit) => visit.nextStepsHidden);
-  const saved = useDocument((document) => document.path !== null);
+  const saved = useDocument((document) => !isDirty(document));
   const { acl, applications } = useAppliedAccess();
   const steps = [
     {

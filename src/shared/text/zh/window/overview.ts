@@ -204,4 +204,5 @@ export const overview: Sentences = [
   ['agent shut down{#synonyms}', '停止节点 关闭'],
   ['agent reboot{#synonyms}', '重启节点 重新启动'],
   ['leader step down{#synonyms}', '切换 leader 主节点 领导者'],
+  ['Edits from before the document was opened', '打开文档之前的修改'],
 ];
