@@ -4,7 +4,7 @@
  */
 import { isImageReference } from '../values/index.js';
 import type { Expanded } from './client-groups.js';
-import { fields, list, text } from './lenient.js';
+import { type Fields, fields, list, text } from './lenient.js';
 import type { Path } from './report.js';
 import { secureFrom } from './secure-parts.js';
 import { type DraftService, draftServices } from './services-draft.js';
@@ -65,11 +65,17 @@ export function defaultContainer(node: string): string {
   return `consul-${node}`;
 }
 
-function draftNode(value: unknown, path: Path, datacenter: number): DraftNode {
-  const f = fields(value);
+// Drafts by the mapping that they were made from: an edit of a large document keeps the mappings of unchanged entries.
+const knownNodes = new WeakMap<Fields, DraftNode>();
+const knownHosts = new WeakMap<Fields, { readonly shared: unknown; readonly host: DraftHost }>();
+
+function draftNode(f: Fields, datacenter: number, index: number): DraftNode {
+  const known = knownNodes.get(f);
+  if (known?.datacenter === datacenter && known.path.at(-1) === index) return known;
+  const path: Path = ['datacenters', datacenter, 'nodes', index];
   const name = text(f['name']);
   const role = f['role'] ?? 'server';
-  return {
+  const node: DraftNode = {
     path,
     datacenter,
     name,
@@ -79,6 +85,30 @@ function draftNode(value: unknown, path: Path, datacenter: number): DraftNode {
     container: text(f['container']) ?? (name === undefined ? undefined : defaultContainer(name)),
     services: draftServices(f['services'], [...path, 'services']),
   };
+  knownNodes.set(f, node);
+  return node;
+}
+
+/** @param shared the top-level `ssh` */
+function draftHost(f: Fields, index: number, shared: unknown): DraftHost {
+  const known = knownHosts.get(f);
+  if (known?.host.path.at(-1) === index && known.shared === shared) return known.host;
+  const ssh = inheritedSsh(fields(shared), f);
+  const port = ssh['port'];
+  const host: DraftHost = {
+    path: ['hosts', index],
+    name: text(f['name']),
+    address: text(f['address']),
+    advertise: text(f['advertise']),
+    advertiseWan: text(f['advertiseWan']),
+    httpApi: text(f['httpApi']),
+    token: text(f['token']),
+    port: typeof port === 'number' ? port : 22,
+    jump: list(ssh['jump']).map(text),
+    jumpPath: fields(f['ssh'])['jump'] === undefined ? ['ssh', 'jump'] : ['hosts', index, 'ssh', 'jump'],
+  };
+  knownHosts.set(f, { shared, host });
+  return host;
 }
 
 /** Returns the image if it is a valid reference; others have no version or publisher to check. */
@@ -101,27 +131,11 @@ export function draftOf(value: unknown, origin?: Expanded['origin']): Draft {
       const f = fields(item);
       const path: Path = ['datacenters', d];
       const nodes = list(f['nodes']).map((n, i): DraftNode => {
-        const node = draftNode(n, [...path, 'nodes', i], d);
+        const node = draftNode(fields(n), d, i);
         return origin?.(node.path) === undefined ? node : { ...node, grouped: true };
       });
       return { path, name: text(f['name']), nodes };
     }),
-    hosts: list(top['hosts']).map((item, h) => {
-      const f = fields(item);
-      const ssh = inheritedSsh(fields(top['ssh']), f);
-      const port = ssh['port'];
-      return {
-        path: ['hosts', h],
-        name: text(f['name']),
-        address: text(f['address']),
-        advertise: text(f['advertise']),
-        advertiseWan: text(f['advertiseWan']),
-        httpApi: text(f['httpApi']),
-        token: text(f['token']),
-        port: typeof port === 'number' ? port : 22,
-        jump: list(ssh['jump']).map(text),
-        jumpPath: fields(f['ssh'])['jump'] === undefined ? ['ssh', 'jump'] : ['hosts', h, 'ssh', 'jump'],
-      };
-    }),
+    hosts: list(top['hosts']).map((item, h) => draftHost(fields(item), h, top['ssh'])),
   };
 }

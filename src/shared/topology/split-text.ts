@@ -116,12 +116,13 @@ export function joinValues({ skeleton, lists }: SplitText): Fields {
   );
 }
 
-/** The text that was split or written last. Its entries are not parsed again. */
-let latest: { readonly text: string; readonly split: SplitText } | undefined;
+/** The texts that were split or written last, newest first. The entries of the newest are not parsed again; the others serve undo and redo. */
+let recent: readonly { readonly text: string; readonly split: SplitText }[] = [];
+const MAX_RECENT = 4;
 
 /** Keeps the parts of a text for the next call of {@link splitText}. */
 export function remember(text: string, split: SplitText): void {
-  latest = { text, split };
+  recent = [{ text, split }, ...recent.filter((other) => other.split !== split)].slice(0, MAX_RECENT);
 }
 
 /** Returns the entries of a list. Those that are in the previous list keep their values; `read` provides the others. */
@@ -146,7 +147,7 @@ function split(text: string, read: (entry: string, path: Path) => unknown): Spli
     return undefined;
   const parts = cut(text.endsWith('\n') ? text : text + lineEndOf(text));
   if (parts.lists.size === 0 || parts.skeleton.length > MAX_PARSED) return undefined;
-  const before = latest?.split;
+  const before = recent[0]?.split;
   const skeleton =
     before?.skeleton.text === parts.skeleton
       ? before.skeleton
@@ -169,7 +170,7 @@ function split(text: string, read: (entry: string, path: Path) => unknown): Spli
 
 /** Prepares a text that was parsed whole for {@link splitText}. @param values those of the text */
 export function prepareSplit(text: string, values: unknown): void {
-  latest = undefined;
+  recent = [];
   split(text, (_, path) => writtenAt(values, path));
 }
 
@@ -178,7 +179,12 @@ export function prepareSplit(text: string, values: unknown): void {
  * error in a changed part, and if the lists are not written as blocks.
  */
 export function splitText(text: string): SplitText | undefined {
-  if (latest === undefined || latest.text === text) return latest?.split;
+  if (recent.length === 0) return undefined;
+  const known = recent.find((one) => one.text === text)?.split;
+  if (known !== undefined) {
+    remember(text, known);
+    return known;
+  }
   let budget = MAX_PARSED;
   return split(text, (entry) => {
     budget -= entry.length;

@@ -90,6 +90,30 @@ describe('a split text', () => {
     );
   });
 
+  it('keeps the drafts of unchanged entries', () => {
+    const before = previewModel(prepared(PLAIN))?.draft;
+    const after = previewModel(topology.renameNode(PLAIN, at(0, 1), 'renamed'))?.draft;
+    expect(after?.datacenters[0]?.nodes[1]?.name).toBe('renamed');
+    expect(after?.datacenters[0]?.nodes[2]).toBe(before?.datacenters[0]?.nodes[2]);
+    expect(after?.hosts[2]).toBe(before?.hosts[2]);
+  });
+
+  it('is previewed as it is read through a series of edits, undo and redo', () => {
+    const steps = [
+      (text: string) => setField(text, ['ssh', 'port'], 2222),
+      (text: string) => topology.removeHost(text, 4),
+      (text: string) => topology.removeDatacenter(text, 0),
+      (text: string) => setField(text, ['ssh', 'jump'], ['host-2']),
+      (text: string) => topology.addNode(text, { role: 'client' }).text,
+    ];
+    const texts = [prepared(documentOf(120, 2))];
+    for (const step of steps) texts.push(step(texts.at(-1) ?? ''));
+    for (const text of [...texts.toReversed(), ...texts]) {
+      const { value, draft } = readModel(text);
+      expect(previewModel(text)).toEqual({ value, draft });
+    }
+  });
+
   it('is previewed as it is read, whatever is typed into a line', () => {
     const lines = COMMENTED.split('\n');
     const changes = [
