@@ -9,7 +9,7 @@ import {
 } from '../../../../shared/topology/index.js';
 import { attempt } from '../../../commands/notify.js';
 import { useUi } from '../../../stores/ui.js';
-import { areaNear, cardAt, pinned, snap } from './arrange.js';
+import { areaIds, areaNear, cardAt, pinned, snap } from './arrange.js';
 import type { Dragged, PaletteItem } from './drag.js';
 import { CARD } from './layout.js';
 import { addToLayout, currentAreas, doc, idOf, place, useCanvas } from './state.js';
@@ -20,8 +20,10 @@ const centred = (at: Position): Position => ({ x: at.x - CARD.width / 2, y: at.y
 
 /** Selects a node and scrolls to it if it may be outside of the view; expands its datacenter if the client is hidden. */
 export function goTo(ref: NodeRef, reveal = true): void {
-  const area = currentAreas()[ref.datacenter];
-  if (area?.nodes.some((node) => node.ref.node === ref.node) === false) useCanvas.getState().expand(area.id);
+  const { draft } = doc().shown;
+  const area = areaIds(draft)[ref.datacenter];
+  const role = draft.datacenters[ref.datacenter]?.nodes[ref.node]?.role;
+  if (area !== undefined && role === 'client') useCanvas.getState().expand(area);
   ui().select([{ kind: 'node', ...ref }]);
   const id = idOf(ref);
   if (reveal && id !== undefined) useCanvas.getState().show(id);

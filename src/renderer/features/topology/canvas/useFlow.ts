@@ -45,7 +45,10 @@ export function useGraph(): Graph {
   const layout = draft === latest ? positions : deferredPositions;
   const liveState = useLive((state) => state.liveState);
   const hostPresence = useLive((state) => state.hostPresence);
-  const selection = useUi((state) => state.selection);
+  // The selection holds indexes, so it must match the draft that is drawn.
+  const selected = useUi((state) => state.selection);
+  const deferredSelected = useDeferredValue(selected);
+  const selection = draft === latest ? selected : deferredSelected;
   const collapsed = useCanvas((state) => state.collapsed);
   const doing = useActivities();
   const operations = useNodeOperations((state) => state.pending);

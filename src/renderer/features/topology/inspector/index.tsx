@@ -1,12 +1,13 @@
 import { Button } from '@mantine/core';
 import { Copy, Trash2 } from 'lucide-react';
-import { type KeyboardEvent, type RefObject, useEffect, useRef } from 'react';
+import { type KeyboardEvent, memo, type RefObject, useDeferredValue, useEffect, useRef } from 'react';
 import { hostsIn, msg, plural } from '../../../../shared/text/index.js';
 import { type NodeRef, type Role, setRole } from '../../../../shared/topology/index.js';
 import { runCommand } from '../../../commands/commands.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
+import { PAINT_THRESHOLD } from '../canvas/detail.js';
 import { focusItem } from '../canvas/focus.js';
 import { keptSelection } from '../canvas/state.js';
 import { ClusterPanel } from './ClusterPanel.js';
@@ -27,7 +28,11 @@ export function Inspector() {
   const there = keptSelection(draft, selection);
   const key = JSON.stringify(there);
   useEffect(() => panel.current?.scrollTo(0, 0), [key]);
-  useFocusField(panel);
+  // If an edit of a large document also changes the selection, the new panel is rendered in a later task.
+  const deferredKey = useDeferredValue(key);
+  const deferredDraft = useDeferredValue(draft);
+  const ready = key === deferredKey || draft === deferredDraft || draft.hosts.length <= PAINT_THRESHOLD;
+  useFocusField(panel, ready);
   return (
     <div
       ref={panel}
@@ -35,7 +40,7 @@ export function Inspector() {
       onKeyDownCapture={(event) => leaveOnEscape(event, there)}
       data-testid="inspector"
     >
-      <Chosen selection={there} />
+      {ready && <Chosen selection={there} />}
     </div>
   );
 }
@@ -52,7 +57,7 @@ function leaveOnEscape(
 }
 
 /** Renders the selection's panel. The key discards drafts when the selection changes. */
-function Chosen({ selection }: { readonly selection: readonly Selected[] }) {
+const Chosen = memo(function Chosen({ selection }: { readonly selection: readonly Selected[] }) {
   const [first] = selection;
   if (first === undefined) return <ClusterPanel />;
   if (selection.length > 1) return <SeveralPanel selection={selection} />;
@@ -65,16 +70,16 @@ function Chosen({ selection }: { readonly selection: readonly Selected[] }) {
     case 'host':
       return <HostPanel key={key} index={first.host} />;
   }
-}
+});
 
 /** Last handled focus request: reopening the panel must not move the focus again. */
 let done: object | null = null;
 
-/** Focuses the field that another part of the window requests. */
-function useFocusField(panel: RefObject<HTMLElement | null>): void {
+/** Focuses the field that another part of the window requests, once the panel is `ready`. */
+function useFocusField(panel: RefObject<HTMLElement | null>, ready: boolean): void {
   const wanted = useUi((state) => state.focusField);
   useEffect(() => {
-    if (wanted === null || wanted === done || panel.current === null) return;
+    if (!ready || wanted === null || wanted === done || panel.current === null) return;
     done = wanted;
     const fields = new Map(
       [...panel.current.querySelectorAll<HTMLElement>('[data-field]')].map((element) => [
@@ -91,7 +96,7 @@ function useFocusField(panel: RefObject<HTMLElement | null>): void {
       field.querySelector<HTMLElement>('input:not([type="hidden"]), textarea') ??
       field.querySelector('button')
     )?.focus();
-  }, [wanted, panel]);
+  }, [wanted, panel, ready]);
 }
 
 /** Shows the actions for several selected items. */
