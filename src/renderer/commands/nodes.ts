@@ -148,3 +148,19 @@ export async function operateNode(name: NodeName, operation: NodeOperation, anyw
       setState(({ pending }) => ({ pending: new Map([...pending].filter(([other]) => other !== node)) }));
   }
 }
+
+/**
+ * Starts or ends maintenance mode of a node, or of one service instance on it.
+ * @param reason null ends it
+ */
+export async function setMaintenance(
+  node: string,
+  service: string | undefined,
+  reason: string | null,
+): Promise<void> {
+  const on = reason !== null;
+  const of = service === undefined ? {} : { service };
+  await call('live:maintenance', { task: newTask('maintenance'), node, ...of, on, reason: reason ?? '' });
+  const what = service === undefined ? node : msg`${service} on ${node}`;
+  notify(sayNow(on ? msg`${what} is in maintenance.` : msg`${what} is out of maintenance.`));
+}

@@ -2,16 +2,13 @@
 import type { LiveProblem, NodeRef, Remedy } from '../../shared/live/index.js';
 import { msg, namesOr } from '../../shared/text/index.js';
 import type { Draft } from '../../shared/topology/index.js';
-import { sayNow } from '../i18n/index.js';
-import { call, newTask } from '../lib/ipc.js';
 import { useApp } from '../stores/app.js';
 import { useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { type Selected, useUi } from '../stores/ui.js';
 import { runCommand } from './commands.js';
 import { HINT_BUTTONS, type HintButton } from './hint-actions.js';
-import { operateNode } from './nodes.js';
-import { notify } from './notify.js';
+import { operateNode, setMaintenance } from './nodes.js';
 import { backUp, openService, showLog } from './pages.js';
 import { watch } from './watch.js';
 
@@ -39,11 +36,8 @@ async function endMaintenance(node: string, service: string | undefined): Promis
   const instances = (useLive.getState().liveState?.services ?? [])
     .flatMap((one) => (one.name === service ? one.instances : []))
     .filter((one) => one.node === node && one.maintenance !== undefined);
-  for (const target of service === undefined ? [{}] : instances.map(({ id }) => ({ service: id }))) {
-    await call('live:maintenance', { task: newTask('maintenance'), node, ...target, on: false, reason: '' });
-    const what = 'service' in target ? msg`${service ?? ''} on ${node}` : node;
-    notify(sayNow(msg`${what} is out of maintenance.`));
-  }
+  for (const id of service === undefined ? [undefined] : instances.map((one) => one.id))
+    await setMaintenance(node, id, null);
 }
 
 /** Returns the node, host or datacenter that a problem refers to; null if the document does not contain it. */
@@ -62,7 +56,8 @@ export function nodeNamed(
   return index < 0 ? null : { kind: 'node', datacenter: place, node: index };
 }
 
-function showPlace(place: Pick<LiveProblem, 'datacenter' | 'node'>): void {
+/** Shows a node or datacenter on the canvas. */
+export function showPlace(place: Pick<LiveProblem, 'datacenter' | 'node'>): void {
   const found = nodeNamed(useDocument.getState().shown.draft, place);
   if (found === null) useUi.getState().show('topology');
   else useUi.getState().goTo(found);

@@ -9,11 +9,11 @@ import {
   type NodeAction,
   type NodeName,
   nodeActions,
+  setMaintenance,
   usePendingOperation,
 } from '../commands/nodes.js';
-import { notify, notifyError } from '../commands/notify.js';
+import { notifyError } from '../commands/notify.js';
 import { useSay } from '../i18n/index.js';
-import { call, newTask } from '../lib/ipc.js';
 import { queryClient } from '../lib/queries.js';
 import { useLive } from '../stores/live.js';
 import styles from './parts.module.css';
@@ -111,18 +111,7 @@ export function Maintenance({ datacenter, node, service, reason: now }: Maintena
   const { mutate: go, isPending: busy } = useMutation(
     {
       onMutate: () => setAsking(false),
-      mutationFn: async () => {
-        const of = service === undefined ? {} : { service };
-        const text = reason.trim();
-        await call('live:maintenance', {
-          task: newTask('maintenance'),
-          node,
-          ...of,
-          on,
-          reason: on ? text : '',
-        });
-        notify(say(on ? msg`${what} is in maintenance.` : msg`${what} is out of maintenance.`));
-      },
+      mutationFn: () => setMaintenance(node, service, on ? reason.trim() : null),
       onError: notifyError,
     },
     queryClient,

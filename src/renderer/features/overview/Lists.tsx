@@ -3,8 +3,8 @@ import { Crown } from 'lucide-react';
 import type { NodeOutline, Outline } from '../../../shared/live/outline.js';
 import { type Message, msg, plural } from '../../../shared/text/index.js';
 import { addService, openService } from '../../commands/pages.js';
+import { showPlace } from '../../commands/remedies.js';
 import { useSay, useTime } from '../../i18n/index.js';
-import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useUi } from '../../stores/ui.js';
 import { EventText, eventLine } from '../../ui/events.js';
@@ -37,14 +37,6 @@ interface ListProps {
   readonly current: boolean;
 }
 
-function showOnCanvas({ name }: NodeOutline): void {
-  const { datacenters } = useDocument.getState().shown.draft;
-  const datacenter = datacenters.findIndex(({ nodes }) => nodes.some((entry) => entry.name === name));
-  const node = datacenters[datacenter]?.nodes.findIndex((entry) => entry.name === name);
-  if (node === undefined) useUi.getState().show('topology');
-  else useUi.getState().goTo({ kind: 'node', datacenter, node });
-}
-
 export function Nodes({ state, current }: ListProps) {
   const say = useSay();
   const total = state.servers + state.clients;
@@ -71,7 +63,11 @@ export function Nodes({ state, current }: ListProps) {
             return (
               <tr key={`${node.datacenter}/${node.name}`} data-testid={`overview-${node.name}`}>
                 <td>
-                  <button type="button" className={styles.link} onClick={() => showOnCanvas(node)}>
+                  <button
+                    type="button"
+                    className={styles.link}
+                    onClick={() => showPlace({ datacenter: node.datacenter, node: node.name })}
+                  >
                     {node.name}
                   </button>
                 </td>

@@ -24,7 +24,7 @@ const ROWS_AT_ONCE = 50;
 
 interface ChecksProps {
   readonly checks: readonly HostCheck[];
-  /** A plan is shown above, whose issues offer the suggested actions, and can block it although all checks pass. */
+  /** A plan is shown above, whose issues can block it although all checks pass. */
   readonly planned: boolean;
 }
 
@@ -111,7 +111,7 @@ export function Checks({ checks, planned }: ChecksProps) {
                   </p>
                   {check.hint !== undefined && <p className="muted">{say(check.hint)}</p>}
                   <SimilarFindings others={others} />
-                  <RemedyButtons remedies={[...(planned ? [] : suggestedBy(check)), ...editOf(check)]} />
+                  <RemedyButtons remedies={[...suggestedBy(check), ...editOf(check)]} />
                 </div>
               </li>
             );
