@@ -1,6 +1,7 @@
 /** Commands that open a page at a task or an item. None changes a cluster: each ends at a dialog or a selection. */
 import { useDatacenter } from '../stores/datacenter.js';
-import { usePages } from '../stores/pages.js';
+import { type PageRequest, usePages } from '../stores/pages.js';
+import { useRun } from '../stores/run.js';
 import { type Dialog, useUi, type View } from '../stores/ui.js';
 
 function open(view: View, dialog?: Dialog): void {
@@ -34,6 +35,24 @@ export function openKey(key: string, datacenter = ''): void {
   useDatacenter.setState({ datacenter });
   usePages.setState({ kv: { prefix, key: key === prefix ? null : key } });
   open('kv');
+}
+
+export function startKvTask(request: Exclude<PageRequest, 'limit-hosts'>): void {
+  open('kv');
+  usePages.setState({ request });
+}
+
+/** Opens the choice of hosts for a plan. Only a pending apply can be limited, so any other plan or result is cleared. */
+export function limitToHosts(): void {
+  const { view, summary, options, reset } = useRun.getState();
+  if (view?.operation !== 'apply' || summary !== null || options.rotation !== undefined) reset();
+  open('plan');
+  usePages.setState({ request: 'limit-hosts' });
+}
+
+export function openApplication(application: string): void {
+  usePages.setState({ accessTab: 'applications', application });
+  open('access');
 }
 
 export function openService(name: string, datacenter?: string): void {

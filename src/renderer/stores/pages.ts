@@ -12,7 +12,13 @@ declare module './ui.js' {
   }
 }
 
+/** Tasks that a command asks the page with their controls to begin. */
+export type PageRequest = 'new-key' | 'import-keys' | 'export-keys' | 'limit-hosts';
+
 interface PagesStore {
+  readonly request: PageRequest | null;
+  /** Without a name: the first. */
+  readonly application: string | null;
   readonly servicesTab: 'services' | 'containers' | 'health' | 'look-up';
   /** Without a datacenter: the first service of that name. */
   readonly service: { readonly name: string; readonly datacenter?: string | undefined } | null;
@@ -23,6 +29,8 @@ interface PagesStore {
 }
 
 const INITIAL: PagesStore = {
+  request: null,
+  application: null,
   servicesTab: 'services',
   service: null,
   kv: { prefix: '', key: null },
@@ -43,11 +51,22 @@ function followSelection(): void {
 followSelection();
 useUi.subscribe((state, before) => {
   if (state.selection !== before.selection) followSelection();
+  if (state.view !== before.view) usePages.setState({ request: null });
 });
 
 useDocument.subscribe((state, before) => {
   if (state.key !== before.key) usePages.setState(INITIAL);
 });
+
+/** Calls `begin` once for each request of this kind. */
+export function usePageRequest(kind: PageRequest, begin: () => void): void {
+  const requested = usePages(({ request }) => request === kind);
+  useEffect(() => {
+    if (!requested || usePages.getState().request !== kind) return;
+    usePages.setState({ request: null });
+    begin();
+  });
+}
 
 /**
  * Returns the open dialog if it is of this kind. Closes it with the page that mounts it, which the menu can replace at any time, and while

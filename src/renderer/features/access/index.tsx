@@ -1,6 +1,5 @@
 import { Button, SegmentedControl } from '@mantine/core';
 import { KeyRound, Plug, Plus } from 'lucide-react';
-import { create } from 'zustand';
 import { hostsIn, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { connectApplication } from '../../commands/pages.js';
@@ -21,9 +20,6 @@ import styles from './access.module.css';
 import { ClusterKeys, CreateCaDialog, PrometheusTokenDialog, ReplaceKeysDialog } from './ClusterKeys.js';
 import { RemoveDialog } from './RemoveDialog.js';
 import { TokenDialog } from './TokenDialog.js';
-
-/** The selected application. Kept across visits to the plan page, which most actions here open. */
-const useSelected = create<{ readonly name: string | null }>(() => ({ name: null }));
 
 /** Shows who can use the cluster: the document's applications, temporary tokens for operators, and the cluster's own keys. */
 export function AccessView() {
@@ -70,7 +66,7 @@ interface AccessProps {
 function Access({ topology, open }: AccessProps) {
   const say = useSay();
   const { applications = [], secure } = topology;
-  const selected = useSelected((state) => state.name);
+  const selected = usePages((state) => state.application);
   const overlaps = useOverlaps(topology);
   const { openDialog, closeDialog } = useUi.getState();
   const tab = usePages((state) => state.accessTab);
@@ -81,7 +77,7 @@ function Access({ topology, open }: AccessProps) {
   );
   const application = applications[index];
   const written = (name?: string): void => {
-    if (name !== undefined) useSelected.setState({ name });
+    if (name !== undefined) usePages.setState({ application: name });
     closeDialog();
   };
   return (
@@ -144,7 +140,7 @@ function Access({ topology, open }: AccessProps) {
                   type="button"
                   className="list-button"
                   aria-current={name === application.name ? 'true' : undefined}
-                  onClick={() => useSelected.setState({ name })}
+                  onClick={() => usePages.setState({ application: name })}
                   data-testid={`application-row-${name}`}
                 >
                   <span className={styles.name}>{name}</span>

@@ -9,7 +9,7 @@ import { copyText, notify, notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
 import { POLL_MS, useRead } from '../../lib/queries.js';
-import { usePages } from '../../stores/pages.js';
+import { usePageRequest, usePages } from '../../stores/pages.js';
 import { PathLine } from '../../ui/DatacenterBar.js';
 import { PageBar } from '../../ui/PageBar.js';
 import page from '../../ui/page.module.css';
@@ -60,6 +60,9 @@ export function KvBrowser({ datacenter, through, chooser }: KvBrowserProps) {
     const path = await call('kv:export', { datacenter, prefix });
     if (path !== null) notify(say(msg`Exported to ${path}`));
   };
+  usePageRequest('new-key', () => setDialog({ kind: 'edit', value: null }));
+  usePageRequest('import-keys', () => setDialog({ kind: 'import' }));
+  usePageRequest('export-keys', () => void save().catch(notifyError));
   const go = (next: string): void => usePages.setState({ kv: { prefix: next, key: null } });
   const select = (next: string): void => usePages.setState({ kv: { prefix, key: next } });
   return (

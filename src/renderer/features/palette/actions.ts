@@ -15,13 +15,16 @@ import {
   addService,
   connectApplication,
   createManagementToken,
+  limitToHosts,
   lookUpName,
+  replacePrometheusToken,
   scheduleBackups,
+  startKvTask,
 } from '../../commands/pages.js';
 import { watch } from '../../commands/watch.js';
 import { call } from '../../lib/ipc.js';
 import { useDocument } from '../../stores/document.js';
-import { useLive } from '../../stores/live.js';
+import { hasAgents, useLive } from '../../stores/live.js';
 import { useRun } from '../../stores/run.js';
 import { type Dialog, type DrawerTab, useUi, VIEWS, type View } from '../../stores/ui.js';
 import { VIEW_NAMES } from '../../ui/views.js';
@@ -117,6 +120,10 @@ export function clusterActions(): readonly Entry[] {
     unavailable: on ? otherwise : msg`Not enabled in the security settings`,
   });
   const daily = { unavailable: invalid, suggested: true };
+  const kv = {
+    unavailable: offline ?? (hasAgents(useLive.getState()) ? undefined : msg`No agent is running`),
+  };
+  const hasClients = shown.draft.datacenters.some(({ nodes }) => nodes.some(({ role }) => role === 'client'));
   const keys = needs(gossip || tls || acl);
   return [
     action(msg`Connect`, () => void watch(), msg`watch monitor live{#synonyms}`, {
@@ -133,7 +140,7 @@ export function clusterActions(): readonly Entry[] {
       suggested: true,
       unavailable: offline ?? busy,
     }),
-    action(msg`Add service…`, addService, msg`register new health check{#synonyms}`, { suggested: true }),
+    action(msg`Add service…`, addService, msg`register new health check{#synonyms}`, daily),
     action(
       msg`Connect an application…`,
       connectApplication,
@@ -144,7 +151,25 @@ export function clusterActions(): readonly Entry[] {
       unavailable: busy,
     }),
     action(msg`Add hosts…`, dialog({ kind: 'add-hosts' }), msg`new node server client machine{#synonyms}`),
-    action(msg`Schedule snapshots…`, scheduleBackups, msg`daily automatic backup retention{#synonyms}`),
+    action(msg`Schedule snapshots…`, scheduleBackups, msg`daily automatic backup retention{#synonyms}`, {
+      unavailable: invalid,
+    }),
+    action(msg`Limit to hosts…`, limitToHosts, msg`plan only some clients{#synonyms}`, {
+      unavailable: hasClients ? busy : msg`The document has no clients`,
+    }),
+    action(msg`New key…`, () => startKvTask('new-key'), msg`KV-store key/value put create{#synonyms}`, kv),
+    action(
+      msg`Import key/value pairs…`,
+      () => startKvTask('import-keys'),
+      msg`KV-store keys JSON file{#synonyms}`,
+      kv,
+    ),
+    action(
+      msg`Export key/value pairs…`,
+      () => startKvTask('export-keys'),
+      msg`KV-store keys JSON file{#synonyms}`,
+      kv,
+    ),
     action(msg`Look up a name`, lookUpName, msg`DNS lookup dig resolve query{#synonyms}`),
     action(
       msg`Recover from lost quorum…`,
@@ -185,6 +210,12 @@ export function clusterActions(): readonly Entry[] {
       savePrometheusCredentials,
       msg`export metrics scrape token{#synonyms}`,
       needs(tls || acl),
+    ),
+    action(
+      msg`Replace the Prometheus token`,
+      replacePrometheusToken,
+      msg`renew revoke metrics scrape{#synonyms}`,
+      needs(acl),
     ),
     action(msg`Show problems`, drawer('problems'), msg`errors warnings{#synonyms}`),
     action(msg`Show events`, drawer('events'), msg`timeline activity{#synonyms}`),

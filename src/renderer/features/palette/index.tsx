@@ -6,7 +6,13 @@ import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
 import { appEntries, clusterActions, pageEntries } from './actions.js';
-import { nodeActionEntries, serviceEntries, settingEntries, topologyEntries } from './items.js';
+import {
+  nodeActionEntries,
+  ownSettingEntries,
+  serviceEntries,
+  settingEntries,
+  topologyEntries,
+} from './items.js';
 import { useKeys } from './keys.js';
 import styles from './palette.module.css';
 import { type Entry, type Group, indexOf, search } from './search.js';
@@ -46,7 +52,11 @@ function useMatches(query: string): readonly Entry[] {
     void loadLanguage('zh').then(() => setIndex(indexOf(allEntries(open))));
   }, [open]);
   return useMemo(
-    () => search(open ? [...index, ...indexOf(nodeActionEntries(query))] : index, query),
+    () =>
+      search(
+        open ? [...index, ...indexOf([...nodeActionEntries(query), ...ownSettingEntries(query)])] : index,
+        query,
+      ),
     [index, open, query],
   );
 }

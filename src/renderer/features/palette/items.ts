@@ -3,7 +3,8 @@ import { Box, FileKey, HardDrive, KeyRound, Layers, Server, SlidersHorizontal, Z
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { SectionName } from '../../../shared/topology/setting-kinds.js';
 import { actionTitles, nodeActions } from '../../commands/nodes.js';
-import { openKey, openService } from '../../commands/pages.js';
+import { openApplication, openKey, openService } from '../../commands/pages.js';
+import { showPlace } from '../../commands/remedies.js';
 import { NAMED_SETTINGS } from '../../lib/setting-labels.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
@@ -38,6 +39,67 @@ export const settingEntries = (): readonly Entry[] =>
       ui().goToField(path);
     },
   }));
+
+const NODE_SETTINGS = {
+  role: msg`Role`,
+  bootstrap: msg`Bootstrap server`,
+  container: msg`Container name`,
+  agentOptions: msg`Extra agent options`,
+  config: msg`Configuration`,
+};
+
+const HOST_SETTINGS = {
+  address: msg`Address`,
+  advertise: msg`Advertise address`,
+  advertiseWan: msg`WAN address`,
+  'ssh.user': msg`User`,
+  'ssh.port': msg`Port`,
+  'ssh.identity': msg`Private key`,
+  'ssh.agent': msg`Use the SSH agent`,
+  'ssh.passphrase': msg`Key passphrase`,
+  'ssh.password': msg`Password`,
+  'ssh.sudoPassword': msg`sudo password`,
+  'ssh.jump': msg`Jump hosts`,
+  'ssh.client': msg`Client{#ssh}`,
+  'ssh.hostKeys': msg`Pinned host keys`,
+};
+
+/** Returns the settings of one node and one host: those that the query names, else the selected ones, else the first. */
+export function ownSettingEntries(query: string): readonly Entry[] {
+  const { datacenters, hosts } = useDocument.getState().shown.draft;
+  const nodes = datacenters.flatMap((datacenter) => datacenter.nodes);
+  const words: readonly string[] = query.toLowerCase().match(/[\w.-]+/g) ?? [];
+  const isNamed = ({ name = '' }: { readonly name?: string | undefined }) =>
+    words.includes(name.toLowerCase());
+  const [selected] = ui().selection;
+  const node =
+    nodes.find(isNamed) ??
+    (selected?.kind === 'node' ? datacenters[selected.datacenter]?.nodes[selected.node] : undefined) ??
+    nodes[0];
+  const host =
+    hosts.find(isNamed) ??
+    (selected?.kind === 'host' ? hosts[selected.host] : hosts.find(({ name }) => name === node?.host)) ??
+    hosts[0];
+  const entries = (
+    of: typeof node | typeof host,
+    labels: Record<string, Message>,
+    synonyms: Message,
+  ): Entry[] =>
+    of === undefined
+      ? []
+      : Object.entries(labels).map(([key, title]) => ({
+          group: 'setting',
+          icon: SlidersHorizontal,
+          title,
+          detail: `${of.name ?? ''}: ${key}`,
+          synonyms,
+          run: () => ui().goToField([...of.path, ...key.split('.')]),
+        }));
+  return [
+    ...entries(node, NODE_SETTINGS, msg`node setting{#synonyms}`),
+    ...entries(host, HOST_SETTINGS, msg`host SSH setting{#synonyms}`),
+  ];
+}
 
 /** Returns the datacenters, nodes and hosts of the document. */
 export function topologyEntries(): readonly Entry[] {
@@ -95,24 +157,24 @@ export function nodeActionEntries(query: string): readonly Entry[] {
   const all = useDocument
     .getState()
     .shown.draft.datacenters.flatMap(({ name: datacenter = '', nodes }) =>
-      nodes.map(({ name: node = '' }, index) => ({ datacenter, node, index })),
+      nodes.map(({ name: node = '' }) => ({ datacenter, node })),
     );
   const named = all.filter(({ node }) => words.some((word) => node.toLowerCase().includes(word)));
   const chosen = new Set([...named.slice(0, MAX_NODES), ...all.slice(0, MAX_NODES)]);
-  return [...chosen].flatMap(({ datacenter, node, index }): Entry[] => {
+  return [...chosen].flatMap(({ datacenter, node }): Entry[] => {
     const entry = { group: 'action', icon: Zap } as const;
     if (!watching)
       return [
         { ...entry, title: actionTitles(node).restart, unavailable: msg`Connect first`, run: () => {} },
       ];
     const actions = nodeActions(liveState, { datacenter, node });
-    const showNode = (): void => {
-      const at = useDocument.getState().shown.draft.datacenters.findIndex(({ name }) => name === datacenter);
-      ui().goTo({ kind: 'node', datacenter: at, node: index });
-    };
     return [
       ...actions.map(({ action, title, run }) => ({ ...entry, title, synonyms: NODE_SYNONYMS[action], run })),
-      ...(actions.length === 0 ? [] : [{ ...entry, title: msg`Maintenance mode of ${node}`, run: showNode }]),
+      ...(actions.length === 0
+        ? []
+        : [
+            { ...entry, title: msg`Maintenance mode of ${node}`, run: () => showPlace({ datacenter, node }) },
+          ]),
     ];
   });
 }
@@ -144,7 +206,7 @@ export function serviceEntries(): readonly Entry[] {
       icon: KeyRound,
       title: name,
       detail: msg`Application`,
-      run: () => ui().show('access'),
+      run: () => openApplication(name),
     })),
   ];
 }

@@ -3,6 +3,7 @@ import { useEffect, useMemo, useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
+import { usePageRequest } from '../../stores/pages.js';
 import { applyOptions, useRun } from '../../stores/run.js';
 import styles from './plan.module.css';
 
@@ -25,6 +26,8 @@ export function Limit() {
     useRun.setState({ limiting });
     return () => useRun.setState({ limiting: false });
   }, [limiting]);
+  const choose = (): void => setChosen((limit ?? []).filter((host) => hosts.includes(host)));
+  usePageRequest('limit-hosts', choose);
   if (hosts.length === 0) return null;
   const plan = (next: string[] | null): void => {
     setChosen(null);
@@ -34,11 +37,7 @@ export function Limit() {
   if (chosen === null)
     return (
       <div className={styles.limit}>
-        <Button
-          {...common}
-          onClick={() => setChosen((limit ?? []).filter((host) => hosts.includes(host)))}
-          data-testid="limit"
-        >
+        <Button {...common} onClick={choose} data-testid="limit">
           {say(msg`Limit to hosts…`)}
         </Button>
         {limit !== undefined && (

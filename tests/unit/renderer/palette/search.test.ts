@@ -5,9 +5,14 @@ import {
   clusterActions,
   pageEntries,
 } from '../../../../src/renderer/features/palette/actions.js';
-import { settingEntries, topologyEntries } from '../../../../src/renderer/features/palette/items.js';
+import {
+  ownSettingEntries,
+  settingEntries,
+  topologyEntries,
+} from '../../../../src/renderer/features/palette/items.js';
 import { indexOf, search } from '../../../../src/renderer/features/palette/search.js';
 import { useDocument } from '../../../../src/renderer/stores/document.js';
+import { useUi } from '../../../../src/renderer/stores/ui.js';
 import { english, loadLanguage } from '../../../../src/shared/text/index.js';
 import { SETTINGS } from '../../../../src/shared/topology/index.js';
 
@@ -61,4 +66,13 @@ it('suggests only what can be done now, and gives the reason for a match that ca
 
 it('finds nothing for a word that no entry has', () => {
   expect(titles('backup (zebra')).toEqual([]);
+});
+
+it('leads to a setting of the node or host that the query names', () => {
+  const fieldFor = (query: string) => {
+    search(indexOf(ownSettingEntries(query)), query)[0]?.run();
+    return useUi.getState().focusField?.path;
+  };
+  expect(fieldFor('node2 container')).toBe('datacenters.0.nodes.1.container');
+  expect(fieldFor('jump docker03')).toBe('hosts.2.ssh.jump');
 });
