@@ -65,7 +65,9 @@ more.describe('a server and two clients', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('deploys the server and one client with a limit', async () => {
+  it('adds one client with a limit, once the server runs', async () => {
+    const datacenters = byNetwork.datacenters.map(({ name, nodes }) => ({ name, nodes: nodes.slice(0, 1) }));
+    await apply({ ...byNetwork, datacenters });
     await apply(byNetwork, '--limit', 'docker02');
     expect(await rules('docker02')).toContain(network);
     expect(await rules('docker03')).not.toContain(network);
