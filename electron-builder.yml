@@ -115,6 +115,8 @@ deb:
     - libsecret-1-0
     - libasound2 | libasound2t64
     - libgbm1
+    # Loaded at run time, so ldd does not list it. Without it, the window exits with SIGTRAP and no message.
+    - libx11-xcb1
   recommends:
     - bash-completion
     - openssh-client

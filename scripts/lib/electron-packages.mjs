@@ -10,6 +10,7 @@ export const electronPackages = [
   'libnss3',
   'libasound2|libasound2t64',
   'libgbm1',
+  'libx11-xcb1',
   'libdrm2',
   'libatk-bridge2.0-0|libatk-bridge2.0-0t64',
   'libatspi2.0-0|libatspi2.0-0t64',

@@ -41,7 +41,7 @@ describe.runIf(process.platform === 'linux')('the deb package', () => {
 
   test('declares its libraries, and holds the app, its command and its desktop files, owned by root', async () => {
     expect(await run('dpkg-deb', '--field', deb, 'Package', 'Depends')).toMatch(
-      /^Package: raftyard\nDepends: .*libnss3/,
+      /^Package: raftyard\nDepends: .*libnss3.*libx11-xcb1/,
     );
     const lines = (await run('dpkg-deb', '--contents', deb)).trim().split('\n');
     expect(lines.filter((line) => !/^(drwxr-xr-x|-rwxr-xr-x|-rw-r--r--) root\/root /.test(line))).toEqual([]);
