@@ -109,7 +109,7 @@ describe('a password', () => {
       await page.getByTestId('host-docker01').click();
       await page.getByRole('button', { name: 'Test connection' }).click();
       await questions.secret('this is wrong');
-      await page.getByText('Login refused').first().waitFor({ timeout: 60_000 });
+      await page.getByText('pw could not log in').first().waitFor({ timeout: 60_000 });
       await page.getByRole('button', { name: 'Test connection' }).click();
       await questions.secret(passwordOfPw());
       await page.getByTestId('host-test-ok').waitFor({ timeout: 60_000 });

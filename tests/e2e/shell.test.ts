@@ -179,13 +179,13 @@ describe('appearance', () => {
       const settings = new SettingsDialog(first);
       await settings.open();
       await settings.choose('中文');
-      await first.page.getByRole('heading', { name: '新建集群' }).waitFor();
+      await first.page.getByTestId('welcome-new').getByText('新建集群', { exact: true }).waitFor();
       await settings.choose('深色');
       await first.page.locator('html[data-mantine-color-scheme="dark"]').waitFor();
       expect(await first.page.locator('html').getAttribute('lang')).toBe('zh-CN');
       await first.close();
       app = await RunningApp.launch({ home });
-      await app.page.getByRole('heading', { name: '新建集群' }).waitFor();
+      await app.page.getByTestId('welcome-new').getByText('新建集群', { exact: true }).waitFor();
       await app.page.locator('html[data-mantine-color-scheme="dark"]').waitFor();
     } finally {
       await app?.close();

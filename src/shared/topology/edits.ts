@@ -273,6 +273,9 @@ export function addDatacenter(text: string, name?: string): { text: string; data
 export function removeDatacenter(text: string, datacenter: number): string {
   return edit(text, (document) => {
     const { draft } = document;
+    // Removing a member first gives the hosts of its client group entries of their own.
+    const member = draft.datacenters[datacenter]?.nodes.find((node) => node.grouped);
+    if (member !== undefined) document.delete(member.path);
     document.delete(['datacenters', datacenter]);
     deletePlaceholders(document, draft, draft.datacenters[datacenter]?.nodes ?? []);
   });

@@ -5,6 +5,7 @@ import {
   addNode,
   allNodes,
   readTopology,
+  removeDatacenter,
   removeNodes,
   renameHost,
   setField,
@@ -80,6 +81,10 @@ describe('client groups', () => {
       'client-10-0-1-1',
       'client-10-0-1-3',
     ]);
+  });
+
+  it('leave their hosts when their datacenter is removed', () => {
+    expect(removeDatacenter(TEXT, 0)).toContain('address: 10.0.1.3');
   });
 
   it('keep a new document of 1,000 hosts short', () => {

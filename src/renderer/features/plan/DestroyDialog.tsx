@@ -12,8 +12,9 @@ export function DestroyDialog() {
   const say = useSay();
   const { dialog, closeDialog, show } = useUi();
   const name = useDocument(documentName);
-  const draft = useDocument((state) => state.shown.draft);
-  const nodes = draft.datacenters.flatMap((dc) => dc.nodes.map((node) => node.name ?? ''));
+  // While the dialog is closed, edits must not make it sort thousands of names.
+  const draft = useDocument((state) => (dialog?.kind === 'destroy' ? state.shown.draft : undefined));
+  const nodes = (draft?.datacenters ?? []).flatMap((dc) => dc.nodes.map((node) => node.name ?? ''));
   const [typed, setTyped] = useState('');
   const [keepData, setKeepData] = useState(false);
   const [snapshot, setSnapshot] = useState(true);
