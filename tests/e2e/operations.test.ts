@@ -24,14 +24,14 @@ describe('a run that fails on one host', () => {
     plan,
   }) => {
     const topology = await rangeDocument();
-    // Simulates a disk that the kernel has remounted read-only, which preflight cannot detect.
-    await rootScript(topology, 'docker02', 'mount -t tmpfs -o ro,mode=755 none /opt');
+    // This file system looks writable to preflight, but refuses new directories.
+    await rootScript(topology, 'docker02', 'mount -t devpts none /opt');
     try {
       await plan.make();
       expect(await plan.apply()).not.toBe('done');
       const summary = page.getByTestId('summary');
       await summary
-        .getByText(/Read-only file system/)
+        .getByText(/Operation not permitted/)
         .first()
         .waitFor();
       expect(await summary.textContent()).toContain('docker02');

@@ -42,6 +42,7 @@ describe('keys of a cluster', () => {
     await page.getByTestId('secure-parts').click();
     await page.getByLabel('Encrypted gossip').check();
     await plan.make();
+    await page.getByTestId('phase-prepare').getByRole('button', { expanded: false }).first().click();
     await page.getByText('/opt/consul/.secret/agent/secret.json').first().waitFor();
     await plan.applyButton.click();
     await page.getByTestId('passphrase-input').waitFor({ timeout: 30_000 });
