@@ -128,7 +128,7 @@ it('is watched over one connection, and over none on battery or asleep', async (
   });
   await app.menu('close-document');
   const card = page.getByTestId('known-cluster');
-  await card.getByText(/^applied /).waitFor();
+  await card.getByText('applied').waitFor();
   await card.getByRole('switch').click();
   await expect
     .poll(() => card.textContent(), LONG)
