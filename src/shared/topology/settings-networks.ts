@@ -6,6 +6,7 @@ import { list as listOf } from './lenient.js';
 import { list, type Setting } from './setting-kinds.js';
 import { show } from './text.js';
 
+/** Validates one entry of `networks`. */
 export const network: Rule = (value) => {
   const canonical = canonicalNetwork(value);
   const code = 'bad-network';
