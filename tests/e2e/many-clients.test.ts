@@ -51,8 +51,6 @@ describe('sixty clients', () => {
   }) => {
     await app.resize(1440, 900);
     await expect.poll(() => canvas.inSight(NAMES), SOON).toEqual(NAMES);
-    // In a narrow window, the inspector covers part of the canvas.
-    await page.getByTestId('toggle-inspector').click();
     await app.resize(900, 700);
     await expect.poll(() => canvas.zoom(), SOON).toBeCloseTo(0.65, 2);
     const seen = await canvas.inSight(NAMES);

@@ -64,9 +64,10 @@ const strokeOf = (node: FlowNode): string =>
 type Pointer = MouseEvent | globalThis.MouseEvent | TouchEvent;
 
 /** In a narrow window the inspector starts closed: a click on a card opens it, and keeps the card in view. */
-function showDetails({ shiftKey, ctrlKey, metaKey }: MouseEvent, { id, data }: FlowNode): void {
+function showDetails({ shiftKey, ctrlKey, metaKey, target }: MouseEvent, { id, data }: FlowNode): void {
   const selectsMore = shiftKey || ctrlKey || metaKey;
-  if (selectsMore || !isNarrow() || (data.kind === 'card' && data.ghost)) return;
+  const isOnButton = target instanceof Element && target.closest('button') !== null;
+  if (selectsMore || isOnButton || !isNarrow() || (data.kind === 'card' && data.ghost)) return;
   useUi.setState({ inspectorOpen: true });
   if (data.kind === 'card') useCanvas.getState().show(id);
 }
