@@ -1,5 +1,6 @@
 /** A run in which a host cannot be locked, although no other run holds its lock. */
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import * as executor from '../../../src/main/cluster/apply/executor.js';
 import { applyPlan } from '../../../src/main/cluster/apply/index.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
@@ -7,15 +8,14 @@ import { planApply } from '../../../src/shared/plan/index.js';
 import { temporaryFolder } from '../../temporary.js';
 import { deployed, fleet, fleetFacts, NETWORKS } from '../plan/fleet.js';
 
-const ran = vi.hoisted((): string[] => []);
-vi.mock(import('../../../src/main/cluster/apply/executor.js'), () => ({
-  executeStep: async ({ step }) => {
-    ran.push(step.id);
-    return 'done' as const;
-  },
-}));
-
 it('runs the checks of a server that only records, without its record', async () => {
+  const ran: string[] = [];
+  // Test files share their modules, so vi.mock would miss an executor that another file has loaded.
+  const spy = vi.spyOn(executor, 'executeStep').mockImplementation(async ({ step }) => {
+    ran.push(step.id);
+    return 'done';
+  });
+  onTestFinished(() => spy.mockRestore());
   const grown = fleet(5, { networks: NETWORKS });
   const plan = planApply(grown, { ...fleetFacts(grown), ...deployed(fleet(4, { networks: NETWORKS })) });
   const connectionOf = (name: string) =>
