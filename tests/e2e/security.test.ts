@@ -109,7 +109,7 @@ describe('messages to the main process', () => {
     ),
   );
 
-  /** Returns the value as the page receives it, without the keys that serialisation drops. */
+  /** Removes `__proto__` keys, which Playwright turns into prototypes on the way to the page. */
   const carried = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(carried);
     if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
@@ -122,7 +122,8 @@ describe('messages to the main process', () => {
     const calls = names.flatMap((channel) =>
       fc
         .sample(junk, 40)
-        .filter((payload) => !channels[channel].request.safeParse(carried(payload)).success)
+        .map(carried)
+        .filter((payload) => !channels[channel].request.safeParse(payload).success)
         .map((payload) => ({ channel, payload })),
     );
     expect(calls.length).toBeGreaterThan(names.length * 20);
