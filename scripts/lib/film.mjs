@@ -47,7 +47,10 @@ export async function film({ executable, env, file, folder, say, startContainers
     }
     // Absent if the cluster was up already.
     for (const line of await page.getByTestId('time-to-quorum').allTextContents()) say(line);
-    await page.getByRole('navigation').getByRole('button').first().click();
+    await page
+      .getByRole('navigation')
+      .getByRole('button', { name: /Topology|拓扑/ })
+      .click();
     await page.getByTestId('health').filter({ hasText: 'leader' }).waitFor({ timeout: WAIT_MS });
     await startContainers();
     for (const node of ['node1', 'node2'])
