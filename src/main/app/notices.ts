@@ -24,8 +24,17 @@ const merged = (first: Alert, next: Alert): Alert => ({
   ended: [...without(first.ended, next.began), ...without(next.ended, first.began)],
 });
 
+/** Returns the state for the title. An alert also counts the checks of applications, which do not make the cluster itself unhealthy. */
+function stateText({ healthy }: Alert, summary: KnownCluster['summary']): Text {
+  if (healthy) return msg`healthy`;
+  return summary?.healthy === true ? msg`healthy, with warnings` : msg`unhealthy`;
+}
+
 export class Notices {
-  readonly #waiting = new Map<string, { readonly name: string; readonly alert: Alert }>();
+  readonly #waiting = new Map<
+    string,
+    { readonly name: string; readonly state: Text; readonly alert: Alert }
+  >();
   readonly #resting = new Set<string>();
   #mute: NodeJS.Timeout | undefined;
 
@@ -49,16 +58,20 @@ export class Notices {
     this.#flush();
   }
 
-  add({ path, name }: Pick<KnownCluster, 'path' | 'name'>, alert: Alert): void {
+  add({ path, name, summary }: Pick<KnownCluster, 'path' | 'name' | 'summary'>, alert: Alert): void {
     const before = this.#waiting.get(path)?.alert;
-    this.#waiting.set(path, { name, alert: before === undefined ? alert : merged(before, alert) });
+    this.#waiting.set(path, {
+      name,
+      state: stateText(alert, summary),
+      alert: before === undefined ? alert : merged(before, alert),
+    });
     this.#flush();
   }
 
   #flush(): void {
     const say = (text: Text): string =>
       cleaned(format(withoutCommands(text), this.language())).slice(0, MAX_CHARACTERS);
-    for (const [path, { name, alert }] of this.#waiting) {
+    for (const [path, { name, state, alert }] of this.#waiting) {
       if (this.muted || this.#resting.has(path)) continue;
       this.#waiting.delete(path);
       const lines = [
@@ -75,7 +88,7 @@ export class Notices {
       }, GAP_MS);
       this.show({
         path,
-        title: `${say(name)}: ${say(alert.healthy ? msg`healthy` : msg`unhealthy`)}`,
+        title: `${say(name)}: ${say(state)}`,
         // Notification servers interpret markup, including links and images, and parts of this text come from hosts.
         body: [...lines.slice(0, MAX_LINES), ...(lines.length > MAX_LINES ? ['…'] : [])]
           .join('\n')

@@ -1,13 +1,17 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Notices } from '../../../src/main/app/notices.js';
-import { problem } from '../../../src/shared/live/index.js';
+import { Alerts, type LiveProblem, problem, summariseCluster } from '../../../src/shared/live/index.js';
 import { msg } from '../../../src/shared/text/index.js';
+import { healthy, liveStateOf } from '../live/fixture.js';
 
 let shown: string[];
 let notices: Notices;
 const failed = (node: string) => problem('node-failed', { datacenter: 'dc1', node }, msg`${node}`);
 const tell = (name: string, began: string[], ended: string[] = []): void =>
-  notices.add({ path: name, name }, { healthy: false, began: began.map(failed), ended: ended.map(failed) });
+  notices.add(
+    { path: name, name, summary: null },
+    { healthy: false, began: began.map(failed), ended: ended.map(failed) },
+  );
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -42,4 +46,22 @@ it('tells after a pause only what is still true', () => {
 it('lets no host write markup', () => {
   tell('shop', ['<a href="https://example.org">mend it</a>']);
   expect(shown).toEqual([expect.not.stringContaining('<')]);
+});
+
+const critical = problem('check-critical', { datacenter: 'dc1', node: 'node1', service: 'web' }, msg`web`);
+
+it.each<[string, LiveProblem[]]>([
+  ['shop: healthy, with warnings', [critical]],
+  ['shop: unhealthy', [critical, failed('node2')]],
+])('has the title %j, while the alert for scripts is not healthy', (expected, problems) => {
+  const liveState = { ...liveStateOf(healthy()), problems };
+  const alerts = new Alerts();
+  const alert = alerts.next(liveState, 0) ?? alerts.next(liveState, 60_000);
+  if (alert === null) throw new Error('no alert');
+  const titles: string[] = [];
+  new Notices(
+    ({ title }) => titles.push(title),
+    () => 'en',
+  ).add({ path: 'shop', name: 'shop', summary: summariseCluster(liveState, undefined) }, alert);
+  expect([alert.healthy, titles]).toEqual([false, [expected]]);
 });
