@@ -36,6 +36,8 @@ it.runIf(more.MORE)(
     await expect
       .poll(() => leader.getAttribute('data-testid'), { timeout: 20_000 })
       .toBe(`node-card-${after}`);
+    await (await main.search('Run history')).first().click();
+    await page.getByText(`Transfer leadership from ${before}`, { exact: true }).waitFor();
   },
   240_000,
 );

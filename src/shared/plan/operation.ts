@@ -13,7 +13,7 @@ const PLANNED = [
 ] as const;
 
 /** Operations on a single agent. */
-export const ON_AGENT = ['start', 'stop', 'restart', 'maintenance', 'deregister'] as const;
+export const ON_AGENT = ['start', 'stop', 'restart', 'maintenance', 'deregister', 'leadership'] as const;
 
 /** Direct access to Consul: a temporary management token, and its command line with write access. */
 export const DIRECT_ACCESS = ['token', 'consul'] as const;

@@ -1,4 +1,4 @@
-/** Records operations that have no plan in the history: restores, maintenance mode, and starting or stopping an agent. */
+/** Records operations that have no plan in the history: restores, maintenance mode, leadership transfers, and starting or stopping an agent. */
 import { randomUUID } from 'node:crypto';
 import { statePath } from '../../../shared/plan/index.js';
 import type { Operation } from '../../../shared/plan/operation.js';

@@ -34,7 +34,7 @@ export interface OperationOptions {
   readonly onWait?: (reason: Text) => void;
   /** With the cluster's tokens, a leader transfers leadership before it stops. */
   readonly secrets?: ClusterSecrets | undefined;
-  /** Called while the host is still locked, if the container was changed or that was attempted. */
+  /** Called while the host is still locked, if something was changed or that was attempted. */
   readonly onEnd?: (result: 'done' | 'failed', connection: HostConnection) => Promise<void>;
 }
 
@@ -197,7 +197,7 @@ export async function leadershipTransfer(
   topology: Topology,
   node: string,
   context: HostContext,
-  secrets: ClusterSecrets | undefined,
+  { secrets, onEnd }: Pick<OperationOptions, 'secrets' | 'onEnd'>,
 ): Promise<{ readonly leader: string }> {
   const host = locateNode(topology, node).host.name;
   return await withHosts(topology.hosts, context, async (connectionOf) => {
@@ -205,19 +205,27 @@ export async function leadershipTransfer(
     const place = gate.nodes.get(node);
     const api = agentApi(gate.connection, place?.container ?? '');
     const leaderAddress = async (): Promise<string> => addressOf(await api.leader());
-    return await lockedFor(gate, topology.id, node, `transfer leadership from ${node}`, async () => {
-      if (place === undefined || (await leaderAddress()) !== place.address)
-        throw new RaftyardError('conflict', msg`${node} is not the leader`, { host });
-      await transferLeadership(gate, api, place);
+    const transfer = async (from: NonNullable<typeof place>): Promise<string> => {
+      await transferLeadership(gate, api, from);
       const address = await pollInStep(gate, ELECTION, leaderAddress, (found) => found !== '');
       if (address === '')
         throw new RaftyardError('quorum-not-reached', msg`${node} reports no leader`, { host });
-      if (address === place.address)
+      if (address === from.address)
         throw new RaftyardError('conflict', msg`${node} is still the leader`, {
           host,
           hint: msg`Check that the other servers are healthy, then try again.`,
         });
-      return { leader: serversOf(gate, node).find((server) => server.address === address)?.name ?? address };
+      return serversOf(gate, node).find((server) => server.address === address)?.name ?? address;
+    };
+    return await lockedFor(gate, topology.id, node, `transfer leadership from ${node}`, async () => {
+      if (place === undefined || (await leaderAddress()) !== place.address)
+        throw new RaftyardError('conflict', msg`${node} is not the leader`, { host });
+      const leader = await transfer(place).catch(async (error: unknown) => {
+        await onEnd?.('failed', gate.connection);
+        throw error;
+      });
+      await onEnd?.('done', gate.connection);
+      return { leader };
     });
   });
 }

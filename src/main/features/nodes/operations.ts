@@ -47,9 +47,14 @@ export async function transferLeader(
   node: string,
   signal: AbortSignal,
 ): Promise<{ readonly leader: string }> {
-  await cluster.confirmProduction(topology, [msg`Transfer leadership from ${node}`]);
+  const title = msg`Transfer leadership from ${node}`;
+  await cluster.confirmProduction(topology, [title]);
   const secrets = await cluster.secrets.forQueries(topology);
-  return await cluster.connections.use(topology, signal, (context) =>
-    leadershipTransfer(topology, node, withReadToken(context, secrets), secrets ?? undefined),
-  );
+  return await cluster.connections.use(topology, signal, (context) => {
+    const record = new OperationRecord(topology, context, 'leadership', title);
+    return leadershipTransfer(topology, node, withReadToken(context, secrets), {
+      secrets: secrets ?? undefined,
+      onEnd: (result, connection) => record.endOnLocked(result, connection),
+    });
+  });
 }

@@ -91,10 +91,11 @@ const HISTORY_OPERATION_LABELS = {
   token: msg`Management token`,
   consul: msg`Consul command`,
   deregister: msg`Instance removal`,
+  leadership: msg`Transfer leadership`,
 };
 
 /** Operations whose title already begins with their name. */
-const TITLED: ReadonlySet<Operation> = new Set(['start', 'stop', 'restart']);
+const TITLED: ReadonlySet<Operation> = new Set(['start', 'stop', 'restart', 'leadership']);
 
 function Row({ past }: { readonly past: RecordedRun }) {
   const say = useSay();
