@@ -9,6 +9,7 @@ export const PHASE_TITLES = {
   prepare: msg`Prepare hosts`,
   servers: msg`Start servers`,
   clients: msg`Start clients`,
+  wait: msg`Wait for the cluster`,
   start: msg`Start agents`,
   restart: msg`Restart agents`,
   remove: msg`Stop and remove`,
@@ -63,6 +64,15 @@ function phaseOf({ action, turn }: Step): Phase | undefined {
   return BEGINS[action.kind] ?? BY_AGENT_EFFECT[traitsOf({ action }).agent];
 }
 
+/** Steps that wait for the agents to form a cluster. */
+const WAITS: ReadonlySet<StepKind> = new Set(['quorum', 'members', 'federation']);
+
+/** Returns the phase of a step that begins none. Quorum depends only on the servers, so its wait is not part of starting clients. */
+function phaseAfter(current: Phase, { action: { kind } }: Step): Phase {
+  if (current === 'clients' && kind === 'quorum') return 'wait';
+  return current === 'wait' && !WAITS.has(kind) ? 'configure' : current;
+}
+
 const isFinalCheck = ({ steps: [{ action }] }: StepGroup): boolean => action.kind === 'network-check';
 
 /** Returns consecutive groups of the same phase as one section. They keep their order, except that the network checks come last. */
@@ -74,7 +84,8 @@ export function sectionsOf(groups: readonly StepGroup[], kind: 'apply' | 'destro
     const last = sections.at(-1);
     const own = phaseOf(group.steps[0]);
     const current = last === undefined || last.phase === 'snapshot' ? initial : last.phase;
-    const phase = kind === 'destroy' && own !== 'snapshot' ? initial : (own ?? current);
+    const phase =
+      kind === 'destroy' && own !== 'snapshot' ? initial : (own ?? phaseAfter(current, group.steps[0]));
     if (last?.phase === phase) last.groups.push(group);
     else sections.push({ phase, groups: [group] });
   }

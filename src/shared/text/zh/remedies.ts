@@ -53,6 +53,7 @@ export const remedies: Sentences = [
   ['Prepare hosts', '准备主机'],
   ['Start servers', '启动 server'],
   ['Start clients', '启动 client'],
+  ['Wait for the cluster', '等待集群就绪'],
   ['Start agents', '启动 agent'],
   ['Restart agents', '重启 agent'],
   ['Stop and remove', '停止并删除'],

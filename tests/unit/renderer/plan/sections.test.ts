@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { sectionsOf } from '../../../../src/renderer/features/plan/sections.js';
 import { groupsOf, planApply, planDestroy } from '../../../../src/shared/plan/index.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
+import { newTopology } from '../../../../src/shared/topology/index.js';
 import { bareFacts, threeServers } from '../../plan/fixture.js';
 import { applied } from '../../plan/secured.js';
 
@@ -21,6 +22,15 @@ it('divides a first apply into phases', () => {
     'configure',
     'verify',
   ]);
+});
+
+it('does not list the wait for quorum under the start of clients', () => {
+  const hosts = [1, 2, 3, 4].map((n) => ({ name: `docker0${n}`, address: `10.0.0.${n}` }));
+  const withClient = newTopology({ name: 'shop', hosts, servers: 3, image: topology.image });
+  const plan = planApply(withClient, bareFacts(withClient));
+  expect(phasesOf(plan)).toEqual(['prepare', 'servers', 'clients', 'wait', 'configure', 'verify']);
+  const waits = sectionsOf(groupsOf(plan.steps), 'apply').find(({ phase }) => phase === 'wait');
+  expect(waits?.groups.map(({ steps }) => steps[0].action.kind)).toEqual(['quorum', 'members']);
 });
 
 it('shows the snapshot of an upgrade before the restarts', () => {
