@@ -2,6 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import PQueue from 'p-queue';
 import { z } from 'zod';
 import type { Layout, OpenedDocument, Recoverable } from '../../shared/ipc/index.js';
 import { writeFileAtomic } from './atomic.js';
@@ -115,7 +116,7 @@ async function nameOf({ path, text }: Draft): Promise<string> {
 export class LayoutStore {
   readonly #folder: string;
   /** Writes run in order, so that the last move is the one that stays. */
-  #writing: Promise<void> = Promise.resolve();
+  readonly #writes = new PQueue({ concurrency: 1 });
 
   constructor(folder: string) {
     this.#folder = join(folder, 'layouts');
@@ -127,7 +128,7 @@ export class LayoutStore {
 
   async read(text: string): Promise<Layout> {
     const id = await clusterIdOf(text);
-    await this.#writing;
+    await this.#writes.onIdle();
     return id === null ? {} : readJson(this.#file(id), layoutSchema, {});
   }
 
@@ -140,12 +141,10 @@ export class LayoutStore {
   /** Stores a cluster's layout; an empty one restores the automatic arrangement. */
   writeFor(id: string, layout: Layout): Promise<void> {
     const file = this.#file(id);
-    const write = this.#writing.then(() =>
+    return this.#writes.add(() =>
       Object.keys(layout).length === 0
         ? rm(file, { force: true })
         : writeFileAtomic(file, JSON.stringify(layout), 0o600),
     );
-    this.#writing = write.catch(() => undefined);
-    return write;
   }
 }

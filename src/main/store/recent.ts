@@ -1,5 +1,6 @@
 /** Recently opened files, newest first. */
 import { basename, join } from 'node:path';
+import PQueue from 'p-queue';
 import { z } from 'zod';
 import type { RecentFile } from '../../shared/ipc/index.js';
 import { type LastVisit, lastVisitSchema } from '../../shared/ipc/last-visit.js';
@@ -22,7 +23,7 @@ const LIMIT = 20;
 /** The documents opened last, newest first. */
 export class RecentStore {
   #files: readonly Entry[];
-  #writing: Promise<unknown> = Promise.resolve();
+  readonly #writes = new PQueue({ concurrency: 1 });
   readonly #path: string;
 
   constructor(folder: string) {
@@ -68,10 +69,6 @@ export class RecentStore {
   /** Writes in order, so that a slow write cannot replace a later one. */
   async #write(files: readonly Entry[]): Promise<void> {
     this.#files = files;
-    const written = this.#writing.then(() =>
-      writeFileAtomic(this.#path, `${JSON.stringify(files, null, 2)}\n`, 0o600),
-    );
-    this.#writing = written.catch(() => undefined);
-    await written;
+    await this.#writes.add(() => writeFileAtomic(this.#path, `${JSON.stringify(files, null, 2)}\n`, 0o600));
   }
 }
