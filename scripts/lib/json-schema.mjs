@@ -1,6 +1,6 @@
 /**
  * The JSON Schema of the command line's output, from the types that the compiler infers at each `App.result` and `App.event`. Nothing is
- * declared twice, and nothing is loaded at run time. Messages become what `toJson` (src/main/cli/print/clean.ts) makes of them.
+ * declared twice, and nothing is loaded at run time. Messages become what `toJson` (src/shared/json.ts) makes of them.
  */
 import ts from 'typescript';
 

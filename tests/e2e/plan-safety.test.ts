@@ -1,8 +1,9 @@
 /** A plan runs only from the page that shows it, and the window reports what happened. */
+import { join } from 'node:path';
 import { beforeEach, expect } from 'vitest';
 import { setField } from '../../src/shared/topology/index.js';
 import { afterEarlierTests } from '../integration/steps.js';
-import { rangeDocument, rootScript } from '../integration/support.js';
+import { raftyard, rangeDocument, rootScript } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
 
 const it = appOnRange(() => ({
@@ -65,4 +66,43 @@ it('discards a destroy when its page is left', async ({ app, page, main, plan })
   await app.menu('apply');
   expect(await plan.counts.count()).toBe(0);
   expect(await rootScript(await rangeDocument(), 'docker01', 'docker ps -q')).toMatch(/^\w{12}$/);
+});
+
+it('shares saved plans with the command line, and applies only a valid one', async ({
+  app,
+  page,
+  main,
+  plan,
+  file,
+}) => {
+  const topology = await rangeDocument();
+  const script = `${topology.workdir}/consul-start.sh`;
+  const editScript = (host: string) => rootScript(topology, host, `echo '# edited' >> ${script}`);
+  const [fromApp, fromCli] = [join(file.folder, 'app.json'), join(file.folder, 'cli.plan')];
+  const open = async (path: string): Promise<void> => {
+    await app.answerOpenDialog(path);
+    await (await main.search('Open saved plan')).first().click();
+  };
+  await editScript('docker02');
+  await plan.make();
+  await app.answerSaveDialog(fromApp);
+  await page.getByTestId('plan-file').click();
+  await page.getByRole('menuitem', { name: /^Save (document and )?plan/ }).click();
+  await page.getByText(`The plan was saved to ${fromApp}`).waitFor();
+  const applied = await raftyard('apply', fromApp, '--yes');
+  expect(applied).toMatchObject({ code: 0, stderr: expect.not.stringContaining('changed since') });
+
+  await editScript('docker03');
+  await open(fromApp);
+  await page
+    .getByTestId('run-error')
+    .getByText(/have changed since that plan was created/)
+    .waitFor();
+  expect(await plan.applyButton.count()).toBe(0);
+
+  expect((await raftyard('plan', file.path, '--out', fromCli)).code).toBe(0);
+  await open(fromCli);
+  await page.getByText(`This is the plan saved in ${fromCli}.`).waitFor();
+  expect(await plan.apply()).toBe('done');
+  expect(await rootScript(topology, 'docker03', `cat ${script}`)).not.toContain('# edited');
 });

@@ -21,9 +21,10 @@ export function systemDialogs(window: () => BrowserWindow, language: () => Langu
     // Linux ignores showHiddenFiles since Electron 43, so start in the hidden directory.
     openIdentity: () =>
       first({ properties: ['openFile', 'showHiddenFiles'], defaultPath: join(homedir(), '.ssh') }),
-    openArchive: () =>
+    openArchive: (title) =>
       first({
         properties: ['openFile'],
+        ...(title === undefined ? {} : { title: say(title), message: say(title) }),
         filters: [{ name: say(msg`Docker image archives`), extensions: ['tar', 'tar.gz', 'tgz'] }],
       }),
     openKit: () =>
@@ -47,6 +48,8 @@ export function systemDialogs(window: () => BrowserWindow, language: () => Langu
     // Consul gives neither file an extension.
     openKeys: () => first({ properties: ['openFile'] }),
     openSnapshot: () => first({ properties: ['openFile'] }),
+    // The command line saves a plan under any name.
+    openPlan: () => first({ properties: ['openFile'] }),
     chooseFolder: () => first({ properties: ['openDirectory', 'createDirectory'] }),
     saveTopology: (defaultPath) => save({ defaultPath, filters: [topologies()] }),
     saveAs: (defaultPath, extension) =>

@@ -83,7 +83,7 @@ export function setupOperations({
   const handlers = {
     ...taskHandlers(tasks),
     ...hostHandlers(cluster, tasks, questions, dialogs),
-    ...deployHandlers(cluster, tasks, plans),
+    ...deployHandlers(cluster, tasks, plans, dialogs),
     ...rehearsalHandlers(cluster, tasks, plans),
     ...imageHandlers(cluster, tasks, plans, dialogs),
     ...upgradeHandlers(cluster, tasks),

@@ -1,7 +1,9 @@
 /** Runs a single command: its output, prompts and cancellation. */
 import { setMaxListeners } from 'node:events';
 import PQueue from 'p-queue';
+import { clean } from '../../shared/clean.js';
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
+import { jsonParts, toJson } from '../../shared/json.js';
 import { hostsIn, type Language, type Message, msg, type Text } from '../../shared/text/index.js';
 import type { SshClientName } from '../../shared/topology/types.js';
 import type { ClusterOperations } from '../cluster/index.js';
@@ -9,7 +11,6 @@ import type { ConnectorPrompts } from '../host/types.js';
 import { fileError } from '../store/file-error.js';
 import { EXIT, exitCodeOf, InvalidTopology } from './exit.js';
 import type { Io } from './io.js';
-import { clean, jsonParts, toJson } from './print/clean.js';
 import { consentLines } from './print/consent.js';
 import { findingLine } from './print/findings.js';
 import { Screen } from './print/screen.js';

@@ -1,9 +1,13 @@
+import type { Text } from '../../shared/text/index.js';
+
 /** Native dialogs used by the handlers. Each returns null if dismissed. */
 export interface Dialogs {
   openTopology(): Promise<string | null>;
   saveTopology(suggestedName: string): Promise<string | null>;
   openIdentity(): Promise<string | null>;
-  openArchive(): Promise<string | null>;
+  openArchive(title?: Text): Promise<string | null>;
+  /** A saved plan. */
+  openPlan(): Promise<string | null>;
   /** Consul programs and image archives for practice hosts. */
   openConsul(): Promise<readonly string[] | null>;
   /** A recovery kit. */

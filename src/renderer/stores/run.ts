@@ -2,7 +2,7 @@
 
 import { create } from 'zustand';
 import { type ErrorEnvelope, RaftyardError, toEnvelope } from '../../shared/errors.js';
-import type { PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
+import type { OpenedPlan, PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
 import type { Facts } from '../../shared/plan/facts.js';
 import type { ClusterWay, UpgradeTask } from '../../shared/plan/index.js';
@@ -46,6 +46,8 @@ export interface RunState {
   readonly facts: Facts | null;
   readonly view: PlanView | null;
   readonly rehearsal?: PlanView['rehearsal'];
+  /** Path of the file that the plan was opened from. */
+  readonly savedIn: string | null;
   /** Whether the main process refused the plan because the hosts have changed. */
   readonly superseded: boolean;
   /** Hosts are being selected for a limit that the displayed plan does not have yet. */
@@ -66,8 +68,11 @@ export interface RunState {
 
 interface RunActions {
   check(): Promise<void>;
-  /** @param options absent: an ordinary apply, with the choices made for the last one */
-  plan(options?: PlanOptionsInput): Promise<void>;
+  /**
+   * @param options absent: an ordinary apply, with the choices made for the last one
+   * @param saved the result must be this plan
+   */
+  plan(options?: PlanOptionsInput, saved?: Pick<OpenedPlan, 'id' | 'path'>): Promise<void>;
   planDestroy(options: DestroyOptions): Promise<void>;
   /** Plans the same operation as last time. */
   planAgain(): Promise<void>;
@@ -106,7 +111,14 @@ export const isFirstApply = ({
 /** Returns whether a plan destroys the cluster, overwrites its Raft state or revokes its tokens. */
 export const isDestructive = ({ operation }: PlanView): boolean => DESTRUCTIVE.has(operation);
 
-const notRun = { superseded: false, confirmed: [], steps: {}, stepsOf: null, summary: null } as const;
+const notRun = {
+  savedIn: null,
+  superseded: false,
+  confirmed: [],
+  steps: {},
+  stepsOf: null,
+  summary: null,
+} as const;
 const noPlan = { ...notRun, view: null, options: {}, destroy: null } as const;
 
 const idle: RunState = {
@@ -156,14 +168,19 @@ export const useRun = create<RunState & RunActions>((set, get) => {
         set({ checks, facts, text, ...gone });
       });
     },
-    plan: async (options) => {
+    plan: async (options, saved) => {
       const chosen = options ?? applyOptions();
       // The typed confirmation is valid for one plan only.
       const { withoutLeader: _typed, ...kept } = chosen;
       await during('planning', async (task, text) => {
         set({ ...notRun, view: unapplied(), options: kept, destroy: null });
-        const view = await call('cluster:plan', { task, text, options: chosen });
-        set({ view, checks: view.checks, text, rehearsal: view.rehearsal });
+        const view = await call('cluster:plan', {
+          task,
+          text,
+          options: chosen,
+          ...(saved && { saved: saved.id }),
+        });
+        set({ view, checks: view.checks, text, rehearsal: view.rehearsal, savedIn: saved?.path ?? null });
       });
     },
     planDestroy: async (destroy) => {

@@ -5,8 +5,8 @@ import type { Facts } from '../plan/facts.js';
 import type { ApplySummary } from '../run/types.js';
 import { MAX_HOSTS } from '../values/limits.js';
 import { ask } from './channel.js';
-import { documentText, name, options, task } from './fields.js';
-import type { PlanView } from './types.js';
+import { documentText, name, nothing, options, path, task } from './fields.js';
+import type { OpenedPlan, PlanView } from './types.js';
 
 const limit = z.array(name).max(MAX_HOSTS).readonly().optional();
 
@@ -15,13 +15,19 @@ export const deployChannels = {
     readonly facts: Facts;
     readonly checks: readonly HostCheck[];
   }>(),
-  /** With `limit`, an apply checks and changes only the servers and these hosts. */
+  /** With `limit`, an apply checks and changes only the servers and these hosts. `saved`: ID of the plan last opened from a file; any other result is refused as outdated. */
   'cluster:plan': ask(
-    z.strictObject({ task, text: documentText, options: options.extend({ limit }) }),
+    z.strictObject({ task, text: documentText, options: options.extend({ limit }), saved: name.optional() }),
   ).answers<PlanView>(),
   'cluster:plan-destroy': ask(
     z.strictObject({ task, text: documentText, keepData: z.boolean(), snapshot: z.boolean().optional() }),
   ).answers<PlanView>(),
+  /** Asks for a file, and saves a plan held by main to it, with its document and the document's path. null if dismissed. */
+  'cluster:save-plan': ask(z.strictObject({ plan: name, text: documentText, path })).answers<{
+    readonly path: string;
+  } | null>(),
+  /** Asks for a saved plan, and for its image archive if it uses one. null if dismissed. */
+  'cluster:open-plan': ask(nothing).answers<OpenedPlan | null>(),
   /** Applies a plan held by main. */
   'cluster:apply': ask(
     z.strictObject({ task, plan: name, breakLock: z.boolean().optional() }),

@@ -128,10 +128,22 @@ export interface PlanView {
   readonly lastMs?: number;
   /** Whether this kind of plan can be rehearsed on practice hosts. */
   readonly rehearsable?: boolean;
+  /** Whether this kind of plan can be saved to a file. */
+  readonly savable?: boolean;
   /** The last rehearsal of this exact plan. */
   readonly rehearsal?: Rehearsal;
   /** Whether preflight found any part of the cluster on the hosts. */
   readonly hostPresence: Presence;
+}
+
+/** A saved plan that main has read: what the renderer needs to request the same plan again. */
+export interface OpenedPlan {
+  readonly id: string;
+  readonly path: string;
+  readonly clusterId: string;
+  /** The plan's document: its path when the plan was saved, and its text at that time. */
+  readonly document: { readonly path: string; readonly text: string };
+  readonly options: PlanOptionsInput;
 }
 
 export type Question =

@@ -1,11 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { clean, cleaned, toJson } from '../../../src/main/cli/print/clean.js';
 import { planLines } from '../../../src/main/cli/print/plan.js';
 import { ApplyProgress } from '../../../src/main/cli/print/progress.js';
 import { Screen } from '../../../src/main/cli/print/screen.js';
 import { cut, pad, styleIn, table, width, wrap } from '../../../src/main/cli/print/style.js';
 import { typed } from '../../../src/main/cli/terminal.js';
+import { clean, cleaned } from '../../../src/shared/clean.js';
+import { toJson } from '../../../src/shared/json.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';

@@ -21,6 +21,10 @@ type Command = Reason | readonly [channel: Channel, options?: Readonly<Record<st
 
 const DIALOG = because('the app asks for the file or directory');
 const LOCAL = because('acts on this computer, not on a cluster');
+/** `--vault` selects where this computer keeps keys. The app has one store, and imports a cluster's keys from another with a recovery kit. */
+const IMPORT_KEYS = 'secrets:restore';
+/** `--on-change` runs a local command and changes no cluster. The app's background watch reports the same changes as notifications. */
+const NOTIFICATIONS = 'cluster-list:watch';
 const TWIN_IMAGE = because('selects the Consul of practice hosts, and does not act on the cluster');
 
 /** Options that mean the same for every command. */
@@ -29,7 +33,7 @@ const COMMON: Readonly<Record<string, Option>> = {
   '--verbose': because('output format'),
   '--detailed-exitcode': because('exit code for scripts'),
   '--yes': because('the app asks for confirmation'),
-  '--vault': because('the app uses the keyring or the default vault; a recovery kit imports other keys'),
+  '--vault': IMPORT_KEYS,
   '--vault-passphrase-file': because('the app asks for the passphrase'),
   '--vault-passphrase-fd': because('the app asks for the passphrase'),
   '--kit-passphrase-file': because('the app asks for the passphrase'),
@@ -57,8 +61,8 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     'cluster:plan',
     {
       ...PLAN,
-      '--out': because('the app holds the plan until it is applied'),
-      '--host': because('output filter'),
+      '--out': 'cluster:save-plan',
+      '--host': because('output filter; the plan page has one too'),
     },
   ],
   apply: [
@@ -79,7 +83,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   watch: [
     'cluster-list:watch',
     {
-      '--on-change': because('the app shows notifications'),
+      '--on-change': NOTIFICATIONS,
       '--until-problem': because('exit code for scripts'),
     },
   ],
@@ -207,5 +211,9 @@ describe('the app', () => {
       return [...(isCalled(channel) ? [] : [name]), ...missing.map((option) => `${name} ${option}`)];
     });
     expect(gaps).toEqual([]);
+  });
+
+  it('takes a saved plan, as apply does', () => {
+    expect([isCalled('cluster:open-plan'), hasField('cluster:plan', 'saved')]).toEqual([true, true]);
   });
 });

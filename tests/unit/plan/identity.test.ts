@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, expectTypeOf, it, vi } from 'vitest';
-import { toJson } from '../../../src/main/cli/print/clean.js';
+import { toJson } from '../../../src/shared/json.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { isStillValid, planApply, planDestroy } from '../../../src/shared/plan/index.js';
 import type { Plan, StepAction } from '../../../src/shared/plan/types.js';

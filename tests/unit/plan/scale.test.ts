@@ -1,6 +1,6 @@
 /** Large clusters, and plans for a part of the clients. */
 import { describe, expect, it } from 'vitest';
-import { jsonParts, toJson } from '../../../src/main/cli/print/clean.js';
+import { jsonParts, toJson } from '../../../src/shared/json.js';
 import { abridged } from '../../../src/shared/plan/abridged.js';
 import { checkHosts } from '../../../src/shared/plan/checks/index.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';

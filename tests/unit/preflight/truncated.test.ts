@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { toJson } from '../../../src/main/cli/print/clean.js';
 import { preflight } from '../../../src/main/cluster/preflight/index.js';
 import { MAX_STATE_BYTES } from '../../../src/main/cluster/preflight/script.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
+import { toJson } from '../../../src/shared/json.js';
 import { threeServers } from '../plan/fixture.js';
 
 const state = (bytes: number): string => `state=${Buffer.alloc(bytes, ' ').toString('base64')}\n`;

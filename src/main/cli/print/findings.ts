@@ -1,6 +1,6 @@
+import { clean } from '../../../shared/clean.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Finding } from '../../../shared/topology/types.js';
-import { clean } from './clean.js';
 import type { Style } from './style.js';
 
 const SEVERITY = { error: msg`error`, warning: msg`warning` } as const;

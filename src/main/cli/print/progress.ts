@@ -3,6 +3,7 @@
  * hosts, it shows failures, counts and the time left instead.
  */
 
+import { clean } from '../../../shared/clean.js';
 import { groupBy } from '../../../shared/group-by.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
@@ -10,7 +11,6 @@ import { tallyText } from '../../../shared/run/tally.js';
 import { changesIn, durationText, msg, nameList, type Text } from '../../../shared/text/index.js';
 import type { ApplySummary, ProgressEvent, StepState } from '../../cluster/types.js';
 import type { App } from '../app.js';
-import { clean } from './clean.js';
 import type { Screen } from './screen.js';
 import { type Colour, type ColouredWord, cut, pad, type Style, table, width } from './style.js';
 

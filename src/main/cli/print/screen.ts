@@ -1,7 +1,8 @@
 /** Prints permanent lines, with a few live lines below that are redrawn in place. */
+
+import { clean } from '../../../shared/clean.js';
 import type { Text } from '../../../shared/text/index.js';
 import type { Output } from '../io.js';
-import { clean } from './clean.js';
 import type { Style } from './style.js';
 
 /** Indents continuation lines, so that no text can imitate a line of our own. */

@@ -1,6 +1,7 @@
 /** Language, colors and columns of the command line's output. */
 
 import stringWidth from 'string-width';
+import { cleaned } from '../../../shared/clean.js';
 import {
   formatAll,
   type Language,
@@ -9,7 +10,6 @@ import {
   type Text,
 } from '../../../shared/text/index.js';
 import type { Io, Output } from '../io.js';
-import { cleaned } from './clean.js';
 
 const CODES = { bold: '1', dim: '2', red: '31', green: '32', yellow: '33', blue: '34', cyan: '36' } as const;
 export type Colour = keyof typeof CODES;

@@ -4,12 +4,14 @@ import { withinLimit } from '../../../shared/plan/limit.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
-import { loadApplyInput } from '../../cli/documents.js';
+import { parseTopology } from '../../cli/documents.js';
 import { changeCluster, declined, type ExecuteOptions } from '../../cli/execute.js';
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import { refuseOtherName } from '../../cluster/index.js';
+import { readText } from '../../store/input-file.js';
 import { installMissingDocker } from '../docker-install/cli-install.js';
+import { currentDocument, OUTDATED, parseSavedPlan } from './saved-plan.js';
 
 export interface ApplyCommandOptions extends ExecuteOptions, VaultOptions {
   readonly installDocker?: boolean;
@@ -28,19 +30,21 @@ export interface ApplyCommandOptions extends ExecuteOptions, VaultOptions {
 /** `raftyard apply FILE|PLAN`: a saved plan is never executed directly, but computed again and compared. */
 export async function apply(app: App, file: string, options: ApplyCommandOptions): Promise<number> {
   app.requireConfirmable(options.yes, 'apply');
-  const input = await loadApplyInput(file);
-  const { topology } = input;
+  const text = await readText(file);
+  const saved = parseSavedPlan(file, text);
+  const topology =
+    saved === null ? parseTopology(file, text) : parseTopology(saved.file, await currentDocument(saved));
   const { withoutLeader } = options;
   refuseOtherName(topology, withoutLeader);
   const chosen = {
-    adopt: options.adopt === true || input.options.adopt === true,
-    keepData: options.keepData === true || input.options.keepData === true,
+    adopt: options.adopt === true || saved?.options.adopt === true,
+    keepData: options.keepData === true || saved?.options.keepData === true,
     archive: options.imageArchive !== undefined,
     withoutLeader,
-    limit: options.limit ?? input.options.limit,
-    snapshot: options.snapshot !== false && input.options.snapshot !== false,
+    limit: options.limit ?? saved?.options.limit,
+    snapshot: options.snapshot !== false && saved?.options.snapshot !== false,
   };
-  if (input.options.archive === true && !chosen.archive)
+  if (saved?.options.archive === true && !chosen.archive)
     throw new RaftyardError('usage', msg`this plan loads images from an archive`, {
       hint: msg`Pass the same --image-archive that was used to create the plan.`,
     });
@@ -49,16 +53,13 @@ export async function apply(app: App, file: string, options: ApplyCommandOptions
       ? await installMissingDocker(app, withinLimit(topology, chosen.limit), options)
       : EXIT.good;
   if (installed !== EXIT.good) return installed;
-  const outdated = (plan: Plan): boolean => input.saved !== undefined && !isStillValid(input.saved, plan);
+  const outdated = (plan: Plan): boolean => saved !== null && !isStillValid(saved.plan, plan);
   return await changeCluster(app, topology, options, {
     change: { kind: 'apply', options: chosen },
     question: msg`Apply this plan?`,
     exposeApi: options.exposeApi === true,
     shown: (plan) => {
-      if (outdated(plan))
-        app.note(
-          msg`the document, the hosts or the options have changed since that plan was created; this is the new plan.`,
-        );
+      if (outdated(plan)) app.note(msg`${OUTDATED}; this is the new plan.`);
     },
     refusal: (plan) =>
       outdated(plan)

@@ -2,13 +2,14 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { isOmission } from '../../../shared/plan/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
-import { parseTopology, readText, savedPlan } from '../../cli/documents.js';
+import { parseTopology } from '../../cli/documents.js';
 import { detailOf } from '../../cli/execute.js';
 import { EXIT } from '../../cli/exit.js';
 import { checkLines, planLines } from '../../cli/print/plan.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import { refuseOtherName } from '../../cluster/index.js';
-import { writeFileAtomic } from '../../store/atomic.js';
+import { readText } from '../../store/input-file.js';
+import { writeSavedPlan } from './saved-plan.js';
 
 export interface PlanCommandOptions extends VaultOptions {
   readonly out?: string;
@@ -60,7 +61,7 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
     for (const line of planLines(made.plan, app.style, detail, made.lastMs)) app.out.line(line);
   }
   if (options.out !== undefined) {
-    await writeFileAtomic(options.out, savedPlan(file, text, chosen, made.plan), 0o600);
+    await writeSavedPlan(options.out, { file, document: text, options: chosen, plan: made.plan });
     app.notify(msg`Saved the plan to ${options.out}. Apply it with: raftyard apply ${options.out}`);
   }
   if (!applicable) return EXIT.failed;

@@ -9,12 +9,15 @@ import { msg } from '../../../shared/text/index.js';
 import type { ClusterOperations } from '../../cluster/index.js';
 import { type Change, type PlannedChange, plannedOperation } from '../../cluster/index.js';
 import { topologyOf } from '../../cluster/topology-of.js';
+import type { Dialogs } from '../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { HeldPlans } from '../../ipc/held-plans.js';
 import type { Tasks } from '../../ipc/tasks.js';
+import { isSavable, PlanFiles } from './ipc-saved-plan.js';
 
 /** Returns the handlers. */
-export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: HeldPlans) {
+export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: HeldPlans, dialogs: Dialogs) {
+  const files = new PlanFiles(dialogs);
   const plan = (
     task: string,
     text: string,
@@ -24,18 +27,23 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
       imageArchive,
       limit,
     }: Pick<PlanOptionsInput, 'image' | 'imageArchive'> & Pick<PlanOptions, 'limit'> = {},
+    saved?: string,
   ): Promise<PlanView> =>
     tasks.run(task, async (signal) => {
       const written = withinLimit(topologyOf(text), change.kind === 'install-docker' ? limit : undefined);
       const topology = image === undefined ? written : { ...written, image };
       const planned = await cluster.plan(topology, change, { signal, imageArchive });
+      if (saved !== undefined) files.refuseOutdated(saved, planned.plan);
       plans.add(planned);
-      return { ...viewOf(planned), operation: plannedOperation(planned) };
+      const savable = image === undefined && isSavable(planned);
+      return { ...viewOf(planned), operation: plannedOperation(planned), savable };
     });
   return {
     'cluster:preflight': ({ task, text }) =>
       tasks.run(task, (signal) => cluster.preflight(topologyOf(text), signal)),
-    'cluster:plan': ({ task, text, options }) => plan(task, text, changeOf(options), options),
+    'cluster:plan': ({ task, text, options, saved }) => plan(task, text, changeOf(options), options, saved),
+    'cluster:save-plan': ({ plan: id, text, path }) => files.save(plans.get(id), path, text),
+    'cluster:open-plan': () => files.open(),
     'cluster:plan-destroy': ({ task, text, keepData, snapshot }) =>
       plan(task, text, { kind: 'destroy', keepData, snapshot }),
     'cluster:apply': ({ task, plan: id, breakLock }) =>

@@ -1,10 +1,10 @@
+import { clean } from '../../../shared/clean.js';
 import { type ExportFormat, exportTopology } from '../../../shared/export/index.js';
 import { filesIn, msg } from '../../../shared/text/index.js';
 import type { BootstrapStyle } from '../../../shared/topology/types.js';
 import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
-import { clean } from '../../cli/print/clean.js';
 import { writeFolder } from '../../store/folder.js';
 
 export interface ExportCommandOptions {

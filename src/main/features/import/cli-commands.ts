@@ -1,10 +1,10 @@
+import { clean } from '../../../shared/clean.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import { isSecretReference } from '../../../shared/values/index.js';
 import type { App } from '../../cli/app.js';
 import { writeNew } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
-import { clean } from '../../cli/print/clean.js';
 import { parseHosts } from './cli-hosts.js';
 import { importDocument } from './operations.js';
 

@@ -1,4 +1,5 @@
 import { parse } from 'node:path';
+import { clean } from '../../../shared/clean.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import {
   decodeText,
@@ -15,10 +16,10 @@ import { msg, plural } from '../../../shared/text/index.js';
 import { SECRET_VALUE } from '../../../shared/topology/fields.js';
 import { readTopology } from '../../../shared/topology/index.js';
 import type { App } from '../../cli/app.js';
-import { readBytes, writeNew } from '../../cli/documents.js';
+import { writeNew } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
-import { clean } from '../../cli/print/clean.js';
 import { findingLine } from '../../cli/print/findings.js';
+import { readBytes } from '../../store/input-file.js';
 
 export interface InitOptions {
   readonly hostsFrom?: string;

@@ -1,9 +1,10 @@
 /** Certificate commands: import the user's own CA, and write certificate directories for hosts that Raftyard cannot reach. */
+
+import { clean } from '../../../shared/clean.js';
 import { dateText, filesIn, msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
-import { clean } from '../../cli/print/clean.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import { readSmall } from '../../store/small-file.js';
 import * as operations from './operations.js';

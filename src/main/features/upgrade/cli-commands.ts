@@ -3,10 +3,11 @@
 import { runUpgrade, type UpgradeUi } from '../../../shared/run/upgrade.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
-import { loadTopology, parseTopology, readText } from '../../cli/documents.js';
+import { loadTopology, parseTopology } from '../../cli/documents.js';
 import { declined, type ExecuteOptions, RESULT_CODES, runChange } from '../../cli/execute.js';
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
+import { readText } from '../../store/input-file.js';
 import { writeTopologyFile } from '../../store/topology-file.js';
 import { upgradePathLines } from './cli-print.js';
 import { findUpgradePath, listUpgradeTasks, verifyUpgrade } from './operations.js';

@@ -1,10 +1,10 @@
+import { clean } from '../../../shared/clean.js';
 import { msg } from '../../../shared/text/index.js';
 import { readTopology } from '../../../shared/topology/index.js';
 import type { App } from '../../cli/app.js';
-import { readText } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
-import { clean } from '../../cli/print/clean.js';
 import { findingLine } from '../../cli/print/findings.js';
+import { readText } from '../../store/input-file.js';
 
 /** `raftyard validate FILE` */
 export async function validate(app: App, file: string): Promise<number> {

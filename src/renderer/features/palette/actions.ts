@@ -21,9 +21,10 @@ import {
   scheduleBackups,
   startKvTask,
 } from '../../commands/pages.js';
+import { openSavedPlan, savePlan, savePlanLabel, whyNotSavable } from '../../commands/plan-file.js';
 import { watch } from '../../commands/watch.js';
 import { call } from '../../lib/ipc.js';
-import { useDocument } from '../../stores/document.js';
+import { isDirty, useDocument } from '../../stores/document.js';
 import { hasAgents, useLive } from '../../stores/live.js';
 import { useRun } from '../../stores/run.js';
 import { type Dialog, type DrawerTab, useUi, VIEWS, type View } from '../../stores/ui.js';
@@ -68,6 +69,9 @@ const setting = (title: Message, synonyms: Message, run = () => runCommand('view
   run,
 });
 
+const whyBusy = (): Message | undefined =>
+  useRun.getState().phase === 'idle' ? undefined : msg`Another task is running`;
+
 /** Returns the entries that need no document. */
 export function appEntries(): readonly Entry[] {
   const suggested = useDocument.getState().key === null;
@@ -76,6 +80,9 @@ export function appEntries(): readonly Entry[] {
   return [
     action(msg`New cluster…`, 'new', msg`create template{#synonyms}`, { suggested }),
     action(msg`Open…`, 'open', msg`file document load{#synonyms}`, { suggested }),
+    action(msg`Open saved plan…`, () => void openSavedPlan(), msg`apply load plan file{#synonyms}`, {
+      unavailable: whyBusy(),
+    }),
     action(
       msg`Import a running cluster…`,
       dialog({ kind: 'import' }),
@@ -110,11 +117,11 @@ export function appEntries(): readonly Entry[] {
 
 /** Returns the actions on the open cluster. Those that cannot run now are included, with the reason. */
 export function clusterActions(): readonly Entry[] {
-  const { model, shown, past, future } = useDocument.getState();
+  const { model, shown, past, future, text } = useDocument.getState();
   const { gossip, tls, acl } = shown.draft.secure;
   const { watching } = useLive.getState();
   const invalid = model.topology === undefined ? msg`The document has errors` : undefined;
-  const busy = invalid ?? (useRun.getState().phase === 'idle' ? undefined : msg`Another task is running`);
+  const busy = invalid ?? whyBusy();
   const offline = invalid ?? (watching ? undefined : msg`Connect first`);
   const needs = (on: boolean, otherwise = invalid): Extras => ({
     unavailable: on ? otherwise : msg`Not enabled in the security settings`,
@@ -227,6 +234,14 @@ export function clusterActions(): readonly Entry[] {
     ...(future.length > 0 ? [action(msg`Redo`, 'redo', msg`revert edit{#synonyms}`)] : []),
     action(msg`Save`, 'save', msg`file document{#synonyms}`),
     action(msg`Save As…`, 'save-as', msg`file document{#synonyms}`),
+    action(
+      savePlanLabel(isDirty(useDocument.getState())),
+      () => void savePlan(),
+      msg`export write plan file{#synonyms}`,
+      {
+        unavailable: busy ?? whyNotSavable(useRun.getState(), text),
+      },
+    ),
     action(msg`All clusters`, 'close-document', msg`close switch home list{#synonyms}`),
     action(msg`Destroy…`, 'destroy', msg`delete remove uninstall cluster{#synonyms}`, { unavailable: busy }),
   ];

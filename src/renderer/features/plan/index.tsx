@@ -37,6 +37,7 @@ import { Checks } from './Checks.js';
 import { MAX_BUTTONS } from './HostFilter.js';
 import { Issues } from './Issues.js';
 import { Limit } from './Limit.js';
+import { OpenPlanButton, PlanFileMenu } from './PlanFile.js';
 import styles from './plan.module.css';
 import { SnapshotChoice } from './SnapshotChoice.js';
 import { StepList } from './StepList.js';
@@ -100,6 +101,9 @@ export function PlanPage() {
             {say(msg`Plan again`)}
           </Button>
         </Note>
+      )}
+      {run.savedIn !== null && !outdated && !run.superseded && summary === null && phase === 'idle' && (
+        <Note>{say(msg`This is the plan saved in ${run.savedIn}. It is still valid.`)}</Note>
       )}
       {error !== null && <RunError error={error} />}
       {upgrade !== null && <UpgradeSection upgrade={upgrade} />}
@@ -205,6 +209,7 @@ function Nothing() {
         {say(msg`Check hosts`)}
       </Button>
       <Button onClick={() => runCommand('plan')}>{say(msg`Plan{#verb}`)}</Button>
+      <OpenPlanButton />
       <Limit />
     </EmptyState>
   );
@@ -301,6 +306,7 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
           {say(plural(open, msg`Confirm 1 warning below`, msg`Confirm ${open} warnings below`))}
         </span>
       )}
+      {!applying && <PlanFileMenu />}
       {waiting && (
         <Button
           variant="default"

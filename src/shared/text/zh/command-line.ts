@@ -96,9 +96,10 @@ export const commandLine: Sentences = [
     '请指定与生成计划时相同的 --image-archive。',
   ],
   [
-    'the document, the hosts or the options have changed since that plan was created; this is the new plan.',
-    '生成原计划后，文档、主机或选项发生了变化；以下是新计划。',
+    'the document, the hosts or the options have changed since that plan was created',
+    '生成原计划后，文档、主机或选项发生了变化',
   ],
+  ['{0}; this is the new plan.', '{0}；以下是新计划。'],
   ['the plan is outdated, and the new one was not confirmed', '原计划已失效，新计划未经确认'],
 
   [

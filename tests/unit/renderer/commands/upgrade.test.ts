@@ -40,7 +40,7 @@ beforeEach(async () => {
   });
   const tasks = new Tasks({ send: () => undefined });
   const handlers: Record<string, (request: never) => unknown> = {
-    ...deployHandlers(cluster, tasks, new HeldPlans()),
+    ...deployHandlers(cluster, tasks, new HeldPlans(), {} as Dialogs),
     ...upgradeHandlers(cluster, tasks),
     ...snapshotHandlers(cluster, tasks, {} as Dialogs),
     'document:save': ({ path }: { readonly path: string }) => {

@@ -24,7 +24,7 @@ beforeAll(async () => {
     '192.0.2.13',
     '192.0.2.1',
   );
-  useDocument.getState().open({ path: null, text, layout: {} });
+  useDocument.getState().open({ path: 'shop.raftyard', text, layout: {} });
   index = indexOf([
     ...clusterActions(),
     ...appEntries(),
@@ -44,6 +44,8 @@ it.each([
   ['还原', 'Restore…'],
   ['rollback', 'Restore…'],
   ['升级', 'Upgrade…'],
+  ['saved plan', 'Open saved plan…'],
+  ['保存计划', 'Save plan…'],
   ['dark', 'Appearance'],
   ['kv', 'Key/value'],
   ['轮换gossip', 'Rotate gossip key…'],

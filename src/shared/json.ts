@@ -1,7 +1,5 @@
-/** JSON output, and sanitizing of remote and document text before it is printed to a terminal. */
-import { english, isMessage } from '../../../shared/text/index.js';
-
-export { clean, cleaned } from '../../../shared/clean.js';
+/** JSON for other programs: the output of `--json`, and saved plans. */
+import { english, isMessage } from './text/index.js';
 
 /** Renders messages in English for programs, and adds the `values` of a `message` next to it. */
 function forPrograms(value: unknown): unknown {

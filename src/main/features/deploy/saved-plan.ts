@@ -1,0 +1,103 @@
+/** Writes and reads saved plans. A saved plan is never executed directly, but computed again and compared. */
+import { resolve } from 'node:path';
+import { RaftyardError } from '../../../shared/errors.js';
+import { jsonParts } from '../../../shared/json.js';
+import type { PlanOptions } from '../../../shared/plan/index.js';
+import type { Plan } from '../../../shared/plan/types.js';
+import { msg } from '../../../shared/text/index.js';
+import { writeFileAtomic } from '../../store/atomic.js';
+import { fileError } from '../../store/file-error.js';
+import { MAX_BYTES, readText } from '../../store/input-file.js';
+
+/** File written by `plan --out`: enough to compute the plan again on any computer, and to check whether it is still valid. */
+interface PlanFile {
+  readonly raftyardPlan: 1;
+  /** Path of the document; if the file no longer exists, `document` is used instead. */
+  readonly file: string;
+  readonly document: string;
+  readonly options: PlanOptions;
+  readonly plan: Plan;
+}
+
+/** A saved plan as it was read. Of the plan itself, only the ID is validated. */
+export interface SavedPlan extends Pick<PlanFile, 'file' | 'document' | 'options'> {
+  readonly plan: { readonly id: string };
+}
+
+/** Why a saved plan is no longer valid. */
+export const OUTDATED = msg`the document, the hosts or the options have changed since that plan was created`;
+
+/** Saves a plan with its document. @throws RaftyardError usage if it would be too large to read again; io */
+export async function writeSavedPlan(
+  path: string,
+  { file, document, options, plan }: Omit<PlanFile, 'raftyardPlan'>,
+): Promise<void> {
+  const saved: PlanFile = {
+    raftyardPlan: 1,
+    file: resolve(file),
+    document,
+    options: {
+      adopt: options.adopt === true,
+      keepData: options.keepData === true,
+      archive: options.archive === true,
+      withoutLeader: options.withoutLeader,
+      limit: options.limit,
+      ...(options.snapshot === false ? { snapshot: false } : {}),
+    },
+    plan,
+  };
+  const parts: string[] = [];
+  let size = 0;
+  for (const part of jsonParts(saved, 3)) {
+    size += Buffer.byteLength(part);
+    if (size >= MAX_BYTES)
+      throw new RaftyardError(
+        'usage',
+        msg`this plan is too large to save: the limit is ${MAX_BYTES / 1024 ** 2} MiB`,
+        {
+          hint: msg`Apply the document itself, or plan some of the hosts with --limit.`,
+        },
+      );
+    parts.push(part);
+  }
+  await writeFileAtomic(path, `${parts.join('')}\n`, 0o600).catch((error: unknown) => {
+    throw fileError(msg`cannot write to ${path}`, error);
+  });
+}
+
+/** Returns the current text of a saved plan's document, or the saved text if the file cannot be read. */
+export const currentDocument = ({ file, document }: SavedPlan): Promise<string> =>
+  readText(file).catch(() => document);
+
+/** Parses a saved plan; null if the text is something else. @throws RaftyardError usage if it is incomplete or of a newer version */
+export function parseSavedPlan(file: string, text: string): SavedPlan | null {
+  if (!text.trimStart().startsWith('{')) return null;
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return null; // YAML in flow style begins with a brace as well
+  }
+  if (typeof value !== 'object' || value === null || !('raftyardPlan' in value)) return null;
+  const saved = value as Partial<Record<keyof PlanFile, unknown>>;
+  if (saved.raftyardPlan !== 1)
+    throw new RaftyardError('usage', msg`${file} was saved by a newer version of Raftyard`, {
+      hint: msg`Use that version, or plan again.`,
+    });
+  const plan = saved.plan as { id?: unknown; kind?: unknown } | null | undefined;
+  const options = (saved.options ?? {}) as Partial<Record<keyof PlanOptions, unknown>>;
+  if (typeof saved.file !== 'string' || typeof saved.document !== 'string' || typeof plan?.id !== 'string')
+    throw new RaftyardError('usage', msg`${file} is not a complete plan`, { hint: msg`Plan again.` });
+  return {
+    file: saved.file,
+    document: saved.document,
+    options: {
+      adopt: options.adopt === true,
+      archive: options.archive === true,
+      keepData: options.keepData === true,
+      snapshot: options.snapshot !== false,
+      ...(options.limit === undefined ? {} : { limit: [options.limit].flat().map(String) }),
+    },
+    plan: { ...plan, id: plan.id },
+  };
+}
