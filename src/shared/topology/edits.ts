@@ -165,22 +165,27 @@ export function addNode(text: string, given: NewNode): { text: string; ref: Node
   return { ...nodeAdder(document)(given), text: document.toString() };
 }
 
-/** Removes the hosts of removed nodes that were only placeholders: entries without an address that nothing else uses. */
-function deletePlaceholders(document: TopologyDocument, before: Draft, removed: readonly DraftNode[]): void {
-  const names = new Set(removed.map(({ host }) => host));
+/** Removes the hosts that nodes have left if they have no address and nothing else uses them. Applications get the `next` host instead. */
+function deletePlaceholders(
+  document: TopologyDocument,
+  before: Draft,
+  left: readonly DraftNode[],
+  next?: string,
+): void {
+  const names = new Set(left.map(({ host }) => host));
   const empty = [...before.hosts.entries()].filter(
     ([, { name, address }]) => address === '' && names.has(name),
   );
   if (empty.length === 0) return;
-  const gone = new Set(removed);
+  const gone = new Set(left);
   const used = new Set([
     ...nodesOf(before).flatMap((node) => (gone.has(node) ? [] : [node.host])),
     ...before.hosts.flatMap(({ jump }) => jump),
   ]);
   for (const [index, { name }] of empty.reverse()) {
-    if (name === undefined || used.has(name)) continue;
+    if (name === undefined || name === next || used.has(name)) continue;
     document.delete(['hosts', index]);
-    replaceApplicationHost(document, name, undefined);
+    replaceApplicationHost(document, name, next);
   }
 }
 
@@ -191,12 +196,9 @@ function deletePlaceholders(document: TopologyDocument, before: Draft, removed: 
 export function removeNodes(text: string, refs: readonly NodeRef[]): string {
   return edit(text, (document) => {
     const { draft } = document;
+    const removed = refs.map((ref) => nodeAt(draft, ref));
     deleteNodes(document, refs);
-    deletePlaceholders(
-      document,
-      draft,
-      refs.map((ref) => nodeAt(draft, ref)),
-    );
+    deletePlaceholders(document, draft, removed);
   });
 }
 
@@ -340,14 +342,10 @@ export function renameHost(text: string, host: number, name: string): string {
 /** Moves a node to another host. Removes the previous entry if it was only a placeholder without an address. */
 export function assignHost(text: string, ref: NodeRef, host: string): string {
   return edit(text, (document) => {
-    const before = nodeAt(document.draft, ref).host;
-    document.set([...pathOf(ref), 'host'], host);
     const { draft } = document;
-    const index = draft.hosts.findIndex((h) => h.name === before);
-    const placeholder = before !== undefined && draft.hosts[index]?.address === '';
-    if (!placeholder || nodesOf(draft).some((n) => n.host === before)) return;
-    document.delete(['hosts', index]);
-    replaceApplicationHost(document, before, host);
+    const node = nodeAt(draft, ref);
+    document.set([...node.path, 'host'], host);
+    deletePlaceholders(document, draft, [node], host);
   });
 }
 
@@ -380,19 +378,14 @@ export function setField(text: string, path: DocumentPath, value: DocumentValue 
   });
 }
 
+interface Login {
+  readonly address: string;
+  readonly user: DocumentValue | undefined;
+  readonly port: DocumentValue | undefined;
+}
+
 /** Sets a host's address, SSH user and port in one edit. An undefined user or port is removed, which restores the default. */
-export function setLogin(
-  text: string,
-  host: number,
-  {
-    address,
-    ...ssh
-  }: {
-    readonly address: string;
-    readonly user: DocumentValue | undefined;
-    readonly port: DocumentValue | undefined;
-  },
-): string {
+export function setLogin(text: string, host: number, { address, ...ssh }: Login): string {
   const written = TopologyDocument.open(text).get(['hosts', host, 'ssh']);
   return Object.entries(ssh)
     .filter(([key, value]) => value !== fields(written)[key])

@@ -43,6 +43,14 @@ describe('edits', () => {
     expect(assigned).toContain('# Identifies the cluster on its hosts.');
   });
 
+  it('keep a placeholder host that a node leaves if it is a jump host, or is assigned again', () => {
+    const added = addNode(three, { role: 'client' });
+    const hosts = (text: string) => draft(text).hosts.map(({ name }) => name);
+    const jumping = addHosts(added.text, [{ name: 'edge', address: '10.0.0.9', jump: ['docker04'] }]);
+    expect(hosts(assignHost(jumping, added.ref, 'edge'))).toContain('docker04');
+    expect(assignHost(added.text, added.ref, 'docker04')).toBe(added.text);
+  });
+
   it('keep one bootstrap flag in a datacenter, whoever goes or changes', () => {
     expect(flags(setBootstrap(three, { datacenter: 0, node: 2 }))).toEqual([[false, false, true]]);
     expect(flags(removeNodes(three, [{ datacenter: 0, node: 0 }]))).toEqual([[true, false]]);
