@@ -131,7 +131,7 @@ export const SETTINGS = {
     choices: {
       open: {
         label: msg`Open required ports`,
-        summary: msg`cluster hosts only`,
+        summary: msg`cluster only`,
         help: msg`Opens only the ports that each role needs, and only to the cluster’s other addresses. Destroy removes the rules.`,
       },
       disable: {

@@ -458,7 +458,7 @@ export const document: Sentences = [
     'Opens only the ports that each role needs, and only to the cluster’s other addresses. Destroy removes the rules.',
     '按角色只开放所需端口，且仅对集群的其他地址开放。销毁时会还原。',
   ],
-  ['cluster hosts only', '仅限集群主机'],
+  ['cluster only', '仅限集群主机'],
   ['Open required ports', '只开放所需端口'],
   [
     'Anyone who can reach port 8500 controls the cluster, and through its checks the hosts.',
