@@ -1,12 +1,25 @@
 import { fileURLToPath } from 'node:url';
 import react from '@vitejs/plugin-react';
-import { defineConfig } from 'vite';
+import { defineConfig, type Plugin } from 'vite';
+
+/** Fetches the code of the canvas along with the first screen's. It does not run until a document is opened. */
+const preloadCanvas: Plugin = {
+  name: 'preload-canvas',
+  transformIndexHtml: (_html, { bundle = {} }) =>
+    Object.values(bundle)
+      .filter(({ name = '', type }) => type === 'chunk' && ['Workspace', 'common', 'topology'].includes(name))
+      .map(({ fileName }) => ({
+        tag: 'link',
+        attrs: { rel: 'modulepreload', crossorigin: true, href: `/${fileName}` },
+        injectTo: 'head',
+      })),
+};
 
 /** The window: built into dist/renderer, served by the main process under its own scheme. */
 export default defineConfig({
   root: fileURLToPath(new URL('src/renderer', import.meta.url)),
   base: '/',
-  plugins: [react()],
+  plugins: [react(), preloadCanvas],
   build: {
     outDir: fileURLToPath(new URL('dist/renderer', import.meta.url)),
     emptyOutDir: true,
@@ -23,6 +36,8 @@ export default defineConfig({
         },
       },
     },
+    // Each further style sheet would recompute the styles of the whole page.
+    cssCodeSplit: false,
     // All assets are local, so data URLs would only require a looser CSP.
     assetsInlineLimit: 0,
     // The licences of bundled packages require their full text to be shipped.

@@ -1,6 +1,6 @@
 /** What the built programs load before they show anything: one static import is enough to undo docs/design/window.md. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 
@@ -20,12 +20,25 @@ function loadedBy(entry: string): string {
 const page = (): string =>
   join('dist/renderer', /src="([^"]+)"/.exec(readFileSync('dist/renderer/index.html', 'utf8'))?.[1] ?? '');
 
+const lastRun = (): string =>
+  join(
+    'dist/main/bundled',
+    readdirSync('dist/main/bundled').find((name) => /^last-run-.*\.js$/.test(name)) ?? '',
+  );
+
 test.each([
   ['command line', 300, () => 'dist/main/bundled/cli.js'],
   ['main process', 500, () => 'dist/main/bundled/app.js'],
   ['page', 1200, page],
+  ['reader of the last run, which opening a document waits for,', 400, lastRun],
 ])('the %s begins with less than %i kB of code', (_name, most, entry) => {
   expect(loadedBy(entry()).length / 1000).toBeLessThan(most);
+});
+
+test('the page fetches its font and the code of the canvas without waiting for its script', () => {
+  const html = readFileSync('dist/renderer/index.html', 'utf8');
+  const preloaded = [...html.matchAll(/preload".* href="\/assets\/([A-Za-z]+)-/g)].map(([, name]) => name);
+  expect(preloaded.sort()).toEqual(['Workspace', 'common', 'inter', 'topology']);
 });
 
 const raftyard = (...args: string[]): string =>

@@ -38,6 +38,8 @@ export class MainWindow implements Outbox {
   #dirty = false;
   /** Path requested before the page was ready to show it. */
   #waiting: string | null;
+  /** The file of `#waiting`, which is read while the page loads. */
+  #early: { readonly path: string; readonly document: Promise<OpenedDocument> } | null = null;
   #applyAtOnce: boolean;
   #connect = false;
 
@@ -83,6 +85,10 @@ export class MainWindow implements Outbox {
     opened.on('closed', () => {
       this.#window = null;
     });
+    const path = this.#waiting;
+    this.#early = path === null ? null : { path, document: this.#deps.read(path) };
+    // The page reports a failure.
+    this.#early?.document.catch(() => undefined);
   }
 
   focus(): void {
@@ -109,10 +115,12 @@ export class MainWindow implements Outbox {
     this.#pageReady = true;
     const path = this.#waiting;
     const applyAtOnce = this.#applyAtOnce;
+    const early = this.#early?.path === path ? this.#early.document : undefined;
     this.#waiting = null;
+    this.#early = null;
     this.#applyAtOnce = false;
     return {
-      open: path === null ? null : { ...(await this.#deps.read(path)), connect: this.#connect },
+      open: path === null ? null : { ...(await (early ?? this.#deps.read(path))), connect: this.#connect },
       applyAtOnce,
     };
   }

@@ -6,13 +6,12 @@
 import { z } from 'zod';
 import type { FileSettings } from '../../shared/desired/file-settings.js';
 import type { HostState } from '../../shared/plan/facts.js';
-import { OPERATIONS } from '../../shared/plan/operation.js';
 import type { RecordedState } from '../../shared/plan/types.js';
 import { type RecordedRun, withRun } from '../../shared/run/history.js';
 import { SECURE_PARTS } from '../../shared/topology/index.js';
 import type { HostConnection } from '../host/types.js';
 import { inTime } from '../lib/wait.js';
-import { messageSchema } from '../store/message-schema.js';
+import { parseRuns } from './recorded-runs.js';
 
 const kind = z.enum(['firewalld', 'ufw', 'nftables', 'iptables', 'none']);
 const texts = z.array(z.string());
@@ -67,30 +66,6 @@ const hostState = z.looseObject({
   gone: z.array(z.object({ node: z.string(), id: z.string(), since: z.string() })).exactOptional(),
 });
 
-/** Raftyard never records longer texts. */
-const text = z.string().max(1000);
-const pastRun = z.object({
-  run: text,
-  at: text,
-  who: text,
-  kind: z.enum(['apply', 'destroy']),
-  /** A later version of Raftyard may record operations that this one does not know. */
-  operation: z.enum(OPERATIONS).catch('apply').exactOptional(),
-  plan: text,
-  image: text,
-  what: z.array(text).max(10),
-  titles: z.array(messageSchema).max(10).exactOptional(),
-  mainStep: text.exactOptional(),
-  agents: z.number().exactOptional(),
-  end: z
-    .object({
-      at: text,
-      result: z.enum(['done', 'partial', 'failed', 'cancelled']),
-      changed: z.number(),
-    })
-    .exactOptional(),
-});
-
 /** Parses the state file as the preflight's script returns it; `state` is undefined if it is absent or invalid. */
 export function parseStateFile(base64: string | undefined): {
   readonly state: HostState | undefined;
@@ -102,10 +77,6 @@ export function parseStateFile(base64: string | undefined): {
 
 /** Returns only the state of {@link parseStateFile}. */
 export const parseState = (base64: string | undefined): HostState | undefined => parseStateFile(base64).state;
-
-/** Parses a list of runs from a host or a journal, skipping invalid entries. */
-export const parseRuns = (value: unknown): readonly RecordedRun[] =>
-  Array.isArray(value) ? value.flatMap((entry) => pastRun.safeParse(entry).data ?? []) : [];
 
 /** Returns the object in a state file; an empty one if it is absent or broken. */
 function contentOf(file: Buffer | null): Readonly<Record<string, unknown>> {

@@ -23,6 +23,10 @@ import { listenToKeys } from './shortcuts.js';
 /** Long enough to paint the first screen, short enough to finish before the user interacts. */
 const FIRST_SCREEN_MS = 250;
 
+/** A font that arrives after the first render makes the page lay out twice. If it fails, the system's font is used. */
+const loadFont = (family: string): Promise<unknown> =>
+  document.fonts.load(`1em "${family}"`).catch(() => undefined);
+
 /** Subscribes to all events of the main process, and loads the settings and what the first screen shows. */
 export async function startApp(): Promise<void> {
   listenToUpdates();
@@ -43,7 +47,11 @@ export async function startApp(): Promise<void> {
     if (useDocument.getState().key !== null) void loadPage(view);
     if (dialog !== null) void loadPart('dialogs');
   });
-  const [start] = await Promise.all([call('app:ready').catch(notifyError), useApp.getState().load()]);
+  const [start] = await Promise.all([
+    call('app:ready').catch(notifyError),
+    useApp.getState().load(),
+    loadFont('Inter Latin'),
+  ]);
   // If the requested file cannot be read, another cluster must not open in its place.
   if (start) await firstScreen(start.open);
   followVisit();
@@ -64,9 +72,10 @@ async function firstScreen(requested: OpenedDocument | null): Promise<void> {
   if (document === null || useDocument.getState().key !== null) return;
   // The files arrive while the document is parsed.
   void loadPage(document.lastVisit?.state || document.appliedAt ? 'overview' : 'topology');
+  const font = loadFont('JetBrains Mono Latin');
   if (requested === null) reopen(document);
   else show(document);
-  await loadPage(useUi.getState().view);
+  await Promise.all([loadPage(useUi.getState().view), font]);
 }
 
 async function applyAtOnce(): Promise<void> {

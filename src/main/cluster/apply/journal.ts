@@ -9,7 +9,7 @@ import type { Rehearsal } from '../../../shared/run/rehearsal.js';
 import { msg, renderMessages } from '../../../shared/text/index.js';
 import { fileError } from '../../store/file-error.js';
 import { messageSchema } from '../../store/message-schema.js';
-import { parseRuns } from '../state-file.js';
+import { parseRuns } from '../recorded-runs.js';
 import type { Interrupted, ProgressEvent } from '../types.js';
 
 /** About 2 MB: the events of some hundred applies. */
