@@ -90,6 +90,27 @@ describe('a thousand nodes', () => {
     await expect.poll(() => colourAt(page, at(1, 3.5)), SOON).toBe(NOTHING);
   });
 
+  it('pass the focus on when one is removed, and are painted again beyond the window', async ({
+    page,
+    canvas,
+  }) => {
+    await found(page, canvas);
+    const hiddenTile = () =>
+      page
+        .locator('.react-flow__node canvas[style*="hidden"]')
+        .last()
+        .evaluate((tile: HTMLCanvasElement) => tile.toDataURL());
+    // Tiles beyond the window are added once the view has come to rest.
+    await page.waitForTimeout(1000);
+    const before = await hiddenTile();
+    await page.keyboard.press('Delete');
+    await canvas.node('client-500').waitFor({ state: 'detached' });
+    expect(await page.locator(':focus').getAttribute('aria-label')).toContain('client-501, client,');
+    await expect.poll(async () => (await hiddenTile()) === before, SOON).toBe(false);
+    await page.keyboard.press('Control+z');
+    await expect.poll(async () => (await hiddenTile()) === before, SOON).toBe(true);
+  });
+
   it('offer no host that another one runs on', async ({ page, canvas }) => {
     await found(page, canvas);
     await page.getByLabel('Host', { exact: true }).first().click();

@@ -2,7 +2,7 @@
 import { isMap } from 'yaml';
 import { msg } from '../text/message.js';
 import { type Expanded, expandGroups } from './client-groups.js';
-import { type Draft, draftOf } from './draft.js';
+import { type Draft, expandedDraft } from './draft.js';
 import { list, writtenAt } from './lenient.js';
 import { readTopology } from './read.js';
 import { readSource } from './source.js';
@@ -40,8 +40,7 @@ export class TopologyDocument {
 
   /** Datacenters, nodes and hosts as they are now. @throws RaftyardError `invalid-topology` when the text is not readable YAML */
   get draft(): Draft {
-    const { value, origin } = this.#expanded();
-    return draftOf(value, origin);
+    return expandedDraft(this.#expanded());
   }
 
   /** Returns the value at a path as written; undefined if there is none. @throws RaftyardError `invalid-topology`, as {@link draft} */

@@ -139,3 +139,13 @@ export function draftOf(value: unknown, origin?: Expanded['origin']): Draft {
     hosts: list(top['hosts']).map((item, h) => draftHost(fields(item), h, top['ssh'])),
   };
 }
+
+const knownDrafts = new WeakMap<Fields, Draft>();
+
+/** Returns the draft of an expanded document, once for each: an edit of a large document begins with the values that are displayed. */
+export function expandedDraft({ value, origin }: Expanded): Draft {
+  const top = fields(value);
+  const draft = knownDrafts.get(top) ?? draftOf(top, origin);
+  knownDrafts.set(top, draft);
+  return draft;
+}

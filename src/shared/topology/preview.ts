@@ -1,7 +1,7 @@
 /** Reads a large document for display, without validating it. */
 import { MAX_DATACENTERS, MAX_HOSTS } from '../values/index.js';
 import { expandGroups } from './client-groups.js';
-import { draftOf } from './draft.js';
+import { expandedDraft } from './draft.js';
 import { fields } from './lenient.js';
 import type { DocumentModel } from './read.js';
 import { joinValues, parsePart, prepareSplit, SPLIT_FROM, splitText } from './split-text.js';
@@ -19,10 +19,10 @@ export function previewModel(text: string): Pick<DocumentModel, 'value' | 'draft
   const written =
     split !== undefined ? joinValues(split) : text.length < SPLIT_FROM ? parsePart(text) : undefined;
   if (fields(written) !== written) return undefined;
-  const { value, origin } = expandGroups(written);
-  const draft = draftOf(value, origin);
+  const expanded = expandGroups(written);
+  const draft = expandedDraft(expanded);
   const nodes = draft.datacenters.reduce((sum, datacenter) => sum + datacenter.nodes.length, 0);
   return nodes > MAX_HOSTS || draft.datacenters.length > MAX_DATACENTERS
     ? undefined
-    : { value: fields(value), draft };
+    : { value: fields(expanded.value), draft };
 }

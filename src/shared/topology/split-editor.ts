@@ -41,14 +41,17 @@ const entryOf = (text: string): Entry => ({ text, value: list(parsePart(text))[0
 export class SplitEditor implements Editor {
   #skeleton: Entry;
   readonly #lists: Map<string, Entry[]>;
+  /** The text as it was opened, until the first change: its values are usually known already. */
+  #unchanged: SplitText | undefined;
 
-  constructor({ skeleton, lists }: SplitText) {
-    this.#skeleton = skeleton;
-    this.#lists = new Map([...lists].map(([marker, entries]) => [marker, [...entries]]));
+  constructor(split: SplitText) {
+    this.#unchanged = split;
+    this.#skeleton = split.skeleton;
+    this.#lists = new Map([...split.lists].map(([marker, entries]) => [marker, [...entries]]));
   }
 
   values(): unknown {
-    return joinValues({ skeleton: this.#skeleton, lists: this.#lists });
+    return joinValues(this.#unchanged ?? { skeleton: this.#skeleton, lists: this.#lists });
   }
 
   has(path: DocumentPath): boolean {
@@ -66,6 +69,7 @@ export class SplitEditor implements Editor {
     if (found === undefined || (found.rest.length > 0 && found.index in found.entries))
       return this.#edit(path, (editor, inner) => editor.delete(inner));
     if (!(found.index in found.entries)) return false;
+    this.#unchanged = undefined;
     found.entries.splice(found.index, 1);
     if (found.entries.length === 0) this.set(path.slice(0, -1), []);
     return true;
@@ -86,6 +90,7 @@ export class SplitEditor implements Editor {
     // Blank lines after the list stay after it.
     const blank = (ENDING.exec(last?.text ?? '')?.[0] ?? '').replace(/^\r?\n/, '');
     if (last !== undefined && blank !== '') entries[at - 1] = entryOf(last.text.slice(0, -blank.length));
+    this.#unchanged = undefined;
     entries.splice(at, 0, entryOf(text + blank));
   }
 
@@ -130,6 +135,7 @@ export class SplitEditor implements Editor {
     const result = change(editor, found === undefined ? path : [0, ...found.rest]);
     const text = editor.toString();
     if (text === part.text) return result;
+    this.#unchanged = undefined;
     if (found === undefined) this.#skeleton = { text, value: editor.values() };
     else {
       const ending = ENDING.exec(part.text)?.[0] ?? '';

@@ -2,6 +2,7 @@
  * Splits a large text at the entries of `hosts` and `nodes`, so that after an edit only the changed entries are parsed. The rest of the text
  * is the skeleton, in which one marker entry stands for each list.
  */
+import { oncePer } from '../memo.js';
 import { MAX_HOSTS, MAX_TEXT } from '../values/index.js';
 import { type Fields, fields, list, writtenAt } from './lenient.js';
 import type { Path } from './report.js';
@@ -101,7 +102,7 @@ export const listPaths = (skeleton: unknown): Path[] => [
 ];
 
 /** Returns the values of the whole text. */
-export function joinValues({ skeleton, lists }: SplitText): Fields {
+export const joinValues = oncePer(({ skeleton, lists }: SplitText): Fields => {
   const top = fields(skeleton.value);
   const filled = (owner: unknown, key: string): unknown => {
     const entries = lists.get(markerAt(owner, [key]) ?? '');
@@ -114,7 +115,7 @@ export function joinValues({ skeleton, lists }: SplitText): Fields {
       ...(Array.isArray(datacenters) ? { datacenters: datacenters.map((one) => filled(one, 'nodes')) } : {}),
     }),
   );
-}
+});
 
 /** The texts that were split or written last, newest first. The entries of the newest are not parsed again; the others serve undo and redo. */
 let recent: readonly { readonly text: string; readonly split: SplitText }[] = [];
@@ -164,8 +165,9 @@ function split(text: string, read: (entry: string, path: Path) => unknown): Spli
   }
   // A marker elsewhere comes from lines that only look like one of the lists, as in a block of text.
   if (lists.size !== parts.lists.size) return undefined;
-  remember(text, { skeleton, lists });
-  return { skeleton, lists };
+  const made = { skeleton, lists };
+  remember(text, made);
+  return made;
 }
 
 /** Prepares a text that was parsed whole for {@link splitText}. @param values those of the text */

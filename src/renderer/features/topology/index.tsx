@@ -17,7 +17,9 @@ import styles from './topology.module.css';
 /** Renders the main screen: palette, canvas, inspector and drawer. */
 export function TopologyView() {
   const say = useSay();
-  const { drawerOpen, inspectorOpen, toggleDrawer, toggleInspector } = useUi();
+  const drawerOpen = useUi((state) => state.drawerOpen);
+  const inspectorOpen = useUi((state) => state.inspectorOpen);
+  const { toggleDrawer, toggleInspector } = useUi.getState();
   const empty = useDocument((state) => state.shown.draft.datacenters.length === 0 && !state.model.readable);
   const [height, setHeight] = useDrawerHeight();
   useNarrow();

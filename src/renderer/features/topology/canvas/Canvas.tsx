@@ -211,7 +211,7 @@ const TOOL_LABELS = {
 };
 
 /** Buttons for zoom, arrange and find; the menu and the keyboard run the same commands. */
-function CanvasControls() {
+const CanvasControls = memo(function CanvasControls() {
   const say = useSay();
   return (
     <div
@@ -235,7 +235,7 @@ function CanvasControls() {
       ))}
     </div>
   );
-}
+});
 
 /** Renders a datacenter; its outline also represents the gossip pool. */
 function Area({ id, data, selected, positionAbsoluteX, positionAbsoluteY }: NodeProps<AreaNode>) {

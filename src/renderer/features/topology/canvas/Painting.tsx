@@ -85,36 +85,63 @@ function Tiles({ cards, x, y }: { readonly cards: readonly CardNode[] } & Point)
       {tiles
         .filter((tile) => isIn(tile, seen, 0) || (rested.scale === scale && isIn(tile, rested, AHEAD)))
         .map((tile) => (
-          <div key={tile.id} style={{ visibility: isIn(tile, seen, 0) ? 'visible' : 'hidden' }}>
-            <TileCanvas {...tile} scale={scale} far={zoom < FAR} paints={paints} />
-          </div>
+          <TileCanvas
+            key={tile.id}
+            {...tile}
+            scale={scale}
+            far={zoom < FAR}
+            paints={paints}
+            visible={isIn(tile, seen, 0)}
+          />
         ))}
     </div>
   );
 }
 
-interface TileProps extends Tile {
+interface TileContent extends Tile {
   readonly scale: number;
   readonly far: boolean;
   readonly paints: Paints;
 }
 
-/** Unchanged cards keep their identity, so a change of one node paints only its tile. */
-const TileCanvas = memo(
-  function TileCanvas({ x, y, cards, scale, far, paints }: TileProps) {
-    const canvas = useRef<HTMLCanvasElement>(null);
-    useLayoutEffect(() => {
+const isSame = ({ cards: a, ...one }: TileContent, { cards: b, ...other }: TileContent): boolean =>
+  shallow(one, other) && shallow(a, b);
+
+/**
+ * Unchanged cards keep their identity, so a change of one node paints only its tile. A tile that is out of view is painted when the window
+ * is idle, or as soon as it comes into view.
+ */
+const TileCanvas = memo(function TileCanvas({
+  visible,
+  ...content
+}: TileContent & { readonly visible: boolean }) {
+  const canvas = useRef<HTMLCanvasElement>(null);
+  const painted = useRef<TileContent>(null);
+  const { x, y, cards, scale, far, paints } = content;
+  useLayoutEffect(() => {
+    if (painted.current !== null && isSame(painted.current, content)) return;
+    const paint = (): void => {
       // Kept in main memory: a tile is painted once, and survives a reset of the graphics card.
       const pen = canvas.current?.getContext('2d', { willReadFrequently: true }) ?? null;
       if (pen === null) return;
       pen.reset();
       pen.setTransform(scale, 0, 0, scale, -x * TILE, -y * TILE);
       paintCards(pen, cards, paints, far);
-    });
-    return <canvas ref={canvas} width={TILE} height={TILE} style={{ left: x * TILE, top: y * TILE }} />;
-  },
-  ({ cards: a, ...one }, { cards: b, ...other }) => shallow(one, other) && shallow(a, b),
-);
+      painted.current = content;
+    };
+    if (visible) return paint();
+    const idle = requestIdleCallback(paint);
+    return () => cancelIdleCallback(idle);
+  });
+  return (
+    <canvas
+      ref={canvas}
+      width={TILE}
+      height={TILE}
+      style={{ left: x * TILE, top: y * TILE, visibility: visible ? 'visible' : 'hidden' }}
+    />
+  );
+}, isSame);
 
 const REST_MS = 120;
 const MAX_STRETCH = 1.5;

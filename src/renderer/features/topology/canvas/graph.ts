@@ -158,6 +158,7 @@ function servicesOf(
   node: string | undefined,
   declared: readonly DraftService[],
 ): Pick<CardData, 'services' | 'serviceNames' | 'servicesHealth'> {
+  if (view.liveState === null && declared.length === 0) return NO_SERVICES;
   const live = instancesOn(view.liveState?.services, `${datacenter}/${node}`);
   if (declared.length + live.length === 0) return NO_SERVICES;
   const namesById = new Map([...declared, ...live].map(({ id, name }) => [id ?? '', name ?? '']));

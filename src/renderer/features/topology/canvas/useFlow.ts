@@ -1,7 +1,7 @@
 /** Provides the document as React Flow nodes and edges, and handles pointer changes. */
 
 import { applyNodeChanges, type NodeChange } from '@xyflow/react';
-import { useCallback, useDeferredValue, useLayoutEffect, useMemo, useRef, useState } from 'react';
+import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { reuse } from '../../../../shared/live/index.js';
 import { useNodeOperations } from '../../../commands/nodes.js';
 import { useDocument } from '../../../stores/document.js';
@@ -24,6 +24,7 @@ import {
 } from './flow.js';
 import { type Activity, activitiesOf, errorsByNode, type View } from './graph.js';
 import { areasOf, useCanvas } from './state.js';
+import { useAfterPaint } from './useAfterPaint.js';
 
 interface Graph {
   readonly nodes: readonly FlowNode[];
@@ -37,18 +38,16 @@ interface Graph {
 export function useGraph(): Graph {
   const latest = useDocument((state) => state.shown.draft);
   const findings = useDocument((state) => state.shown.findings);
-  // After an edit of a large document, the forms are updated first and the cards in a task of their own.
-  const deferred = useDeferredValue(latest);
-  const draft = Math.min(latest.hosts.length, deferred.hosts.length) > PAINT_THRESHOLD ? deferred : latest;
   const positions = useDocument((state) => state.layout);
-  const deferredPositions = useDeferredValue(positions);
-  const layout = draft === latest ? positions : deferredPositions;
+  const selected = useUi((state) => state.selection);
+  // After an edit of a large document, the forms are painted first. The selection holds indexes, so it must match the draft that is drawn.
+  const { draft, layout, selection } = useAfterPaint(
+    useMemo(() => ({ draft: latest, layout: positions, selection: selected }), [latest, positions, selected]),
+    (drawn) =>
+      drawn.draft !== latest && Math.min(latest.hosts.length, drawn.draft.hosts.length) > PAINT_THRESHOLD,
+  );
   const liveState = useLive((state) => state.liveState);
   const hostPresence = useLive((state) => state.hostPresence);
-  // The selection holds indexes, so it must match the draft that is drawn.
-  const selected = useUi((state) => state.selection);
-  const deferredSelected = useDeferredValue(selected);
-  const selection = draft === latest ? selected : deferredSelected;
   const collapsed = useCanvas((state) => state.collapsed);
   const doing = useActivities();
   const operations = useNodeOperations((state) => state.pending);

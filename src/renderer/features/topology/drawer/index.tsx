@@ -22,7 +22,8 @@ const isTab = (value: string | null): value is DrawerTab =>
 /** Renders the drawer below the canvas: problems, events, history, and the document as text. */
 export function Drawer() {
   const say = useSay();
-  const { drawer, openDrawer, toggleDrawer } = useUi();
+  const drawer = useUi((state) => state.drawer);
+  const { openDrawer, toggleDrawer } = useUi.getState();
   const { count } = useProblems();
   return (
     <Tabs

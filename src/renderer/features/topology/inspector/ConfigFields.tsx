@@ -9,7 +9,7 @@ import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { rename } from './edit.js';
 import { findingsFor } from './fields.js';
-import { useWritten } from './inputs.js';
+import { growing, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { Field } from './Panel.js';
 import { SettingField } from './SettingField.js';
@@ -53,9 +53,7 @@ export function ConfigField({ path, label, help, placeholder }: ConfigFieldProps
           onBlur={() => typed?.error === undefined && setLast(null)}
           className={`${styles.mono} ${styles.config}`}
           placeholder={placeholder}
-          autosize
-          minRows={2}
-          maxRows={14}
+          styles={growing(2, 14)}
           spellCheck={false}
         />
       )}

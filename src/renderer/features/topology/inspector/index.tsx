@@ -27,7 +27,6 @@ export function Inspector() {
   // An undo may have removed the selected item.
   const there = keptSelection(draft, selection);
   const key = JSON.stringify(there);
-  useEffect(() => panel.current?.scrollTo(0, 0), [key]);
   // If an edit of a large document also changes the selection, the new panel is rendered in a later task.
   const deferredKey = useDeferredValue(key);
   const deferredDraft = useDeferredValue(draft);
@@ -35,6 +34,8 @@ export function Inspector() {
   useFocusField(panel, ready);
   return (
     <div
+      // Another selection starts at the top, without the drafts of the previous one.
+      key={key}
       ref={panel}
       className={styles.panel}
       onKeyDownCapture={(event) => leaveOnEscape(event, there)}
@@ -56,19 +57,18 @@ function leaveOnEscape(
     focusItem(...selection.slice(0, 1));
 }
 
-/** Renders the selection's panel. The key discards drafts when the selection changes. */
+/** Renders the selection's panel. */
 const Chosen = memo(function Chosen({ selection }: { readonly selection: readonly Selected[] }) {
   const [first] = selection;
   if (first === undefined) return <ClusterPanel />;
   if (selection.length > 1) return <SeveralPanel selection={selection} />;
-  const key = JSON.stringify(first);
   switch (first.kind) {
     case 'node':
-      return <NodePanel key={key} at={first} />;
+      return <NodePanel at={first} />;
     case 'datacenter':
-      return <DatacenterPanel key={key} index={first.datacenter} />;
+      return <DatacenterPanel index={first.datacenter} />;
     case 'host':
-      return <HostPanel key={key} index={first.host} />;
+      return <HostPanel index={first.host} />;
   }
 });
 

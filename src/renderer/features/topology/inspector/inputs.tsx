@@ -1,7 +1,7 @@
 /** Input types of the inspector; each reads and writes the document at its path. */
 
 import { NumberInput, Select, Switch, Textarea, TextInput } from '@mantine/core';
-import { type ReactNode, useId } from 'react';
+import { type CSSProperties, type ReactNode, useId } from 'react';
 import { writtenAt } from '../../../../shared/topology/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useDraft, write } from './edit.js';
@@ -71,6 +71,12 @@ interface TextareaFieldProps extends FieldProps {
   readonly commit: (lines: string) => void;
 }
 
+/** Returns the styles of a textarea that grows with its text. Mantine's `autosize` would lay out the page several times at each render. */
+export function growing(minRows: number, maxRows: number): { readonly input: CSSProperties } {
+  const height = (rows: number): string => `calc(${rows}lh + 2 * var(--input-padding-y) + 2px)`;
+  return { input: { fieldSizing: 'content', minHeight: height(minRows), maxHeight: height(maxRows) } };
+}
+
 /** Renders a multi-line input for a value that is not plain text. */
 function TextareaField(props: TextareaFieldProps) {
   const { placeholder, minRows, maxRows, value, normalise, commit, ...field } = props;
@@ -90,9 +96,7 @@ function TextareaField(props: TextareaFieldProps) {
           onChange={(event) => draft.onChange(event.currentTarget.value)}
           className={styles.mono}
           placeholder={placeholder}
-          autosize
-          minRows={minRows}
-          maxRows={maxRows}
+          styles={growing(minRows, maxRows)}
           spellCheck={false}
         />
       )}
