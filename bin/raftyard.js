@@ -11,7 +11,7 @@ if (process.argv.length === 3 && process.argv[2] === '--version') {
 } else {
   const remedy = existsSync(`${__dirname}/../src`)
     ? 'run: npm install && npm run build'
-    : 'npm skipped its build script; install it without --ignore-scripts, or from the file that npm run package creates';
+    : 'npm skipped its build script; install it without --ignore-scripts, or from the file that npm pack creates';
   process.stderr.write(`error: Raftyard is not built yet — ${remedy}\n`);
   process.exitCode = 1;
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Builds the command line when npm packs it or installs it from git. `npm ci` in a clone skips this script, as .npmrc disables all scripts. */
+/** Builds the command line when npm packs it or installs it from git. */
 import { existsSync, lstatSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { main, npm, root } from './lib/run.mjs';

@@ -35,7 +35,7 @@ jobs:
       - name: Install rpmbuild
         if: runner.os == 'Linux'
         run: sudo apt-get update && sudo apt-get install -y rpm
-      - run: npm ci
+      - run: npm ci --ignore-scripts
       - name: Build the desktop packages
         env:
           RAFTYARD_UPDATE_GITHUB: ${{ github.repository }}
@@ -57,7 +57,7 @@ jobs:
           npm run dist
       - name: Pack the command line for npm
         if: runner.os == 'Linux'
-        run: npm run package -- --pack-destination release
+        run: npm pack --pack-destination release
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.os }}

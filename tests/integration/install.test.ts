@@ -59,7 +59,7 @@ async function pack(run: Run, { reuse }: { readonly reuse: boolean }): Promise<s
     );
     utimesSync(join(clone, 'package-lock.json'), 0, 0);
   }
-  await run(clone, 'npm', 'run', 'package');
+  await run(clone, 'npm', 'pack');
   return join(clone, readdirSync(clone).find((name) => name.endsWith('.tgz')) ?? 'no package');
 }
 

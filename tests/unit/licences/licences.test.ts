@@ -1,3 +1,4 @@
+import { execSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ACCEPTED, licencesPage, shippedPackages } from '../../../scripts/lib/licences.mjs';
@@ -25,14 +26,31 @@ describe('what is shipped', () => {
 });
 
 describe('what is installed', () => {
-  it('is what the lock file has a hash of, and none of it runs a script when it is installed', () => {
-    const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8')) as {
-      packages: Record<string, { integrity?: string }>;
-    };
+  const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8')) as {
+    packages: Record<string, { name?: string; integrity?: string; hasInstallScript?: boolean }>;
+  };
+
+  it('has a SHA-512 hash in the lock file', () => {
     const unproven = Object.entries(packages).filter(
       ([path, { integrity }]) => path !== '' && integrity?.startsWith('sha512-') !== true,
     );
     expect(unproven.map(([path]) => path)).toEqual([]);
-    expect(readFileSync('.npmrc', 'utf8')).toMatch(/^ignore-scripts=true$/m);
+  });
+
+  it('is denied its install scripts', () => {
+    const scripted = Object.entries(packages)
+      .filter(([path, { hasInstallScript }]) => path !== '' && hasInstallScript === true)
+      .map(([path, { name }]) => name ?? path.split('node_modules/').at(-1));
+    const { allowScripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { allowScripts: unknown };
+    expect(allowScripts).toEqual(Object.fromEntries(scripted.map((name) => [name, false])));
+  });
+
+  it('runs no script while npm prepares a clone for an installation from git', () => {
+    const env = {
+      ...process.env,
+      npm_config_ignore_scripts: undefined,
+      _PACOTE_NO_PREPARE_: 'git+file:///raftyard',
+    };
+    expect(execSync('npm config get ignore-scripts', { env, encoding: 'utf8' }).trim()).toBe('true');
   });
 });
