@@ -125,6 +125,20 @@ rpm:
   executableArgs: ["%F"]
   afterInstall: assets/packaging/linux/after-install.sh
   afterRemove: assets/packaging/linux/after-remove.sh
+  # The deb's libraries by their file names, because package names differ between distributions.
+  depends:
+    - libgtk-3.so.0()(64bit)
+    - libnotify.so.4()(64bit)
+    - libnss3.so()(64bit)
+    - libXss.so.1()(64bit)
+    - libXtst.so.6()(64bit)
+    - xdg-utils
+    - libatspi.so.0()(64bit)
+    - libuuid.so.1()(64bit)
+    - libsecret-1.so.0()(64bit)
+    - libasound.so.2()(64bit)
+    - libgbm.so.1()(64bit)
+    - libX11-xcb.so.1()(64bit)
 
 mac:
   target:
