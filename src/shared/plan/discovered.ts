@@ -1,12 +1,16 @@
 /** Derives the inputs of the agents' configuration from the hosts' facts. Pure. */
+
 import { imageFamily, versionOfImage } from '../consul/index.js';
 import {
   type DiscoveredByHost,
   type DiscoveredSettings,
   DOCKER_SOCKET,
+  desiredNodes,
   KEEP_USER,
   LOW_PORTS,
 } from '../desired/index.js';
+import type { DesiredNode } from '../desired/types.js';
+import { oncePer } from '../memo.js';
 import type { Topology } from '../topology/types.js';
 import { runReference } from '../values/index.js';
 import { upstreamOf } from './dns/need.js';
@@ -114,3 +118,11 @@ export function presenceOn(facts: Facts, cluster: string): 'unseen' | 'absent' |
   if (hosts.some(isOn)) return 'present';
   return hosts.every((found) => found.reachable && found.docker !== undefined) ? 'absent' : 'unseen';
 }
+
+const desiredFor = oncePer((facts: Facts) =>
+  oncePer((topology: Topology) => desiredNodes(topology, discoveredSettings(topology, facts))),
+);
+
+/** Returns the desired state of every node, completed by the facts. The plan and the host checks share one result. */
+export const desiredOn = (topology: Topology, facts: Facts): readonly DesiredNode[] =>
+  desiredFor(facts)(topology);

@@ -1,7 +1,6 @@
 /** A plan under construction: its inputs, and what the phases have computed and added so far. */
-import { desiredNodes } from '../desired/index.js';
 import type { DesiredNode } from '../desired/types.js';
-import { allNodes } from '../topology/index.js';
+import { placedHosts } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { NOTHING, PlanBuilder, type Written } from './builder.js';
 import type { Datacenter } from './cluster/datacenter.js';
@@ -9,7 +8,7 @@ import { type Membership, membershipOf } from './cluster/former-nodes.js';
 import { withoutReturnedAgents } from './cluster/gone.js';
 import { withJoiningServers } from './cluster/migration.js';
 import type { Ordered } from './cluster/order.js';
-import { discoveredSettings } from './discovered.js';
+import { desiredOn } from './discovered.js';
 import type { Facts } from './facts.js';
 import type { PlanOptions } from './host/node.js';
 import type { NodeWork } from './host/work.js';
@@ -43,9 +42,9 @@ export type Phase = (draft: Draft) => Draft;
  * @returns a draft without steps and issues
  */
 export function draftOf(topology: Topology, observed: Facts, options: PlanOptions = {}): Draft {
-  const placed = new Set(allNodes(topology).map(({ host }) => host.name));
+  const placed = placedHosts(topology);
   const facts = withoutReturnedAgents(topology.id, observed, placed);
-  const nodes = withJoiningServers(desiredNodes(topology, discoveredSettings(topology, facts)), facts);
+  const nodes = withJoiningServers(desiredOn(topology, facts), facts);
   const rollOut = rollOutOf(nodes, facts, options.secrets?.rotate === true);
   return {
     topology,

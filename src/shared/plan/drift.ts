@@ -4,7 +4,7 @@
  */
 import { parseAgentCommand } from '../consul/index.js';
 import { type Message, msg, suggest } from '../text/index.js';
-import { allNodes } from '../topology/index.js';
+import { placedHosts } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { addressOf, sameAddress } from '../values/index.js';
 import { NO_LEADER } from './cluster/leadership.js';
@@ -306,7 +306,7 @@ const issueDifference = ({ host, message, hint }: PlanIssue): Difference => ({
  * @param plan of these facts, made by {@link planApply}
  */
 export function driftOf(topology: Topology, facts: Facts, plan: Plan): Drift {
-  const placed = new Set(allNodes(topology).map(({ host }) => host.name));
+  const placed = placedHosts(topology);
   const found: Found[] = [...unknownVoters(topology, facts, plan)];
   const blind = plan.issues.some(({ code }) => MISSING_SECRET_CODES.has(code));
   for (const step of plan.steps) {

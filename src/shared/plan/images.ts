@@ -1,9 +1,8 @@
 /** Plans image distribution only, so that every host has the image before the first agent is stopped. */
-import { desiredNodes } from '../desired/index.js';
 import { msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { PlanBuilder } from './builder.js';
-import { discoveredSettings } from './discovered.js';
+import { desiredOn } from './discovered.js';
 import type { Facts } from './facts.js';
 import { addImage, archiveBlocker, imageBlocker, pullWarning } from './host/image.js';
 import { changeableBlockers, unreachableHost } from './host/issues.js';
@@ -21,7 +20,7 @@ export function planImages(
   { archive = false, archiveKnown }: Pick<PlanOptions, 'archive' | 'archiveKnown'> = {},
 ): Plan {
   const builder = new PlanBuilder();
-  const nodes = desiredNodes(topology, discoveredSettings(topology, facts));
+  const nodes = desiredOn(topology, facts);
   for (const node of nodes) {
     const { host } = node;
     const found = facts[host];

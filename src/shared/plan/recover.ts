@@ -2,7 +2,6 @@
  * Plans the recovery of a datacenter that has permanently lost quorum: its remaining servers get a new list of voters. Source:
  * https://developer.hashicorp.com/consul/docs/manage/disaster-recovery#manual-recovery-using-peers-json
  */
-import { desiredNodes } from '../desired/index.js';
 import { commandLine } from '../shell/quote.js';
 import { msg, suggest } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
@@ -14,7 +13,7 @@ import { type MissingServer, type Outage, outageOf, peersText, type Survivor } f
 import { dataDirectory } from './cluster/rejoin-age.js';
 import { addWipes } from './cluster/returned.js';
 import { addQuorum } from './cluster/steps.js';
-import { discoveredSettings } from './discovered.js';
+import { desiredOn } from './discovered.js';
 import type { Facts, GoneServer } from './facts.js';
 import { changeableBlockers } from './host/issues.js';
 import { addRecord } from './host/steps.js';
@@ -37,7 +36,7 @@ const isUnconfirmed =
 
 /** Returns the datacenters without a leader that once had one. */
 function outagesOf(topology: Topology, facts: Facts, gone: readonly string[]): readonly Outage[] {
-  const nodes = desiredNodes(topology, discoveredSettings(topology, facts));
+  const nodes = desiredOn(topology, facts);
   return topology.datacenters.flatMap(({ name }) => {
     const own = nodes.filter(({ datacenter }) => datacenter === name);
     const servers = own.filter(({ role }) => role === 'server');

@@ -112,6 +112,10 @@ export function hostOf(topology: Topology, name: string): Host {
 export const wanAddress = ({ advertise, advertiseWan }: Pick<Host, 'advertise' | 'advertiseWan'>): string =>
   advertiseWan ?? advertise;
 
+/** Returns the names of the hosts that have a node. */
+export const placedHosts = ({ datacenters }: Pick<Topology, 'datacenters'>): ReadonlySet<string> =>
+  new Set(datacenters.flatMap(({ nodes }) => nodes.map(({ host }) => host)));
+
 /** Returns every node with its datacenter and host, in document order. */
 export function allNodes(
   topology: Topology,

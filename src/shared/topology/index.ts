@@ -8,6 +8,7 @@ export {
   hostOf,
   type NewHost,
   newTopology,
+  placedHosts,
 } from './create.js';
 export {
   type DocumentPath,

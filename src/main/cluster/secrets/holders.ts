@@ -6,7 +6,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { secretDirectory } from '../../../shared/desired/index.js';
 import type { NewHolder } from '../../../shared/plan/index.js';
-import { allNodes } from '../../../shared/topology/index.js';
+import { placedHosts } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { HostConnection } from '../../host/types.js';
 import type { SecretStore } from '../../store/secrets/types.js';
@@ -56,7 +56,7 @@ export class Holders {
   private constructor(store: SecretStore, topology: Topology, known: ReadonlySet<string> | null) {
     this.#store = store;
     this.#topology = topology;
-    this.#placed = new Set(allNodes(topology).map(({ host }) => host.name));
+    this.#placed = placedHosts(topology);
     this.#known = known;
   }
 

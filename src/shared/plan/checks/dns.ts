@@ -1,10 +1,9 @@
 /** Preflight checks of a host's DNS. Pure. */
 
-import { desiredNodes } from '../../desired/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
-import { discoveredSettings } from '../discovered.js';
+import { desiredOn } from '../discovered.js';
 import { dnsBlockers } from '../dns/issues.js';
 import { endpointOf, upstreamOf } from '../dns/need.js';
 import type { Facts, ReachableFacts } from '../facts.js';
@@ -14,9 +13,7 @@ type Add = (check: 'dns', severity: 'ok' | 'blocker', message: Message, hint?: M
 /** Returns the desired nodes by host, including what was found on the hosts; empty if the document does not enable DNS. */
 export function namedNodes(topology: Topology, facts: Facts): ReadonlyMap<string, DesiredNode> {
   if (topology.dns === undefined) return new Map();
-  return new Map(
-    desiredNodes(topology, discoveredSettings(topology, facts)).map((node) => [node.host, node]),
-  );
+  return new Map(desiredOn(topology, facts).map((node) => [node.host, node]));
 }
 
 /** Adds the rows of a host: all blockers, or one row with the resolvers that will be used. */

@@ -1,11 +1,10 @@
 /** Preflight results for users: one row per finding, with its severity and a hint. Pure. */
 
-import { desiredNodes } from '../../desired/index.js';
 import { groupBy } from '../../group-by.js';
 import { msg, nameList, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { sameAddress } from '../../values/index.js';
-import { discoveredSettings } from '../discovered.js';
+import { desiredOn } from '../discovered.js';
 import type { Facts } from '../facts.js';
 import { existingContainer } from '../host/compare.js';
 import { changeableWorkdir, fileAsWorkdir, noRoot } from '../host/issues.js';
@@ -200,7 +199,7 @@ export function checkHosts(
     ({ host }) => host,
   );
   const named = namedNodes(topology, facts);
-  const desired = groupBy(desiredNodes(topology, discoveredSettings(topology, facts)), ({ host }) => host);
+  const desired = groupBy(desiredOn(topology, facts), ({ host }) => host);
   for (const host of topology.hosts) {
     const found = facts[host.name];
     const add: Subject['add'] = (check, severity, message, hint) =>

@@ -39,5 +39,5 @@ export function withoutReturnedAgents(clusterId: string, facts: Facts, placed: R
   const silenced = returnedServers(clusterId, facts).flatMap(({ facts: { agent: _agent, ...found } }) =>
     placed.has(found.host) ? [] : [[found.host, found] as const],
   );
-  return { ...facts, ...Object.fromEntries(silenced) };
+  return silenced.length === 0 ? facts : { ...facts, ...Object.fromEntries(silenced) };
 }

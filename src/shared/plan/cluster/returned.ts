@@ -1,8 +1,10 @@
 /** Servers that were declared lost in a recovery and have returned with their old data. */
+
 import { desiredNodes } from '../../desired/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg, suggest } from '../../text/index.js';
+import { placedHosts } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import { addressOf, sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
@@ -27,7 +29,7 @@ export const WIPE_HINT = msg`Run a recovery to delete its old data${suggest('wip
  * plan, which would mistake it for that node.
  */
 export function reportReturned(builder: PlanBuilder, topology: Topology, facts: Facts): void {
-  const placed = new Set(topology.datacenters.flatMap(({ nodes }) => nodes.map(({ host }) => host)));
+  const placed = placedHosts(topology);
   for (const { gone, facts: found, container } of returnedServers(topology.id, facts)) {
     const { host } = found;
     const removed = builder.steps.some(
