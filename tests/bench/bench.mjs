@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util';
 import { heading, main, root, Stop } from '../../scripts/lib/run.mjs';
 import { setUp, systemPackages } from '../../scripts/lib/setup.mjs';
 import { backgroundPart } from './lib/background.mjs';
-import { FLEET_SIZES, fleetPart } from './lib/fleet.mjs';
+import { FLEET_SIZES, fleetPart, measureFleet } from './lib/fleet.mjs';
 import { Hosts, output } from './lib/hosts.mjs';
 import { leaderPart } from './lib/live.mjs';
 import { ansible, apply, floor, scripts, seedScript } from './lib/methods.mjs';
@@ -170,11 +170,11 @@ const PARTS = {
   },
   planning: async (_hostsOf, folder, rounds, _rangeTopology, { sizes }) =>
     (await import('./lib/planning.mjs')).planningPart(folder, rounds, sizes),
-  async fleet(hostsOf, _folder, rounds, rangeTopology, { sizes = FLEET_SIZES }) {
+  async fleet(hostsOf, _folder, _rounds, rangeTopology, { sizes = FLEET_SIZES }) {
     const hosts = await hostsOf(Math.max(...sizes));
     const textOf = (clients) =>
       rangeTopology(RANGE, { firewall: 'open', image: modernImage(hosts), clients });
-    return await fleetPart(hosts, rounds, textOf, sizes);
+    return fleetPart(await measureFleet(hosts, textOf, sizes));
   },
   canvas: async (_hostsOf, folder, rounds) => (await import('./lib/nodes.mjs')).canvasPart(folder, rounds),
   nodes: async (_hostsOf, folder, rounds) => (await import('./lib/nodes.mjs')).nodesPart(folder, rounds),

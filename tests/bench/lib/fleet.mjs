@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { plot } from '../plot.mjs';
 import { output } from './hosts.mjs';
 import { ansibleIn, raftyard } from './methods.mjs';
-import { atMost, median, s, section, spread } from './report.mjs';
+import { atMost, s, section } from './report.mjs';
 
 export const FLEET_SIZES = [8, 16, 48];
 const SERVERS = 3;
@@ -38,10 +38,11 @@ async function playbookOf(hosts, document) {
 }
 
 /**
- * The part `fleet` of the bench.
+ * Measures once: a round takes about ten minutes on two cores.
  * @param textOf returns a document with the given number of clients
+ * @returns milliseconds
  */
-export async function fleetPart(hosts, rounds, textOf, sizes) {
+export async function measureFleet(hosts, textOf, sizes) {
   const network = hosts.list[0].address.replace(/\d+$/, '0/24');
   const documentOf = (size) => {
     const file = join(hosts.folder, `fleet-${size}.raftyard`);
@@ -50,51 +51,52 @@ export async function fleetPart(hosts, rounds, textOf, sizes) {
   };
   const apply = (size) => timed(() => raftyard(['apply', documentOf(size), '--yes', '--json']));
   const most = Math.max(...sizes);
-  const rows = sizes.map((size) => ({ size, times: [] }));
-  const [playbook, plans, adds] = [[], [], []];
-  for (let round = 1; round <= rounds; round++) {
-    for (const { size, times } of rows) {
-      await reset(hosts, size);
-      times.push(await apply(size));
-      console.log(`round ${round}: apply on ${size} hosts ${s(times.at(-1))} s`);
-    }
-    await reset(hosts, most);
-    await apply(most - 1);
-    plans.push(await timed(() => raftyard(['plan', documentOf(most - 1), '--json'])));
-    adds.push(await apply(most));
-    console.log(`round ${round}: plan ${s(plans.at(-1))} s, one more client ${s(adds.at(-1))} s`);
-    // It takes longer than all the rest.
-    if (round > 1) continue;
-    await reset(hosts, most);
-    playbook.push(await timed(await playbookOf(hosts, documentOf(most))));
-    console.log(`playbook on ${most} hosts ${s(playbook[0])} s`);
+  const applies = [];
+  for (const size of sizes) {
+    await reset(hosts, size);
+    applies.push({ size, time: await apply(size) });
+    console.log(`apply on ${size} hosts ${s(applies.at(-1).time)} s`);
   }
   await reset(hosts, most);
-  const [first, last] = [rows[0], rows.at(-1)];
-  const perHost = ({ size, times }) => median(times) / size;
-  const verdicts = [
-    atMost(`time per host at ${last.size} ÷ at ${first.size}`, perHost(last), perHost(first), 1.25),
-    atMost(`\`apply\` on ${most} hosts ÷ the exported playbook`, median(last.times), playbook[0], 0.5),
-    atMost(`adding a client to ${most - 1} nodes ÷ their \`plan\``, median(adds), median(plans), 1.5),
-  ];
-  const row = (title, size, times) => `| ${title} | ${size} | ${s(median(times))} | ${spread(times)} |`;
-  const title = 'Time to deploy a cluster';
-  const body = `Three servers and clients, not secured, with \`networks\`, on hosts that run firewalld and have the image; ${rounds} rounds, and one of the
-playbook. All agents share this computer's cores.
+  await apply(most - 1);
+  const plan = await timed(() => raftyard(['plan', documentOf(most - 1), '--json']));
+  const add = await apply(most);
+  console.log(`plan ${s(plan)} s, one more client ${s(add)} s`);
+  await reset(hosts, most);
+  const playbook = await timed(await playbookOf(hosts, documentOf(most)));
+  console.log(`playbook on ${most} hosts ${s(playbook)} s`);
+  await reset(hosts, most);
+  return { applies, plan, add, playbook };
+}
 
-| Command | Hosts | Time, s | Range |
-|---|---|---|---|
+/** The part `fleet` of the bench, from the result of {@link measureFleet}. */
+export function fleetPart({ applies, plan, add, playbook }) {
+  const [first, last] = [applies[0], applies.at(-1)];
+  const most = last.size;
+  const perHost = ({ size, time }) => time / size;
+  const verdicts = [
+    atMost(`time per host at ${most} ÷ at ${first.size}`, perHost(last), perHost(first), 1.25),
+    atMost(`\`apply\` on ${most} hosts ÷ the exported playbook`, last.time, playbook, 0.5),
+    atMost(`adding a client to ${most - 1} nodes ÷ their \`plan\``, add, plan, 1.5),
+  ];
+  const row = (title, size, time) => `| ${title} | ${size} | ${s(time)} |`;
+  const title = 'Time to deploy a cluster';
+  const body = `Three servers and clients, not secured, with \`networks\`, on hosts that run firewalld and have the image. One run each. All
+${most} hosts are booted throughout, and share this computer's cores with their agents.
+
+| Command | Hosts | Time, s |
+|---|---|---|
 ${[
-  ...rows.map(({ size, times }) => row('**`raftyard apply`**', size, times)),
+  ...applies.map(({ size, time }) => row('**`raftyard apply`**', size, time)),
   row(`the exported playbook, ${FORKS} forks`, most, playbook),
-  row('`raftyard plan` of the running cluster', most - 1, plans),
-  row('**`raftyard apply`** that adds a client', most, adds),
+  row('`raftyard plan` of the running cluster', most - 1, plan),
+  row('**`raftyard apply`** that adds a client', most, add),
 ].join('\n')}
 
 ![${title}](${PICTURE})`;
   const series = [
-    { name: 'raftyard apply', points: rows.map(({ size, times }) => [size, median(times) / 1000]) },
-    { name: 'exported playbook', points: [[most, playbook[0] / 1000]] },
+    { name: 'raftyard apply', points: applies.map(({ size, time }) => [size, time / 1000]) },
+    { name: 'exported playbook', points: [[most, playbook / 1000]] },
   ];
   return {
     ...section('fleet', 'Deploying up to 48 hosts', verdicts, body),
