@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import react from '@vitejs/plugin-react';
 import { defineConfig, type Plugin } from 'vite';
 
-/** Fetches the code of the canvas along with the first screen's. It does not run until a document is opened. */
+/** Fetches the code of the canvas along with the page's own. The main process removes these links from a start without a document. */
 const preloadCanvas: Plugin = {
   name: 'preload-canvas',
   transformIndexHtml: (_html, { bundle = {} }) =>

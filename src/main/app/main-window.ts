@@ -59,6 +59,11 @@ export class MainWindow implements Outbox {
     return this.#window !== null;
   }
 
+  /** Whether a file will be opened as soon as the page has loaded. */
+  get hasWaitingFile(): boolean {
+    return this.#waiting !== null;
+  }
+
   /** Sends an event to the page; does nothing if there is no window. */
   send<E extends EventName>(event: E, payload: Events[E]): void {
     if (this.#window !== null && !this.#window.isDestroyed())

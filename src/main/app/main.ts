@@ -162,10 +162,12 @@ async function tidy(): Promise<void> {
 }
 
 function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToFinder>): void {
-  session.defaultSession.protocol.handle(SCHEME, servePage);
   const { settings, language, applySettings } = setupSettings();
   const applied = applySettings();
   const { window, menu, recent, layouts } = setupWindow(language);
+  session.defaultSession.protocol.handle(SCHEME, (request) =>
+    servePage(request, window.hasWaitingFile || recent.lastOpen !== undefined),
+  );
   const secrets = new KeyringSecrets(folder, keyring);
   const questions = new Questions(window, secrets, learn);
   const updates = setupUpdates(window);

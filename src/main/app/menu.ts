@@ -1,4 +1,5 @@
 /** The application menu, following each platform's conventions; the window executes its commands. */
+import { isDeepStrictEqual } from 'node:util';
 import { Menu, type MenuItemConstructorOptions } from 'electron';
 import type { MenuCommand, RecentFile } from '../../shared/ipc/index.js';
 import { format, type Language, msg, type Text } from '../../shared/text/index.js';
@@ -44,6 +45,8 @@ export class AppMenu {
   }
 
   setState(state: MenuState): void {
+    // A new page reports the initial state.
+    if (isDeepStrictEqual(state, this.#state)) return;
     this.#state = state;
     this.renew();
   }

@@ -51,11 +51,14 @@ export function fileOf(url: string, root = ROOT): string | null {
   return wanted.startsWith(`${root}${sep}`) && !path.split('/').includes('..') ? wanted : null;
 }
 
-/** Responds to a request of the page. */
-export async function servePage(request: {
-  readonly url: string;
-  readonly method: string;
-}): Promise<Response> {
+/** The links that fetch the code of the canvas early; see vite.config.ts. */
+const PRELOADS = /<link rel="modulepreload"[^>]*>/g;
+
+/** Responds to a request of the page. @param opensDocument whether the page is expected to start with a document */
+export async function servePage(
+  request: { readonly url: string; readonly method: string },
+  opensDocument: boolean,
+): Promise<Response> {
   const file = request.method === 'GET' ? fileOf(request.url) : null;
   if (file === null) return new Response('not here', { status: 404 });
   const nonce = randomBytes(16).toString('base64');
@@ -68,7 +71,8 @@ export async function servePage(request: {
   try {
     const content = await readFile(file);
     if (!file.endsWith('.html')) return new Response(new Uint8Array(content), { headers });
-    return new Response(content.toString('utf8').replaceAll('__STYLE_NONCE__', nonce), { headers });
+    const html = content.toString('utf8').replaceAll('__STYLE_NONCE__', nonce);
+    return new Response(opensDocument ? html : html.replace(PRELOADS, ''), { headers });
   } catch {
     return new Response('not here', { status: 404 });
   }

@@ -30,7 +30,7 @@ describe('the page', () => {
   });
 
   it('answers nothing but GET, and never without a policy', async () => {
-    expect((await servePage({ url: 'raftyard-app://app/', method: 'POST' })).status).toBe(404);
+    expect((await servePage({ url: 'raftyard-app://app/', method: 'POST' }, false)).status).toBe(404);
     expect(policy('abc')).toMatch(/^default-src 'none'; script-src 'self';/);
     expect(policy('abc')).not.toMatch(/unsafe|\*/);
   });

@@ -23,7 +23,7 @@ export function TopologyView() {
   const empty = useDocument((state) => state.shown.draft.datacenters.length === 0 && !state.model.readable);
   const [height, setHeight] = useDrawerHeight();
   useNarrow();
-  // Render the cards first, and defer the lists and forms.
+  // Render the cards first, and defer the lists, forms and tools.
   const complete = useDeferredValue(true, false);
   return (
     <ReactFlowProvider zIndexMode="manual">
@@ -31,7 +31,7 @@ export function TopologyView() {
         <Palette hosts={complete} />
         <div className={styles.middle}>
           <Stale />
-          {empty ? <Unreadable /> : <Canvas />}
+          {empty ? <Unreadable /> : <Canvas tools={complete} />}
           {drawerOpen ? (
             <>
               <Splitter height={height} onHeight={setHeight} />

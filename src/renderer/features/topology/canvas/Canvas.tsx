@@ -72,8 +72,8 @@ function showDetails({ shiftKey, ctrlKey, metaKey, target }: MouseEvent, { id, d
   if (data.kind === 'card') useCanvas.getState().show(id);
 }
 
-/** Renders the cluster as an editable diagram. */
-export function Canvas() {
+/** Renders the cluster as an editable diagram; with `tools`, also its buttons and the minimap. */
+export function Canvas({ tools }: { readonly tools: boolean }) {
   const say = useSay();
   const graph = useGraph();
   const { nodes, onNodesChange } = useFlowNodes(graph.nodes);
@@ -172,22 +172,24 @@ export function Canvas() {
           {!crowded && (
             <Background variant={BackgroundVariant.Dots} gap={24} size={1.4} color="var(--ry-dots)" />
           )}
-          <MiniMap<FlowNode>
-            pannable
-            zoomable
-            className={styles.minimap}
-            style={OVERVIEW}
-            nodeColor={colourOf}
-            nodeStrokeColor={strokeOf}
-            nodeStrokeWidth={0.75}
-            maskColor="transparent"
-            maskStrokeColor="var(--ry-accent)"
-            maskStrokeWidth={2}
-            bgColor="var(--ry-panel)"
-          />
+          {tools && (
+            <MiniMap<FlowNode>
+              pannable
+              zoomable
+              className={styles.minimap}
+              style={OVERVIEW}
+              nodeColor={colourOf}
+              nodeStrokeColor={strokeOf}
+              nodeStrokeWidth={0.75}
+              maskColor="transparent"
+              maskStrokeColor="var(--ry-accent)"
+              maskStrokeWidth={2}
+              bgColor="var(--ry-panel)"
+            />
+          )}
         </ReactFlow>
       </PaintedCards>
-      <CanvasControls />
+      {tools && <CanvasControls />}
       <Announcer />
       <ContextMenu place={menu} onClose={() => setMenu(null)} />
     </section>
