@@ -31,8 +31,7 @@ it('plans an application, and asks before the registrar gets the socket', async 
   await main.show('Access');
   await page.getByTestId('connect-application').click();
   await page.getByTestId('application-name').fill('shop');
-  await page.getByTestId('application-hosts').click();
-  await page.getByRole('option', { name: 'docker01' }).click();
+  await page.getByRole('checkbox', { name: 'docker01' }).check();
   await page.getByTestId('plan-application').click();
   await plan.applyButton.waitFor({ timeout: 60_000 });
   await plan.issue('registrar-socket').waitFor();

@@ -144,6 +144,7 @@ describe('the story of a cluster', () => {
   });
 
   it('takes at most three clicks from the Overview to the confirmation of a task', async ({
+    app,
     page,
     overview,
   }) => {
@@ -168,10 +169,15 @@ describe('the story of a cluster', () => {
     await count('restart an agent', 'confirm-operation', overview.button('Restart node2'));
     await dismiss();
     await count('read its log', 'log-lines', overview.button('Logs of node2'));
-    await count('connect an application', 'plan-application', overview.button('Connect an application…'));
-    await dismiss();
-    await count('add a service', 'add-service-submit', overview.button('Add service…'));
-    await dismiss();
+    const takeBack = async (): Promise<void> => {
+      await page.getByTestId('discard-plan').click();
+      await app.menu('undo');
+      await page.getByTestId('pending-edits').waitFor({ state: 'detached' });
+    };
+    clicks['connect an application'] = await overview.clicksToConnect('orders');
+    await takeBack();
+    clicks['add a service'] = await overview.clicksToAddService('shell', 22);
+    await takeBack();
     expect(Object.entries(clicks).filter(([, number]) => number < 1 || number > 3)).toEqual([]);
   });
 

@@ -1,5 +1,6 @@
 import type { Locator } from 'playwright';
 import { MainPage } from './main.js';
+import { PlanPage } from './plan.js';
 import { Screen } from './screen.js';
 
 /** The Overview of a running cluster. */
@@ -18,6 +19,35 @@ export class OverviewPage extends Screen {
 
   button(name: string | RegExp): Locator {
     return new MainPage(this).view('Overview').getByRole('button', { name });
+  }
+
+  /** Returns the clicks until the plan that gives a new application its env file on a host can be applied. */
+  clicksToConnect(application: string): Promise<number> {
+    return this.clicksToApply('Connect an application…', application, async (dialog) => {
+      await dialog.getByTestId('application-hosts').getByRole('checkbox').last().click();
+    });
+  }
+
+  /** Returns the clicks until the plan that adds a service can be applied. */
+  clicksToAddService(service: string, port: number): Promise<number> {
+    return this.clicksToApply('Add service…', service, async (dialog) => {
+      await dialog.getByRole('textbox', { name: 'Port', exact: true }).click();
+      await this.page.keyboard.type(String(port));
+    });
+  }
+
+  private clicksToApply(button: string, name: string, fill: (dialog: Locator) => Promise<void>) {
+    const plan = new PlanPage(this);
+    const dialog = this.page.getByRole('dialog');
+    return this.clicksUntil(plan.applyButton.and(this.page.locator(':enabled')), async () => {
+      await this.button(button).click();
+      await dialog.locator('[data-autofocus]:focus').waitFor();
+      await this.page.keyboard.type(name);
+      await fill(dialog);
+      await dialog.getByRole('button', { name: 'Add and plan' }).click();
+      await plan.applyButton.waitFor({ timeout: 60_000 });
+      await plan.confirmAll();
+    });
   }
 
   /** Opens the Overview, and returns how many clicks the page receives during `task` until `goal` is visible. */

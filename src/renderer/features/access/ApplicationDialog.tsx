@@ -1,4 +1,4 @@
-import { Button, Checkbox, Modal, MultiSelect, Textarea, TextInput } from '@mantine/core';
+import { Button, Checkbox, Group, Modal, MultiSelect, Textarea, TextInput } from '@mantine/core';
 import { useMemo, useState } from 'react';
 import { type Preset, presetApplication, snippetsOf } from '../../../shared/features/applications/presets.js';
 import { servesContainers } from '../../../shared/features/container-api/endpoint.js';
@@ -6,7 +6,6 @@ import { type Message, msg } from '../../../shared/text/index.js';
 import { allNodes, type Topology } from '../../../shared/topology/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { useSay } from '../../i18n/index.js';
-import { useFocusBack } from '../../lib/focus.js';
 import { useDocument } from '../../stores/document.js';
 import styles from './access.module.css';
 import { PresetChoice, Snippets } from './Code.js';
@@ -28,9 +27,11 @@ const SUGGESTED_NAMES: Readonly<Record<Preset, string>> = {
   generic: 'app',
 };
 
+/** More hosts than this are chosen from a list with a search. */
+const MAX_CHECKBOXES = 8;
+
 /** Adds an application to the document, or edits one. A new one follows its preset and name until the user changes a grant. */
 export function ApplicationDialog({ topology, index, onClose }: ApplicationDialogProps) {
-  useFocusBack();
   const say = useSay();
   const text = useDocument((state) => state.text);
   const { applications = [], secure } = topology;
@@ -89,6 +90,12 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
       onChange={(event) => set({ [field]: event.currentTarget.value })}
     />
   );
+  const hostNames = allNodes(topology).map(({ host }) => host.name);
+  const hostsField = {
+    ...notes('hosts', msg`Hosts that get the env file`),
+    value: [...form.hosts],
+    onChange: (hosts: string[]) => set({ hosts }),
+  };
   const choosePreset = (next: Preset): void => {
     const { services: _s, read: _r, write: _w, locks: _l, readAgent: _a, ...kept } = typed;
     setPreset(next);
@@ -144,16 +151,24 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
                 onChange={(event) => set({ group: event.currentTarget.value })}
               />
             </div>
-            <MultiSelect
-              {...notes('hosts', msg`Hosts that get the env file`)}
-              placeholder={form.hosts.length === 0 ? say(msg`Choose the hosts that run it`) : undefined}
-              data={allNodes(topology).map(({ host }) => host.name)}
-              searchable
-              hidePickedOptions
-              limit={100}
-              value={[...form.hosts]}
-              onChange={(hosts) => set({ hosts })}
-            />
+            {hostNames.length <= MAX_CHECKBOXES ? (
+              <Checkbox.Group {...hostsField}>
+                <Group gap="6px 16px" mt={6}>
+                  {hostNames.map((host) => (
+                    <Checkbox key={host} value={host} label={host} />
+                  ))}
+                </Group>
+              </Checkbox.Group>
+            ) : (
+              <MultiSelect
+                {...hostsField}
+                placeholder={form.hosts.length === 0 ? say(msg`Choose the hosts that run it`) : undefined}
+                data={hostNames}
+                searchable
+                hidePickedOptions
+                limit={100}
+              />
+            )}
             {!secure.acl && (
               <p className={styles.warning}>
                 {say(
