@@ -9,6 +9,7 @@ import { healthy, liveStateOf } from '../unit/live/fixture.js';
 import { RunningApp } from './app.js';
 import { findings } from './axe.js';
 import { CanvasPage } from './pages/canvas.js';
+import { Keyboard } from './pages/keyboard.js';
 import { MainPage, VIEW_NAMES } from './pages/main.js';
 import { OverviewPage } from './pages/overview.js';
 
@@ -72,13 +73,17 @@ it('fits every page into the rail of a small window, and is accessible', async (
   }
 });
 
-it('takes one click to the form that gives an application its token', async () => {
-  const clicks = await overview.clicksUntil(app.page.getByTestId('plan-application'), () =>
-    overview.button('Connect an application…').click(),
-  );
-  expect(clicks).toBe(1);
-  await app.page.keyboard.press('Escape');
-  await app.page.getByRole('dialog').waitFor({ state: 'detached' });
+it('keeps the focus when a dialog closes and when the page changes', async () => {
+  const keys = new Keyboard(app);
+  const settings = app.page.getByRole('button', { name: 'Settings', exact: true });
+  await keys.activate(settings);
+  await keys.closeDialog();
+  await keys.isOn(settings);
+  // This button is gone by the time its dialog closes.
+  await keys.activate(overview.button('Connect an application…'));
+  await keys.closeDialog();
+  await keys.isIn(main.view('Access'));
+  await keys.show('Overview');
 });
 
 it('finds actions and settings with Ctrl+K, in both languages and by synonyms', async () => {

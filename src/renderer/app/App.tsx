@@ -4,6 +4,7 @@ import { msg } from '../../shared/text/index.js';
 import { dismissToast, useToasts } from '../commands/notify.js';
 import { Welcome } from '../features/welcome/Welcome.js';
 import { useSay } from '../i18n/index.js';
+import { keepFocus } from '../lib/focus.js';
 import { useApp } from '../stores/app.js';
 import { useDocument } from '../stores/document.js';
 import { useUi } from '../stores/ui.js';
@@ -25,6 +26,7 @@ export function App() {
   const Workspace = useParts((parts) => parts.workspace);
   const Dialogs = useParts((parts) => parts.dialogs);
   useEffect(afterFirstScreen, []);
+  useEffect(keepFocus, []);
   useEffect(() => setColorScheme(theme === 'system' ? 'auto' : theme), [theme, setColorScheme]);
   return (
     <>

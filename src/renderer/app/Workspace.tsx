@@ -1,7 +1,9 @@
 import { Settings } from 'lucide-react';
+import { useEffect, useRef } from 'react';
 import { msg } from '../../shared/text/index.js';
 import { labelKind } from '../../shared/values/index.js';
 import { useSay } from '../i18n/index.js';
+import { focusPage } from '../lib/focus.js';
 import { documentLabel, useDocument } from '../stores/document.js';
 import { useUi, VIEW_GROUPS } from '../stores/ui.js';
 import { VIEW_NAMES } from '../ui/views.js';
@@ -15,6 +17,11 @@ export function Workspace() {
   const label = useDocument(documentLabel);
   const view = useUi((state) => state.view);
   const View = useParts((parts) => parts[view]);
+  const shown = useRef(view);
+  useEffect(() => {
+    if (shown.current !== view) focusPage();
+    shown.current = view;
+  }, [view]);
   return (
     <div className={styles.shell} data-label={label && labelKind(label)}>
       <TopBar />

@@ -17,7 +17,6 @@ import {
 } from '../../commands/keys.js';
 import { replacePrometheusToken } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
-import { useFocusBack } from '../../lib/focus.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { EmptyState } from '../../ui/parts.js';
@@ -164,7 +163,6 @@ interface ConfirmationProps {
 }
 
 function Confirmation({ title, lines, action, alternative, onConfirm, onClose }: ConfirmationProps) {
-  useFocusBack();
   const say = useSay();
   const choose = (run: () => void) => (): void => {
     onClose();

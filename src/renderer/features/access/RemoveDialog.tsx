@@ -4,7 +4,6 @@ import { msg } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { attempt } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
-import { useFocusBack } from '../../lib/focus.js';
 import { useDocument } from '../../stores/document.js';
 import styles from './access.module.css';
 
@@ -16,7 +15,6 @@ interface RemoveDialogProps {
 
 /** Removes an application from the document, after explaining the effect on the next apply. */
 export function RemoveDialog({ name, index, onClose }: RemoveDialogProps) {
-  useFocusBack();
   const say = useSay();
   const remove = (plan: boolean): void => {
     attempt(() => useDocument.getState().edit((text) => removeApplication(text, index)));

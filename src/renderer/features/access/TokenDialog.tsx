@@ -5,7 +5,6 @@ import { type TemporaryToken, TOKEN_TTL, tokenWarning } from '../../../shared/fe
 import { dateTimeText, msg } from '../../../shared/text/index.js';
 import { copyText } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
-import { useFocusBack } from '../../lib/focus.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { useDocument } from '../../stores/document.js';
@@ -22,7 +21,6 @@ const LIFETIMES = [
 
 /** Creates a short-lived management token after confirmation. The window forgets it when the dialog closes. */
 export function TokenDialog({ cluster, onClose }: { readonly cluster: string; onClose(): void }) {
-  useFocusBack();
   const say = useSay();
   const { running, error, run, cancel } = useTask('token');
   const [ttlMs, setTtlMs] = useState<number>(TOKEN_TTL.defaultMs);

@@ -3,7 +3,6 @@ import { type ChangeEvent, useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
-import { useFocusBack } from '../../lib/focus.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { useDocument } from '../../stores/document.js';
@@ -26,7 +25,6 @@ interface BucketDialogProps {
 
 /** Lists the copies in a bucket, downloads them, and uploads a snapshot. The access key is discarded when the dialog closes. */
 export function BucketDialog({ snapshot, onClose }: BucketDialogProps) {
-  useFocusBack();
   const say = useSay();
   const [{ text }] = useState(useDocument.getState);
   const work = useTask('bucket');

@@ -5,7 +5,6 @@ import { dateTimeText, type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { notify, notifyError } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
-import { useFocusBack } from '../../lib/focus.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
@@ -27,7 +26,6 @@ interface RestoreDialogProps {
 
 /** Shows what a restore replaces, requires the cluster's name, and reports what Consul has afterwards. */
 export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose }: RestoreDialogProps) {
-  useFocusBack();
   const say = useSay();
   const language = useLanguage();
   const [{ text }] = useState(useDocument.getState);

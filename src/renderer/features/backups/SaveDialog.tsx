@@ -4,7 +4,6 @@ import { msg, plural } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
-import { useFocusBack } from '../../lib/focus.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { useDocument } from '../../stores/document.js';
@@ -21,7 +20,6 @@ interface SaveDialogProps {
 
 /** Saves a snapshot on this computer: a new one, or a copy of one on a host. */
 export function SaveDialog({ topology, leaderless, download, onClose }: SaveDialogProps) {
-  useFocusBack();
   const say = useSay();
   const work = useTask('snapshot');
   const names = topology.datacenters.map(({ name }) => name);

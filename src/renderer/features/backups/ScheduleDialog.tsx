@@ -6,7 +6,6 @@ import { SETTINGS, setField, type Topology } from '../../../shared/topology/inde
 import { showPlan } from '../../commands/commands.js';
 import { attempt } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
-import { useFocusBack } from '../../lib/focus.js';
 import { useDocument } from '../../stores/document.js';
 
 const WEEK = 7;
@@ -25,7 +24,6 @@ function range(key: 'dailySnapshots' | 'snapshotDays') {
 
 /** Writes the schedule of the hosts' daily snapshots to the document, and opens the plan. */
 export function ScheduleDialog({ topology, onClose }: { readonly topology: Topology; onClose(): void }) {
-  useFocusBack();
   const say = useSay();
   const { acl } = topology.secure;
   const [on, setOn] = useState(true);

@@ -5,7 +5,6 @@ import { useEffect, useState } from 'react';
 import { drillVerdict, type SnapshotContent } from '../../../shared/snapshots/index.js';
 import { msg, sizeText } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
-import { useFocusBack } from '../../lib/focus.js';
 import { call } from '../../lib/ipc.js';
 import { type Task, useTask } from '../../lib/tasks.js';
 import { useDocument } from '../../stores/document.js';
@@ -38,7 +37,6 @@ export function Outcome({
 
 /** Verifies a snapshot, shows what it contains, and deletes it after a second click. */
 export function SnapshotDialog({ snapshot: { name, file }, onClose }: DialogProps) {
-  useFocusBack();
   const say = useSay();
   const [{ text }] = useState(useDocument.getState);
   const work = useTask('snapshot');

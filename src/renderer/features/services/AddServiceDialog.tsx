@@ -15,13 +15,11 @@ import { allNodes, type Topology } from '../../../shared/topology/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { attempt } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
-import { useFocusBack } from '../../lib/focus.js';
 import { useDocument } from '../../stores/document.js';
 import { defaultTarget, type ServiceForm, withService } from './new-service.js';
 
 /** Adds a service with a health check to the document, and opens the plan. */
 export function AddServiceDialog({ topology, onClose }: { readonly topology: Topology; onClose(): void }) {
-  useFocusBack();
   const say = useSay();
   const nodes = allNodes(topology).map(({ node }) => node);
   const first = nodes.find(({ role }) => role === 'client') ?? nodes[0];

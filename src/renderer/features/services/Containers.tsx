@@ -15,7 +15,6 @@ import { endpoint } from '../../../shared/values/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { notify } from '../../commands/notify.js';
 import { useSay, useTime } from '../../i18n/index.js';
-import { useFocusBack } from '../../lib/focus.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { matching } from '../../lib/search.js';
@@ -240,7 +239,6 @@ function ContainerRow({ container }: { readonly container: ListedContainer }) {
 
 /** Deregisters an instance at its agent, after confirmation. */
 function RemoveInstance({ node, instance: { id, name }, onClose }: Removal & { onClose(): void }) {
-  useFocusBack();
   const say = useSay();
   const { running, error, run, cancel } = useTask('remove-instance');
   const remove = async (): Promise<void> => {

@@ -4,7 +4,6 @@ import { readServiceFile } from '../../../../shared/features/agent-config/docume
 import { english, msg, nameList } from '../../../../shared/text/index.js';
 import { addServices, type DraftService, type NodeRef } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
-import { useFocusBack } from '../../../lib/focus.js';
 import { change } from './edit.js';
 import { asText } from './fields.js';
 import styles from './inspector.module.css';
@@ -20,7 +19,6 @@ const EXAMPLE = '{\n  "service": {\n    "name": "web",\n    "port": 80\n  }\n}';
 
 /** Adds the services of a pasted service file to a node, after showing which ones it replaces and what it skips. */
 export function PasteServices({ at, services, onClose }: PasteServicesProps) {
-  useFocusBack();
   const say = useSay();
   const [input, setInput] = useState('');
   const file = useMemo(() => (input.trim() === '' ? null : readServiceFile(input)), [input]);
