@@ -159,7 +159,8 @@ class Watch implements ClusterWatch {
       datacenters: this.#seen.datacenters.map((datacenter) => ({
         ...datacenter,
         readingFrom: null,
-        servers: datacenter.servers.map((view) => ({ ...view, answering: null })),
+        // Only the servers that are chosen for details update `locked`, and the choice can differ from the last one.
+        servers: datacenter.servers.map((view) => ({ ...view, answering: null, locked: false })),
       })),
     };
     this.#publisher.start();

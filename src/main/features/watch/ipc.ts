@@ -68,7 +68,7 @@ export class LiveSession {
           // Ask only once, and only if the cluster actually withholds data.
           if (!this.#unlocking && liveState.problems.some(({ code }) => code === 'token-needed')) {
             this.#unlocking = true;
-            void this.#learn((of) => this.#cluster.secrets.forQueries(of));
+            void this.#unlock();
           }
         },
         onMetrics: (metrics) => this.#outbox.send('live:metrics', metrics),
@@ -77,6 +77,14 @@ export class LiveSession {
       { sampled: this.#sampled },
     );
     if (this.#hidden) this.#watch.pause();
+  }
+
+  /** Asks for the vault's passphrase. Queries wait for the answer, because agents log an error for each one without a token. */
+  async #unlock(): Promise<void> {
+    const watch = this.#watch;
+    watch?.pause();
+    await this.#learn((of) => this.#cluster.secrets.forQueries(of));
+    if (watch === this.#watch && !this.#hidden) watch?.resume();
   }
 
   /** Updates the secrets: a token may have become available since the watch began. */

@@ -71,6 +71,7 @@ export class ServerWatch {
 
   async run(signal: AbortSignal): Promise<void> {
     this.#detailed = false;
+    this.#raftAskedAt = Number.NEGATIVE_INFINITY;
     await Promise.all([this.#leader.run(signal), this.#details.run(signal), this.#stats.run(signal)]);
   }
 
