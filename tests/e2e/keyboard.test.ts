@@ -171,6 +171,13 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await keys.show('Topology');
     await main.healthy();
     const card = page.locator('.react-flow__node', { has: part('node-card-node2') });
+    const started = async (): Promise<string> =>
+      rootScript(
+        await rangeDocument(),
+        'docker02',
+        "docker inspect -f '{{.State.StartedAt}}' $(docker ps -aq)",
+      );
+    const before = await started();
     await keys.tabTo(card);
     await page.keyboard.press('Shift+F10');
     await keys.isIn(page.getByRole('menu'));
@@ -181,6 +188,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await keys.activate(part('confirm-operation'));
     await dialog().waitFor({ state: 'detached' });
     await keys.isOn(card);
+    await expect.poll(started, LONG).not.toBe(before);
     await part('restart-node2').and(page.locator(':enabled')).waitFor(LONG);
     await main.healthy();
   });
@@ -200,6 +208,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     const topology = await rangeDocument();
     const stop = 'docker stop -t 0 $(docker ps -q)';
     await Promise.all(['docker01', 'docker03'].map((host) => rootScript(topology, host, stop)));
+    await part('overview-services').getByText('Health may be out of date').waitFor(LONG);
     await keys.activate(overview.button('Start node1 and node3'), 'Shift+Tab');
     await overview.button('Start node1 and node3').waitFor({ state: 'detached', ...LONG });
     await main.healthy();

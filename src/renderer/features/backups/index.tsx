@@ -1,5 +1,5 @@
 import { Button, Menu } from '@mantine/core';
-import { ChevronDown, DatabaseBackup, TriangleAlert } from 'lucide-react';
+import { ChevronDown, DatabaseBackup } from 'lucide-react';
 import { useState } from 'react';
 import { clusterPresence } from '../../../shared/live/index.js';
 import { msg, nameList } from '../../../shared/text/index.js';
@@ -14,6 +14,7 @@ import { useLive } from '../../stores/live.js';
 import { usePageDialog } from '../../stores/pages.js';
 import { type FeatureDialogs, useUi } from '../../stores/ui.js';
 import { InvalidDocument } from '../../ui/InvalidDocument.js';
+import { NoLeader, useLeaderless } from '../../ui/NoLeader.js';
 import { PageBar } from '../../ui/PageBar.js';
 import page from '../../ui/page.module.css';
 import { Connect, EmptyState, ErrorNote } from '../../ui/parts.js';
@@ -38,17 +39,6 @@ export function BackupsView() {
       />
     );
   return <Backups key={topology.id} topology={topology} requested={requested} />;
-}
-
-/** Returns the datacenters whose servers respond but have no leader. */
-function useLeaderless(): readonly string[] {
-  const liveState = useLive((state) => (state.watching ? state.liveState : null));
-  return (liveState?.datacenters ?? [])
-    .filter(
-      ({ leader, staleSince, nodes }) =>
-        leader === null && staleSince === null && nodes.some(({ status }) => status === 'alive'),
-    )
-    .map(({ name }) => name);
 }
 
 interface BackupsProps {
@@ -116,17 +106,13 @@ function Backups({ topology, requested }: BackupsProps) {
         }
       />
       {leaderless.length > 0 && (
-        <p className={styles.outage} role="status" data-testid="no-leader">
-          <TriangleAlert size={16} aria-hidden />
-          <span>
-            {say(
-              msg`There is no leader in ${nameList(leaderless)}. You can still save the data of a running server.`,
-            )}
-          </span>
+        <NoLeader
+          text={msg`There is no leader in ${nameList(leaderless)}. You can still save the data of a running server.`}
+        >
           <Button size="compact-sm" variant="default" onClick={backUp}>
             {say(msg`Save a stale snapshot…`)}
           </Button>
-        </p>
+        </NoLeader>
       )}
       <div className={`${page.scroll} ${styles.content}`}>
         <Summary

@@ -1,7 +1,7 @@
 /** The lists of the Overview: nodes, services and events. */
 import { Crown } from 'lucide-react';
 import type { NodeOutline, Outline } from '../../../shared/live/outline.js';
-import { type Message, msg, plural } from '../../../shared/text/index.js';
+import { type Message, msg, nameList, plural } from '../../../shared/text/index.js';
 import { addService, openService } from '../../commands/pages.js';
 import { showPlace } from '../../commands/remedies.js';
 import { useSay, useTime } from '../../i18n/index.js';
@@ -9,6 +9,7 @@ import { useLive } from '../../stores/live.js';
 import { useUi } from '../../stores/ui.js';
 import { EventText, eventLine } from '../../ui/events.js';
 import { NodeActions } from '../../ui/NodeActions.js';
+import { useLeaderless } from '../../ui/NoLeader.js';
 import { Dot, type Tone } from '../../ui/parts.js';
 import { Action, Card } from './Card.js';
 import styles from './overview.module.css';
@@ -106,6 +107,8 @@ export function Nodes({ state, current }: ListProps) {
 
 export function Services({ state: { services, serviceCount, datacenters }, current }: ListProps) {
   const say = useSay();
+  // Without a leader, the catalog keeps the last results, even those of stopped agents.
+  const leaderless = useLeaderless();
   return (
     <Card
       title={say(msg`Services`)}
@@ -115,10 +118,25 @@ export function Services({ state: { services, serviceCount, datacenters }, curre
     >
       {serviceCount === null && <p className={styles.none}>{say(msg`The catalog has not been read.`)}</p>}
       {serviceCount === 0 && <p className={styles.none}>{say(msg`No services are registered yet.`)}</p>}
+      {services.length > 0 && leaderless.length > 0 && (
+        <p className={styles.none}>
+          {say(msg`Health may be out of date: there is no leader in ${nameList(leaderless)}.`)}
+        </p>
+      )}
       <ul className={styles.rows}>
         {services.map(({ name, datacenter, instances, failing }) => (
           <li key={`${datacenter}/${name}`}>
-            <Dot tone={!current ? 'muted' : failing === 0 ? 'good' : failing < instances ? 'warn' : 'bad'} />
+            <Dot
+              tone={
+                !current || leaderless.includes(datacenter)
+                  ? 'muted'
+                  : failing === 0
+                    ? 'good'
+                    : failing < instances
+                      ? 'warn'
+                      : 'bad'
+              }
+            />
             <button type="button" className={styles.link} onClick={() => openService(name, datacenter)}>
               {name}
             </button>

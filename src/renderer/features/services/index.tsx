@@ -1,7 +1,7 @@
 import { Button, SegmentedControl } from '@mantine/core';
 import { Plus } from 'lucide-react';
 import { clusterPresence, type Hop, type LiveState } from '../../../shared/live/index.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, nameList } from '../../../shared/text/index.js';
 import { addService } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import { agentOf, useDatacenter } from '../../stores/datacenter.js';
@@ -10,6 +10,7 @@ import { useLive } from '../../stores/live.js';
 import { usePageDialog, usePages } from '../../stores/pages.js';
 import { useUi } from '../../stores/ui.js';
 import { DatacenterBar, PathLine } from '../../ui/DatacenterBar.js';
+import { NoLeader, useLeaderless } from '../../ui/NoLeader.js';
 import { PageBar } from '../../ui/PageBar.js';
 import { ErrorNote, NotWatching, Stale } from '../../ui/parts.js';
 import { AddServiceDialog } from './AddServiceDialog.js';
@@ -31,6 +32,7 @@ export function ServicesView() {
   const live = useLive((state) => (clusterPresence(state) === 'absent' ? null : state.liveState));
   const topology = useDocument((state) => state.model.topology);
   const tab = usePages((state) => state.servicesTab);
+  const leaderless = useLeaderless();
   const adding = usePageDialog('add-service') !== null;
   return (
     <div className="view">
@@ -63,6 +65,9 @@ export function ServicesView() {
           />
         )}
       </PageBar>
+      {leaderless.length > 0 && (
+        <NoLeader text={msg`Health may be out of date: there is no leader in ${nameList(leaderless)}.`} />
+      )}
       {live === null ? (
         <NotWatching />
       ) : tab === 'containers' ? (
