@@ -37,7 +37,10 @@ export function TopBar() {
         <span className={styles.name}>{name}</span>
       </button>
       <Label label={label} />
-      <span className={styles.file}>{file === undefined ? saved : `${file} · ${saved}`}</span>
+      <span className={styles.file}>
+        {file !== undefined && <span className={styles.fileName}>{file}</span>}
+        {file === undefined ? saved : ` · ${saved}`}
+      </span>
       <Health />
       {pending.length > 0 ? <PendingChanges changes={pending} /> : <DriftNote />}
       <SearchButton />

@@ -59,7 +59,7 @@ export function healthOf(
     return { tone: 'warn', text: say(msg`Disconnected · ${cut.a} and ${cut.b}`), asOf };
   const errors = problems.filter(({ severity }) => severity === 'error').length;
   if (errors > 0)
-    return { tone: 'warn', text: say(plural(errors, msg`1 problem`, msg`${errors} problems`)), asOf };
+    return { tone: 'warn', text: say(plural(errors, msg`1 error`, msg`${errors} errors`)), asOf };
   const only = leaders.length === 1 ? leaders[0] : undefined;
   const text = only == null ? say(msg`Healthy`) : say(msg`Healthy · leader ${only}`);
   return { tone: 'good', text, asOf };

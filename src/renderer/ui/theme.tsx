@@ -62,6 +62,8 @@ const theme = createTheme({
     Select: { defaultProps: { size: 'sm', comboboxProps: { withinPortal: true } } },
     NumberInput: { defaultProps: { size: 'sm' } },
     Textarea: { defaultProps: { size: 'sm' } },
+    Checkbox: { defaultProps: { iconColor: 'var(--ry-on-accent)' } },
+    Radio: { defaultProps: { iconColor: 'var(--ry-on-accent)' } },
     Switch: { defaultProps: { size: 'sm' } },
     // The page itself never scrolls, and Mantine's scroll lock would add a style without a nonce.
     Modal: {
@@ -92,6 +94,7 @@ const variables: CSSVariablesResolver = () => {
   };
   // Fields, menus and pop-ups use these greys.
   const dark = {
+    '--mantine-color-disabled-color': 'color-mix(in srgb, var(--ry-muted) 55%, transparent)',
     '--mantine-color-dark-0': 'var(--ry-text)',
     '--mantine-color-dark-1': 'var(--ry-text)',
     '--mantine-color-dark-2': 'var(--ry-muted)',

@@ -63,7 +63,7 @@ export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose 
     if (done === null) return;
     const lines = restoredText(planned, done);
     if (mounted.current) setOutcome(lines);
-    else notify(lines.map((line) => say(line)).join(' '));
+    else notify(lines.map((line) => say(line)).join('\n'));
   };
   const choose = (next: SnapshotRef | null): void => {
     if (next === null) return;

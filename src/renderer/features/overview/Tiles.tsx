@@ -82,7 +82,7 @@ function useSnapshotFact({ snapshots: [latest], unread, complete, connected, err
   const age = useAge();
   if (latest !== undefined)
     return {
-      value: age(latest.takenAt),
+      value: age(latest.takenAt).replace(/^./, (first) => first.toUpperCase()),
       note: `${dateTimeText(latest.takenAt, language)} · ${sizeText(latest.size)}`,
       ...(isTooOld(latest.takenAt, Date.now()) ? { tone: 'warn' } : {}),
     };

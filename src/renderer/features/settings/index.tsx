@@ -204,6 +204,7 @@ const SHORTCUTS = [
   ['find', 'Mod+K'],
   ['fit', 'Mod+0'],
   ['rename', 'F2'],
+  ['menu', 'Shift+F10'],
   ['check', 'Mod+Shift+K'],
   ['plan', 'Mod+Shift+P'],
   ['apply', 'Mod+Enter'],
@@ -225,6 +226,7 @@ const SHORTCUT_LABELS = {
   find: msg`Search and run commands`,
   fit: msg`Fit to window`,
   rename: msg`Rename`,
+  menu: msg`Open a node’s menu`,
   check: msg`Check hosts`,
   plan: msg`Plan{#verb}`,
   apply: msg`Apply the plan`,
@@ -242,7 +244,8 @@ function ShortcutsDialog() {
   return (
     <Modal opened onClose={closeDialog} title={<strong>{say(msg`Keyboard shortcuts`)}</strong>} size="lg">
       <dl className={styles.shortcuts}>
-        {SHORTCUTS.map(([name, shortcut]) => (
+        {/* macOS has no key for context menus. */}
+        {SHORTCUTS.filter(([name]) => !mac || name !== 'menu').map(([name, shortcut]) => (
           <div key={name}>
             <dt>{say(SHORTCUT_LABELS[name])}</dt>
             <dd>

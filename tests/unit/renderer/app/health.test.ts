@@ -16,7 +16,7 @@ it('calls no cluster healthy that has an error among its problems', () => {
     expect(after(problem(code, { ...place, service: 'web' }, msg`web`))).toBe(
       english(msg`Healthy · leader ${'node1'}`),
     );
-  expect(after(problem('returned', place, msg`back`))).toBe(english(msg`1 problem`));
+  expect(after(problem('returned', place, msg`back`))).toBe(english(msg`1 error`));
 });
 
 it('tells a cluster that nobody has looked at from one that does not run', () => {

@@ -95,7 +95,7 @@ const HISTORY_OPERATION_LABELS = {
 };
 
 /** Operations whose title already begins with their name. */
-const TITLED: ReadonlySet<Operation> = new Set(['start', 'stop', 'restart', 'leadership']);
+const TITLED: ReadonlySet<Operation> = new Set(['restore', 'start', 'stop', 'restart', 'leadership']);
 
 function Row({ past }: { readonly past: RecordedRun }) {
   const say = useSay();

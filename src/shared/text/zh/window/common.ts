@@ -22,8 +22,6 @@ export const common: Sentences = [
   ['not connected yet', '尚未连接'],
   ['not running', '未运行'],
   ['not connected', '未连接'],
-  ['1 problem', '1 个问题'],
-  ['{0} problems', '{0} 个问题'],
   ['1 difference from the document', '与文档有 1 处不同'],
   ['{0} differences from the document', '与文档有 {0} 处不同'],
   ['Events', '事件'],

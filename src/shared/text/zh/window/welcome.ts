@@ -140,6 +140,7 @@ export const welcome: Sentences = [
   ['Find a node or host', '查找节点或主机'],
   ['Fit to window', '适应窗口'],
   ['Rename', '重命名'],
+  ['Open a node’s menu', '打开节点菜单'],
   ['Apply the plan', '执行计划'],
   [
     'Design, deploy and monitor Consul clusters on Docker hosts.',
