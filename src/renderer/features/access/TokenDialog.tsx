@@ -1,4 +1,4 @@
-import { Button, Modal, SegmentedControl } from '@mantine/core';
+import { Button, SegmentedControl } from '@mantine/core';
 import { Copy } from 'lucide-react';
 import { useState } from 'react';
 import { type TemporaryToken, TOKEN_TTL, tokenWarning } from '../../../shared/features/daily/token.js';
@@ -8,6 +8,7 @@ import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { useDocument } from '../../stores/document.js';
+import { FormDialog } from '../../ui/FormDialog.js';
 import { ErrorNote } from '../../ui/parts.js';
 import styles from './access.module.css';
 import { Code, RevealButton } from './Code.js';
@@ -29,13 +30,7 @@ export function TokenDialog({ cluster, onClose }: { readonly cluster: string; on
     setCreated(await run((task) => call('token:create', { task, text: useDocument.getState().text, ttlMs })));
   const close = running ? cancel : onClose;
   return (
-    <Modal
-      opened
-      size={520}
-      onClose={close}
-      closeOnClickOutside={false}
-      title={<strong>{say(msg`Temporary management token`)}</strong>}
-    >
+    <FormDialog title={say(msg`Temporary management token`)} onClose={close}>
       {created === null ? (
         <>
           <div className={styles.form}>
@@ -63,7 +58,7 @@ export function TokenDialog({ cluster, onClose }: { readonly cluster: string; on
       ) : (
         <Created token={created} onClose={onClose} />
       )}
-    </Modal>
+    </FormDialog>
   );
 }
 

@@ -1,4 +1,4 @@
-import { Button, Checkbox, Modal, NumberInput, Radio, Select, Stack } from '@mantine/core';
+import { Button, Checkbox, NumberInput, Radio, Select, Stack } from '@mantine/core';
 import { useState } from 'react';
 import { msg, plural } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
@@ -7,6 +7,7 @@ import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { useDocument } from '../../stores/document.js';
+import { FormDialog } from '../../ui/FormDialog.js';
 import { Outcome } from './SnapshotDialogs.js';
 
 interface SaveDialogProps {
@@ -49,16 +50,9 @@ export function SaveDialog({ topology, leaderless, download, onClose }: SaveDial
   };
   const close = work.running ? work.cancel : onClose;
   return (
-    <Modal
-      opened
-      size={520}
+    <FormDialog
+      title={say(download === undefined ? msg`Back up ${topology.name}` : msg`Download ${download}`)}
       onClose={close}
-      closeOnClickOutside={false}
-      title={
-        <strong>
-          {say(download === undefined ? msg`Back up ${topology.name}` : msg`Download ${download}`)}
-        </strong>
-      }
     >
       <form
         onSubmit={(event) => {
@@ -130,6 +124,6 @@ export function SaveDialog({ topology, leaderless, download, onClose }: SaveDial
           </Button>
         </div>
       </form>
-    </Modal>
+    </FormDialog>
   );
 }

@@ -1,4 +1,4 @@
-import { Button, Checkbox, Modal, NumberInput, Stack, Switch } from '@mantine/core';
+import { Button, Checkbox, NumberInput, Stack, Switch } from '@mantine/core';
 import { useState } from 'react';
 import { savesDaily } from '../../../shared/desired/index.js';
 import { msg } from '../../../shared/text/index.js';
@@ -7,6 +7,7 @@ import { showPlan } from '../../commands/commands.js';
 import { attempt } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
+import { FormDialog } from '../../ui/FormDialog.js';
 
 const WEEK = 7;
 
@@ -46,13 +47,7 @@ export function ScheduleDialog({ topology, onClose }: { readonly topology: Topol
     showPlan();
   };
   return (
-    <Modal
-      opened
-      size={520}
-      onClose={onClose}
-      closeOnClickOutside={false}
-      title={<strong>{say(msg`Scheduled snapshots`)}</strong>}
-    >
+    <FormDialog title={say(msg`Scheduled snapshots`)} onClose={onClose}>
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -105,6 +100,6 @@ export function ScheduleDialog({ topology, onClose }: { readonly topology: Topol
           </Button>
         </div>
       </form>
-    </Modal>
+    </FormDialog>
   );
 }

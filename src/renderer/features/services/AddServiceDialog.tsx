@@ -2,7 +2,6 @@ import {
   Button,
   Group,
   Input,
-  Modal,
   MultiSelect,
   SegmentedControl,
   Stack,
@@ -16,6 +15,7 @@ import { showPlan } from '../../commands/commands.js';
 import { attempt } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
+import { FormDialog } from '../../ui/FormDialog.js';
 import { defaultTarget, type ServiceForm, withService } from './new-service.js';
 
 /** Adds a service with a health check to the document, and opens the plan. */
@@ -50,13 +50,7 @@ export function AddServiceDialog({ topology, onClose }: { readonly topology: Top
     showPlan();
   };
   return (
-    <Modal
-      opened
-      size={520}
-      onClose={onClose}
-      closeOnClickOutside={false}
-      title={<strong>{say(msg`Add a service`)}</strong>}
-    >
+    <FormDialog title={say(msg`Add a service`)} onClose={onClose}>
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -132,6 +126,6 @@ export function AddServiceDialog({ topology, onClose }: { readonly topology: Top
           </Button>
         </div>
       </form>
-    </Modal>
+    </FormDialog>
   );
 }
