@@ -20,14 +20,18 @@ const LabView = lazy(() => import('../features/lab/index.js'));
 /** Renders the window: the welcome screen, the lab, or the open document. */
 export function App() {
   const theme = useApp((state) => state.info?.settings.theme ?? 'system');
-  const { setColorScheme } = useMantineColorScheme();
+  const { colorScheme, setColorScheme } = useMantineColorScheme();
+  const scheme = theme === 'system' ? 'auto' : theme;
   const open = useDocument((state) => state.key !== null);
   const lab = useUi((state) => state.lab);
   const Workspace = useParts((parts) => parts.workspace);
   const Dialogs = useParts((parts) => parts.dialogs);
   useEffect(afterFirstScreen, []);
   useEffect(keepFocus, []);
-  useEffect(() => setColorScheme(theme === 'system' ? 'auto' : theme), [theme, setColorScheme]);
+  // Setting the scheme restyles the whole page, even if it is unchanged.
+  useEffect(() => {
+    if (colorScheme !== scheme) setColorScheme(scheme);
+  }, [colorScheme, scheme, setColorScheme]);
   return (
     <>
       {open && Workspace ? (

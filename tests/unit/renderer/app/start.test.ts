@@ -29,7 +29,11 @@ async function startWith(event: string, payload: object) {
   const { useApp } = await import('../../../../src/renderer/stores/app.js');
   const { useDocument } = await import('../../../../src/renderer/stores/document.js');
   vi.useFakeTimers();
-  vi.stubGlobal('document', { documentElement: {}, addEventListener: vi.fn() });
+  vi.stubGlobal('document', {
+    documentElement: {},
+    addEventListener: vi.fn(),
+    fonts: { load: async () => [] },
+  });
   vi.stubGlobal('window', {
     addEventListener: vi.fn(),
     raftyard: {
