@@ -194,7 +194,7 @@ describe('the story of a cluster', () => {
     expect(clicks).toBe(1);
     await overview
       .tile('snapshot')
-      .getByText(/just now|ago/)
+      .getByText(/Just now|ago/)
       .waitFor();
   });
 
