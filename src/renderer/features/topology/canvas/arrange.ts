@@ -1,5 +1,6 @@
 /** Computes the positions of areas and cards: positions set by the user are kept, the others are computed. Pure. */
 import type { Layout, Position } from '../../../../shared/ipc/index.js';
+import { oncePer } from '../../../../shared/memo.js';
 import type { Draft, DraftDatacenter, DraftNode } from '../../../../shared/topology/index.js';
 import { type Box, freeSpot, GRID, overlaps } from './geometry.js';
 import { CARD, COMPACT, isCompact, MAX_LINKED, slots } from './layout.js';
@@ -40,12 +41,8 @@ export interface PlacedArea {
 
 export const snap = (value: number): number => Math.round(value / GRID) * GRID;
 
-const knownIds = new WeakMap<Draft, ReadonlyMap<DraftNode, string>>();
-
 /** Returns an id for each node, unique even if the document contains a name twice. */
-export function nodeIds(draft: Draft): ReadonlyMap<DraftNode, string> {
-  const known = knownIds.get(draft);
-  if (known !== undefined) return known;
+export const nodeIds = oncePer((draft: Draft): ReadonlyMap<DraftNode, string> => {
   const taken = new Map<string, number>();
   const ids = new Map<DraftNode, string>();
   for (const datacenter of draft.datacenters)
@@ -55,9 +52,8 @@ export function nodeIds(draft: Draft): ReadonlyMap<DraftNode, string> {
       taken.set(name, count);
       ids.set(node, count === 1 ? name : `${name}#${count}`);
     }
-  knownIds.set(draft, ids);
   return ids;
-}
+});
 
 /** Returns the ids of the datacenters in document order. */
 export function areaIds(draft: Draft): string[] {
@@ -67,6 +63,27 @@ export function areaIds(draft: Draft): string[] {
     const id = taken.has(name) ? `${name}#${index}` : name;
     taken.add(id);
     return id;
+  });
+}
+
+/** If some cards were placed by hand, moves those whose slot they cover to the free space between them. */
+function aroundMoved(nodes: readonly PlacedNode[], layout: Layout): readonly PlacedNode[] {
+  const byHand = nodes.filter(({ id }) => layout[id] !== undefined);
+  if (byHand.length === 0) return nodes;
+  const gapOf = ({ height }: PlacedNode): number => (height === COMPACT.height ? GRID : CARD_GAP);
+  const displaced = new Set(
+    nodes.filter(
+      (node) => layout[node.id] === undefined && byHand.some((other) => overlaps(node, other, gapOf(node))),
+    ),
+  );
+  // Slots do not overlap each other: only a card whose slot is taken searches.
+  const taken: Box[] = nodes.filter((node) => !displaced.has(node));
+  return nodes.map((node) => {
+    if (!displaced.has(node)) return node;
+    const spot = freeSpot(node, taken, gapOf(node), { x: PAD, y: HEADER });
+    const moved = { ...node, x: snap(spot.x), y: snap(spot.y) };
+    taken.push(moved);
+    return moved;
   });
 }
 
@@ -81,12 +98,12 @@ function placeArea(
   const automatic = slots(datacenter.nodes);
   const clients = datacenter.nodes.filter((node) => node.role === 'client').length;
   const servers = datacenter.nodes.filter((node) => node.role === 'server').length;
-  const drawn = datacenter.nodes.map((draft, node) => {
+  const wanted = datacenter.nodes.map((draft, node): PlacedNode => {
     const own = ids.get(draft) ?? '';
     const size = draft.role === 'client' && isCompact(clients) ? COMPACT : CARD;
     const slot = automatic.get(draft) ?? { x: 0, y: 0 };
     const given = layout[own];
-    const placed: PlacedNode = {
+    return {
       id: own,
       ref: { datacenter: index, node },
       draft,
@@ -95,23 +112,8 @@ function placeArea(
       x: given?.x ?? snap(slot.x + PAD),
       y: given?.y ?? snap(slot.y + HEADER),
     };
-    return { placed, moved: given !== undefined };
   });
-  // If some cards were placed by hand, the others are placed in the free space between them.
-  const byHand = drawn.filter(({ moved }) => moved).map(({ placed }) => placed);
-  const wanted = drawn.map(({ placed, moved }) => {
-    const gap = placed.height === COMPACT.height ? GRID : CARD_GAP;
-    return { placed, gap, displaced: !moved && byHand.some((other) => overlaps(placed, other, gap)) };
-  });
-  // Slots do not overlap each other: only a card whose slot is taken searches.
-  const taken: Box[] = wanted.filter(({ displaced }) => !displaced).map(({ placed }) => placed);
-  const nodes = wanted.map(({ placed, gap, displaced }): PlacedNode => {
-    if (!displaced) return placed;
-    const spot = freeSpot(placed, taken, gap, { x: PAD, y: HEADER });
-    const moved = { ...placed, x: snap(spot.x), y: snap(spot.y) };
-    taken.push(moved);
-    return moved;
-  });
+  const nodes = aroundMoved(wanted, layout);
   const shown = collapsed ? nodes.filter((node) => node.draft.role !== 'client') : nodes;
   const right = Math.max(0, ...shown.map((node) => node.x + node.width));
   const bottom = Math.max(0, ...shown.map((node) => node.y + node.height));

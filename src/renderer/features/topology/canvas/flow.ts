@@ -1,8 +1,9 @@
 /** Converts cards, areas and links to React Flow nodes and edges; unchanged items keep their identity. Pure. */
 import type { Edge, Node } from '@xyflow/react';
+import type { DraftNode } from '../../../../shared/topology/index.js';
 import type { Fields } from '../../../../shared/topology/lenient.js';
 import type { Selected } from '../../../stores/ui.js';
-import type { PlacedArea } from './arrange.js';
+import type { PlacedArea, PlacedNode } from './arrange.js';
 import {
   type AreaData,
   areaDataOf,
@@ -26,6 +27,33 @@ export interface Names {
   area(data: AreaData): string;
 }
 
+/** The last card of each node: most edits of a large document change neither the view nor the other nodes. */
+const knownCards = new WeakMap<DraftNode, { readonly view: View; readonly card: CardNode }>();
+
+const isAt = (card: CardNode, node: PlacedNode, area: PlacedArea): boolean =>
+  card.id === node.id &&
+  card.parentId === area.id &&
+  card.position.x === node.x &&
+  card.position.y === node.y &&
+  card.height === node.height;
+
+function cardNode(node: PlacedNode, area: PlacedArea, view: View): CardNode {
+  const known = knownCards.get(node.draft);
+  if (known?.view === view && isAt(known.card, node, area)) return known.card;
+  const card: CardNode = {
+    id: node.id,
+    type: 'card',
+    parentId: area.id,
+    position: { x: node.x, y: node.y },
+    data: cardOf(node, area, view),
+    width: node.width,
+    height: node.height,
+    selected: false,
+  };
+  knownCards.set(node.draft, { view, card });
+  return card;
+}
+
 /** Returns each area followed by its cards, none of them selected. */
 export function flowNodes(areas: readonly PlacedArea[], view: View): FlowNode[] {
   return areas.flatMap((area): FlowNode[] => {
@@ -42,19 +70,7 @@ export function flowNodes(areas: readonly PlacedArea[], view: View): FlowNode[] 
         zIndex: -1,
         selected: false,
       },
-      ...area.nodes.map((node): CardNode => {
-        const card = cardOf(node, area, view);
-        return {
-          id: node.id,
-          type: 'card',
-          parentId: area.id,
-          position: { x: node.x, y: node.y },
-          data: card,
-          width: node.width,
-          height: node.height,
-          selected: false,
-        };
-      }),
+      ...area.nodes.map((node) => cardNode(node, area, view)),
       ...ghosts.map(
         (ghost): CardNode => ({
           id: ghost.id,
@@ -108,8 +124,11 @@ function finderOf<T extends { readonly id: string }>(
   items: readonly T[],
 ): (id: string, index: number) => T | undefined {
   let byId: ReadonlyMap<string, T> | undefined;
+  let misses = 0;
   return (id, index) => {
     if (items[index]?.id === id) return items[index];
+    // A rename misses once, which is not worth an index.
+    if (++misses === 1) return items.find((item) => item.id === id);
     byId ??= new Map(items.map((item) => [item.id, item]));
     return byId.get(id);
   };
@@ -124,6 +143,10 @@ function isEqual(a: unknown, b: unknown): boolean {
   return true;
 }
 
+/** Returns the old list if the new one has the same items. */
+export const sameOr = <T>(before: readonly T[], made: readonly T[]): readonly T[] =>
+  made.length === before.length && made.every((item, i) => item === before[i]) ? before : made;
+
 /** Returns the new list, reusing old objects that are equal; the old list if nothing changed. */
 export function keep<T extends { readonly id: string }>(
   before: readonly T[],
@@ -134,7 +157,7 @@ export function keep<T extends { readonly id: string }>(
     const known = old(item.id, index);
     return known !== undefined && isEqual(known, item) ? known : item;
   });
-  return kept.length === before.length && kept.every((item, i) => item === before[i]) ? before : kept;
+  return sameOr(before, kept);
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   nodePresence,
   type Presence,
 } from '../../../../shared/live/index.js';
+import { oncePer } from '../../../../shared/memo.js';
 import type { Plan, StepKind } from '../../../../shared/plan/types.js';
 import type {
   Draft,
@@ -122,12 +123,9 @@ type ServicesHealth = (typeof HEALTH)[number];
 
 /** Returns a lookup function backed by a cached index: each card searches among thousands of items. */
 function indexed<S extends object, T>(index: (source: S) => ReadonlyMap<string, readonly T[]>) {
-  const known = new WeakMap<S, ReadonlyMap<string, readonly T[]>>();
-  return (source: S | undefined, key: string | undefined): readonly T[] => {
-    if (source === undefined || key === undefined) return [];
-    if (!known.has(source)) known.set(source, index(source));
-    return known.get(source)?.get(key) ?? [];
-  };
+  const indexOf = oncePer(index);
+  return (source: S | undefined, key: string | undefined): readonly T[] =>
+    source === undefined || key === undefined ? [] : (indexOf(source).get(key) ?? []);
 }
 
 const hostsNamed = indexed((hosts: View['hosts']) => groupBy(hosts, ({ name }) => name ?? ''));

@@ -7,6 +7,7 @@ import type { Layout, Position } from '../../../../shared/ipc/index.js';
 import type { Draft, NodeRef } from '../../../../shared/topology/index.js';
 import { notifyError } from '../../../commands/notify.js';
 import { call } from '../../../lib/ipc.js';
+import { openClusterId } from '../../../stores/cluster-id.js';
 import { useDocument } from '../../../stores/document.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import { areaIds, arrange, nodeIds, type PlacedArea, settle } from './arrange.js';
@@ -62,8 +63,8 @@ export const useCanvas = create<CanvasStore>((set, get) => ({
 export const doc = () => useDocument.getState();
 
 // Positions are not part of the document, so they are stored at once and never count as unsaved changes.
-useDocument.subscribe(({ key, layout, shown }, before) => {
-  const id = String(shown.value['id']).toLowerCase();
+useDocument.subscribe(({ key, layout }, before) => {
+  const id = openClusterId();
   if (key !== before.key || layout === before.layout || !/^[0-9a-f-]{36}$/.test(id)) return;
   // One action can change the layout several times.
   queueMicrotask(() => {

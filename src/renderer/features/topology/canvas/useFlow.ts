@@ -20,6 +20,7 @@ import {
   itemOf,
   keep,
   type LinkEdge,
+  sameOr,
   withSelection,
 } from './flow.js';
 import { type Activity, activitiesOf, errorsByNode, type View } from './graph.js';
@@ -54,9 +55,10 @@ export function useGraph(): Graph {
   const areas = useMemo(() => areasOf(draft, layout, collapsed), [draft, layout, collapsed]);
   const errors = useReused(useMemo(() => errorsByNode(draft, findings), [draft, findings]));
   const failed = useReused(useFailedChecks());
+  const hosts = useMerged(draft.hosts, sameOr);
   const view: View = useMemo(
     () => ({
-      hosts: draft.hosts,
+      hosts,
       liveState,
       hostPresence,
       doing,
@@ -64,7 +66,7 @@ export function useGraph(): Graph {
       operations,
       failedHosts: failed.map(({ host }) => host),
     }),
-    [draft, liveState, hostPresence, doing, errors, operations, failed],
+    [hosts, liveState, hostPresence, doing, errors, operations, failed],
   );
   const drawn = useKept(useMemo(() => flowNodes(areas, view), [areas, view]));
   const nodes = useMemo(() => withSelection(drawn, selection), [drawn, selection]);
@@ -72,12 +74,16 @@ export function useGraph(): Graph {
   return { nodes, edges, areas, current: draft === latest };
 }
 
-/** Returns a list in which items that equal those of the last render keep their identity. */
-export function useKept<T extends { readonly id: string }>(made: readonly T[]): readonly T[] {
-  const before = useRef<readonly T[]>([]);
-  before.current = useMemo(() => keep(before.current, made), [made]);
+/** Returns a value merged with the result of the last render, so that unchanged parts keep their identity. */
+function useMerged<T>(made: T, merge: (before: T, made: T) => T): T {
+  const before = useRef(made);
+  before.current = useMemo(() => merge(before.current, made), [made, merge]);
   return before.current;
 }
+
+/** Returns a list in which items that equal those of the last render keep their identity. */
+export const useKept = <T extends { readonly id: string }>(made: readonly T[]): readonly T[] =>
+  useMerged(made, keep);
 
 /** Step output arrives many times a second and does not affect the cards. */
 function useActivities(): readonly Activity[] {
@@ -87,11 +93,7 @@ function useActivities(): readonly Activity[] {
 }
 
 /** Returns the value of the last render if it is equal. */
-function useReused<T>(made: T): T {
-  const before = useRef(made);
-  before.current = useMemo(() => reuse(before.current, made), [made]);
-  return before.current;
-}
+const useReused = <T>(made: T): T => useMerged(made, reuse);
 
 interface FlowNodes {
   readonly nodes: FlowNode[];
