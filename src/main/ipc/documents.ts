@@ -106,7 +106,7 @@ export function documentHandlers(deps: DocumentDeps) {
     'document:draft': async ({ key, path, text, layout, dirty }) => {
       deps.onState({ dirty, path });
       if (text === null) await drafts.discard(key);
-      else await drafts.write(key, { path, text, layout });
+      else if (text !== undefined) await drafts.write(key, { path, text, layout });
       return undefined;
     },
     'document:recoverable': () => drafts.list(),

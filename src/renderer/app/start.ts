@@ -106,20 +106,21 @@ function startAutosave(): void {
     if (state.text === before.text && state.layout === before.layout && state.savedText === before.savedText)
       return;
     // Reports a change of the unsaved state immediately: the window may be closed within the delay.
-    if (isDirty(state) !== isDirty(before)) void write();
+    if (isDirty(state) !== isDirty(before)) void write('state');
     clearTimeout(timer);
-    timer = setTimeout(() => void write(), DELAY_MS);
+    timer = setTimeout(() => void write('text'), DELAY_MS);
   });
 }
 
-async function write(): Promise<void> {
+/** @param what `state` leaves out the text, which takes time to send if it is large */
+async function write(what: 'state' | 'text'): Promise<void> {
   const state = useDocument.getState();
   if (state.key === null) return;
   const dirty = isDirty(state);
   await call('document:draft', {
     key: state.key,
     path: state.path,
-    text: dirty ? state.text : null,
+    ...(dirty && what === 'state' ? {} : { text: dirty ? state.text : null }),
     layout: state.layout,
     dirty,
   });

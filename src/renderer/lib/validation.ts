@@ -13,6 +13,10 @@ interface Job extends ValidationRequest {
   done(result: Validated): void;
 }
 
+/** The worker starts after the edit is drawn: on a small computer, the two would compete for the processor. */
+const DELAY_MS = 250;
+
+let delay: ReturnType<typeof setTimeout> | undefined;
 let worker: Worker | undefined;
 let running: Job | undefined;
 let waiting: Job | undefined;
@@ -20,11 +24,13 @@ let waiting: Job | undefined;
 function finish(result: (job: Job) => Validated): void {
   const job = running;
   running = undefined;
-  if (waiting !== undefined) start(waiting);
+  if (waiting !== undefined) startWaiting();
   else job?.done(result(job));
 }
 
-function start(job: Job): void {
+function startWaiting(): void {
+  const job = waiting;
+  if (job === undefined || running !== undefined || delay !== undefined) return;
   [running, waiting] = [job, undefined];
   if (worker === undefined) {
     worker = new Worker(new URL('./validation.worker.ts', import.meta.url), { type: 'module' });
@@ -41,6 +47,10 @@ function start(job: Job): void {
 
 /** Validates a text. `done` is not called if another text is requested before the result arrives. */
 export function validateLater(request: ValidationRequest, done: Job['done']): void {
-  if (running === undefined) start({ ...request, done });
-  else waiting = { ...request, done };
+  waiting = { ...request, done };
+  clearTimeout(delay);
+  delay = setTimeout(() => {
+    delay = undefined;
+    startWaiting();
+  }, DELAY_MS);
 }

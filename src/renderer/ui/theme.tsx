@@ -59,7 +59,8 @@ const theme = createTheme({
   components: {
     Button: { defaultProps: { size: 'sm' } },
     TextInput: { defaultProps: { size: 'sm' } },
-    Select: { defaultProps: { size: 'sm', comboboxProps: { withinPortal: true } } },
+    // A closed list that stays mounted is rendered and positioned at every edit.
+    Select: { defaultProps: { size: 'sm', comboboxProps: { withinPortal: true, keepMounted: false } } },
     NumberInput: { defaultProps: { size: 'sm' } },
     Textarea: { defaultProps: { size: 'sm' } },
     Checkbox: { defaultProps: { iconColor: 'var(--ry-on-accent)' } },

@@ -29,7 +29,8 @@ export const documentChannels = {
     z.strictObject({
       key: task,
       path: path.nullable(),
-      text: documentText.nullable(),
+      /** null discards the draft; without it, only the unsaved state is reported. */
+      text: documentText.nullable().optional(),
       layout,
       dirty: z.boolean(),
     }),

@@ -125,7 +125,7 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
         />
       )}
       <ServicesFields at={at} services={node.services} />
-      <Command node={node.name ?? ''} />
+      <Command datacenter={at.datacenter} host={node.host} />
       <div className={styles.buttons}>
         <Button
           variant="default"
@@ -167,15 +167,16 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
   const value = useDocument((state) => state.shown.value);
   const select = useUi((state) => state.select);
   const index = draft.hosts.findIndex((entry) => entry.name === host);
-  const running = new Map(
-    draft.datacenters.flatMap(({ nodes }) => nodes.map((node) => [node.host, node.name ?? ''])),
-  );
-  const choices = draft.hosts.flatMap((entry, i): Choice[] => {
+  const running = new Map<string | undefined, string>();
+  for (const { nodes } of draft.datacenters)
+    for (const node of nodes) if (node.host !== host) running.set(node.host, node.name ?? '');
+  const listed =
+    draft.hosts.length > MAX_LISTED ? draft.hosts.filter(({ name }) => !running.has(name)) : draft.hosts;
+  const choices = listed.flatMap((entry): Choice[] => {
     if (entry.name === undefined || entry.name === '') return [];
-    const other = entry.name === host ? undefined : running.get(entry.name);
-    if (other !== undefined && draft.hosts.length > MAX_LISTED) return [];
+    const other = running.get(entry.name);
     const user =
-      asText(writtenAt(value, ['hosts', i, 'ssh', 'user']) ?? writtenAt(value, ['ssh', 'user'])) || 'root';
+      asText(writtenAt(value, [...entry.path, 'ssh', 'user']) ?? writtenAt(value, ['ssh', 'user'])) || 'root';
     const address = entry.address ?? '';
     const label =
       other !== undefined
@@ -228,10 +229,14 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
 }
 
 /** Shows the exact agent command of a node, from the same source as the plan. */
-function Command({ node }: { readonly node: string }) {
+function Command({ datacenter, host }: { readonly datacenter: number; readonly host: string | undefined }) {
   const say = useSay();
   const topology = useDocument((state) => state.model.topology);
-  const command = useMemo(() => topology && agentCommand(topology, node), [topology, node]);
+  // Found by its host: the topology of a large document has a new name only after the validation.
+  const command = useMemo(() => {
+    const node = topology?.datacenters[datacenter]?.nodes.find((entry) => entry.host === host);
+    return topology && node && agentCommand(topology, node.name);
+  }, [topology, datacenter, host]);
   return (
     <div>
       <div className={styles.commandRow}>
