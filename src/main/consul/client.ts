@@ -12,6 +12,7 @@ import type { HostConnection, HttpRequest, HttpResponse, Listener } from '../hos
 import { type AclApi, aclMethods } from './acl.js';
 import { recipientOf, TOKEN_HEADER, type TokenSource, verified } from './authorised.js';
 import { type AutopilotApi, autopilotMethods } from './autopilot.js';
+import type { Denials } from './denials.js';
 import { execHttp } from './exec-http.js';
 import { type InstancesApi, instanceMethods } from './instances.js';
 import { type KeyringApi, keyringMethods } from './keyring.js';
@@ -79,6 +80,8 @@ export interface ConsulApiOptions {
   readonly signal?: AbortSignal;
   /** Milliseconds per request; default 10 000. */
   readonly timeoutMs?: number;
+  /** Set by a client that polls. */
+  readonly denials?: Denials;
 }
 
 /** Blocking query: returns when the data is newer than `index`, or after `waitMs` (plus up to a sixteenth). */
@@ -214,7 +217,11 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
   }
 
   /** Sends every request of this client that is not streamed. */
-  async function send(
+  const send: typeof deliver = (method, path, ...rest) =>
+    options.denials?.unlessPaused(path, () => deliver(method, path, ...rest)) ??
+    deliver(method, path, ...rest);
+
+  async function deliver(
     method: HttpRequest['method'],
     path: string,
     body?: string,

@@ -5,6 +5,7 @@ import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { english, msg, type Text } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { type ConsulApi, consulApi } from '../../consul/client.js';
+import { Denials } from '../../consul/denials.js';
 import type { HostConnection, HostConnector, HostLease } from '../../host/types.js';
 
 /** Errors that a retry cannot fix: prompt for a changed host key once, send a wrong password once. */
@@ -32,6 +33,7 @@ export class HostLink {
   #lease: HostLease | null = null;
   #connecting: Promise<HostConnection> | null = null;
   #refusal: RaftyardError | null = null;
+  #denials = new Denials();
   #problem: Text | null = null;
   #closed = false;
 
@@ -48,7 +50,7 @@ export class HostLink {
     question: (api: ConsulApi) => Promise<T>,
   ): Promise<T> {
     return this.#with(signal, (connection, own) =>
-      question(consulApi(connection, { container, signal: own, timeoutMs })),
+      question(consulApi(connection, { container, signal: own, timeoutMs, denials: this.#denials })),
     );
   }
 
@@ -85,9 +87,10 @@ export class HostLink {
     });
   }
 
-  /** Retries a refused host once. */
+  /** Retries a refused host once, and denied requests at once: the token may have changed. */
   retryRefused(): void {
     this.#refusal = null;
+    this.#denials = new Denials();
   }
 
   close(): void {
