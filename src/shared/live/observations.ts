@@ -81,6 +81,10 @@ export interface ObservedDatacenter {
   readonly servers: readonly ServerView[];
   readonly readingFrom: string | null;
   readonly checks: readonly ObservedCheck[];
+  /** Set by the live view once it has read the checks with its current token. */
+  readonly checksRead?: boolean;
+  /** Set by the live view once it has read the services with its current token. */
+  readonly servicesRead?: boolean;
   /** Why the checks cannot be read; `checks` is then empty or outdated. */
   readonly checksError?: Text | undefined;
   /** Why the catalog's services cannot be read; `instances` is then null or outdated. */
@@ -94,6 +98,10 @@ export interface ObservedDatacenter {
   /** Clients whose agent does not answer; absent if clients are not queried, as in the live view. */
   readonly silentClients?: readonly string[];
 }
+
+/** Returns whether ACLs hide data of a datacenter from this computer. */
+export const isLocked = ({ servers }: ObservedDatacenter): boolean =>
+  servers.some(({ locked, answering }) => locked && answering === true);
 
 export interface ObservedWan {
   readonly datacenter: string;

@@ -1,4 +1,5 @@
 /** Derives a cluster's problems from its observed state, for both the window and `raftyard status`. Pure. */
+
 import { type Message, msg, suggest, type Text } from '../text/index.js';
 import { canonicalAddress, isIpAddress } from '../values/index.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
@@ -11,6 +12,7 @@ import type {
   PlannedCluster,
   PlannedNode,
 } from './observations.js';
+import { isLocked } from './observations.js';
 import { quorumLoss } from './quorum.js';
 import type {
   ContainerState,
@@ -289,7 +291,7 @@ function datacenterProblems(datacenter: LiveDatacenter, context: DatacenterConte
     ...(leader !== null && quorum !== null && quorum.tolerates === 0 && quorum.voters > 1
       ? [found('quorum-at-risk', msg`${name}: losing one more server stops writes`)]
       : []),
-    ...(servers.some(({ locked, answering }) => locked && answering === true)
+    ...(isLocked(context.seen)
       ? [
           problem(
             'token-needed',

@@ -4,6 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { RaftyardError } from '../../../shared/errors.js';
 import {
   emptyObservation,
+  isLocked,
   type LiveState,
   type ObservedCluster,
   reuse,
@@ -159,6 +160,8 @@ class Watch implements ClusterWatch {
       datacenters: this.#seen.datacenters.map((datacenter) => ({
         ...datacenter,
         readingFrom: null,
+        // A token may have arrived that shows more.
+        ...(isLocked(datacenter) ? { checksRead: false, servicesRead: false } : {}),
         // Only the servers that are chosen for details update `locked`, and the choice can differ from the last one.
         servers: datacenter.servers.map((view) => ({ ...view, answering: null, locked: false })),
       })),

@@ -3,10 +3,12 @@ import {
   buildLiveState,
   diffLive,
   hasChanged,
+  isLocked,
   type LiveEvent,
   type LiveState,
   type NodeMetrics,
   type ObservedCluster,
+  type ObservedDatacenter,
   type PlannedCluster,
 } from '../../../shared/live/index.js';
 
@@ -33,9 +35,27 @@ const isComplete = ({ datacenters }: ObservedCluster): boolean =>
       servers.some((view) => view.answering === true && view.members !== null && view.raft !== undefined),
   );
 
+/** How much of a datacenter's checks and services is known. */
+type Sight = 'none' | 'partial' | 'full';
+
+function sightOf(datacenter: ObservedDatacenter): Sight {
+  const { checksRead, servicesRead, servicesError } = datacenter;
+  if (checksRead !== true || (servicesRead !== true && servicesError === undefined)) return 'none';
+  return isLocked(datacenter) ? 'partial' : 'full';
+}
+
+const FROM_CHECKS: ReadonlySet<LiveEvent['kind']> = new Set([
+  'check-critical',
+  'check-passing',
+  'maintenance-on',
+  'maintenance-off',
+]);
+
 /** Emits live states from the observations while it runs. */
 export class StatePublisher {
   #latest: LiveState | null = null;
+  /** By datacenter, at the latest live state. */
+  #sights: ReadonlyMap<string, Sight> = new Map();
   #running = false;
   #timer: NodeJS.Timeout | undefined;
   #emittedAt = Number.NEGATIVE_INFINITY;
@@ -91,10 +111,17 @@ export class StatePublisher {
     this.#waitUntil = null;
     const before = this.#latest;
     const after = buildLiveState(this.planned, seen, before, Date.now());
+    const sights = this.#sights;
+    this.#sights = new Map(seen.datacenters.map((datacenter) => [datacenter.name, sightOf(datacenter)]));
     if (!forced && !hasChanged(before, after) && now - this.#emittedAt < METRICS_MS) return;
     this.#emittedAt = now;
     this.#latest = after;
-    const events = diffLive(before, after);
+    // A check that has only now come into view did not change now.
+    const comparable = (name: string): boolean =>
+      sights.get(name) !== 'none' && sights.get(name) === this.#sights.get(name);
+    const events = diffLive(before, after).filter(
+      ({ kind, datacenter }) => !FROM_CHECKS.has(kind) || comparable(datacenter),
+    );
     if (events.length > 0) this.handlers.onEvents(events);
     this.handlers.onState(after);
   }

@@ -24,6 +24,7 @@ export async function readFrom(server: WatchedServer, update: Update, signal: Ab
       update((seen) => ({
         ...seen,
         checks: reuse(seen.checks, (value ?? []).map(toCheck)),
+        checksRead: true,
         checksError: undefined,
       })),
     {
@@ -51,6 +52,7 @@ export async function readFrom(server: WatchedServer, update: Update, signal: Ab
         ...seen,
         instances: reuse(seen.instances, sorted),
         servicesTruncated: truncated,
+        servicesRead: true,
         servicesError: undefined,
       }));
     },
