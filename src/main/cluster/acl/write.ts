@@ -27,6 +27,22 @@ export async function putPolicies(api: ConsulApi, policies: readonly AclPolicy[]
   await api.aclGrant(ANONYMOUS, DNS_POLICY.name);
 }
 
+/** Returns a client that lists the tokens once and does not ask for absent ones, because Consul logs an error for each such request. */
+export async function skippingAbsentTokens(api: ConsulApi): Promise<ConsulApi> {
+  // The list can exceed the size limit of a response.
+  const listed = await api.aclTokens().catch(() => undefined);
+  if (listed === undefined) return api;
+  const present = new Set(listed.map(({ accessor }) => accessor));
+  return {
+    ...api,
+    aclToken: async (accessor) => (present.has(accessor) ? await api.aclToken(accessor) : null),
+    aclPutToken: (token, exists) => {
+      present.add(token.accessor);
+      return api.aclPutToken(token, exists);
+    },
+  };
+}
+
 /**
  * Gives a token this secret and at least these policies. A secret cannot be changed, so a token with another one is deleted first.
  * @param keepFormer the other secret stays valid as {@link formerToken}, for an agent that still depends on it

@@ -1,7 +1,7 @@
 /** An application's two tokens in Consul. */
 import { describe, expect, it } from 'vitest';
 import { listTokens } from '../../../../src/main/cluster/acl/inventory.js';
-import { putPolicies, putToken } from '../../../../src/main/cluster/acl/write.js';
+import { putPolicies, putToken, skippingAbsentTokens } from '../../../../src/main/cluster/acl/write.js';
 import { ClusterSecrets } from '../../../../src/main/cluster/secrets/index.js';
 import { consulApi } from '../../../../src/main/consul/client.js';
 import type { HostConnection, HttpRequest } from '../../../../src/main/host/types.js';
@@ -20,11 +20,14 @@ const [CURRENT, PREVIOUS] = [applicationToken('shop'), previousToken('shop')];
 async function cluster() {
   const consul = new StandInApi('1.22.0', []);
   const deleted: string[] = [];
+  const failed: string[] = [];
   const connection = {
     host: topology.hosts[0],
     http: async (request: HttpRequest) => {
       if (request.method === 'DELETE') deleted.push(request.path);
-      return { status: 200, headers: {}, ...consul.answer(request) };
+      const response = { status: 200, headers: {}, ...consul.answer(request) };
+      if (response.status !== 200) failed.push(request.path);
+      return response;
     },
   } as HostConnection;
   const api = consulApi(connection, { token: () => 'management' });
@@ -35,8 +38,9 @@ async function cluster() {
   const { description = '', policies: granted = [] } = tokens[0] ?? {};
   return {
     deleted,
-    put: (name: string, secret: string) =>
-      putToken(api, topology.id, {
+    failed,
+    put: async (name: string, secret: string) =>
+      putToken(await skippingAbsentTokens(api), topology.id, {
         name,
         secret,
         description: name === PREVIOUS ? `${description}${REPLACED}` : description,
@@ -62,6 +66,13 @@ describe('the tokens of an application', () => {
       await put(CURRENT, 'second');
     }
     expect([await found(), deleted]).toEqual([{ [PREVIOUS]: 'first', [CURRENT]: 'second' }, []]);
+  });
+
+  it('are written without a request that Consul logs as an error', async () => {
+    const { put, failed } = await cluster();
+    const before = [...failed];
+    await put(CURRENT, 'first');
+    expect(failed).toEqual(before);
   });
 
   it('replace those of a snapshot from the rotation before', async () => {

@@ -19,7 +19,7 @@ import { addressOf } from '../../../../shared/values/index.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import { runInContainer } from '../../../consul/exec-http.js';
 import { listTokens } from '../../acl/inventory.js';
-import { putPolicies, putToken, scrapeToken } from '../../acl/write.js';
+import { putPolicies, putToken, scrapeToken, skippingAbsentTokens } from '../../acl/write.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { accessorOf } from '../../secrets/tokens.js';
 import { verifiedAgent } from '../../sessions/verified-agent.js';
@@ -212,9 +212,10 @@ export async function makeTokens(action: Action<'acl-tokens'>, context: StepCont
   await secrets.renewTokens(renew);
   await retryUntilReady(context, async () => {
     await putPolicies(api, action.policies);
+    const listing = await skippingAbsentTokens(api);
     for (const { secret: name, ...token } of action.tokens) {
       const wanted = { ...token, name, secret: secrets.value(name) };
-      await putToken(api, secrets.clusterId, wanted, keepFormer.includes(name));
+      await putToken(listing, secrets.clusterId, wanted, keepFormer.includes(name));
     }
     if (action.reset === true) await resetOthers(action, api, secrets);
   });
