@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect } from 'vitest';
 import { makeCa } from '../../src/main/cluster/secrets/ca.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
+import { allNodes } from '../../src/shared/topology/index.js';
 import { afterEarlierTests } from '../integration/steps.js';
+import { rangeDocument, rootScript } from '../integration/support.js';
 import { temporaryFolder } from '../temporary.js';
 import { appOnRange } from './fixture.js';
 
@@ -33,6 +35,17 @@ async function nothingWritten(): Promise<void> {
   expect(text.length).toBeGreaterThan(1000);
   for (const secret of secrets.filter((value) => !value.includes('BEGIN CERTIFICATE')))
     expect(text).not.toContain(secret);
+}
+
+/** Returns how many requests the servers have logged as denied, or as sent with an unknown token. */
+async function deniedRequests(): Promise<number> {
+  const topology = await rangeDocument();
+  const logs = await Promise.all(
+    allNodes(topology).map(({ host, node }) =>
+      rootScript(topology, host.name, `docker logs ${node.container} 2>&1`),
+    ),
+  );
+  return logs.join('\n').match(/\[ERROR\] +agent\.http.*(ACL|Permission denied)/g)?.length ?? 0;
 }
 
 /** Each test continues from the state of the previous one. */
@@ -72,6 +85,8 @@ describe('a cluster that is secured by one switch', () => {
     await expect
       .poll(() => page.getByTestId('live-facts').textContent(), { timeout: 30_000 })
       .toMatch(/gossip and RPC encrypted[\s\S]*Certificate expires/);
+    // The apply itself waits for the quorum before any token exists.
+    expect(await deniedRequests()).toBeLessThan(10);
   }, 240_000);
 
   it('shows its own UI, which reads and does not write, and never has the token', async ({
@@ -157,6 +172,23 @@ describe('a cluster that is secured by one switch', () => {
     await plan.make();
     expect(await plan.counts.textContent()).toMatch(/^0 changes/);
   }, 240_000);
+
+  it('sends no requests while it asks for the vault, and has its tokens afterwards', async ({
+    app,
+    questions,
+  }) => {
+    await app.restart();
+    const { page } = app;
+    await page.getByRole('main').getByRole('button', { name: 'Connect', exact: true }).click();
+    await page.getByTestId('passphrase-input').waitFor({ timeout: 60_000 });
+    const denied = await deniedRequests();
+    // Longer than the interval of the statistics, which need a token.
+    await page.waitForTimeout(3000);
+    expect(await deniedRequests()).toBe(denied);
+    await questions.passphrase(PASSPHRASE);
+    await page.getByTestId('overview-health').getByText('Healthy').waitFor({ timeout: 30_000 });
+    expect(await page.getByText('requires its ACL tokens').count()).toBe(0);
+  }, 120_000);
 
   it('leaves no dump behind when it crashes', async ({ app }) => {
     const dumps = await app.electron.evaluate((electron) => electron.app.getPath('crashDumps'));

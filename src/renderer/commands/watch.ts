@@ -13,6 +13,15 @@ export async function watch(): Promise<void> {
   if (model.topology !== undefined) await useLive.getState().start(text);
 }
 
+/** Returns whether an apply is running on a cluster that can be queried. Until its first tokens exist, agents log an error for each query. */
+function isWatchable({ phase, view, steps }: RunState): boolean {
+  if (phase !== 'applying' || view?.plan.kind !== 'apply') return false;
+  if (!view.plan.steps.some(({ action }) => action.kind === 'acl-bootstrap')) return true;
+  return view.plan.steps.some(
+    ({ id, action }) => action.kind === 'acl-tokens' && steps[id]?.state === 'done',
+  );
+}
+
 /**
  * Starts watching once a run or a check has reached agents. Opening a file does not connect to any host, because that could prompt for
  * passwords.
@@ -26,8 +35,7 @@ export function startLivePolicy(): void {
   useRun.subscribe((state, before) => {
     // The run may have begun before another document was opened.
     const own = state.view?.plan.clusterId === openClusterId();
-    if (own && state.phase === 'applying' && before.phase !== 'applying' && state.view?.plan.kind === 'apply')
-      void watch();
+    if (own && isWatchable(state) && !isWatchable(before)) void watch();
     if (own && state.summary !== before.summary && state.summary !== null) {
       if (state.view?.plan.kind === 'destroy') {
         void useLive.getState().stop();
