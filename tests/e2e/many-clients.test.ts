@@ -7,6 +7,7 @@ const two = (n: number): string => String(n).padStart(2, '0');
 const CLIENTS = Array.from({ length: 60 }, (_, i) => `client-worker-${two(i + 1)}`);
 const NAMES = [...[1, 2, 3].map((n) => `consul-server-${two(n)}`), ...CLIENTS];
 const DOCUMENT = `raftyard: 1
+id: 11111111-2222-4333-8444-555555555555
 name: many
 image: hashicorp/consul:1.22
 datacenters:
@@ -91,5 +92,23 @@ describe('sixty clients', () => {
     const pane = await canvas.centreOf(page.getByTestId('canvas'));
     await expect.poll(async () => Math.abs((await canvas.centreOf(found)).y - pane.y)).toBeLessThan(8);
     expect(await canvas.inSight(['client-worker-47'])).toEqual(['client-worker-47']);
+  });
+
+  it('can be filtered as the hosts of an application, and the chosen ones stay listed', async ({
+    page,
+    main,
+  }) => {
+    await main.show('Access');
+    await page.getByTestId('connect-application').click();
+    const hosts = page.getByTestId('application-hosts');
+    await hosts.getByRole('checkbox', { name: 'docker04' }).check();
+    await hosts.getByLabel('Filter the hosts').fill('R6');
+    expect(await hosts.locator('.mantine-Checkbox-label').allTextContents()).toEqual(
+      ['04', '60', '61', '62', '63'].map((number) => `docker${number}`),
+    );
+    await hosts.getByRole('checkbox', { name: 'docker62' }).check();
+    await hosts.getByLabel('Filter the hosts').fill('none');
+    await hosts.getByText('No host matches the filter.').waitFor();
+    expect(await hosts.getByRole('checkbox', { checked: true }).count()).toBe(2);
   });
 });

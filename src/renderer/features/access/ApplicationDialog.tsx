@@ -1,4 +1,4 @@
-import { Button, Checkbox, Group, Modal, MultiSelect, Textarea, TextInput } from '@mantine/core';
+import { Button, Checkbox, Modal, Textarea, TextInput } from '@mantine/core';
 import { useMemo, useState } from 'react';
 import { type Preset, presetApplication, snippetsOf } from '../../../shared/features/applications/presets.js';
 import { servesContainers } from '../../../shared/features/container-api/endpoint.js';
@@ -10,6 +10,7 @@ import { useDocument } from '../../stores/document.js';
 import styles from './access.module.css';
 import { PresetChoice, Snippets } from './Code.js';
 import { type ApplicationForm, applicationOf, type FormField, formOf, propose } from './form.js';
+import { HostChoice } from './HostChoice.js';
 
 interface ApplicationDialogProps {
   readonly topology: Topology;
@@ -26,9 +27,6 @@ const SUGGESTED_NAMES: Readonly<Record<Preset, string>> = {
   patroni: 'postgres',
   generic: 'app',
 };
-
-/** More hosts than this are chosen from a list with a search. */
-const MAX_CHECKBOXES = 8;
 
 /** Adds an application to the document, or edits one. A new one follows its preset and name until the user changes a grant. */
 export function ApplicationDialog({ topology, index, onClose }: ApplicationDialogProps) {
@@ -90,12 +88,6 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
       onChange={(event) => set({ [field]: event.currentTarget.value })}
     />
   );
-  const hostNames = allNodes(topology).map(({ host }) => host.name);
-  const hostsField = {
-    ...notes('hosts', msg`Hosts that get the env file`),
-    value: [...form.hosts],
-    onChange: (hosts: string[]) => set({ hosts }),
-  };
   const choosePreset = (next: Preset): void => {
     const { services: _s, read: _r, write: _w, locks: _l, readAgent: _a, ...kept } = typed;
     setPreset(next);
@@ -151,24 +143,12 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
                 onChange={(event) => set({ group: event.currentTarget.value })}
               />
             </div>
-            {hostNames.length <= MAX_CHECKBOXES ? (
-              <Checkbox.Group {...hostsField}>
-                <Group gap="6px 16px" mt={6}>
-                  {hostNames.map((host) => (
-                    <Checkbox key={host} value={host} label={host} />
-                  ))}
-                </Group>
-              </Checkbox.Group>
-            ) : (
-              <MultiSelect
-                {...hostsField}
-                placeholder={form.hosts.length === 0 ? say(msg`Choose the hosts that run it`) : undefined}
-                data={hostNames}
-                searchable
-                hidePickedOptions
-                limit={100}
-              />
-            )}
+            <HostChoice
+              {...notes('hosts', msg`Hosts that get the env file`)}
+              hosts={allNodes(topology).map(({ host }) => host.name)}
+              value={[...form.hosts]}
+              onChange={(hosts) => set({ hosts })}
+            />
             {!secure.acl && (
               <p className={styles.warning}>
                 {say(

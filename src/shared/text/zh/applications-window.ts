@@ -24,7 +24,9 @@ export const applicationsWindow: Sentences = [
   ['Group that may read the env file', '可读取 env 文件的用户组'],
   ['Only root', '仅 root'],
   ['Hosts that get the env file', '写入 env 文件的主机'],
-  ['Choose the hosts that run it', '选择运行该应用的主机'],
+  ['Filter the hosts', '筛选主机'],
+  ['No host matches the filter.', '没有符合筛选条件的主机。'],
+  ['Use the filter to find the other hosts.', '请通过筛选查找其余主机。'],
   [
     'This cluster has no ACLs, so the grants below are not enforced and the env file has no token.',
     '此集群未启用 ACL，以下权限不会生效，env 文件中也没有令牌。',
