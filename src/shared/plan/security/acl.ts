@@ -8,7 +8,7 @@ import {
   readsOperator,
   templateOf,
 } from '../../desired/index.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, plural } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { TokenFacts } from '../facts.js';
 import { fileAt } from '../host/files.js';
@@ -80,9 +80,12 @@ function differences({ policies, tokens, renew = [] }: Writes, found: TokenFacts
 function titleOf({ policies, tokens, reset }: Writes, found: TokenFacts | undefined): Message {
   if (reset === true) return msg`Replace all tokens that Raftyard created`;
   if (found === undefined) return msg`Create ${policies.length} policies and ${tokens.length} tokens`;
-  if (tokens.length > 0) return msg`Write the ACL tokens ${tokens.map(({ secret }) => secret)}`;
-  return policies.length > 0
-    ? msg`Write the ACL policies ${policies.map(({ name }) => name)}`
+  const secrets = tokens.map(({ secret }) => secret);
+  if (secrets.length > 0)
+    return plural(secrets.length, msg`Write the ACL token ${secrets}`, msg`Write the ACL tokens ${secrets}`);
+  const names = policies.map(({ name }) => name);
+  return names.length > 0
+    ? plural(names.length, msg`Write the ACL policy ${names}`, msg`Write the ACL policies ${names}`)
     : msg`Attach the DNS policy to the anonymous token`;
 }
 

@@ -53,6 +53,8 @@ export const tokens: Sentences = [
   ['policies that are missing or have different rules: {0}', '缺失或规则不符的策略：{0}'],
   ['the anonymous token lacks the DNS policy', '匿名令牌缺少 DNS 策略'],
   ['Replace all tokens that Raftyard created', '更换 Raftyard 创建的所有令牌'],
+  ['Write the ACL token {0}', '写入 ACL 令牌 {0}'],
+  ['Write the ACL policy {0}', '写入 ACL 策略 {0}'],
   ['Write the ACL tokens {0}', '写入 ACL 令牌 {0}'],
   ['Write the ACL policies {0}', '写入 ACL 策略 {0}'],
   ['Attach the DNS policy to the anonymous token', '为匿名令牌添加 DNS 策略'],
