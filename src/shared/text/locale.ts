@@ -18,6 +18,9 @@ export const timeText = dateFormat({ timeStyle: 'medium' });
 /** Formats a timestamp as `17:05`. */
 export const shortTimeText = dateFormat({ timeStyle: 'short' });
 
+/** Formats an ISO 8601 timestamp as `2026-03-04 17:05 UTC`, for a text that is stored and read in any language and time zone. */
+export const utcText = (at: string): string => at.replace(/^(.{10})T(\d\d:\d\d).*Z$/, '$1 $2 UTC');
+
 /** Formats a number as `12,345.6`, and a missing one as a dash. */
 export const numberText = (value: number | null | undefined, language: Language): string =>
   value?.toLocaleString(language, { maximumFractionDigits: 1 }) ?? '–';

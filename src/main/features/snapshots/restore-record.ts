@@ -1,5 +1,6 @@
 /** Records a restore in the history of the cluster. */
 import { msg } from '../../../shared/text/index.js';
+import { utcText } from '../../../shared/text/locale.js';
 import { OperationRecord } from '../../cluster/operations/recorded.js';
 import { nodeLocations } from '../../cluster/sessions/servers.js';
 import type { restoreSnapshot } from './restore.js';
@@ -11,7 +12,7 @@ export function recordedRestore(restore: typeof restoreSnapshot): typeof restore
     const title =
       saved === null
         ? msg`Restore a snapshot into ${datacenter}`
-        : msg`Restore the snapshot of ${saved.takenAt} into ${datacenter}`;
+        : msg`Restore the snapshot of ${utcText(saved.takenAt)} into ${datacenter}`;
     const record = new OperationRecord(topology, context, 'restore', title);
     const servers = nodeLocations(topology).filter(
       (one) => one.datacenter === datacenter && one.role === 'server',
