@@ -26,6 +26,14 @@ export function ConsulUiView() {
   const absent = useLive((state) => clusterPresence(state) === 'absent');
   const [node, setNode] = useState<string | null>(null);
   const { place, state, error, retry } = useConsulUi(topology !== undefined && !absent, node);
+  // The page finds another server only with its next request.
+  const serving = useLive(({ liveState }) =>
+    liveState?.datacenters.some(({ nodes }) =>
+      nodes.some(({ name, reachable }) => name === state?.node && reachable === false),
+    )
+      ? null
+      : state?.node,
+  );
   const servers =
     topology?.datacenters.flatMap((dc) =>
       dc.nodes.filter(({ role }) => role === 'server').map(({ name }) => `${dc.name}/${name}`),
@@ -71,7 +79,7 @@ export function ConsulUiView() {
           data={[
             {
               value: 'auto',
-              label: state?.node == null ? say(msg`Any server`) : say(msg`Any server · ${state.node}`),
+              label: serving == null ? say(msg`Any server`) : say(msg`Any server · ${serving}`),
             },
             ...servers.map((name) => ({ value: name, label: name })),
           ]}
