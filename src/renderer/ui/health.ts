@@ -53,7 +53,7 @@ export function healthOf(
   if (alive < nodes.length)
     return { tone: 'warn', text: say(msg`Degraded · ${alive} of ${nodes.length} alive`), asOf };
   const old = datacenters.find((dc) => dc.staleSince !== null);
-  if (old !== undefined) return { tone: 'warn', text: say(msg`${old.name} does not respond`), asOf };
+  if (old !== undefined) return { tone: 'warn', text: say(msg`No response from ${old.name}`), asOf };
   const cut = liveState.wan.find(({ state }) => state === 'cut');
   if (cut !== undefined && problems.some(({ code }) => code === 'wan-cut'))
     return { tone: 'warn', text: say(msg`Disconnected · ${cut.a} and ${cut.b}`), asOf };

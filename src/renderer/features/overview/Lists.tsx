@@ -127,15 +127,7 @@ export function Services({ state: { services, serviceCount, datacenters }, curre
         {services.map(({ name, datacenter, instances, failing }) => (
           <li key={`${datacenter}/${name}`}>
             <Dot
-              tone={
-                !current || leaderless.includes(datacenter)
-                  ? 'muted'
-                  : failing === 0
-                    ? 'good'
-                    : failing < instances
-                      ? 'warn'
-                      : 'bad'
-              }
+              tone={current && !leaderless.includes(datacenter) ? serviceTone(instances, failing) : 'muted'}
             />
             <button type="button" className={styles.link} onClick={() => openService(name, datacenter)}>
               {name}
@@ -199,4 +191,9 @@ export function Events({ current }: Pick<ListProps, 'current'>) {
       </ul>
     </Card>
   );
+}
+
+function serviceTone(instances: number, failing: number): 'good' | 'warn' | 'bad' {
+  if (failing === 0) return 'good';
+  return failing < instances ? 'warn' : 'bad';
 }

@@ -19,6 +19,7 @@ export const common: Sentences = [
   ['Disconnected · {0} and {1}', '连接中断 · {0} 和 {1}'],
   ['as of {0}', '截至 {0}'],
   ['stale since {0}', '自 {0} 起无新数据'],
+  ['No response from {0}', '{0} 没有响应'],
   ['not connected yet', '尚未连接'],
   ['not running', '未运行'],
   ['not connected', '未连接'],
