@@ -267,6 +267,7 @@ export function applyOptions(): PlanOptionsInput {
     image: _later,
     rotate: _key,
     resetAcl: _tokens,
+    minQuorum: _autopilot,
     ...rest
   } = useRun.getState().options;
   const {

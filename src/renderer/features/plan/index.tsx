@@ -128,7 +128,10 @@ export function PlanPage() {
       )}
       {checks !== null && phase !== 'applying' && (
         <section aria-label={say(msg`Host checks`)}>
-          <h2 className={styles.heading}>{say(msg`Host checks`)}</h2>
+          <div className={styles.checksHead}>
+            <h2 className={styles.heading}>{say(msg`Host checks`)}</h2>
+            {view === null && phase === 'idle' && <OpenPlanButton />}
+          </div>
           <Checks checks={checks} planned={view !== null && summary === null} />
         </section>
       )}
