@@ -59,8 +59,7 @@ const theme = createTheme({
   components: {
     Button: { defaultProps: { size: 'sm' } },
     TextInput: { defaultProps: { size: 'sm' } },
-    // A closed list that stays mounted is rendered and positioned at every edit.
-    Select: { defaultProps: { size: 'sm', comboboxProps: { withinPortal: true, keepMounted: false } } },
+    Select: { defaultProps: { size: 'sm', comboboxProps: { withinPortal: true } } },
     NumberInput: { defaultProps: { size: 'sm' } },
     Textarea: { defaultProps: { size: 'sm' } },
     Checkbox: { defaultProps: { iconColor: 'var(--ry-on-accent)' } },
