@@ -15,6 +15,7 @@ import { dockerInstall } from './docker-install.js';
 import { document } from './document.js';
 import { drift } from './drift.js';
 import { drill } from './drill.js';
+import { editing } from './editing.js';
 import { fleet } from './fleet.js';
 import { health } from './health.js';
 import { history } from './history.js';
@@ -41,6 +42,7 @@ import { safetySnapshots } from './safety-snapshots.js';
 import { services } from './services.js';
 import { snapshots } from './snapshots.js';
 import { storage } from './storage.js';
+import { thisComputer } from './this-computer.js';
 import { tokens } from './tokens.js';
 import type { Sentences } from './types.js';
 import { upgrade } from './upgrade.js';
@@ -48,6 +50,7 @@ import { windowTexts } from './window/index.js';
 
 export const zh: Sentences = [
   ...document,
+  ...editing,
   ...services,
   ...desired,
   ...checks,
@@ -63,6 +66,7 @@ export const zh: Sentences = [
   ...operations,
   ...importing,
   ...hosts,
+  ...thisComputer,
   ...live,
   ...snapshots,
   ...drill,
