@@ -15,11 +15,17 @@ const HEALTH: Readonly<Record<Outline['health'], Message>> = {
 };
 
 /** Returns a function that formats the age of a timestamp, and renders again as time passes. */
-export function useAge(): (at: string) => string {
+function useAge(): (at: string) => string {
   const say = useSay();
   const language = useLanguage();
   const now = useNow(true, MINUTE_MS / 2, Date.now);
   return (at) => (now - Date.parse(at) < MINUTE_MS ? say(msg`just now`) : ago(at, now, language));
+}
+
+/** Like {@link useAge}, for an age that stands alone: `Just now`, `Yesterday`. */
+export function useAgeLabel(): (at: string) => string {
+  const age = useAge();
+  return (at) => age(at).replace(/^./, (first) => first.toUpperCase());
 }
 
 /** Returns the last known health and its age; null if the state is current or unknown. */

@@ -2,11 +2,12 @@ import { Button } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { savesDaily } from '../../../shared/desired/index.js';
 import { isTooOld, type StoredSnapshot } from '../../../shared/snapshots/index.js';
-import { ago, type Message, msg, plural, type Text } from '../../../shared/text/index.js';
+import { type Message, msg, plural, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { scheduleBackups } from '../../commands/pages.js';
-import { useLanguage, useSay } from '../../i18n/index.js';
+import { useSay } from '../../i18n/index.js';
 import { useNow } from '../../lib/now.js';
+import { useAgeLabel } from '../../ui/last-known.js';
 import { Dot, type Tone } from '../../ui/parts.js';
 import styles from './backups.module.css';
 
@@ -26,7 +27,7 @@ interface SummaryProps {
 /** Shows how recent the backups are, whether they are scheduled, and whether one is known to restore. */
 export function Summary({ topology, snapshots, complete, hostsListed, onDrill }: SummaryProps) {
   const say = useSay();
-  const language = useLanguage();
+  const age = useAgeLabel();
   const now = useNow(true, MINUTE_MS, Date.now);
   const [latest] = snapshots;
   const daily = savesDaily(topology);
@@ -45,8 +46,7 @@ export function Summary({ topology, snapshots, complete, hostsListed, onDrill }:
         ? { tone: 'warn', value: msg`None found`, text: msg`Some hosts have not been checked.` }
         : { tone: 'muted', value: '–', text: msg`The snapshots have not been listed yet.` };
     }
-    const age = now - Date.parse(latest.takenAt);
-    const value = age < MINUTE_MS ? msg`just now` : ago(latest.takenAt, now, language);
+    const value = age(latest.takenAt);
     if (hostsListed && daily && isTooOld(latest.takenAt, now))
       return { tone: 'warn', value, text: msg`The daily snapshot is overdue.` };
     const text = latest.host === undefined ? msg`Stored on this computer.` : msg`Stored on ${latest.host}.`;
@@ -78,7 +78,7 @@ export function Summary({ topology, snapshots, complete, hostsListed, onDrill }:
       <Card
         title={msg`Restore drill`}
         tone={drill === undefined ? 'muted' : drill.good ? 'good' : 'bad'}
-        value={drill === undefined ? msg`None recorded` : ago(drill.at, now, language)}
+        value={drill === undefined ? msg`None recorded` : age(drill.at)}
         text={
           drill === undefined
             ? msg`Tests a restore without touching the cluster.`

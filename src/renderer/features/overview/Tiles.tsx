@@ -19,7 +19,7 @@ import { useLanguage, useSay } from '../../i18n/index.js';
 import type { useSnapshots } from '../../lib/snapshots.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
-import { useAge } from '../../ui/last-known.js';
+import { useAgeLabel } from '../../ui/last-known.js';
 import { useAppliedAccess } from './applied.js';
 import { Action } from './Card.js';
 import { accessFact, certificateFact, type Fact, kitFact, toleranceFact, versionFact } from './facts.js';
@@ -79,10 +79,10 @@ export function Tiles({ state, current, backups, kit }: TilesProps) {
 
 function useSnapshotFact({ snapshots: [latest], unread, complete, connected, error }: Backups): Fact {
   const language = useLanguage();
-  const age = useAge();
+  const age = useAgeLabel();
   if (latest !== undefined)
     return {
-      value: age(latest.takenAt).replace(/^./, (first) => first.toUpperCase()),
+      value: age(latest.takenAt),
       note: `${dateTimeText(latest.takenAt, language)} · ${sizeText(latest.size)}`,
       ...(isTooOld(latest.takenAt, Date.now()) ? { tone: 'warn' } : {}),
     };
