@@ -52,7 +52,8 @@ function sectionsOf(document: Fields): Record<SectionName, SectionContent> {
     const on = Object.entries(parts).filter(([part]) => writtenAt(document, [key, part]) === true);
     return on.length === 0 ? [msg`Off`] : on.map(([, label]) => label);
   };
-  const configured = SECTIONS.config.filter((key) => isChanged(document, [key]));
+  const customized = SECTIONS.config.some((key) => key !== 'logLimit' && isChanged(document, [key]));
+  const logs = isChanged(document, ['logLimit']) ? msg`Log size limit` : msg`Default`;
   const daily = allowsSnapshots(document) ? Number(asText(document['dailySnapshots'])) : 0;
   const snapshots = plural(daily, msg`1 daily snapshot`, msg`${daily} daily snapshots`);
   return {
@@ -77,7 +78,7 @@ function sectionsOf(document: Fields): Record<SectionName, SectionContent> {
       before: <RegistrarFields />,
     },
     config: {
-      summary: configured.length === 0 ? [msg`Default`] : configured,
+      summary: [customized ? msg`Custom settings` : logs],
       before: <ClusterConfigFields />,
     },
     data: { summary: [chosen('data'), ...(daily > 0 ? [snapshots] : [])], after: <BackupsLink /> },
