@@ -105,8 +105,10 @@ function startAutosave(): void {
     if (state.key === null) return;
     if (state.text === before.text && state.layout === before.layout && state.savedText === before.savedText)
       return;
+    // A recovered document has no other copy.
+    if (state.key !== before.key && isDirty(state)) void write('text');
     // Reports a change of the unsaved state immediately: the window may be closed within the delay.
-    if (isDirty(state) !== isDirty(before)) void write('state');
+    else if (isDirty(state) !== isDirty(before)) void write('state');
     clearTimeout(timer);
     timer = setTimeout(() => void write('text'), DELAY_MS);
   });
