@@ -5,7 +5,8 @@ const FORBIDDEN = 403;
 /** Short, because a token that is being created is denied only for a moment. */
 const FIRST_PAUSE_MS = 1000;
 const GROWTH = 3;
-const LONGEST_PAUSE_MS = 5 * 60_000;
+/** Also how long the repair of a token from another computer can go unnoticed. */
+const LONGEST_PAUSE_MS = 60_000;
 
 interface Denial {
   readonly response: HttpResponse;

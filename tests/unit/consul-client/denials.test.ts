@@ -25,15 +25,15 @@ function agent() {
   return { state, api: consulApi(connection, { denials: new Denials() }) };
 }
 
-it('repeats a denied request after growing pauses of at most five minutes', async () => {
+it('repeats a denied request after growing pauses of at most a minute', async () => {
   const { state, api } = agent();
   const sentAt: number[] = [];
-  for (let second = 0; second < 1000; second++) {
+  for (let second = 0; second < 200; second++) {
     expect(await api.raftConfiguration()).toBeNull();
     if (state.paths.splice(0).length > 0) sentAt.push(second);
     vi.advanceTimersByTime(1000);
   }
-  expect(sentAt).toEqual([0, 1, 4, 13, 40, 121, 364, 664, 964]);
+  expect(sentAt).toEqual([0, 1, 4, 13, 40, 100, 160]);
 });
 
 it('keeps sending other requests, and sends all again once they are allowed', async () => {

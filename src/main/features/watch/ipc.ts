@@ -1,5 +1,6 @@
 /** The live view of the open document's cluster. */
 
+import { READ_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -16,6 +17,8 @@ export class LiveSession {
   #release: (() => void) | null = null;
   #topology: Topology | null = null;
   #secrets: ClusterSecrets | undefined | null;
+  /** The read token with which the queries last began. */
+  #token: string | null = null;
   /** Whether the user was already asked to unlock the vault during this watch. */
   #unlocking = false;
   #hidden = false;
@@ -46,6 +49,7 @@ export class LiveSession {
     // Stopped, or started with another document, in the meantime.
     if (turn !== this.#turn) return;
     this.#secrets = secrets;
+    this.#token = secrets?.token(READ_TOKEN) ?? null;
     this.#unlocking = false;
     const { connector, release } = this.#cluster.connections.hold(topology);
     this.#release = release;
@@ -87,15 +91,17 @@ export class LiveSession {
     if (watch === this.#watch && !this.#hidden) watch?.resume();
   }
 
-  /** Updates the secrets: a token may have become available since the watch began. */
+  /** Updates the secrets: a token may have become available, or been replaced, since the watch began. */
   async #learn(ask: (topology: Topology) => Promise<ClusterSecrets | undefined | null>): Promise<void> {
     const topology = this.#topology;
     if (topology === null) return;
     const secrets = await ask(topology).catch(() => null);
     if (this.#topology !== topology || secrets == null) return;
-    const wasLocked = this.#secrets == null;
+    const token = secrets.token(READ_TOKEN);
+    const isNew = this.#secrets == null || token !== this.#token;
     this.#secrets = secrets;
-    if (!wasLocked || this.#hidden) return;
+    this.#token = token;
+    if (!isNew || this.#hidden) return;
     // Read everything again with the token, instead of waiting for the next poll.
     this.#watch?.pause();
     this.#watch?.resume();
