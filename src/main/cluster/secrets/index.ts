@@ -40,6 +40,9 @@ const GOSSIP_KEY_BYTES = 32;
 /** Present while the store has tokens that Consul may not have yet. */
 const TOKENS_AHEAD = 'acl-ahead';
 
+/** Not a secret: the record of the cluster that the secrets belong to. It is stored with them, so that recovery kits carry it. */
+const LINEAGE = 'lineage';
+
 const newGossipKey = (): string => randomBytes(GOSSIP_KEY_BYTES).toString('base64');
 
 /** Returns the name prefix of a cluster's secrets in a store. */
@@ -52,8 +55,11 @@ export class ClusterSecrets {
   readonly #topology: Topology;
   readonly #holders: Holders;
   #values: SecretValues;
+  #lineage: string | undefined;
 
-  private constructor(store: SecretStore, topology: Topology, values: SecretValues, holders: Holders) {
+  private constructor(store: SecretStore, topology: Topology, stored: SecretValues, holders: Holders) {
+    const { [LINEAGE]: lineage, ...values } = stored;
+    this.#lineage = lineage;
     this.#store = store;
     this.#prefix = clusterPrefix(topology.id);
     this.#topology = topology;
@@ -93,6 +99,18 @@ export class ClusterSecrets {
 
   get clusterId(): string {
     return this.#topology.id;
+  }
+
+  /** The record of the cluster that these secrets belong to, as JSON; undefined if an earlier version stored them. */
+  get lineage(): string | undefined {
+    return this.#lineage;
+  }
+
+  /** Records the cluster that these secrets belong to. */
+  async keepLineage(record: string): Promise<void> {
+    if (record === this.#lineage) return;
+    await this.#store.write({ [`${this.#prefix}${LINEAGE}`]: record });
+    this.#lineage = record;
   }
 
   /** Whether a gossip key rotation was started but not finished. */

@@ -13,6 +13,7 @@ import { daily } from './daily.js';
 import { desired } from './desired.js';
 import { dockerInstall } from './docker-install.js';
 import { document } from './document.js';
+import { documentFile } from './document-file.js';
 import { drift } from './drift.js';
 import { drill } from './drill.js';
 import { editing } from './editing.js';
@@ -24,15 +25,18 @@ import { importing } from './import.js';
 import { inventory } from './inventory.js';
 import { lab } from './lab.js';
 import { labFaults } from './lab-faults.js';
+import { lineage } from './lineage.js';
 import { live } from './live.js';
 import { logCauses } from './log-causes.js';
 import { migration } from './migration.js';
 import { operations } from './operations.js';
+import { outsideChanges } from './outside-changes.js';
 import { plans } from './plans.js';
 import { planDns } from './plans-dns.js';
 import { planHosts } from './plans-hosts.js';
 import { planLeaving } from './plans-leaving.js';
 import { planSecurity } from './plans-security.js';
+import { pull } from './pull.js';
 import { range } from './range.js';
 import { recover } from './recover.js';
 import { registrar } from './registrar.js';
@@ -40,7 +44,10 @@ import { remedies } from './remedies.js';
 import { runs } from './runs.js';
 import { safetySnapshots } from './safety-snapshots.js';
 import { services } from './services.js';
+import { settingEffects } from './setting-effects.js';
+import { sharedSecrets } from './shared-secrets.js';
 import { snapshots } from './snapshots.js';
+import { splitServers } from './split-servers.js';
 import { storage } from './storage.js';
 import { thisComputer } from './this-computer.js';
 import { tokens } from './tokens.js';
@@ -88,6 +95,13 @@ export const zh: Sentences = [
   ...applications,
   ...registrar,
   ...containerLabels,
+  ...documentFile,
+  ...splitServers,
+  ...settingEffects,
+  ...outsideChanges,
+  ...sharedSecrets,
+  ...pull,
+  ...lineage,
   ...daily,
   ...applicationsWindow,
   ...windowTexts,
