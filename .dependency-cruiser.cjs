@@ -192,6 +192,7 @@ module.exports = {
     only('cli', '^src/main/(cli/|features/[^/]+/cli)', [
       '^src/main/features/[^/]+/(?!ipc)',
       '^src/main/(cli|store|twin)/',
+      '^src/main/cluster/topology-of',
       '^src/main/(cluster|range|host)/(index|types)',
       '^src/shared/',
       '^node_modules/',

@@ -4,6 +4,7 @@ import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { readTopology } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';
+import { withText } from '../cluster/topology-of.js';
 import { writeFileAtomic } from '../store/atomic.js';
 import { fileError } from '../store/file-error.js';
 import { readText } from '../store/input-file.js';
@@ -13,7 +14,7 @@ import { InvalidTopology } from './exit.js';
 export function parseTopology(file: string, text: string): Topology {
   const { topology, findings } = readTopology(text);
   if (topology === undefined) throw new InvalidTopology(file, findings);
-  return topology;
+  return withText(topology, text);
 }
 
 /** Reads and parses a document. @throws RaftyardError io, InvalidTopology */

@@ -6,11 +6,13 @@
 import { z } from 'zod';
 import type { FileSettings } from '../../shared/desired/file-settings.js';
 import type { HostState } from '../../shared/plan/facts.js';
+import type { Lineage, RevisionMark } from '../../shared/plan/lineage/types.js';
 import type { RecordedState } from '../../shared/plan/types.js';
 import { type RecordedRun, withRun } from '../../shared/run/history.js';
 import { SECURE_PARTS } from '../../shared/topology/index.js';
 import type { HostConnection } from '../host/types.js';
 import { inTime } from '../lib/wait.js';
+import { lineageSchema, markSchema } from './lineage/formats.js';
 import { parseRuns } from './recorded-runs.js';
 
 const kind = z.enum(['firewalld', 'ufw', 'nftables', 'iptables', 'none']);
@@ -66,13 +68,31 @@ const hostState = z.looseObject({
   gone: z.array(z.object({ node: z.string(), id: z.string(), since: z.string() })).exactOptional(),
 });
 
+/** Kept in the state file beside the state: it changes with every apply, so plans do not depend on it. */
+export interface Identity {
+  readonly lineage?: Lineage;
+  /** The revision that a server's host has. */
+  readonly revision?: RevisionMark;
+}
+
+const identity = z.object({
+  lineage: lineageSchema.optional().catch(undefined),
+  revision: markSchema.optional().catch(undefined),
+});
+
 /** Parses the state file as the preflight's script returns it; `state` is undefined if it is absent or invalid. */
 export function parseStateFile(base64: string | undefined): {
   readonly state: HostState | undefined;
   readonly runs: readonly RecordedRun[];
+  readonly identity: Identity;
 } {
-  const { history, ...found } = contentOf(Buffer.from(base64 ?? '', 'base64'));
-  return { state: hostState.safeParse(found).data, runs: parseRuns(history) };
+  const { history, lineage: own, revision: mark, ...found } = contentOf(Buffer.from(base64 ?? '', 'base64'));
+  const { lineage, revision } = identity.parse({ lineage: own, revision: mark });
+  return {
+    state: hostState.safeParse(found).data,
+    runs: parseRuns(history),
+    identity: { ...(lineage && { lineage }), ...(revision && { revision }) },
+  };
 }
 
 /** Returns only the state of {@link parseStateFile}. */
@@ -91,13 +111,17 @@ function contentOf(file: Buffer | null): Readonly<Record<string, unknown>> {
 export const readState = async (connection: HostConnection, path: string): Promise<HostState | undefined> =>
   parseState((await connection.readFile(path))?.toString('base64'));
 
+/** Returns the ID of the lineage that a host records; undefined if it has none. */
+export const readLineageId = async (connection: HostConnection, path: string): Promise<string | undefined> =>
+  parseStateFile((await connection.readFile(path))?.toString('base64')).identity.lineage?.id;
+
 /** Returns the runs recorded on a host; none if there is no state, or a broken one. */
 export const readRuns = async (connection: HostConnection, path: string): Promise<readonly RecordedRun[]> =>
   parseRuns(contentOf(await connection.readFile(path))['history']);
 
 /**
- * Writes the state of a host with the current time. Keeps `since` of the first record, which describes the host's original state, and the
- * history. A broken file is replaced: the preflight already treated it as absent.
+ * Writes the state of a host with the current time. Keeps `since` of the first record, which describes the host's original state, the
+ * history and the {@link Identity}. A broken file is replaced: the preflight already treated it as absent.
  * @throws RaftyardError io
  */
 export async function writeState(
@@ -107,7 +131,7 @@ export async function writeState(
   run: RecordedRun,
   signal: AbortSignal,
 ): Promise<void> {
-  const { since, history } = contentOf(await connection.readFile(path));
+  const { since, history, lineage, revision } = contentOf(await connection.readFile(path));
   const updated = new Date().toISOString();
   const state: HostState = {
     ...recorded,
@@ -115,7 +139,7 @@ export async function writeState(
     updated,
     lastPlan: run.plan,
   };
-  await write(connection, path, { ...state, history }, run, { signal });
+  await write(connection, path, { ...state, lineage, revision, history }, run, { signal });
 }
 
 /** How long the end of a run waits for a host to answer. */
@@ -124,20 +148,25 @@ const ANSWER_MS = 5_000;
 const WRITE_MS = 10 * 60_000;
 
 /**
- * Records a run in a host's state file. The host must stay locked until this returns, or a late write would overwrite the next run's
+ * Adds a run or an identity to a host's state file. The host must stay locked until this returns, or a late write would overwrite the next run's
  * record. Does nothing if the host does not respond or has no state file (after destroy, and on hosts that were only inspected).
  */
-export async function recordRun(
+export async function amendState(
   connecting: Promise<HostConnection>,
   path: string,
-  run: RecordedRun,
+  run: RecordedRun | undefined,
+  identityOf?: (connection: HostConnection) => Promise<Identity>,
 ): Promise<void> {
   const before = await inTime(
     ANSWER_MS,
     connecting.then((connection) => connection.readFile(path)),
   );
   const state = contentOf(before ?? null);
-  if (Object.keys(state).length > 0) await write(await connecting, path, state, run, { timeoutMs: WRITE_MS });
+  if (Object.keys(state).length === 0) return;
+  const connection = await connecting;
+  await write(connection, path, { ...state, ...(await identityOf?.(connection)) }, run, {
+    timeoutMs: WRITE_MS,
+  });
 }
 
 /** Writes a state file, with the run added to its history or changed there. */
@@ -145,9 +174,9 @@ async function write(
   connection: HostConnection,
   path: string,
   state: Readonly<Record<string, unknown>>,
-  run: RecordedRun,
+  run: RecordedRun | undefined,
   options: Parameters<HostConnection['writeFile']>[3],
 ): Promise<void> {
-  const history = withRun(parseRuns(state['history']), run);
+  const history = run === undefined ? state['history'] : withRun(parseRuns(state['history']), run);
   await connection.writeFile(path, `${JSON.stringify({ ...state, history }, null, 2)}\n`, 0o644, options);
 }

@@ -32,6 +32,7 @@ export const waitForCleanup = (signal: AbortSignal): Promise<void> =>
 /** Removes this computer's records of a twin cluster. */
 export async function forgetTwin(id: string): Promise<void> {
   await rm(join(raftyardHome(), 'journal', `${id}.jsonl`), { force: true });
+  await rm(join(raftyardHome(), 'journal', id), { recursive: true, force: true });
   // Saved before an upgrade, with all restored data.
   await rm(snapshotFolder(id), { recursive: true, force: true });
 }

@@ -41,6 +41,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
     label: msg`Keep MinQuorum at the number of servers`,
     run: () => showPlan({ ...applyOptions(), minQuorum: true }),
   },
+  'new-id': null,
   'no-snapshot': {
     label: msg`Plan without a snapshot`,
     run: () => {
@@ -49,9 +50,11 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
     },
   },
   openssh: null,
+  overwrite: null,
   pin: { label: msg`Show the image`, run: () => useUi.getState().goToField(['image']) },
   plan,
   'prometheus-credentials': null,
+  pull: null,
   'range-up': null,
   recover: { label: msg`Recover…`, run: () => showPlan({ recover: [] }) },
   'rehearsal-consul': null,
@@ -62,6 +65,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'snapshot-restore': { label: msg`Restore…`, run: restoreBackup },
   'snapshot-restore-other': null,
   'snapshot-stale': null,
+  'start-empty': null,
   status: { label: msg`Show problems`, run: () => useUi.getState().show('overview') },
   upgrade: { label: msg`Upgrade…`, run: chooseUpgrade },
   vault: null,

@@ -15,6 +15,7 @@ import type { Message } from '../text/index.js';
 import type { SecurePart } from '../topology/index.js';
 import type { AclFacts } from './acl-facts.js';
 import type { DnsFacts, DnsHostState } from './dns/facts.js';
+import type { Lineage, RevisionMark } from './lineage/types.js';
 import type { ObstacleFacts } from './obstacle-facts.js';
 
 export type { AclFacts, TokenFacts } from './acl-facts.js';
@@ -303,6 +304,10 @@ export interface ReachableFacts extends ObstacleFacts {
     readonly state?: HostState;
     /** Runs that changed this host, from the same file, oldest first; absent if none is recorded. */
     readonly runs?: readonly PastRun[];
+    /** From the same file; absent if no apply has recorded one. */
+    readonly lineage?: Lineage;
+    /** The revision that the host of a server has, from the same file. */
+    readonly revision?: RevisionMark;
     /** Image that was loaded from an archive and verified against the pinned digest. */
     readonly proven?: VerifiedImage;
     /** Left by a rollout round; {@link restartDueOf} returns it only while it is valid. */

@@ -14,8 +14,13 @@ export interface PlanContent extends Omit<Plan, 'id' | 'issues' | 'steps'> {
   >[];
 }
 
-/** Issues that depend on a timeout, and may be missing from the next plan although its steps are the same. */
-const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>(['host-unreachable', 'image-unavailable']);
+/** Issues that depend on a timeout or on the computer that plans, and may be missing from the next plan although its steps are the same. */
+const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
+  'host-unreachable',
+  'image-unavailable',
+  'revision-unknown',
+  'secrets-reused',
+]);
 
 /** Returns the distinct combinations of severity, code and subject. */
 function issueKeys(issues: PlanContent['issues']): string[] {

@@ -21,6 +21,7 @@ export {
   lockPath,
   nothingPlanned,
   planApply,
+  withIssue,
 } from './plan.js';
 export { missingServers, planRecover, type RecoverOptions } from './recover.js';
 export { type RehearsalTopology, rehearsalTopology, unrehearsedSteps } from './rehearsal-topology.js';

@@ -32,6 +32,7 @@ import { addServices } from './host/services.js';
 import { addTimers } from './host/snapshots.js';
 import { addSnapshots, refuseLegacyTokens, upgradeNote, versionIssues } from './host/versions.js';
 import { limitIssues } from './limit.js';
+import { lineageIssues } from './lineage/issues.js';
 import { networkIssues } from './networks.js';
 import { withSafetySnapshots } from './safety-snapshots.js';
 import { addTokens } from './security/acl.js';
@@ -286,6 +287,7 @@ const snapshotBeforeDataLoss: Phase = (draft) => ({
 
 /** Phases in order; each appends its steps and issues, except the last two, whose steps come first. */
 export const APPLY = {
+  checkLineage: phase(lineageIssues),
   checkDocument,
   checkSettings,
   checkVersions,

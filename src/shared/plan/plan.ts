@@ -65,6 +65,12 @@ export function finishPlan(kind: Plan['kind'], topology: Topology, facts: Facts,
   return { ...body, id: planId(body) };
 }
 
+/** Returns a plan with one more issue, which comes first. */
+export function withIssue(plan: Plan, issue: PlanIssue): Plan {
+  const body = { ...plan, issues: [issue, ...plan.issues] };
+  return { ...body, id: planId(body) };
+}
+
 /** Returns the number of steps that change a host; 0 if the hosts already match the document. */
 export function changeCount(plan: Pick<Plan, 'steps'>): number {
   return plan.steps.filter(changesHost).length;

@@ -29,6 +29,8 @@ export interface DrillRecord {
 /** Metadata that a restore needs in addition to the archive. Stored in a file next to it; contains no secrets. */
 export interface SnapshotRecord {
   readonly cluster: { readonly id: string; readonly name: string };
+  /** ID of the deployment that it was taken from; absent if the hosts recorded none. */
+  readonly lineage?: string;
   readonly datacenter: string;
   /** ISO 8601. */
   readonly takenAt: string;

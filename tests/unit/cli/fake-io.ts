@@ -121,7 +121,7 @@ function only(names: readonly string[], given: object): object {
 /** Like the real one, but without locks. */
 const unlocked = ({ applyPlan = unexpected }: Partial<Fakes>) =>
   (async (topology, context, { plan: make, agreed, begin, ...options }) => {
-    const plan = await make(context);
+    const { plan } = await make(context);
     if (agreed !== undefined && agreed.id !== plan.id)
       throw new RaftyardError('plan-outdated', 'the hosts have changed since the plan was created');
     return (await begin(plan)) ? await applyPlan(topology, plan, context, options) : null;

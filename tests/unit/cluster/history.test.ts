@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Journal } from '../../../src/main/cluster/apply/journal.js';
-import { readRuns, recordRun } from '../../../src/main/cluster/state-file.js';
+import { amendState, readRuns } from '../../../src/main/cluster/state-file.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import type { PastRun } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
@@ -42,8 +42,8 @@ describe('the history on a host', () => {
   it('is kept in its state, which stays as it was, and is limited', async () => {
     const { files, connection } = hostWith(JSON.stringify({ version: 1, clusterId: 'c' }));
     for (let n = 100; n < 140; n += 1) {
-      await recordRun(Promise.resolve(connection), 'state', runAt(String(n)));
-      await recordRun(Promise.resolve(connection), 'state', runAt(String(n), { end }));
+      await amendState(Promise.resolve(connection), 'state', runAt(String(n)));
+      await amendState(Promise.resolve(connection), 'state', runAt(String(n), { end }));
     }
     expect(JSON.parse(files.state ?? '')).toMatchObject({ version: 1, clusterId: 'c' });
     const runs = await readRuns(connection, 'state');
@@ -54,14 +54,14 @@ describe('the history on a host', () => {
   it('keeps the titles of steps for every language', async () => {
     const { connection } = hostWith('{"version":1}');
     const title = msg`Start server ${'node1'}: ${msg`done`} ${3} ${['a', 'b']}`;
-    await recordRun(Promise.resolve(connection), 'state', runAt('1', { titles: [title] }));
+    await amendState(Promise.resolve(connection), 'state', runAt('1', { titles: [title] }));
     const [run] = await readRuns(connection, 'state');
     expect(run?.titles?.map(english)).toEqual([english(title)]);
   });
 
   it('leaves nothing where destroy has removed the state, and survives nonsense', async () => {
     const { files, connection } = hostWith(null);
-    await recordRun(Promise.resolve(connection), 'state', runAt('1'));
+    await amendState(Promise.resolve(connection), 'state', runAt('1'));
     expect(files.state).toBeNull();
     const titles = '"titles":[{"template":"{0}","values":[null]}]';
     const odd = JSON.stringify({ history: [runAt('1')] }).replace('"what"', `${titles},"what"`);

@@ -623,7 +623,7 @@ describe('several agents on one machine', () => {
     const plan = planApply(named, bareFacts(named), { adopt: true });
     expect(blockingIssues(plan).map(({ code }) => code)).toContain('shared-machine');
     // Before their common lock is taken.
-    const run = { plan: async () => plan, begin: async () => true as const };
+    const run = { plan: async () => ({ plan }), begin: async () => true as const };
     await expect(
       applyUnderLock(named, { connector: context.connector, journalDir: '/nowhere', holder: 'test' }, run),
     ).rejects.toMatchObject({

@@ -94,7 +94,7 @@ const contextOf = (hosts: Hosts, signal?: AbortSignal): UseCaseContext => ({
 /** Inspects every host like preflight: an unreachable host does not fail the others. */
 const look =
   (hosts: Hosts, plan: Plan) =>
-  async ({ connector }: UseCaseContext): Promise<Plan> => {
+  async ({ connector }: UseCaseContext): Promise<{ readonly plan: Plan }> => {
     await Promise.all(
       topology.hosts.map(async (host) => {
         const lease = await connector.connect(host).catch(() => null);
@@ -103,7 +103,7 @@ const look =
         lease.release();
       }),
     );
-    return plan;
+    return { plan };
   };
 
 /** As earlier versions write it. */
@@ -156,7 +156,7 @@ describe('a run under the lock', () => {
     expect([hosts.locked, hosts.open]).toEqual([[], 0]);
   });
 
-  it('runs nothing but what was agreed to, and locks only what that changes', async () => {
+  it('runs nothing but what was agreed to, and locks the servers for it', async () => {
     const hosts = new Hosts();
     const agreed = planApply(topology, bareFacts(topology));
     const only = { ...agreed, steps: agreed.steps.filter((step) => step.host === 'docker01') };
@@ -168,7 +168,9 @@ describe('a run under the lock', () => {
       },
     });
     await expect(run).rejects.toMatchObject({ code: 'plan-outdated' });
-    expect(hosts.log.filter((entry) => entry.startsWith('lock'))).toEqual(['lock docker01']);
+    expect(hosts.log.filter((entry) => entry.startsWith('lock')).sort()).toEqual(
+      NAMES.map((name) => `lock ${name}`),
+    );
     expect([hosts.locked, hosts.open]).toEqual([[], 0]);
   });
 

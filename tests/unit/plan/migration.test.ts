@@ -146,7 +146,7 @@ describe('a migration of all servers', () => {
       planApply(after, leaderless(deployed(before))),
       planApply(after, withUnreachable(deployed(before), 'docker01')),
       planApply(cluster(node('new', 2)), leaderless(alone)),
-      planApply(cluster(node('new', 2)), withUnreachable(alone, 'docker01'), { deployed: true }),
+      planApply(cluster(node('new', 2)), withUnreachable(alone, 'docker01')),
     ];
     for (const plan of blocked) expect(issuesToResolve(plan)).toContain('blocker old-servers-unavailable');
   });

@@ -37,9 +37,7 @@ describe('new servers, while the old ones become clients', () => {
   });
 
   it('are refused if the old ones are unreachable', () => {
-    expect(blockers(after, without(running, 1, 2, 3), { deployed: true })).toEqual([
-      'old-servers-unavailable',
-    ]);
+    expect(blockers(after, without(running, 1, 2, 3))).toEqual(['old-servers-unavailable']);
   });
 
   it('are refused if the only reachable old one has no leader', () => {
@@ -50,8 +48,10 @@ describe('new servers, while the old ones become clients', () => {
     expect(blockers(after, facts)).toContain('old-servers-unavailable');
   });
 
-  it('do not stand in the way of a first apply with an unreachable client', () => {
-    expect(blockers(after, without(bareFacts(after), 1))).toEqual([]);
+  it('are refused in a first apply with an unreachable client, unless the user starts them empty', () => {
+    const facts = without(bareFacts(after), 1);
+    expect(blockers(after, facts)).toEqual(['old-servers-unavailable']);
+    expect(blockers(after, facts, { startEmpty: ['dc1'] })).toEqual([]);
   });
 });
 

@@ -127,12 +127,35 @@ describe('the store', () => {
     const cluster = { id: '3f6e1b9a-0000-4000-8000-000000000000', name: 'shop' };
     const before = (hours: number) => new Date(Date.now() - hours * 3600_000).toISOString();
     for (const takenAt of ['2099-01-01T00:00:00.000Z', before(1), before(2)]) {
-      const one = { ...about(takenAt), cluster };
+      const one = { ...about(takenAt), cluster, lineage: 'first' };
       await keepSnapshot(newSnapshotPath(one), inPieces(bytes), one);
     }
     const [ahead, latest, older] = await listSnapshots(cluster.id);
-    expect(await pruneSnapshots(cluster.id, 'dc1', 1)).toEqual([older?.path]);
+    expect(await pruneSnapshots({ ...about(before(0)), cluster, lineage: 'first' }, 1)).toEqual([
+      older?.path,
+    ]);
     expect(await listSnapshots(cluster.id)).toEqual([ahead, latest]);
+  });
+
+  it('prunes only the snapshots of the same deployment', async () => {
+    const cluster = { id: '4f6e1b9a-0000-4000-8000-000000000000', name: 'shop' };
+    const server = (id: string) => [{ name: 'node1', id, address: '192.0.2.1', server: true }];
+    const origins = [
+      { lineage: 'ours', nodes: server('a') },
+      { lineage: 'ours', nodes: server('replaced') },
+      { lineage: 'theirs', nodes: server('a') },
+      // Saved before lineages were recorded.
+      { nodes: server('a') },
+      { nodes: server('b') },
+    ];
+    const saved = [];
+    for (const [index, origin] of origins.entries()) {
+      const one = { ...about(`2020-01-0${9 - index}T00:00:00.000Z`), cluster, ...origin };
+      saved.push(await keepSnapshot(newSnapshotPath(one), inPieces(bytes), one));
+    }
+    const [latest, older, , unrecorded] = saved;
+    expect(latest && (await pruneSnapshots(latest, 1))).toEqual([older?.path, unrecorded?.path]);
+    expect(await listSnapshots(cluster.id)).toHaveLength(3);
   });
 
   it('keeps nothing of a stream that ends too early, and overwrites no file', async () => {

@@ -14,10 +14,12 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { describeSnapshots } from '../../features/snapshots/companion-files.js';
 import { withHosts } from '../../host/with-host.js';
 import { inTime } from '../../lib/wait.js';
+import type { Baseline } from '../lineage/check.js';
+import { LineageRecorder } from '../lineage/recorder.js';
 import { registryFor } from '../secrets/registry-login.js';
 import { withApplyToken } from '../secrets/tokens.js';
 import { nodeLocations } from '../sessions/servers.js';
-import { recordRun } from '../state-file.js';
+import { amendState } from '../state-file.js';
 import type { ApplyOptions, ApplySummary, ProgressEvent, UseCaseContext } from '../types.js';
 import { ArchiveSource } from './archive-source.js';
 import { type ApplyClock, abortAfterGrace } from './context.js';
@@ -138,13 +140,14 @@ function onlyPrepares({ steps }: Plan): boolean {
  * Applies exactly the steps of a plan. Locks every host that changes first, and writes progress and the journal during the run. A failed
  * step stops only the steps that depend on it. Returns a summary, also when cancelled.
  * @param options.locks locks that are already held; the caller releases them. See {@link applyUnderLock}.
+ * @param options.baseline the lineage and revision that the run continues; without it, the run records neither
  * @throws RaftyardError blocked or conflict if the plan has such issues, before anything is changed; lock-held
  */
 export async function applyPlan(
   topology: Topology,
   plan: Plan,
   context: UseCaseContext,
-  options: ApplyOptions & { readonly locks?: HostLocks } = {},
+  options: ApplyOptions & { readonly locks?: HostLocks; readonly baseline?: Baseline | undefined } = {},
 ): Promise<ApplySummary> {
   refuseBlocked(plan);
   const signal = context.signal ?? new AbortController().signal;
@@ -193,7 +196,12 @@ export async function applyPlan(
   const locks = options.locks ?? new HostLocks(topology, context, options);
   try {
     const locked = lockedHosts(plan);
-    await locks.take(locked);
+    const recorder =
+      options.baseline && new LineageRecorder(topology, plan, options.baseline, context, options.secrets);
+    const wanted = recorder?.hosts ?? [];
+    await locks.take([...locked, ...wanted]);
+    const unlocked = locks.refusedOn(wanted);
+    const recording = wanted.filter((host) => !unlocked.has(host));
     const refused = locks.refusedOn(locked);
     const steps = plan.steps.filter(({ host, action }) => {
       if (!refused.has(host)) return true;
@@ -213,6 +221,7 @@ export async function applyPlan(
       topology.hosts,
       withApplyToken(context, options.secrets),
       async (connectionOf) => {
+        await recorder?.begin(recording, connectionOf);
         const outcomes = await runSteps(refused.size === 0 ? steps : dropMissing(steps), {
           signal,
           atOnce: hostsAtOnce(topology),
@@ -223,8 +232,9 @@ export async function applyPlan(
             if (event.type === 'step' && event.state === 'done') record.completed(event.step);
             emit(event);
           },
-          run: async (step) =>
-            await executeStep({
+          run: async (step) => {
+            await recorder?.beforeStep(step);
+            return await executeStep({
               connection: await connectionOf(step.host),
               connectionOf,
               step,
@@ -249,7 +259,8 @@ export async function applyPlan(
               output: (text) => emit({ type: 'output', step: step.id, host: step.host, text }),
               apply: clock,
               nodes,
-            }),
+            });
+          },
         });
         const ended = {
           ...summarise(plan, outcomes, signal.aborted, refused),
@@ -264,17 +275,36 @@ export async function applyPlan(
         );
         const reached = changing.filter((host) => !refused.has(host) && !changeable.includes(host));
         const left = new Set([...refused.keys(), ...changeable, ...clock.away.keys()]);
+        const failed = outcomes.flatMap(({ step, state }) => (NOT_UP.has(state) ? [step.host] : []));
+        await recorder?.end(new Set([...left, ...failed]), failed.length === 0 && !signal.aborted);
         // The history must not fail a run.
         const queue = new PQueue({ concurrency: hostsAtOnce(topology) });
         await Promise.allSettled([
-          ...reached.map((host) =>
-            queue.add(() => recordRun(connectionOf(host), statePath(topology.workdir), run)),
-          ),
+          ...[...new Set([...reached, ...recording])].map((host) => {
+            const own = reached.includes(host) ? run : undefined;
+            return queue.add(() =>
+              recorder !== undefined && plan.kind === 'apply'
+                ? recorder.write(host, connectionOf, own)
+                : amendState(connectionOf(host), statePath(topology.workdir), own),
+            );
+          }),
           ...(plan.kind === 'apply' && !signal.aborted && !onlyPrepares(plan)
-            ? [inTime(BESIDE_MS, describeSnapshots(topology, left, connectionOf, options.secrets))]
+            ? [
+                inTime(
+                  BESIDE_MS,
+                  describeSnapshots(
+                    topology,
+                    left,
+                    connectionOf,
+                    options.secrets,
+                    options.baseline?.lineage.id,
+                  ),
+                ),
+              ]
             : []),
         ]);
-        const notes = journal.failure === undefined ? {} : { notes: [journal.failure.text] };
+        const failure = journal.failure?.text ?? recorder?.failure;
+        const notes = failure === undefined ? {} : { notes: [failure] };
         return withSavedSnapshots({ ...ended, ...notes }, plan, snapshots, topology.datacenters);
       },
     );

@@ -2,17 +2,21 @@
 
 import { RaftyardError } from '../../../shared/errors.js';
 import { sharedMachines } from '../../../shared/plan/index.js';
+import { serverHosts } from '../../../shared/plan/lineage/find.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import type { Baseline } from '../lineage/check.js';
 import type { ApplyOptions, ApplySummary, UseCaseContext } from '../types.js';
 import { applyPlan, lockedHosts } from './index.js';
 import { HostLocks } from './run-locks.js';
 
 export interface LockedRun extends ApplyOptions {
   /** Runs preflight with the given context, and plans. */
-  readonly plan: (context: UseCaseContext) => Promise<Plan>;
+  readonly plan: (
+    context: UseCaseContext,
+  ) => Promise<{ readonly plan: Plan; readonly baseline?: Baseline | undefined }>;
   /**
    * The plan that was shown and approved; planning under the lock must produce the same plan. Undefined if approval was given in advance:
    * the hosts are then inspected only once.
@@ -23,7 +27,7 @@ export interface LockedRun extends ApplyOptions {
 }
 
 /**
- * Locks the hosts, runs preflight and applies the resulting plan. Locks the hosts that the agreed plan changes, or without one every host
+ * Locks the hosts, runs preflight and applies the resulting plan. Locks the servers' hosts and those that the agreed plan changes, or without one every host
  * with a node; each host is locked before it is inspected. A host that cannot be reached or locked does not fail the others. The locks are
  * always released.
  *
@@ -50,9 +54,13 @@ export async function applyUnderLock(
   if (shared !== undefined)
     throw new RaftyardError('blocked', shared.message, { host: shared.host, hint: shared.hint });
   const locks = new HostLocks(topology, context, options);
-  const hosts = agreed === undefined ? allNodes(topology).map(({ host }) => host.name) : lockedHosts(agreed);
+  // The servers' hosts have the revision: no other run may change it between the check and the last step.
+  const hosts =
+    agreed === undefined
+      ? allNodes(topology).map(({ host }) => host.name)
+      : [...lockedHosts(agreed), ...serverHosts(topology)];
   try {
-    const plan = await make(locks.first(hosts));
+    const { plan, baseline } = await make(locks.first(hosts));
     locks.refuseHeld();
     context.signal?.throwIfAborted();
     if (agreed !== undefined && plan.id !== agreed.id)
@@ -60,7 +68,7 @@ export async function applyUnderLock(
         hint: msg`Plan again, review the plan, and apply it.`,
       });
     if (!(await begin(plan))) return null;
-    return await applyPlan(topology, plan, context, { ...options, locks });
+    return await applyPlan(topology, plan, context, { ...options, locks, baseline });
   } finally {
     await locks.release();
   }

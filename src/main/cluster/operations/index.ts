@@ -111,12 +111,11 @@ export class ClusterOperations {
       const reporting = { ...context, onEvent };
       if (!agreed.needsConfirmation) {
         await begin(agreed.plan);
-        return await applyPlan(topology, agreed.plan, reporting, given);
+        return await applyPlan(topology, agreed.plan, reporting, { ...given, baseline: agreed.baseline });
       }
       return await applyUnderLock(topology, reporting, {
         ...given,
-        plan: async (locked) =>
-          (await this.#planner.planned(topology, change, locked, secrets, imageArchive)).plan,
+        plan: (locked) => this.#planner.planned(topology, change, locked, secrets, imageArchive),
         agreed: agreed.plan,
         begin,
       });
@@ -155,7 +154,7 @@ export class ClusterOperations {
           secrets: secrets ?? undefined,
           plan: async (locked) => {
             planned = await this.#planner.planned(topology, known, locked, secrets, imageArchive);
-            return planned.plan;
+            return planned;
           },
           begin: async (plan) => {
             if (planned === undefined) return false;

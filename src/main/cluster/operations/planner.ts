@@ -7,7 +7,7 @@ import type { Facts } from '../../../shared/plan/facts.js';
 import { blockingIssues, changeCount, NEW_HOLDER } from '../../../shared/plan/index.js';
 import type { SnapshotAccess } from '../../../shared/plan/snapshot-source.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { isDeployed, lastDuration, mergedRuns } from '../../../shared/run/history.js';
+import { lastDuration, mergedRuns } from '../../../shared/run/history.js';
 import { isMessage, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { snapshotRefusals } from '../../features/snapshots/access.js';
@@ -15,15 +15,26 @@ import { legacyTokens, unsupportedTokens } from '../../features/upgrade/run.js';
 import { NoPassphrase } from '../../store/secrets/no-passphrase.js';
 import { ArchiveSource } from '../apply/archive-source.js';
 import { Journal } from '../apply/journal.js';
+import { checkRevision } from '../lineage/check.js';
+import { knownClusters } from '../lineage/known.js';
+import { LocalRecords } from '../lineage/local-records.js';
 import { preflight } from '../preflight/index.js';
 import type { SecretAccess } from '../secrets/access.js';
 import { type Change, type KeptSecrets, planChange, refuseChange } from '../secrets/change.js';
 import { withReadToken } from '../secrets/tokens.js';
+import { datacenterOf } from '../sessions/query-agent.js';
 import type { UseCaseContext } from '../types.js';
 import type { Caller, PlannedChange } from './types.js';
 
 /** Changes that create the secret store if there is none. */
 const CREATES: ReadonlySet<Change['kind']> = new Set(['apply', 'reset-acl']);
+
+/** Changes that do not apply the document, and so neither undo nor record a revision. */
+const KEEPS_DOCUMENT: ReadonlySet<Change['kind']> = new Set(['images', 'install-docker', 'recover']);
+
+const overwrites = (change: Change): boolean =>
+  (change.kind === 'apply' && change.options.overwrite === true) ||
+  (change.kind === 'destroy' && change.overwrite === true);
 
 type Refused = SnapshotAccess['refused'];
 
@@ -64,19 +75,21 @@ export class Planner {
     secrets: KeptSecrets,
     imageArchive: string | undefined,
   ): Promise<PlannedChange> {
-    const limit = change.kind === 'apply' ? change.options.limit : undefined;
+    const { limit, startEmpty = [] } = change.kind === 'apply' ? change.options : {};
+    for (const name of startEmpty) datacenterOf(topology, name);
     const facts = await this.facts(topology, { ...context, limit }, secrets);
     const legacy = await unsupportedTokens(topology, facts, () => legacyTokens(topology, context, secrets));
     const journal = new Journal(context.journalDir, topology.id);
     const runs = mergedRuns([journal.runs()]);
-    const known =
-      change.kind === 'apply'
-        ? { ...change, options: { ...change.options, deployed: isDeployed(runs) } }
-        : change;
-    const plan = await withWorkingSnapshots(
-      (refused) => planChange(known, topology, facts, secrets, legacy, refused),
-      (made) => snapshotRefusals(topology, made, context, secrets),
+    const records = new LocalRecords(context.journalDir, topology.id);
+    const known = await knownClusters(topology.id, records, secrets, runs);
+    const made = await withWorkingSnapshots(
+      (refused) => planChange(change, topology, facts, secrets, legacy, refused, known),
+      (plan) => snapshotRefusals(topology, plan, context, secrets),
     );
+    const { plan, baseline } = KEEPS_DOCUMENT.has(change.kind)
+      ? { plan: made, baseline: undefined }
+      : await checkRevision(made, { topology, facts, known, records, runs }, overwrites(change), context);
     const changes = changeCount(plan);
     const applicable = blockingIssues(plan).length === 0;
     const lastMs = lastDuration(runs, plan);
@@ -98,6 +111,7 @@ export class Planner {
       needsConfirmation: applicable && (changes > 0 || plan.issues.some(({ code }) => code === NEW_HOLDER)),
       imageArchive,
       secrets,
+      baseline,
     };
   }
 

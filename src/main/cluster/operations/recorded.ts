@@ -10,7 +10,7 @@ import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { locked } from '../apply/host-lock.js';
 import { Journal } from '../apply/journal.js';
-import { recordRun } from '../state-file.js';
+import { amendState } from '../state-file.js';
 import type { UseCaseContext } from '../types.js';
 
 /** A host that does not answer within this time is left without the record. */
@@ -78,6 +78,6 @@ export class OperationRecord {
   }
 
   #write(connection: HostConnection, run: RecordedRun): Promise<void> {
-    return recordRun(Promise.resolve(connection), statePath(this.#topology.workdir), run);
+    return amendState(Promise.resolve(connection), statePath(this.#topology.workdir), run);
   }
 }

@@ -6,6 +6,7 @@ import type { Plan } from '../../../shared/plan/types.js';
 import type { Rehearsal } from '../../../shared/run/rehearsal.js';
 import type { Message } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import type { Baseline } from '../lineage/check.js';
 import type { SecretOptions } from '../secrets/access.js';
 import type { Change, KeptSecrets } from '../secrets/change.js';
 import type { ConnectionCaller } from '../sessions/connections.js';
@@ -46,6 +47,8 @@ export interface PlannedChange extends PreflightResult {
   readonly needsConfirmation: boolean;
   readonly imageArchive: string | undefined;
   readonly secrets: KeptSecrets;
+  /** Absent for a change that does not apply the document. */
+  readonly baseline?: Baseline | undefined;
 }
 
 export interface ChangeOptions {

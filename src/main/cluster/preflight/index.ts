@@ -14,6 +14,7 @@ import { failedCheckPaths } from '../../../shared/plan/cluster/check-markers.js'
 import type { Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { timerFiles, uploadPath } from '../../../shared/plan/index.js';
 import { skippedHosts } from '../../../shared/plan/limit.js';
+import { revisionPath } from '../../../shared/plan/lineage/paths.js';
 import { hostsAtOnce, refuseOversized, routeTargets } from '../../../shared/plan/scale.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
@@ -144,6 +145,7 @@ async function hostFacts(
       ]),
     ),
     uploadPath(topology.workdir),
+    revisionPath(topology.workdir),
     ...failedCheckPaths(topology.workdir),
     reloadDuePath(topology.workdir),
     ...timerFiles(topology.id, topology.workdir),
@@ -175,7 +177,7 @@ async function hostFacts(
     answered.then(({ containers }) => agentOn(connection, containers, signal)),
   ]);
   const elsewhere = answer.rootDirectory !== undefined && answer.rootDirectory !== '/var/lib/docker';
-  const { state, runs } = parseStateFile(all.get('state')?.[0]);
+  const { state, runs, identity } = parseStateFile(all.get('state')?.[0]);
   const firewall = parseFirewall((all.get(FIREWALL) ?? []).join('\n'));
   const scriptValues = all.get('script-value');
   const proven = parse.parseVerifiedImage(first(all, 'proven'));
@@ -232,6 +234,7 @@ async function hostFacts(
       ...(scriptValues === undefined ? {} : { scriptValues }),
       ...(state === undefined ? {} : { state: { ...state, rules: shared(state.rules) } }),
       ...(runs.length === 0 ? {} : { runs }),
+      ...identity,
       ...(proven === undefined ? {} : { proven }),
       ...(restartDue === undefined ? {} : { restartDue }),
     },

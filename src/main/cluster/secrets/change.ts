@@ -37,7 +37,12 @@ export type Change =
   | { readonly kind: 'reset-acl' }
   /** Gives the remaining servers of a datacenter without quorum a new list of voters. */
   | { readonly kind: 'recover'; readonly options: RecoverOptions }
-  | { readonly kind: 'destroy'; readonly keepData: boolean; readonly snapshot?: boolean | undefined };
+  | {
+      readonly kind: 'destroy';
+      readonly keepData: boolean;
+      readonly snapshot?: boolean | undefined;
+      readonly overwrite?: boolean | undefined;
+    };
 
 /** A cluster's secrets: undefined if its document uses none, null if there is no store yet. */
 export type KeptSecrets = ClusterSecrets | undefined | null;
@@ -68,6 +73,7 @@ export function refuseChange(topology: Topology, change: Change): void {
  * Plans a change with the secrets available now.
  * @param legacy see {@link PlanSecrets}
  * @param refused hosts whose servers give no snapshot
+ * @param clusters what this computer knows about the clusters with the document's ID
  */
 export function planChange(
   change: Change,
@@ -76,6 +82,7 @@ export function planChange(
   secrets: KeptSecrets,
   legacy?: LegacyTokens,
   refused: SnapshotAccess['refused'] = {},
+  clusters?: PlanOptions['known'],
 ): Plan {
   const snapshotAccess = { token: (secrets?.token(MANAGEMENT_TOKEN) ?? null) !== null, refused };
   if (change.kind === 'destroy')
@@ -87,7 +94,7 @@ export function planChange(
   if (change.kind === 'install-docker') return planDockerInstall(topology, facts);
   if (change.kind === 'images') return planImages(topology, facts, change.options);
   if (change.kind === 'recover') return planRecover(topology, facts, { ...change.options, snapshotAccess });
-  const options = { ...(change.kind === 'apply' ? change.options : {}), snapshotAccess };
+  const options = { ...(change.kind === 'apply' ? change.options : {}), snapshotAccess, known: clusters };
   if (secrets === undefined) return planApply(topology, facts, options);
   const rotation = rotationOf(change);
   const known = {

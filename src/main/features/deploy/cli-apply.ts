@@ -1,6 +1,7 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { isStillValid } from '../../../shared/plan/index.js';
 import { withinLimit } from '../../../shared/plan/limit.js';
+import type { LineageOptions } from '../../../shared/plan/lineage/types.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
@@ -13,7 +14,7 @@ import { readText } from '../../store/input-file.js';
 import { installMissingDocker } from '../docker-install/cli-install.js';
 import { currentDocument, OUTDATED, parseSavedPlan } from './saved-plan.js';
 
-export interface ApplyCommandOptions extends ExecuteOptions, VaultOptions {
+export interface ApplyCommandOptions extends ExecuteOptions, VaultOptions, LineageOptions {
   readonly installDocker?: boolean;
   readonly adopt?: boolean;
   readonly exposeApi?: boolean;
@@ -41,6 +42,8 @@ export async function apply(app: App, file: string, options: ApplyCommandOptions
     keepData: options.keepData === true || saved?.options.keepData === true,
     archive: options.imageArchive !== undefined,
     withoutLeader,
+    overwrite: options.overwrite,
+    startEmpty: options.startEmpty,
     limit: options.limit ?? saved?.options.limit,
     snapshot: options.snapshot !== false && saved?.options.snapshot !== false,
   };

@@ -6,6 +6,8 @@ import type { VaultOptions } from '../../cli/vault.js';
 
 export interface DestroyCommandOptions extends ExecuteOptions, VaultOptions {
   readonly keepData?: boolean;
+  /** Go on although the cluster has a revision that the document lacks. */
+  readonly overwrite?: boolean;
   /** false: save no snapshot first. */
   readonly snapshot?: boolean;
 }
@@ -14,7 +16,12 @@ export interface DestroyCommandOptions extends ExecuteOptions, VaultOptions {
 export async function destroy(app: App, file: string, options: DestroyCommandOptions): Promise<number> {
   app.requireConfirmable(options.yes, 'destroy');
   return await changeCluster(app, await loadTopology(file), options, {
-    change: { kind: 'destroy', keepData: options.keepData === true, snapshot: options.snapshot },
+    change: {
+      kind: 'destroy',
+      keepData: options.keepData === true,
+      snapshot: options.snapshot,
+      overwrite: options.overwrite,
+    },
     question: msg`Remove all of this from the hosts?`,
     hasNothingToDo: ({ plan, changes, applicable }) => {
       const unreachable = plan.issues.some((issue) => issue.code === 'host-unreachable');

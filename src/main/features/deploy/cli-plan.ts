@@ -1,5 +1,6 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { isOmission } from '../../../shared/plan/index.js';
+import type { LineageOptions } from '../../../shared/plan/lineage/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../../cli/app.js';
 import { parseTopology } from '../../cli/documents.js';
@@ -11,7 +12,7 @@ import { refuseOtherName } from '../../cluster/index.js';
 import { readText } from '../../store/input-file.js';
 import { writeSavedPlan } from './saved-plan.js';
 
-export interface PlanCommandOptions extends VaultOptions {
+export interface PlanCommandOptions extends VaultOptions, LineageOptions {
   readonly out?: string;
   readonly detailedExitcode?: boolean;
   readonly adopt?: boolean;
@@ -42,6 +43,8 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
     keepData: options.keepData === true,
     archive: options.imageArchive !== undefined,
     withoutLeader: options.withoutLeader,
+    overwrite: options.overwrite,
+    startEmpty: options.startEmpty,
     limit: options.limit,
     ...(options.snapshot === false ? { snapshot: false } : {}),
   };

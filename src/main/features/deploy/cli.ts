@@ -23,6 +23,17 @@ import type { PlanCommandOptions } from './cli-plan.js';
 
 const LIMIT = ['--limit <host...>', msg`Check and change only the servers and these hosts`.template] as const;
 
+const OVERWRITE = [
+  '--overwrite',
+  msg`Go on although this undoes changes that were applied from another computer; --yes does not cover this`
+    .template,
+] as const;
+const START_EMPTY = [
+  '--start-empty <datacenter>',
+  msg`Start this datacenter without data although its former servers cannot be checked; repeatable`.template,
+  (name: string, names: readonly string[] = []): string[] => [...names, name],
+] as const;
+
 /** Adds `plan`, `apply`, `destroy` to the program. */
 export function addDeployCommands(program: Command, act: Act): void {
   vaultOptions(program.command('plan'))
@@ -35,6 +46,8 @@ export function addDeployCommands(program: Command, act: Act): void {
     .option(...ADOPT)
     .option(...KEEP_DATA)
     .option(...WITHOUT_LEADER)
+    .option(...OVERWRITE)
+    .option(...START_EMPTY)
     .option(...NO_SNAPSHOT)
     .option(...ARCHIVE)
     .option(...VERBOSE)
@@ -50,6 +63,8 @@ export function addDeployCommands(program: Command, act: Act): void {
     .option(...ADOPT)
     .option(...KEEP_DATA)
     .option(...WITHOUT_LEADER)
+    .option(...OVERWRITE)
+    .option(...START_EMPTY)
     .option(...NO_SNAPSHOT)
     .option(...EXPOSE)
     .option('--install-docker', msg`Install Docker on hosts that have none, then plan again`.template)
@@ -64,6 +79,7 @@ export function addDeployCommands(program: Command, act: Act): void {
     .description(msg`Remove everything that Raftyard created on the hosts`.template)
     .argument('<file>', msg`Topology document`.template)
     .option('--keep-data', msg`Keep the data volumes`.template)
+    .option(...OVERWRITE)
     .option(...NO_SNAPSHOT)
     .option(...YES)
     .option(...BREAK_LOCK)

@@ -11,12 +11,14 @@ import { putBeside } from './host-folder.js';
 /**
  * Updates the restore metadata next to the daily snapshots on hosts. Must not fail a run: an unreachable host keeps its old files.
  * @param left hosts to skip
+ * @param lineage its ID
  */
 export async function describeSnapshots(
   topology: Topology,
   left: ReadonlySet<string>,
   connectionOf: ConnectionOf,
   secrets: ClusterSecrets | undefined,
+  lineage: string | undefined,
 ): Promise<void> {
   const daily = allNodes(topology).filter(
     ({ node, host }) => dailyKept(topology, node) !== undefined && !left.has(host.name),
@@ -29,6 +31,7 @@ export async function describeSnapshots(
       const { consul, nodes } = await agentsOf(agentApi(connection, node.container));
       const record = {
         cluster: { id: topology.id, name: topology.name },
+        ...(lineage === undefined ? {} : { lineage }),
         datacenter: datacenter.name,
         nodes,
         ...(keys === undefined ? {} : { keys: keys.names }),

@@ -95,7 +95,7 @@ export async function backUp(
     );
   const saved = await save(cluster, topology, request, signal);
   const uploaded = access && (await upload(cluster, topology, saved.path, access, signal));
-  const deleted = keep === undefined ? [] : await pruneSnapshots(topology.id, saved.datacenter, keep);
+  const deleted = keep === undefined ? [] : await pruneSnapshots(saved, keep);
   return { ...saved, uploaded, deleted };
 }
 

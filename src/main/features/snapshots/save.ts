@@ -1,5 +1,6 @@
 /** Saves snapshots of Consul's state on this computer. */
 import { RaftyardError } from '../../../shared/errors.js';
+import { statePath } from '../../../shared/plan/index.js';
 import type { SavedSnapshot } from '../../../shared/snapshots/index.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import { serialiseTopology } from '../../../shared/topology/index.js';
@@ -11,6 +12,7 @@ import { agentsOf } from '../../cluster/sessions/answers.js';
 import { queryWithManagementToken, requireManagementToken } from '../../cluster/sessions/management.js';
 import { datacenterOf, queryAgent } from '../../cluster/sessions/query-agent.js';
 import { nodeLocations } from '../../cluster/sessions/servers.js';
+import { readLineageId } from '../../cluster/state-file.js';
 import type { HostContext } from '../../host/with-host.js';
 import { keepSnapshot, newSnapshotPath, type SnapshotKeys } from './store/index.js';
 
@@ -84,13 +86,18 @@ export async function saveSnapshot(
     { datacenter, node },
     context,
     secrets,
-    async ({ api, place }) => {
+    async ({ api, place, asked }) => {
       if (!stale && (await api.leader(place)) === '')
         throw new RaftyardError('consul-api', msg`the servers of ${datacenter} have no leader`, {
           hint: msg`Without a leader, you can save the state of a single server as a stale snapshot${suggest('snapshot-stale')}.`,
         });
+      // A login without root can still save a snapshot.
+      const lineage = await readLineageId(asked.connection, statePath(topology.workdir)).catch(
+        () => undefined,
+      );
       const record = {
         cluster: { id: topology.id, name: topology.name },
+        ...(lineage === undefined ? {} : { lineage }),
         datacenter,
         takenAt: new Date().toISOString(),
         consul,

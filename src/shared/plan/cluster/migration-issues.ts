@@ -1,77 +1,19 @@
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { type Message, msg, nameList, suggest } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import { SECURE_PARTS } from '../../topology/index.js';
-import { sameAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
-import type { Facts } from '../facts.js';
-import { existingContainer, sameImage } from '../host/compare.js';
+import { sameImage } from '../host/compare.js';
 import { securedParts } from '../host/steps.js';
+import { emptyStartBlocker } from '../lineage/evidence.js';
 import { datacenterOfContainer, runsServer } from '../server-data.js';
-import { isSkipped } from '../skipped.js';
 import { formerServers, leadershipOf } from './leadership.js';
-import { allServersNew, joinTargets, votersOf } from './migration.js';
+import { allServersNew, votersOf } from './migration.js';
 import { soleServerOf } from './sole-server.js';
 
-const RESTORE = msg`Restore them and apply again. If some are lost, add them back to the document and recover the rest${suggest('recover')}. If all are lost, remove their hosts from the document, apply, and restore a snapshot${suggest('snapshot-restore')}.`;
-
-/** Returns the clients that were not inspected while a new server can start: the document may have made clients of the old servers. */
-function unseenClients(own: readonly DesiredNode[], facts: Facts): readonly DesiredNode[] {
-  const isSeen = ({ host }: DesiredNode): boolean => facts[host]?.reachable === true;
-  if (!own.some((node) => node.role === 'server' && isSeen(node))) return [];
-  return own.filter((node) => node.role === 'client' && !isSeen(node));
-}
-
-/** Returns whether a host recorded one of these clients at a time when the cluster had none of the datacenter's servers. */
-function predateServers(clients: readonly DesiredNode[], own: readonly DesiredNode[], facts: Facts): boolean {
-  if (clients.length === 0) return false;
-  const servers = own.filter(({ role }) => role === 'server');
-  return Object.values(facts).some((found) => {
-    const state = found.reachable ? found.workdir.state : undefined;
-    if (state?.clusterId !== own[0]?.clusterId) return false;
-    const recorded = new Set(state?.nodes?.map(({ address }) => address));
-    const isRecorded = ({ advertise }: DesiredNode): boolean => recorded.has(advertise);
-    return clients.some(isRecorded) && !servers.some(isRecorded);
-  });
-}
-
-/** Reports hosts that were not inspected, and may have the servers of a datacenter that looks new. */
-function unseenServers(builder: PlanBuilder, draft: Draft, own: readonly DesiredNode[], name: string): void {
-  const { topology, facts, membership, options } = draft;
-  const clients = unseenClients(own, facts);
-  const unseen = new Set(clients.map(({ host }) => host));
-  const skipped = [...unseen].filter((host) => isSkipped(facts, host));
-  if (skipped.length > 0) {
-    builder.issue({
-      severity: 'blocker',
-      code: 'limit-refused',
-      message: msg`All servers of ${name} are new and would start an empty cluster, but the limit leaves out hosts that may have its data: ${nameList(skipped)}`,
-      hint: msg`Apply without a limit.`,
-    });
-    return;
-  }
-  const away = topology.hosts.filter(
-    (host) =>
-      unseen.has(host.name) || (!membership.placed.has(host.name) && facts[host.name]?.reachable !== true),
-  );
-  if (away.length === 0) return;
-  const joined = own.flatMap((node) => {
-    const found = facts[node.host];
-    return found?.reachable === true ? joinTargets(existingContainer(node, found)?.command ?? []) : [];
-  });
-  const hadServers =
-    (options.deployed === true && topology.datacenters.length === 1) ||
-    predateServers(clients, own, facts) ||
-    away.some(({ advertise }) => joined.some((address) => sameAddress(address, advertise)));
-  if (!hadServers) return;
-  builder.issue({
-    severity: 'blocker',
-    code: 'old-servers-unavailable',
-    message: msg`The new servers of ${name} would start without its data: the old servers may be on ${away.map((host) => host.name)}, which cannot be reached`,
-    hint: RESTORE,
-  });
-}
+const restore = (name: string): Message =>
+  msg`Restore them and apply again. If some are lost, add them back to the document and recover the rest${suggest('recover')}. If all are lost, remove their hosts from the document, start ${name} without data${suggest('start-empty', name)}, and restore a snapshot${suggest('snapshot-restore')}.`;
 
 /** Returns any other change in the document that would prevent old and new servers from safely forming one cluster. */
 function otherChange({ topology, facts }: Draft, own: readonly DesiredNode[]): Message | undefined {
@@ -112,17 +54,17 @@ function migrationIssues(builder: PlanBuilder, draft: Draft, name: string): void
   if (!allServersNew(own, facts)) return;
   const leadership = leadershipOf(own, facts);
   const former = formerServers(own, facts);
-  if (leadership === 'new') unseenServers(builder, draft, own, name);
-  else if (leadership === 'leaderless' && former.length > 0)
+  if (leadership === 'leaderless' && former.length > 0)
     builder.issue({
       severity: 'blocker',
       code: 'old-servers-unavailable',
       message: msg`The new servers of ${name} would start without its data: the old servers on ${former.map((one) => one.facts.host)} have no leader or do not respond`,
-      hint: RESTORE,
+      hint: restore(name),
     });
-  else if (leadership === 'leaderless' && unseenClients(own, facts).length > 0)
-    unseenServers(builder, draft, own, name);
-  else if (leadership === 'led' && !membership.known)
+  else if (leadership !== 'led') {
+    const blocker = emptyStartBlocker(draft, own, name);
+    if (blocker !== null) builder.issue(blocker);
+  } else if (!membership.known)
     builder.issue({
       severity: 'blocker',
       code: 'old-servers-unavailable',

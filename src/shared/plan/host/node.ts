@@ -23,6 +23,7 @@ import { dnsBlockers, dnsNotes, restartIssue } from '../dns/issues.js';
 import { dnsChanges, dnsNeed } from '../dns/need.js';
 import { addDnsRules } from '../dns/steps.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
+import type { KnownClusters, LineageOptions } from '../lineage/types.js';
 import { addReload, certificateNeed } from '../security/certificates.js';
 import { addSecretFiles, type PlanSecrets, secretNeeds } from '../security/secrets.js';
 import { inForceBefore, type RollOut, reachedOf } from '../security/stages.js';
@@ -58,7 +59,7 @@ import { apiElsewhere, newContainerIssues } from './successor.js';
 import { securedBlocker, versionBlocker } from './versions.js';
 import type { Need, NodeWork, RestartFiles } from './work.js';
 
-export interface PlanOptions {
+export interface PlanOptions extends LineageOptions {
   /** Adopt containers with the desired names that Raftyard did not create, as they are. */
   readonly adopt?: boolean | undefined;
   /** Images are loaded from an archive on this computer instead of pulled. */
@@ -73,8 +74,8 @@ export interface PlanOptions {
   readonly snapshot?: boolean | undefined;
   /** Absent: every responding server can provide a snapshot. */
   readonly snapshotAccess?: SnapshotAccess | undefined;
-  /** This computer has deployed the cluster, and has not destroyed it since. */
-  readonly deployed?: boolean | undefined;
+  /** Absent: this computer knows nothing about the cluster. */
+  readonly known?: KnownClusters | undefined;
   /** Keep the data volumes of nodes that leave. */
   readonly keepData?: boolean | undefined;
   /** The cluster's name, typed by the user to allow recreating agents without a leader to confirm that they are safe to stop. */

@@ -17,6 +17,7 @@ import { addRemoval } from '../cluster/steps.js';
 import { restartIssue } from '../dns/issues.js';
 import { addDnsRules, addEngineUndo, addResolverUndo } from '../dns/steps.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
+import { revisionPath } from '../lineage/paths.js';
 import { restartDuePath } from '../security/restart-due.js';
 import { hasAnonymousData, runsServer } from '../server-data.js';
 import { addClosing } from './closing.js';
@@ -245,7 +246,11 @@ function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane): void
   // Left by an upload that was interrupted and not resumed.
   const upload = uploadPath(node.workdir);
   if (facts.workdir.files.some((file) => file.path === upload)) remove(upload, false);
-  for (const path of [...failedCheckPaths(node.workdir), reloadDuePath(node.workdir)])
+  for (const path of [
+    ...failedCheckPaths(node.workdir),
+    reloadDuePath(node.workdir),
+    revisionPath(node.workdir),
+  ])
     if (facts.workdir.files.some((file) => file.path === path)) remove(path, false);
   const proven = verifiedImagePath(node.workdir);
   if (facts.workdir.proven !== undefined) remove(proven, false);

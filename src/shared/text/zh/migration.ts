@@ -3,14 +3,6 @@ import type { Sentences } from './types.js';
 
 export const migration: Sentences = [
   [
-    'Restore them and apply again. If some are lost, add them back to the document and recover the rest{0}. If all are lost, remove their hosts from the document, apply, and restore a snapshot{1}.',
-    '请恢复它们后重新执行。如果它们已丢失，请将其放回文档，并用剩余的 server 恢复集群{0}；如果一台都不剩，请从文档中删除其主机，执行变更，再恢复快照{1}。',
-  ],
-  [
-    'The new servers of {0} would start without its data: the old servers may be on {1}, which cannot be reached',
-    '{0} 的新 server 将无法获得数据：旧 server 可能位于无法连接的 {1} 上',
-  ],
-  [
     'The new servers of {0} would start without its data: the old servers on {1} have no leader or do not respond',
     '{0} 的新 server 将无法获得数据：{1} 上的旧 server 没有 leader 或没有响应',
   ],

@@ -25,12 +25,16 @@ export const PRIVATE = 0o600;
 /** Cluster metadata that does not depend on an individual snapshot. */
 const clusterSchema = z.object({
   cluster: z.object({ id: z.string(), name: z.string() }),
+  lineage: z.string().exactOptional(),
   datacenter: z.string(),
   nodes: z.array(z.object({ name: z.string(), id: z.string(), address: z.string(), server: z.boolean() })),
   keys: z.array(z.string()).exactOptional(),
   document: z.string(),
 });
-export type ClusterRecord = Pick<SnapshotRecord, 'cluster' | 'datacenter' | 'nodes' | 'keys' | 'document'>;
+export type ClusterRecord = Pick<
+  SnapshotRecord,
+  'cluster' | 'lineage' | 'datacenter' | 'nodes' | 'keys' | 'document'
+>;
 
 const recordSchema: z.ZodType<SnapshotRecord> = clusterSchema.extend({
   takenAt: z.string(),
@@ -164,19 +168,25 @@ export async function listSnapshots(cluster: string): Promise<readonly StoredSna
   return found.filter((one) => one !== null).sort((a, b) => b.takenAt.localeCompare(a.takenAt));
 }
 
+type Origin = Pick<SnapshotRecord, 'cluster' | 'lineage' | 'datacenter' | 'nodes'>;
+
+/** Returns whether two snapshots are of one deployment. Without lineages, only a server that both have proves it. */
+function haveSameOrigin(a: Origin, b: Origin): boolean {
+  if (a.datacenter !== b.datacenter) return false;
+  if (a.lineage !== undefined && b.lineage !== undefined) return a.lineage === b.lineage;
+  return a.nodes.some(({ id, server }) => server && id !== '' && b.nodes.some((one) => one.id === id));
+}
+
 /**
- * Deletes all but the latest snapshots of a datacenter from the store. Future-dated ones, from a host with a wrong clock, are neither
+ * Deletes all but the latest snapshots of a datacenter from the store; those of other deployments with the same ID stay. Future-dated ones, from a host with a wrong clock, are neither
  * counted nor deleted: they would displace every new one.
+ * @param saved a snapshot of the running datacenter
  * @returns the paths of the deleted ones
  */
-export async function pruneSnapshots(
-  cluster: string,
-  datacenter: string,
-  keep: number,
-): Promise<readonly string[]> {
+export async function pruneSnapshots(saved: Origin, keep: number): Promise<readonly string[]> {
   const now = Date.now();
-  const old = (await listSnapshots(cluster))
-    .filter((one) => one.datacenter === datacenter && Date.parse(one.takenAt) <= now)
+  const old = (await listSnapshots(saved.cluster.id))
+    .filter((one) => haveSameOrigin(one, saved) && Date.parse(one.takenAt) <= now)
     .slice(keep);
   for (const { path } of old) await deleteSnapshot(path);
   return old.map(({ path }) => path);

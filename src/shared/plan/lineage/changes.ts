@@ -1,0 +1,79 @@
+/** Compares documents by what they deploy. SSH settings and the names of hosts are left out: they can differ between operators. */
+import type { Topology } from '../../topology/types.js';
+
+/** A difference in one key, such as `applications.billing`. */
+export interface KeyChange {
+  readonly key: string;
+  /** As JSON; absent if the key was added. */
+  readonly before?: string | undefined;
+  /** As JSON; absent if the key was removed. */
+  readonly after?: string | undefined;
+}
+
+/** The value of a key that stands for an item of a list. */
+export const ITEM = '';
+
+type Keys = ReadonlyMap<string, string>;
+
+const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null;
+
+/** Returns what identifies an item in a list: its ID or name, or else its value. */
+function nameOf(item: unknown): string {
+  if (!isMapping(item)) return String(item);
+  const name = item['id'] ?? item['name'];
+  return typeof name === 'string' ? name : JSON.stringify(item);
+}
+
+function collect(keys: Map<string, string>, key: string, value: unknown): void {
+  if (Array.isArray(value))
+    for (const item of value) {
+      const name = nameOf(item);
+      keys.set(`${key}.${name}`, ITEM);
+      if (isMapping(item) && (item['id'] ?? item['name']) === name) collect(keys, `${key}.${name}`, item);
+    }
+  else if (isMapping(value))
+    for (const [name, part] of Object.entries(value))
+      collect(keys, key === '' ? name : `${key}.${name}`, part);
+  else if (value !== undefined) keys.set(key, JSON.stringify(value));
+}
+
+function keysOf({ hosts, datacenters, ...settings }: Topology): Keys {
+  const byName = new Map(hosts.map((host) => [host.name, host]));
+  const nodes = datacenters.flatMap(({ name: datacenter, nodes: own }) =>
+    own.map(({ host, ...node }) => {
+      const { advertise, advertiseWan } = byName.get(host) ?? {};
+      return { ...node, datacenter, advertise, advertiseWan };
+    }),
+  );
+  const keys = new Map<string, string>();
+  collect(keys, '', { ...settings, nodes });
+  return keys;
+}
+
+const differences = (before: Keys, after: Keys): KeyChange[] =>
+  [...new Set([...before.keys(), ...after.keys()])]
+    .filter((key) => before.get(key) !== after.get(key))
+    .map((key) => ({ key, before: before.get(key), after: after.get(key) }));
+
+/** Omits the keys of items that were added or removed as a whole. They follow their item. */
+function withoutItemKeys(changes: readonly KeyChange[]): readonly KeyChange[] {
+  let item: string | undefined;
+  return changes.filter(({ key, before, after }) => {
+    if (item !== undefined && key.startsWith(`${item}.`)) return false;
+    item = (before ?? after) === ITEM ? key : undefined;
+    return true;
+  });
+}
+
+/** Returns the changes from one document to another. */
+export const documentChanges = (before: Topology, after: Topology): readonly KeyChange[] =>
+  withoutItemKeys(differences(keysOf(before), keysOf(after)));
+
+/** Returns the changes from `base` to `theirs` that `ours` does not have. */
+export function undoneChanges(base: Topology, theirs: Topology, ours: Topology): readonly KeyChange[] {
+  const own = keysOf(ours);
+  return withoutItemKeys(
+    differences(keysOf(base), keysOf(theirs)).filter(({ key, after }) => own.get(key) !== after),
+  );
+}

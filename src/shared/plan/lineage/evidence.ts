@@ -1,0 +1,104 @@
+/** A datacenter starts without data only if there is evidence that it does not exist. An unreachable host is not an empty one. */
+import { CLUSTER_LABEL } from '../../desired/labels.js';
+import type { DesiredNode } from '../../desired/types.js';
+import { type Message, msg, nameList, suggest } from '../../text/index.js';
+import type { Host } from '../../topology/types.js';
+import { sameAddress } from '../../values/index.js';
+import type { Draft } from '../draft.js';
+import type { HostFacts } from '../facts.js';
+import { runsServer } from '../server-data.js';
+import { isSkipped } from '../skipped.js';
+import type { PlanIssue } from '../types.js';
+import {
+  addressesIn,
+  continuedLineage,
+  currentLineages,
+  hostsOfCluster,
+  isAnotherCluster,
+  lineageOnHosts,
+} from './find.js';
+
+/** Returns whether a host was inspected, and has no data of a server of the cluster. */
+function isEmpty(found: HostFacts | undefined, clusterId: string): boolean {
+  if (found?.reachable !== true) return false;
+  // While Docker is down, only the host's state shows that an agent was there.
+  if (found.docker === undefined) return found.workdir.state?.clusterId !== clusterId;
+  const own = found.containers.filter(({ labels }) => labels[CLUSTER_LABEL] === clusterId);
+  if (own.length > 0) return own.every((container) => !runsServer(container) || container.voted === false);
+  return found.volume?.labels[CLUSTER_LABEL] !== clusterId;
+}
+
+/** Returns the addresses at which any record has servers of a datacenter. @param own its nodes */
+function formerAddresses({ topology, facts, options }: Draft, own: readonly DesiredNode[], name: string) {
+  const onHosts = lineageOnHosts(topology, facts);
+  const known = options.known ?? { lineages: [] };
+  const records = [...currentLineages(known), ...(known.unrecorded === undefined ? [] : [known.unrecorded])];
+  const continued = onHosts && continuedLineage(topology, facts, known);
+  const relevant =
+    continued === undefined ? records.filter((one) => !isAnotherCluster(one, topology)) : [continued];
+  // Earlier versions recorded only the names and addresses of all nodes.
+  const servers = new Set(own.flatMap(({ node, role }) => (role === 'server' ? [node] : [])));
+  const moved = (onHosts === undefined ? hostsOfCluster(topology, facts) : [])
+    .filter(({ agent }) => (agent?.leader ?? '') !== '')
+    .flatMap(({ workdir }) => workdir.state?.nodes ?? [])
+    .flatMap((node) => (servers.has(node.name) ? [node.address] : []));
+  return [...new Set([...relevant.flatMap((record) => addressesIn(record, name)), ...moved])];
+}
+
+/** Returns the listed hosts that were not inspected, and on which an unrecorded server of a datacenter could run. */
+function unseenHosts({ topology, facts, membership }: Draft, own: readonly DesiredNode[]): readonly Host[] {
+  const ownHosts = new Set(own.map(({ host }) => host));
+  const jumps = new Set(topology.hosts.flatMap(({ ssh }) => ssh.jump));
+  const isFirst = hostsOfCluster(topology, facts).length === 0;
+  return topology.hosts.filter(({ name }) => {
+    if (facts[name]?.reachable === true) return false;
+    // A jump host often has no shell.
+    if (!membership.placed.has(name)) return !jumps.has(name);
+    return ownHosts.has(name) || (isFirst && !isSkipped(facts, name));
+  });
+}
+
+const wayOn = (name: string): Message =>
+  msg`Make these hosts reachable, and keep them under \`hosts\` until their data has moved. If they are gone for good, start ${name} without data${suggest('start-empty', name)} and restore a snapshot.`;
+
+/**
+ * Returns the blocker for a datacenter whose servers would start without data, although it may exist elsewhere.
+ * @param own its nodes, of which no server has data
+ */
+export function emptyStartBlocker(draft: Draft, own: readonly DesiredNode[], name: string): PlanIssue | null {
+  const { topology, facts, options } = draft;
+  if (!own.some(({ role, host }) => role === 'server' && facts[host]?.reachable === true)) return null;
+  const skipped = own.flatMap(({ host }) => (isSkipped(facts, host) ? [host] : []));
+  if (skipped.length > 0)
+    return {
+      severity: 'blocker',
+      code: 'limit-refused',
+      message: msg`All servers of ${name} are new and would start an empty cluster, but the limit leaves out hosts that may have its data: ${nameList(skipped)}`,
+      hint: msg`Apply without a limit.`,
+    };
+  if (options.startEmpty?.includes(name) === true) return null;
+  const blocker = { severity: 'blocker', code: 'old-servers-unavailable' } as const;
+  const former = formerAddresses(draft, own, name).flatMap((address) => {
+    const host = topology.hosts.find(({ advertise }) => sameAddress(advertise, address));
+    if (host === undefined) return [address];
+    return isEmpty(facts[host.name], topology.id) ? [] : [host.name];
+  });
+  if (former.length > 0)
+    return {
+      ...blocker,
+      message: msg`The new servers of ${name} would start without its data: it ran on ${nameList(former)}, and Raftyard cannot confirm that the data is gone`,
+      hint:
+        hostsOfCluster(topology, facts).length > 0 || topology.hosts.some((one) => former.includes(one.name))
+          ? wayOn(name)
+          : msg`${wayOn(name)} If this document is a copy for another cluster, give it its own ID${suggest('new-id')}.`,
+    };
+  // The hosts record every datacenter that ran. An unfinished first apply has checked all hosts before.
+  if (lineageOnHosts(topology, facts) !== undefined || options.known?.unfinished !== undefined) return null;
+  const unseen = unseenHosts(draft, own).map((host) => host.name);
+  if (unseen.length === 0) return null;
+  return {
+    ...blocker,
+    message: msg`${name} would start as a new, empty datacenter, but it may already run on hosts that cannot be reached: ${nameList(unseen)}`,
+    hint: msg`Make these hosts reachable. If they never had a server of ${name}, or are gone for good, start it without data${suggest('start-empty', name)}.`,
+  };
+}

@@ -1,0 +1,129 @@
+/** Compares a document with the cluster's revision, so that an old copy does not undo the work of another computer. */
+import { oneLine } from '../../clean.js';
+import { type Message, msg, suggest, utcText } from '../../text/index.js';
+import { readTopology } from '../../topology/index.js';
+import type { Topology } from '../../topology/types.js';
+import { blockingIssues, changeCount } from '../plan.js';
+import type { Plan, PlanIssue } from '../types.js';
+import { documentChanges, ITEM, type KeyChange, undoneChanges } from './changes.js';
+import type { Revision, RevisionEntry } from './types.js';
+
+export interface Revisions {
+  /** The latest one on the servers' hosts. */
+  readonly current: Revision;
+  /** The latest one that this computer has seen; undefined if it has seen none. */
+  readonly seen: Revision | undefined;
+  /** This computer changed the cluster with a version of Raftyard that recorded no revisions. */
+  readonly appliedBefore: boolean;
+}
+
+/** How a document relates to the cluster's revision. */
+export type Standing =
+  /** This computer has seen the revision, or the document has all of its changes. */
+  | { readonly kind: 'current' }
+  /** The document deploys the same as a revision that this computer has not seen. */
+  | { readonly kind: 'matching' }
+  /** The document lacks these changes; none if the revision cannot be read. */
+  | { readonly kind: 'behind'; readonly undone: readonly KeyChange[] }
+  /** Without a record, it is unknown which of the two is newer. */
+  | { readonly kind: 'unknown'; readonly differences: readonly KeyChange[] };
+
+const isSeen = ({ current, seen }: Revisions): boolean =>
+  seen !== undefined && [seen, ...seen.earlier].some(({ id }) => id === current.id);
+
+/** Returns how a document relates to the cluster's revision. */
+export function standingOf(topology: Topology, revisions: Revisions): Standing {
+  if (isSeen(revisions)) return { kind: 'current' };
+  const { current, seen, appliedBefore } = revisions;
+  const theirs = readTopology(current.document).topology;
+  if (theirs === undefined)
+    return seen === undefined ? { kind: 'unknown', differences: [] } : { kind: 'behind', undone: [] };
+  const differences = documentChanges(topology, theirs);
+  if (differences.length === 0) return { kind: 'matching' };
+  const base = seen && readTopology(seen.document).topology;
+  if (base !== undefined) {
+    const undone = undoneChanges(base, theirs, topology);
+    return undone.length === 0 ? { kind: 'current' } : { kind: 'behind', undone };
+  }
+  // Without a base, a value that differs may be the user's own edit. An item that the document lacks is probably someone else's.
+  const missing = differences.filter(({ after }) => after === ITEM);
+  return appliedBefore && missing.length > 0
+    ? { kind: 'behind', undone: missing }
+    : { kind: 'unknown', differences };
+}
+
+const MAX_LISTED = 8;
+const MAX_TEXT = 80;
+
+/** Lists the first few items. Texts from a host can be long, and can have control characters. */
+function listed(items: readonly Message[]): readonly Message[] {
+  const more = items.length - MAX_LISTED;
+  return more > 0 ? [...items.slice(0, MAX_LISTED), msg`${more} more`] : items;
+}
+
+function describe({ key: long, before, after }: KeyChange): Message {
+  const key = oneLine(long, MAX_TEXT);
+  if (after === undefined) return msg`removed ${key}`;
+  if (after === ITEM) return msg`added ${key}`;
+  const value = oneLine(after, MAX_TEXT);
+  return before === undefined
+    ? msg`set ${key} to ${value}`
+    : msg`changed ${key} from ${oneLine(before, MAX_TEXT)} to ${value}`;
+}
+
+const byline = ({ number, who, at }: RevisionEntry): Message =>
+  msg`revision ${number} by ${oneLine(who, MAX_TEXT)} at ${utcText(oneLine(at, MAX_TEXT))}`;
+
+/** Returns the changes, grouped by the latest revision that made each. */
+function byAuthor(current: Revision, undone: readonly KeyChange[]): readonly Message[] {
+  const entries = [current, ...current.earlier];
+  const authorOf = ({ key }: KeyChange): RevisionEntry =>
+    entries.find(({ changed }) => changed.some((one) => key === one || key.startsWith(`${one}.`))) ?? current;
+  return entries.flatMap((entry) => {
+    const own = undone.filter((change) => authorOf(change) === entry);
+    return own.length === 0 ? [] : [msg`${byline(entry)} (${listed(own.map(describe))})`];
+  });
+}
+
+/** Returns the issue of a plan whose document is not known to be current; null if there is none. */
+export function revisionIssue(
+  plan: Pick<Plan, 'kind' | 'steps' | 'issues'>,
+  standing: Standing,
+  current: Revision,
+  overwrite: boolean,
+): PlanIssue | null {
+  if (standing.kind === 'current' || standing.kind === 'matching') return null;
+  const acts = changeCount(plan) > 0 || blockingIssues(plan).length > 0;
+  const pull = msg`Merge the applied document into yours${suggest('pull')}.`;
+  if (standing.kind === 'unknown') {
+    if (!acts) return null;
+    const keys = listed(standing.differences.map(({ key }) => msg`${oneLine(key, MAX_TEXT)}`));
+    return {
+      severity: 'warning',
+      code: 'revision-unknown',
+      message:
+        keys.length === 0
+          ? msg`This computer has no record of the cluster, and cannot read ${byline(current)}`
+          : msg`This computer has no record of the cluster, and cannot tell whether the document is newer than ${byline(current)}. They differ in ${keys}`,
+      hint: pull,
+    };
+  }
+  const changes = standing.undone.length === 0 ? [byline(current)] : byAuthor(current, standing.undone);
+  const code = 'revision-unseen';
+  if (!acts)
+    return {
+      severity: 'warning',
+      code,
+      message: msg`The document lacks changes that were applied from another computer: ${changes}`,
+      hint: pull,
+    };
+  const message = msg`This plan undoes changes that were applied from another computer: ${changes}`;
+  return overwrite
+    ? { severity: 'confirm', code, message }
+    : {
+        severity: 'blocker',
+        code,
+        message,
+        hint: msg`${pull} To discard these changes instead, overwrite them${suggest('overwrite', plan.kind)}.`,
+      };
+}

@@ -1,0 +1,27 @@
+/** Computes a lineage's record of servers as a run changes them. */
+import type { Topology } from '../../topology/types.js';
+import { sameAddress } from '../../values/index.js';
+import type { ServerAddresses } from './types.js';
+
+type Servers = readonly ServerAddresses[];
+
+/** Returns the servers of both lists. */
+export function withServers(servers: Servers, more: Servers): Servers {
+  const all = [...servers, ...more];
+  return [...new Set(all.map(({ datacenter }) => datacenter))].map((name) => ({
+    datacenter: name,
+    addresses: [
+      ...new Set(all.flatMap(({ datacenter, addresses }) => (datacenter === name ? addresses : []))),
+    ],
+  }));
+}
+
+/** Returns the servers that are not on these hosts. */
+export function withoutHosts(servers: Servers, hosts: Topology['hosts']): Servers {
+  return servers
+    .map(({ datacenter, addresses }) => ({
+      datacenter,
+      addresses: addresses.filter((one) => !hosts.some(({ advertise }) => sameAddress(advertise, one))),
+    }))
+    .filter(({ addresses }) => addresses.length > 0);
+}
