@@ -1,0 +1,118 @@
+/** An old document does not undo what another computer has applied. */
+import { describe, expect, it } from 'vitest';
+import { planApply } from '../../../src/shared/plan/index.js';
+import { documentChanges } from '../../../src/shared/plan/lineage/changes.js';
+import { revisionIssue, standingOf } from '../../../src/shared/plan/lineage/revisions.js';
+import type { Revision } from '../../../src/shared/plan/lineage/types.js';
+import { english } from '../../../src/shared/text/index.js';
+import { serialiseTopology } from '../../../src/shared/topology/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { bareFacts } from './fixture.js';
+import { servers } from './six-hosts.js';
+
+const base = servers(1);
+const grown = servers(3);
+
+function revision(topology: Topology, who: string, previous?: [Revision, Topology]): Revision {
+  const number = (previous?.[0].number ?? 0) + 1;
+  return {
+    clusterId: topology.id,
+    lineage: 'first',
+    number,
+    id: `${who}-${number}`,
+    who,
+    at: '2026-01-02T03:04:05.000Z',
+    changed: previous === undefined ? [] : documentChanges(previous[1], topology).map(({ key }) => key),
+    document: serialiseTopology(topology),
+    earlier: previous === undefined ? [] : [previous[0], ...previous[0].earlier],
+  };
+}
+
+const first = revision(base, 'ann@one');
+const second = revision(grown, 'bob@two', [first, base]);
+const latest: Topology = { ...grown, raftMultiplier: 4 };
+const third = revision(latest, 'cy@three', [second, grown]);
+const changing = planApply(base, bareFacts(base));
+
+function issueOf(
+  topology: Topology,
+  seen: Revision | undefined,
+  { overwrite = false, current = third } = {},
+) {
+  const standing = standingOf(topology, { current, seen, appliedBefore: false });
+  const issue = revisionIssue(changing, standing, current, overwrite);
+  return issue && { ...issue, message: english(issue.message), hint: issue.hint && english(issue.hint) };
+}
+
+describe('a document that lacks unseen revisions', () => {
+  it('is blocked, with who changed what', () => {
+    expect(issueOf(base, first)).toEqual({
+      severity: 'blocker',
+      code: 'revision-unseen',
+      message:
+        'This plan undoes changes that were applied from another computer: revision 3 by cy@three at 2026-01-02 03:04 UTC (changed raftMultiplier from 1 to 4), revision 2 by bob@two at 2026-01-02 03:04 UTC (added nodes.node2, added nodes.node3)',
+      hint: expect.stringMatching(/raftyard pull FILE.*raftyard apply --overwrite/),
+    });
+  });
+
+  it('is blocked if it gives the same key another value', () => {
+    expect(issueOf({ ...latest, raftMultiplier: 2 }, first)?.severity).toBe('blocker');
+  });
+
+  it('needs only the usual confirmation with --overwrite', () => {
+    expect(issueOf(base, first, { overwrite: true })?.severity).toBe('confirm');
+  });
+
+  it('only gets a warning if its plan changes nothing', () => {
+    const standing = standingOf(base, { current: third, seen: first, appliedBefore: false });
+    const empty = { kind: 'apply', steps: [], issues: [] } as const;
+    expect(revisionIssue(empty, standing, third, false)?.severity).toBe('warning');
+  });
+
+  it('is blocked if the revision cannot be read', () => {
+    expect(issueOf(latest, first, { current: { ...third, document: 'raftyard: 2' } })?.severity).toBe(
+      'blocker',
+    );
+  });
+
+  it('shows no control characters from the host', () => {
+    const current = { ...third, who: '\x1b[2Jeve\n@three' };
+    expect(issueOf(base, first, { current })?.message).toContain('by eve @three');
+  });
+});
+
+describe('a document is current', () => {
+  it('if it has the unseen changes, and edits of its own', () => {
+    expect(issueOf({ ...latest, agentOptions: ['-log-level=debug'] }, first)).toBeNull();
+  });
+
+  it('if it takes back a revision that this computer has seen', () => {
+    expect(issueOf(base, third)).toBeNull();
+  });
+
+  it('if the reachable servers have only an earlier revision', () => {
+    expect(issueOf(latest, third, { current: second })).toBeNull();
+  });
+
+  it('and matches, whatever its SSH settings are', () => {
+    const hosts = latest.hosts.map((host) => ({ ...host, ssh: { ...host.ssh, user: 'ann', port: 2222 } }));
+    const revisions = { current: third, seen: first, appliedBefore: true };
+    expect(standingOf({ ...latest, hosts }, revisions).kind).toBe('matching');
+  });
+});
+
+describe('a computer that has seen no revision', () => {
+  it('gets a warning that names the differences', () => {
+    expect(issueOf(base, undefined)).toMatchObject({
+      severity: 'warning',
+      code: 'revision-unknown',
+      message: expect.stringContaining('nodes.node2'),
+    });
+  });
+
+  it('is stopped from removing nodes if it has applied with an earlier version', () => {
+    const revisions = { current: third, seen: undefined, appliedBefore: true };
+    expect(standingOf(base, revisions).kind).toBe('behind');
+    expect(standingOf(grown, revisions).kind).toBe('unknown');
+  });
+});
