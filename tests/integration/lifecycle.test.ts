@@ -2,7 +2,8 @@
 import { afterAll, beforeAll, beforeEach, describe, it } from 'vitest';
 import { rangeDown, rangeUp } from '../../src/main/range/index.js';
 import { ClusterLifecycle } from '../lifecycle/life.js';
-import { HOSTS, readSequence } from '../lifecycle/shape.js';
+import { HOSTS } from '../lifecycle/shape.js';
+import { readSequence } from '../lifecycle/steps.js';
 import { temporaryFolder } from '../temporary.js';
 import { givenConsul, givenSuite } from './given.js';
 import { afterEarlierSteps } from './steps.js';
@@ -14,7 +15,7 @@ const SEQUENCE = 'migrate,restore-wiped,recover';
 
 describe(`a secured cluster (npm run lifecycle -- --seed ${SEED} --sequence ${SEQUENCE})`, () => {
   const name = `${range.name}-life`;
-  const operations = readSequence(SEQUENCE);
+  const operations = readSequence(SEQUENCE).map(({ operation }) => operation);
   const commands = new AbortController();
   let life: ClusterLifecycle | undefined;
 
@@ -41,7 +42,7 @@ describe(`a secured cluster (npm run lifecycle -- --seed ${SEED} --sequence ${SE
     { retry: 0, timeout: 600_000 },
     async (operation) => {
       if (life === undefined) throw new Error('the cluster was not created');
-      await life.perform(operation);
+      await life.perform({ operation, disturbances: [] });
     },
   );
 });

@@ -6,12 +6,14 @@ import { imageFamily } from '../../src/shared/consul/index.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { Agent } from './agent.js';
 import { Application } from './application.js';
+import { type Colleague, Disturbances } from './disturbances.js';
 import type { Position } from './generator.js';
 import { Machine } from './machine.js';
 import { PERFORM, type Snapshot, saveSnapshot } from './operations.js';
 import { Operator } from './operator.js';
 import { SeededRandom } from './random.js';
 import { type Operation, START } from './shape.js';
+import { type Disturbance, nameOf, type Step } from './steps.js';
 import { Verifier } from './verifier.js';
 
 /** Returns the Consul that the hosts of a range run. @throws Error if the name of its image has no version */
@@ -34,20 +36,30 @@ export interface LifecycleOptions {
 }
 
 export class ClusterLifecycle {
-  /** The operations that were begun. */
-  readonly sequence: Operation[] = [];
+  /** The steps that were begun. */
+  readonly sequence: Step[] = [];
   readonly operator: Operator;
   readonly #snapshots: Snapshot[] = [];
+  readonly #colleague: Colleague;
+  #disturbances: Disturbances | undefined;
   #judge: Verifier | undefined;
 
   constructor(readonly options: LifecycleOptions) {
     const { range, folder, signal } = options;
     const machines = range.hosts.map((host) => new Machine(range, host));
     this.operator = new Operator(folder, machines, consulOf(range).image, signal);
+    this.#colleague = { computer: this.operator.newComputer(join(folder, 'colleague.raftyard')) };
   }
 
   get position(): Position {
-    return { shape: this.operator.shape, last: this.sequence.at(-1) ?? null };
+    const last = this.sequence.at(-1);
+    const isTakenBack = last?.disturbances.includes('kill-back') === true;
+    return { shape: this.operator.shape, last: isTakenBack ? null : (last?.operation ?? null) };
+  }
+
+  /** The disturbance during which the last step failed; undefined if it failed at another time. */
+  get failedDuring(): Disturbance | undefined {
+    return this.#disturbances?.current;
   }
 
   /** Wipes the hosts, creates the cluster and starts the application. @throws Error if verification fails */
@@ -65,22 +77,42 @@ export class ClusterLifecycle {
     await this.#judge.judge();
   }
 
-  /** Performs an operation and verifies the result. @throws Error if a command or the verification fails */
-  async perform(operation: Operation): Promise<void> {
+  /**
+   * Performs a step and verifies the result.
+   * @returns the disturbances that happened
+   * @throws Error if a command or the verification fails
+   */
+  async perform(wanted: Step): Promise<Disturbance[]> {
+    const { operation } = wanted;
     const { operator } = this;
     const judge = this.#judge;
     if (judge === undefined) throw new Error('the cluster was not created');
-    const step = this.sequence.push(operation);
-    const dice = new SeededRandom(this.options.seed, step);
-    const scene = { operator, application: judge.application, dice, step, snapshots: this.#snapshots };
-    operator.log(`== ${step}. ${operation}`);
+    const { application } = judge;
+    const { seed } = this.options;
+    const step = this.sequence.push(wanted);
+    const dice = new SeededRandom(seed, step);
+    const disturbances = new Disturbances(
+      operator,
+      wanted,
+      new SeededRandom(seed, step, 'disturbances'),
+      this.#colleague,
+    );
+    this.#disturbances = disturbances;
+    const scene = { operation, disturbances, operator, application, dice, step, snapshots: this.#snapshots };
+    operator.log(`== ${step}. ${nameOf(wanted)}`);
     operator.unlistIdleHosts();
     if (this.options.operations.includes('restore-older'))
       this.#snapshots.push(await saveSnapshot(scene, `step-${step}`));
+    await disturbances.before(scene);
     await PERFORM[operation](scene);
+    await application.writingWhile(
+      () => operator.busy,
+      () => disturbances.after(scene),
+    );
     // Users remove cleared hosts from the document either immediately or later.
     if (dice.coin()) operator.unlistIdleHosts();
     await judge.judge();
+    return wanted.disturbances.filter((one) => disturbances.happened.has(one));
   }
 
   /** Copies the logs of all agents that can be reached into the folder. */

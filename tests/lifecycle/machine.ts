@@ -18,6 +18,7 @@ export class Machine {
   readonly address: string;
   readonly #container: Docker.Container;
   #client: Promise<Client> | undefined;
+  #isReachable = true;
 
   constructor(
     readonly range: RangeStatus,
@@ -79,8 +80,25 @@ export class Machine {
     return stdout.trim();
   }
 
+  /** Whether Raftyard can log in. */
+  get isReachable(): boolean {
+    return this.#isReachable;
+  }
+
+  /** Stops sshd. The agent keeps running, and this connection stays open. */
+  async refuseLogins(): Promise<void> {
+    this.#isReachable = false;
+    await this.run('systemctl stop ssh');
+  }
+
+  async allowLogins(): Promise<void> {
+    await this.run('systemctl reset-failed ssh; systemctl start ssh');
+    this.#isReachable = true;
+  }
+
   /** Simulates a power cut: nothing on the host shuts down cleanly. */
   async powerOff(): Promise<void> {
+    this.#isReachable = false;
     await this.#container.kill();
     await this.#container.wait();
     await this.close();
@@ -93,6 +111,7 @@ export class Machine {
       await this.run('systemctl start docker firewalld');
       return true;
     });
+    this.#isReachable = true;
   }
 
   /** Leaves the host running, and as empty as a new one. */

@@ -5,9 +5,11 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { readResults, report } from './results.js';
+import { readShard } from './matrix.js';
+import { matrixReport, readResults, report } from './results.js';
 import { type RunOptions, runLifecycle } from './run.js';
-import { OPERATIONS, readOperations, readSequence } from './shape.js';
+import { OPERATIONS, readOperations } from './shape.js';
+import { readSequence } from './steps.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -16,9 +18,11 @@ function readOptions(args: string[], signal: AbortSignal): RunOptions & { readon
     args,
     options: {
       seed: { type: 'string', default: `${randomInt(2 ** 31)}` },
-      minutes: { type: 'string', default: '30' },
+      minutes: { type: 'string' },
       consul: { type: 'string', multiple: true, default: [] },
       sequence: { type: 'string' },
+      matrix: { type: 'boolean', default: false },
+      shard: { type: 'string' },
       without: { type: 'string' },
       results: { type: 'string', default: resolve(root, 'lifecycle.jsonl') },
       keep: { type: 'boolean', default: false },
@@ -26,19 +30,25 @@ function readOptions(args: string[], signal: AbortSignal): RunOptions & { readon
     },
   });
   if (!/^\d{1,10}$/.test(values.seed)) throw new Error('--seed takes a whole number of up to ten digits.');
-  const minutes = Number(values.minutes);
+  const minutes = Number(values.minutes ?? (values.matrix ? 120 : 30));
   if (!(minutes > 0 && Number.isFinite(minutes))) throw new Error('--minutes takes a number above 0.');
   const consul = values.consul.map((file) => resolve(file));
   const missing = consul.find((file) => !existsSync(file));
   if (missing !== undefined) throw new Error(`${missing} does not exist.`);
   const without = values.without === undefined ? [] : readOperations(values.without);
+  if (values.matrix && values.sequence !== undefined) throw new Error('Use either --matrix or --sequence.');
+  if (!values.matrix && values.shard !== undefined) throw new Error('--shard needs --matrix.');
+  const operations = values.shard === undefined ? OPERATIONS : readShard(values.shard);
+  const shard = values.shard === undefined ? '' : `-${Number.parseInt(values.shard, 10)}`;
   return {
     seed: Number(values.seed),
     minutes,
     sequence: values.sequence === undefined ? undefined : readSequence(values.sequence),
-    operations: OPERATIONS.filter((operation) => !without.includes(operation)),
+    matrix: values.matrix,
+    since: new Date().toISOString(),
+    operations: operations.filter((operation) => !without.includes(operation)),
     consul,
-    range: process.env['RAFTYARD_TEST_RANGE'] ?? `lifecycle-${values.seed}`,
+    range: `${process.env['RAFTYARD_TEST_RANGE'] ?? `lifecycle-${values.seed}`}${shard}`,
     results: resolve(values.results),
     commit: execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim(),
     keep: values.keep,
@@ -64,7 +74,7 @@ export async function lifecycle(args: string[], stop: (message: string) => Error
     const results = readResults(options.results);
     if (results.length === 0) throw stop(`${options.results} has no results.`);
     for (const consul of new Set(results.map((result) => result.consul)))
-      console.log(`${report(results, consul).join('\n')}\n`);
+      for (const table of [report, matrixReport]) console.log(`${table(results, consul).join('\n')}\n`);
     return 0;
   }
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => controller.abort());

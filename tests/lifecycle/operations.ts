@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { until } from '../until.js';
 import { Agent } from './agent.js';
 import type { Application } from './application.js';
+import type { Disturbances } from './disturbances.js';
 import { expireCertificate } from './expiry.js';
 import type { Machine } from './machine.js';
-import { CLUSTER, type Node, type Operator, type Role } from './operator.js';
+import { applyOn, CLUSTER, type Node, type Operator, type Role } from './operator.js';
 import type { SeededRandom } from './random.js';
 import { fatalLoss, type Operation, promotes } from './shape.js';
 import { eventually, membersOf } from './verifier.js';
@@ -20,6 +21,8 @@ export interface Snapshot {
 }
 
 export interface Scene {
+  readonly operation: Operation;
+  readonly disturbances: Disturbances;
   readonly operator: Operator;
   readonly application: Application;
   readonly dice: SeededRandom;
@@ -42,16 +45,34 @@ export async function saveSnapshot(
   return { file, keys: application.acknowledged() };
 }
 
-async function restore({ operator, application }: Scene, { file, keys }: Snapshot): Promise<void> {
-  await operator.expect(0, 'snapshot', 'restore', operator.file, file, '--replace', CLUSTER);
-  application.rewindTo(keys);
+/** Runs the main command of an operation, which is the one that is disturbed. Every operation has exactly one. */
+function main(scene: Scene, ...words: readonly string[]): Promise<void> {
+  scene.operator.save();
+  return scene.disturbances.run(scene, words);
 }
+
+const mainApply = (scene: Scene): Promise<void> => main(scene, ...applyOn(scene.operator.computer));
+
+const mainChange = (scene: Scene, command: string, ...options: readonly string[]): Promise<void> =>
+  main(scene, command, scene.operator.file, '--yes', ...options);
+
+const restoring = ({ file }: Operator, snapshot: Snapshot): string[] => [
+  'snapshot',
+  'restore',
+  file,
+  snapshot.file,
+  '--replace',
+  CLUSTER,
+];
 
 /** The application keeps writing through all hosts of the document, also those whose nodes come or go. */
 const writing = ({ operator, application }: Scene, work: () => Promise<void>): Promise<void> =>
   application.writingWhile(() => operator.listed, work);
 
-const apply = (scene: Scene): Promise<void> => writing(scene, () => scene.operator.apply());
+const apply = (scene: Scene): Promise<void> => writing(scene, () => mainApply(scene));
+
+/** An apply that follows the main command. */
+const applyAfterwards = (scene: Scene): Promise<void> => writing(scene, () => scene.operator.apply());
 
 async function add(scene: Scene, role: Role): Promise<void> {
   scene.operator.add(role, scene.dice.pick(scene.operator.idle));
@@ -97,7 +118,7 @@ async function replaceHost(scene: Scene): Promise<void> {
         }),
     );
     move(scene, [node]);
-    await operator.apply();
+    await mainApply(scene);
   });
   operator.unlistIdleHosts();
   await dead.wipe();
@@ -120,7 +141,9 @@ async function migrate(scene: Scene): Promise<void> {
 /** Mostly the snapshot from before the previous operation, so that the restore has that operation to undo. */
 async function restoreOlder(scene: Scene): Promise<void> {
   const { snapshots, dice } = scene;
-  await restore(scene, dice.pick(dice.below(4) === 0 ? snapshots : snapshots.slice(-2).slice(0, 1)));
+  const snapshot = dice.pick(dice.below(4) === 0 ? snapshots : snapshots.slice(-2).slice(0, 1));
+  await main(scene, ...restoring(scene.operator, snapshot));
+  scene.application.rewindTo(snapshot.keys);
 }
 
 /** The cluster is destroyed; or its disks are lost together with the operator's computer, and the recovery kit is left. */
@@ -128,18 +151,17 @@ async function restoreWiped(scene: Scene): Promise<void> {
   const { operator, application, dice, step } = scene;
   const snapshot = await saveSnapshot(scene, `step-${step}-last`);
   await all(operator.nodes, ({ machine }) => eventually('a write', () => application.write(machine)));
-  if (dice.coin()) {
+  if (dice.coin() && !scene.disturbances.has('empty-home')) {
     await operator.change('destroy');
   } else {
-    const kit = join(operator.folder, `step-${step}-kit.json`);
-    const unlock = ['--kit-passphrase-file', operator.passphraseFile];
-    await operator.expect(0, 'secrets', 'kit', operator.file, '--out', kit, ...unlock);
+    const kit = await operator.exportKit();
     await all(operator.nodes, ({ machine }) => machine.wipe());
     operator.changeComputer();
-    await operator.expect(0, 'secrets', 'restore', kit, ...unlock);
+    await operator.restoreKit(operator.computer, kit);
   }
-  await operator.apply();
-  await restore(scene, snapshot);
+  await mainApply(scene);
+  await operator.expect(0, ...restoring(operator, snapshot));
+  application.rewindTo(snapshot.keys);
 }
 
 /** Cuts the power of servers while the application writes, and notes which writes the survivors hold. */
@@ -183,15 +205,15 @@ async function recover(scene: Scene): Promise<void> {
   const lost = dice.shuffled(servers).slice(0, fatalLoss(servers.length));
   const machines = lost.map(({ machine }) => machine);
   await loseQuorum(scene, lost);
-  await operator.change('recover', '--gone', ...lost.map(({ name }) => name));
+  await mainChange(scene, 'recover', '--gone', ...lost.map(({ name }) => name));
   if (dice.coin() && operator.idle.length >= lost.length) {
     move(scene, lost);
-    await apply(scene);
+    await applyAfterwards(scene);
   }
   await bringBack(scene, machines);
   await operator.expect(1, 'status', operator.file);
   await operator.change('recover');
-  await apply(scene);
+  await applyAfterwards(scene);
 }
 
 /** The servers' certificates have expired, and the servers, or all agents, were restarted since. */
@@ -212,7 +234,7 @@ async function expireCertificates(scene: Scene): Promise<void> {
 /** The application's token is replaced too, so it is started again with its new env file. */
 async function resetAcls(scene: Scene): Promise<void> {
   const { operator, application } = scene;
-  await writing(scene, () => operator.change('acl-reset'));
+  await writing(scene, () => mainChange(scene, 'acl-reset'));
   const old = await application.restart(operator.busy);
   await all(operator.withRole('server'), ({ name, machine }) =>
     until(`${name} rejects the old token`, NOTICE_MS, () =>
@@ -232,7 +254,7 @@ export const PERFORM: Readonly<Record<Operation, (scene: Scene) => Promise<void>
   'change-role': changeRole,
   'add-client': (scene) => add(scene, 'client'),
   'remove-client': (scene) => remove(scene, 'client'),
-  rotate: (scene) => writing(scene, () => scene.operator.change('rotate')),
+  rotate: (scene) => writing(scene, () => mainChange(scene, 'rotate')),
   'acl-reset': resetAcls,
   'restore-older': restoreOlder,
   'restore-wiped': restoreWiped,

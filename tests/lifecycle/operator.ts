@@ -1,20 +1,17 @@
 /** Simulates the cluster's operator, who edits the document and runs commands. */
-import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { stringify } from 'yaml';
 import { clusterPrefix } from '../../src/main/cluster/secrets/index.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
 import { GRANTS } from './application.js';
+import { Computer, type Ended } from './computer.js';
 import type { Machine } from './machine.js';
 import type { Shape } from './shape.js';
 
 export const CLUSTER = 'lifecycle';
-const PROGRAM = fileURLToPath(new URL('../../bin/raftyard.js', import.meta.url));
 const PASSPHRASE = 'the passphrase of the lifecycle test';
-const COMMAND_MS = 15 * 60_000;
 
 export type Role = 'server' | 'client';
 
@@ -24,11 +21,13 @@ export interface Node {
   machine: Machine;
 }
 
-export interface Ended {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+/** Returns the command that applies a computer's document. */
+export const applyOn = ({ file }: Computer): string[] => [
+  'apply',
+  file,
+  '--yes',
+  '--allow-secret-references',
+];
 
 export class Operator {
   readonly file: string;
@@ -39,6 +38,9 @@ export class Operator {
   #listed = new Set<Machine>();
   #named = 0;
   #computers = 0;
+  #kits = 0;
+  #grants: string[] = [];
+  #computer: Computer;
   #vault: Promise<Vault> | undefined;
 
   constructor(
@@ -50,19 +52,29 @@ export class Operator {
     this.file = join(folder, `${CLUSTER}.raftyard`);
     this.passphraseFile = join(folder, 'passphrase');
     writeFileSync(this.passphraseFile, `${PASSPHRASE}\n`, { mode: 0o600 });
-    this.changeComputer();
+    this.#computer = this.newComputer(this.file);
   }
 
-  /** Raftyard's folder on the present computer: vault, journal and snapshots. */
+  /** The computer that the operator works on. */
+  get computer(): Computer {
+    return this.#computer;
+  }
+
+  /** Raftyard's folder on that computer: vault, journal and snapshots. */
   get home(): string {
-    return join(this.folder, `computer-${this.#computers}`);
+    return this.#computer.home;
   }
 
-  /** Continues on a computer that has only the document and the files in {@link folder}. */
-  changeComputer(): void {
+  /** Returns a computer with an empty home. @param file its copy of the document */
+  newComputer(file: string): Computer {
     this.#computers += 1;
+    return new Computer(`computer-${this.#computers}`, file, this);
+  }
+
+  /** Continues on another computer; by default on one that has only the document and the files in {@link folder}. */
+  changeComputer(computer = this.newComputer(this.file)): void {
+    this.#computer = computer;
     this.#vault = undefined;
-    mkdirSync(this.home, { mode: 0o700 });
   }
 
   withRole(role: Role): Node[] {
@@ -98,6 +110,11 @@ export class Operator {
     this.nodes = this.nodes.filter((node) => !nodes.includes(node));
   }
 
+  /** Lets the application read one more prefix: an edit that restarts nothing. */
+  addGrant(): void {
+    this.#grants.push(`shared-${this.#grants.length + 1}/`);
+  }
+
   /** Deletes the hosts without a node from the document. */
   unlistIdleHosts(): void {
     this.#listed.clear();
@@ -107,6 +124,7 @@ export class Operator {
   /** Writes the document. */
   save(): void {
     for (const { machine } of this.nodes) this.#listed.add(machine);
+    const keys = { ...GRANTS.keys, ...(this.#grants.length === 0 ? {} : { read: this.#grants }) };
     const document = {
       raftyard: 1,
       id: this.#id,
@@ -119,7 +137,7 @@ export class Operator {
       // All hosts share a few cores: with the default, a leader that gets no processor time for a second is replaced.
       raftMultiplier: 2,
       autopilot: { serverStabilizationTime: '1s' },
-      applications: [{ ...GRANTS, hosts: this.busy.map(({ name }) => name) }],
+      applications: [{ ...GRANTS, keys, hosts: this.busy.map(({ name }) => name) }],
       datacenters: [
         {
           name: 'dc1',
@@ -146,29 +164,14 @@ export class Operator {
     appendFileSync(join(this.folder, 'commands.log'), `[${new Date().toISOString()}] ${text}\n`);
   }
 
-  /** Runs a command with the vault's passphrase, and logs it. */
-  async attempt(...words: readonly string[]): Promise<Ended> {
-    const argv = [PROGRAM, '--lang', 'en', ...words, '--vault-passphrase-file', this.passphraseFile];
-    const env = { ...process.env, RAFTYARD_HOME: this.home };
-    const started = Date.now();
-    const ended = await new Promise<Ended>((resolve) => {
-      const options = { env, timeout: COMMAND_MS, signal: this.signal, maxBuffer: 32e6 };
-      const child = execFile(process.execPath, argv, options, (_, stdout, stderr) =>
-        resolve({ code: child.exitCode, stdout, stderr }),
-      );
-    });
-    const took = Math.round((Date.now() - started) / 1000);
-    this.log(`$ raftyard ${words.join(' ')}\n${ended.stdout}${ended.stderr}exit ${ended.code}, ${took} s\n`);
-    return ended;
+  /** Runs a command on the operator's computer. */
+  attempt(...words: readonly string[]): Promise<Ended> {
+    return this.#computer.attempt(...words);
   }
 
   /** Like {@link attempt}, and returns the standard output. @throws Error unless the exit code is the given one */
-  async expect(code: number, ...words: readonly string[]): Promise<string> {
-    const ended = await this.attempt(...words);
-    if (ended.code === code) return ended.stdout;
-    const end = `${ended.stdout}${ended.stderr}`.trimEnd().split('\n').slice(-25).join('\n');
-    const command = words.filter((word) => !word.startsWith(this.folder)).join(' ');
-    throw new Error(`raftyard ${command} exited with ${ended.code}, not ${code}\n${end}`);
+  expect(code: number, ...words: readonly string[]): Promise<string> {
+    return this.#computer.expect(code, ...words);
   }
 
   /** Runs a command that changes the cluster, and agrees to its plan. */
@@ -179,7 +182,36 @@ export class Operator {
   /** Saves the document and applies it, once. */
   async apply(): Promise<void> {
     this.save();
-    await this.change('apply', '--allow-secret-references');
+    await this.expect(0, ...applyOn(this.#computer));
+  }
+
+  /** Exports the secrets of the operator's computer, and returns the path of the recovery kit. */
+  async exportKit(): Promise<string> {
+    this.#kits += 1;
+    const kit = join(this.folder, `kit-${this.#kits}.json`);
+    await this.expect(
+      0,
+      'secrets',
+      'kit',
+      this.file,
+      '--out',
+      kit,
+      '--kit-passphrase-file',
+      this.passphraseFile,
+    );
+    return kit;
+  }
+
+  async restoreKit(computer: Computer, kit: string, ...options: readonly string[]): Promise<void> {
+    await computer.expect(
+      0,
+      'secrets',
+      'restore',
+      kit,
+      '--kit-passphrase-file',
+      this.passphraseFile,
+      ...options,
+    );
   }
 
   #opened(): Promise<Vault> {

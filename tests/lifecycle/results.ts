@@ -2,7 +2,9 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { type Coverage, type Pair, pairOf, URGENT } from './generator.js';
+import { type Combination, combinationOf, combinationsOf, type MatrixCoverage } from './matrix.js';
 import { OPERATIONS } from './shape.js';
+import { appliesTo, DISTURBANCES, type Disturbance } from './steps.js';
 
 const resultSchema = z.object({
   at: z.string(),
@@ -11,6 +13,10 @@ const resultSchema = z.object({
   /** The operation before this one on the same cluster. */
   previous: z.enum(OPERATIONS).nullable(),
   operation: z.enum(OPERATIONS),
+  /** Absent for an undisturbed operation. After a pass, only those that happened. */
+  disturbances: z.array(z.enum(DISTURBANCES)).optional(),
+  /** The disturbance during which it failed. */
+  during: z.enum(DISTURBANCES).optional(),
   passed: z.boolean(),
   /** Duration of the operation and its verification. */
   seconds: z.number(),
@@ -35,7 +41,7 @@ export function readResults(file: string): Result[] {
 export function coverageOf(results: readonly Result[], consul: string, commit?: string): Coverage {
   const latest = new Map<Pair, Result>();
   for (const result of results)
-    if (result.consul === consul && result.previous !== null)
+    if (result.consul === consul && result.previous !== null && result.disturbances === undefined)
       latest.set(pairOf(result.previous, result.operation), result);
   const pairs = (wanted: (result: Result) => boolean): Set<Pair> =>
     new Set([...latest].flatMap(([pair, result]) => (wanted(result) ? [pair] : [])));
@@ -43,6 +49,39 @@ export function coverageOf(results: readonly Result[], consul: string, commit?: 
     passed: pairs(({ passed }) => passed),
     failed: pairs((result) => !result.passed && (commit === undefined || result.commit === commit)),
   };
+}
+
+/**
+ * Returns the combinations of one Consul version by their latest result.
+ * @param since earlier failures do not count, so a new run tries those combinations again (ISO 8601)
+ */
+export function matrixCoverageOf(results: readonly Result[], consul: string, since = ''): MatrixCoverage {
+  const latest = new Map<Combination, keyof MatrixCoverage | 'open'>();
+  for (const { operation, disturbances = [], during, passed, at, ...result } of results) {
+    if (result.consul !== consul) continue;
+    const failure = during !== undefined || disturbances.length === 1 ? 'failed' : 'suspected';
+    for (const disturbance of during === undefined ? disturbances : [during])
+      latest.set(combinationOf(operation, disturbance), passed ? 'passed' : at < since ? 'open' : failure);
+  }
+  const all = (wanted: keyof MatrixCoverage): Set<Combination> =>
+    new Set([...latest].flatMap(([combination, state]) => (state === wanted ? [combination] : [])));
+  return { passed: all('passed'), failed: all('failed'), suspected: all('suspected') };
+}
+
+/** Returns a table of the operations and disturbances of one Consul version. */
+export function matrixReport(results: readonly Result[], consul: string): string[] {
+  const { passed, failed, suspected } = matrixCoverageOf(results, consul);
+  const mark = (combination: Combination): string =>
+    passed.has(combination) ? '+' : failed.has(combination) ? 'F' : suspected.has(combination) ? '?' : '.';
+  const row = (name: string, cell: (disturbance: Disturbance) => string): string =>
+    (name.padEnd(21) + DISTURBANCES.map((one) => cell(one).padEnd(one.length + 2)).join('')).trimEnd();
+  return [
+    `Consul ${consul}: ${passed.size} of ${combinationsOf(OPERATIONS).length} disturbed operations passed, ${failed.size} failed`,
+    row('', (disturbance) => disturbance),
+    ...OPERATIONS.map((operation) =>
+      row(operation, (one) => (appliesTo(one, operation) ? mark(combinationOf(operation, one)) : '')),
+    ),
+  ];
 }
 
 const median = (numbers: readonly number[]): number | undefined =>
@@ -66,7 +105,10 @@ export function report(results: readonly Result[], consul: string): string[] {
       ['passed', 'failed', 'median s'],
     ),
     ...OPERATIONS.map((first, index) => {
-      const runs = results.filter((result) => result.consul === consul && result.operation === first);
+      const runs = results.filter(
+        (result) =>
+          result.consul === consul && result.operation === first && result.disturbances === undefined,
+      );
       const good = runs.filter((result) => result.passed);
       return row(
         `${String(index + 1).padStart(2)} ${first}`,

@@ -64,18 +64,3 @@ export function readOperations(list: string): Operation[] {
     throw new Error(`Unknown operation "${name}". Operations: ${OPERATIONS.join(', ')}`);
   });
 }
-
-/** Reads a sequence that begins on a new cluster. @throws Error if an operation is unknown, or not possible at its place */
-export function readSequence(list: string): Operation[] {
-  const sequence = readOperations(list);
-  let shape = START;
-  for (const [index, operation] of sequence.entries()) {
-    const next = shapeAfter(shape, operation);
-    if (next === null)
-      throw new Error(
-        `Step ${index + 1}, ${operation}, is not possible (servers: ${shape.servers}, clients: ${shape.clients}).`,
-      );
-    shape = next;
-  }
-  return sequence;
-}

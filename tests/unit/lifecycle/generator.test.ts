@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { nextOperation, type Pair, type Position, pairOf, URGENT } from '../../lifecycle/generator.js';
 import { SeededRandom } from '../../lifecycle/random.js';
-import { OPERATIONS, type Operation, readSequence, START, shapeAfter } from '../../lifecycle/shape.js';
+import { OPERATIONS, type Operation, START, shapeAfter } from '../../lifecycle/shape.js';
+import { nameOf, readSequence } from '../../lifecycle/steps.js';
 
 const ALL = OPERATIONS.flatMap((first) => OPERATIONS.map((second) => pairOf(first, second)));
 const allBut = (...open: Pair[]): Set<Pair> => new Set(ALL.filter((pair) => !open.includes(pair)));
@@ -90,7 +91,7 @@ describe('the generator of lifecycle sequences', () => {
 describe('a sequence for replay', () => {
   it('is read as it was generated', () => {
     const { sequence } = walk({ steps: 40 });
-    expect(readSequence(sequence.join(','))).toEqual(sequence);
+    expect(readSequence(sequence.join(',')).map(nameOf)).toEqual(sequence);
   });
 
   it('is refused if an operation is unknown or not possible', () => {

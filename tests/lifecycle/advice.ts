@@ -1,0 +1,95 @@
+/** An operator who does what `status` and `plan` advise, and agrees to every plan. Following that advice must never lose data. */
+import { began, type Computer, type Ended } from './computer.js';
+import { type Advice, adviceIn, type Finding, needsKit } from './hints.js';
+import type { Scene } from './operations.js';
+
+/** The advice is read again after each command that succeeds, at most so often. */
+const ROUNDS = 5;
+
+export interface Situation {
+  readonly computer: Computer;
+  /** A recovery kit with newer secrets than this computer has. */
+  readonly kit?: string;
+  /** Commands that were just refused, and are not tried again before something has changed. */
+  readonly refused?: readonly string[];
+  /** The command after which the operator stops. Default: an apply. */
+  readonly goal?: (advice: Advice) => boolean;
+}
+
+interface Output {
+  readonly error?: Finding;
+  readonly problems?: readonly Finding[];
+  readonly warnings?: readonly Finding[];
+  readonly notes?: readonly Finding[];
+  readonly changes?: number;
+  readonly applicable?: boolean;
+  readonly plan?: { readonly issues: readonly (Finding & { readonly severity: string })[] };
+}
+
+/** Returns the error that a command with `--json` ended with. */
+function errorOf({ stdout }: Ended): Finding[] {
+  const last = stdout.trimEnd().split('\n').at(-1) ?? '';
+  const { error }: Output = last.startsWith('{"type":"error"') ? JSON.parse(last) : {};
+  return error === undefined ? [] : [error];
+}
+
+/** Returns the findings of `status` and what stops `plan`. A plan with changes is itself the advice to apply it. */
+async function findingsOn(computer: Computer): Promise<Finding[]> {
+  const read = async (command: string): Promise<Finding[]> => {
+    const words = [command, computer.file, '--json'];
+    const ended = await computer.attempt(...words);
+    const error = errorOf(ended);
+    if (error.length > 0) return error;
+    if (ended.stdout === '') throw computer.failure(words, 'printed no result', ended);
+    const output: Output = JSON.parse(ended.stdout);
+    const { problems = [], warnings = [], notes = [], plan, applicable, changes = 0 } = output;
+    return [
+      ...problems,
+      ...warnings,
+      ...notes,
+      ...(plan?.issues ?? []).filter(({ severity }) => severity === 'blocker' || severity === 'conflict'),
+      ...(applicable === true && changes > 0 ? [{ message: 'The plan has changes (raftyard apply).' }] : []),
+    ];
+  };
+  return (await Promise.all([read('status'), read('plan')])).flat();
+}
+
+function wordsOf(advice: Advice, { computer, kit = '' }: Situation, passphraseFile: string): string[] {
+  const rest = needsKit(advice)
+    ? [kit, '--kit-passphrase-file', passphraseFile]
+    : [computer.file, '--yes', '--allow-secret-references'];
+  return [...advice.split(' '), ...rest, '--json'];
+}
+
+/**
+ * Follows the advice until the goal is reached or none is left, and returns the commands that succeeded.
+ * @throws Error if an advised command begins and then fails although every host can be reached. It may be refused.
+ */
+export async function followAdvice(scene: Scene, situation: Situation): Promise<Advice[]> {
+  const { operator, application } = scene;
+  const { computer, kit, refused = [], goal = (advice) => advice === 'apply' } = situation;
+  const done: Advice[] = [];
+  const firstToSucceed = async (skipped: readonly string[]): Promise<Advice | undefined> => {
+    const advised = new Set(adviceIn(await findingsOn(computer), kit !== undefined));
+    operator.log(`Advice on ${computer.name}: ${[...advised].join(', ') || 'none'}`);
+    for (const advice of advised) {
+      if (done.includes(advice) || skipped.includes(advice)) continue;
+      const words = wordsOf(advice, situation, operator.passphraseFile);
+      const ended = await computer.attempt(...words);
+      if (ended.code === 0) return advice;
+      if (began(ended) && operator.listed.every((machine) => machine.isReachable))
+        throw computer.failure(words, 'was advised, and failed', ended);
+      // A refusal has advice too. The loop also visits what is added to the set.
+      for (const further of adviceIn(errorOf(ended), kit !== undefined)) advised.add(further);
+    }
+    return undefined;
+  };
+  while (done.length < ROUNDS) {
+    const advice = await firstToSucceed(done.length === 0 ? refused : []);
+    if (advice === undefined) break;
+    done.push(advice);
+    if (advice === 'acl-reset' && scene.operation !== 'acl-reset') await application.restart(operator.busy);
+    if (goal(advice)) break;
+  }
+  return done;
+}

@@ -1,0 +1,114 @@
+/** A computer with Raftyard: its own name, data directory and copy of the document. */
+import { type ChildProcess, execFile } from 'node:child_process';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+
+const PROGRAM = fileURLToPath(new URL('../../bin/raftyard.js', import.meta.url));
+const COMMAND_MS = 15 * 60_000;
+/** Saving, restoring, tokens, agents and verification. `snapshot restore` has no plan, but announces each of them. */
+const RESTORE_PARTS = 5;
+
+export interface Ended {
+  /** null if it was killed. */
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** What all computers of a cluster share. */
+export interface Workplace {
+  readonly folder: string;
+  readonly passphraseFile: string;
+  readonly signal: AbortSignal;
+  log(text: string): void;
+}
+
+/** Returns a module that gives a process another host name. Raftyard tells computers apart by it. */
+const renaming = (name: string): string =>
+  `data:text/javascript,import os from 'node:os'; import { syncBuiltinESMExports } from 'node:module'; os.hostname = () => '${name}'; syncBuiltinESMExports();`;
+
+/** Returns the last lines that a command printed. */
+export const tailOf = ({ stdout, stderr }: Ended): string =>
+  [stdout, stderr].flatMap((text) => text.trimEnd().split('\n').slice(-15)).join('\n');
+
+/** Returns whether a command that ran with `--json` began to change the cluster. */
+export const began = ({ stdout, stderr }: Ended): boolean =>
+  /^\{"type":"step"/m.test(stdout) || stderr.includes('The current state is saved');
+
+export class Computer {
+  /** Raftyard's data directory: vault, journal and snapshots. */
+  readonly home: string;
+
+  constructor(
+    readonly name: string,
+    /** Its copy of the document. */
+    readonly file: string,
+    private readonly workplace: Workplace,
+  ) {
+    this.home = join(workplace.folder, name);
+    mkdirSync(this.home, { mode: 0o700 });
+  }
+
+  async #run(words: readonly string[], watch?: (child: ChildProcess) => void): Promise<Ended> {
+    const { passphraseFile, signal } = this.workplace;
+    const program = ['--import', renaming(this.name), PROGRAM, '--lang', 'en'];
+    const argv = [...program, ...words, '--vault-passphrase-file', passphraseFile];
+    const env = { ...process.env, RAFTYARD_HOME: this.home };
+    const started = Date.now();
+    const ended = await new Promise<Ended>((resolve) => {
+      const options = { env, timeout: COMMAND_MS, signal, maxBuffer: 32e6 };
+      const child = execFile(process.execPath, argv, options, (_, stdout, stderr) =>
+        resolve({ code: child.exitCode, stdout, stderr }),
+      );
+      watch?.(child);
+    });
+    const took = Math.round((Date.now() - started) / 1000);
+    const end = `${ended.code === null ? 'killed' : `exit ${ended.code}`}, ${took} s`;
+    this.workplace.log(`${this.name}$ raftyard ${words.join(' ')}\n${ended.stdout}${ended.stderr}${end}\n`);
+    return ended;
+  }
+
+  /** Runs a command with the vault's passphrase, and logs it. */
+  attempt(...words: readonly string[]): Promise<Ended> {
+    return this.#run(words);
+  }
+
+  /** Returns the error for a command that did not end as it should. */
+  failure(words: readonly string[], what: string, ended: Ended): Error {
+    const command = words.filter((word) => !word.startsWith(this.workplace.folder)).join(' ');
+    return new Error(`raftyard ${command} on ${this.name} ${what}\n${tailOf(ended)}`);
+  }
+
+  /** Like {@link attempt}, and returns the standard output. @throws Error unless the exit code is the given one */
+  async expect(code: number, ...words: readonly string[]): Promise<string> {
+    const ended = await this.attempt(...words);
+    if (ended.code === code) return ended.stdout;
+    throw this.failure(words, `exited with ${ended.code}, not ${code}`, ended);
+  }
+
+  /**
+   * Runs a command, and sends it SIGKILL during its run. It can also end before that.
+   * @param choose returns how many of the run's steps may end first, and how many milliseconds pass after that
+   */
+  kill(words: readonly string[], choose: (steps: number) => { steps: number; ms: number }): Promise<Ended> {
+    // A restore reports its progress only as text.
+    const isRestore = words[0] === 'snapshot';
+    return this.#run(isRestore ? words : [...words, '--json'], (child) => {
+      let moment: { steps: number; ms: number } | undefined;
+      let ended = 0;
+      const onLine = (line: string): void => {
+        const planned = /^\{"type":"plan".*"steps":(\d+)/.exec(line)?.[1];
+        const isPart = isRestore && line.endsWith('…');
+        if (moment === undefined && (planned !== undefined || isPart))
+          moment = choose(Number(planned ?? RESTORE_PARTS));
+        else if (isPart || /^\{"type":"step".*"state":"(done|skipped)"/.test(line)) ended += 1;
+        else return;
+        if (ended === moment?.steps) setTimeout(() => child.kill('SIGKILL'), moment.ms);
+      };
+      for (const input of [child.stdout, child.stderr])
+        if (input !== null) createInterface({ input }).on('line', onLine);
+    });
+  }
+}

@@ -1,0 +1,42 @@
+import { describe, expect, it } from 'vitest';
+import { english, type HintAction, msg, suggest } from '../../../src/shared/text/index.js';
+import { adviceIn, type Finding } from '../../lifecycle/hints.js';
+
+/** Returns a finding whose hint offers these alternatives, as the command line prints it. */
+const offering = (...actions: HintAction[]): Finding => ({
+  message: 'something is wrong',
+  hint: actions.map((action) => english(msg`Try this${suggest(action)}.`)).join(' '),
+});
+
+describe('the advice that the lifecycle test follows', () => {
+  it.each([
+    ['apply', 'apply'],
+    ['wipe-returned', 'recover'],
+    ['rotate', 'rotate'],
+    ['acl-reset', 'acl-reset'],
+    ['restore-kit', 'secrets restore'],
+    ['replace-kit', 'secrets restore --force'],
+  ] as const)('includes the action %s', (action, advice) => {
+    expect(adviceIn([offering(action)], true)).toEqual([advice]);
+  });
+
+  it('is the first alternative of each finding, once', () => {
+    const findings = [offering('apply', 'recover'), offering('apply'), offering('status', 'rotate')];
+    expect(adviceIn(findings, false)).toEqual(['apply', 'rotate']);
+  });
+
+  it('is the recovery kit only if there is a newer one', () => {
+    expect(adviceIn([offering('acl-reset', 'restore-kit')], true)).toEqual(['secrets restore']);
+    expect(adviceIn([offering('replace-kit', 'acl-reset')], false)).toEqual(['acl-reset']);
+    const inWords = {
+      message: 'another key',
+      hint: 'Restore a newer recovery kit, or use another computer.',
+    };
+    expect(adviceIn([inWords], true)).toEqual(['secrets restore']);
+  });
+
+  it('never waives a safeguard', () => {
+    const overriding = { message: 'Go on (raftyard apply --overwrite), or pull (raftyard pull FILE).' };
+    expect(adviceIn([offering('gone', 'no-snapshot', 'adopt'), overriding], true)).toEqual(['pull']);
+  });
+});
