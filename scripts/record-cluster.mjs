@@ -21,7 +21,7 @@ const nobody = { hostKey: async () => false, secret: async () => null };
 const connector = createConnector({ prompts: nobody, hosts: topology.hosts });
 try {
   const context = { connector, journalDir: tmpdir(), holder: 'record' };
-  const facts = await preflight(topology, withReadToken(context, secrets));
+  const facts = await preflight(topology, withReadToken(context, secrets), secrets);
   const digests = {};
   const known = secrets?.forPlan();
   const digest = (template) => {

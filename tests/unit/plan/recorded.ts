@@ -16,12 +16,13 @@ export interface RecordedCluster {
   readonly options: PlanOptions;
 }
 
-/** Returns a cluster that commit d311c59 deployed. */
+/** Returns a cluster that an earlier version deployed. */
 export function recordedCluster(
   form: string,
   situation: keyof typeof SITUATIONS = 'unchanged',
+  commit = 'd311c59',
 ): RecordedCluster {
-  const recorded = JSON.parse(readFileSync(join(FIXTURES, 'raised-by/d311c59', `${form}.json`), 'utf8')) as {
+  const recorded = JSON.parse(readFileSync(join(FIXTURES, 'raised-by', commit, `${form}.json`), 'utf8')) as {
     readonly document: string;
     readonly facts: Facts;
     readonly digests: Readonly<Record<string, string | null>>;

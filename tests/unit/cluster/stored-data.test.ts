@@ -1,0 +1,156 @@
+/** What release d4b97d6e stored for the cluster `raised-by/d4b97d6e/applications.json`: this version reads all of it. */
+import { copyFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { ClusterSecrets, clusterPrefix, Journal } from '../../../src/main/cluster/index.js';
+import { parseStateFile } from '../../../src/main/cluster/state-file.js';
+import { listSnapshots, readSnapshot, recordOf } from '../../../src/main/features/snapshots/store/index.js';
+import { Vault } from '../../../src/main/store/secrets/vault.js';
+import { settingsReader } from '../../../src/registrar/files.js';
+import { Mapper } from '../../../src/registrar/mapper.js';
+import { desiredNodes } from '../../../src/shared/desired/index.js';
+import { sha256Hex } from '../../../src/shared/digest.js';
+import { agentAddress, envTemplate } from '../../../src/shared/features/applications/env.js';
+import { settingsTemplate } from '../../../src/shared/features/registrar/desired.js';
+import type { Facts } from '../../../src/shared/plan/facts.js';
+import { changeCount, isStillValid, planApply } from '../../../src/shared/plan/index.js';
+import { temporaryFolder } from '../../temporary.js';
+import { raftyard } from '../cli/fake-io.js';
+import { FIXTURES, recordedCluster } from '../plan/recorded.js';
+
+const RELEASE = 'd4b97d6e';
+const STORED = join(FIXTURES, 'stored-by', RELEASE);
+const PASSPHRASE = 'the passphrase of a test fixture';
+
+const text = (name: string): string => readFileSync(join(STORED, name), 'utf8');
+const { topology, facts } = recordedCluster('applications', 'unchanged', RELEASE);
+
+/** A copy of the release's data directory, so that nothing can change the fixture. */
+let home: string;
+let secrets: ClusterSecrets;
+
+beforeAll(async () => {
+  home = temporaryFolder('raftyard-stored-');
+  cpSync(join(STORED, 'home'), home, { recursive: true });
+  vi.stubEnv('RAFTYARD_HOME', home);
+  secrets = await ClusterSecrets.of(topology, await Vault.open(join(home, 'vault.json'), PASSPHRASE));
+});
+afterAll(() => {
+  vi.unstubAllEnvs();
+});
+
+const planWith = (found: Facts, known = secrets) => planApply(topology, found, { secrets: known.forPlan() });
+
+/** Returns the SHA-256 of each of the cluster's entries in a vault. */
+async function digestsIn(vault: Vault): Promise<Record<string, string>> {
+  const entries = Object.entries(await vault.read(clusterPrefix(topology.id)));
+  return Object.fromEntries(entries.map(([name, value]) => [name, sha256Hex(value)]));
+}
+
+describe(`the secrets that ${RELEASE} stored`, () => {
+  const digests = JSON.parse(text('secret-digests.json'));
+
+  it('are all in the vault, and the cluster needs no change', async () => {
+    expect(await digestsIn(await Vault.open(join(home, 'vault.json'), PASSPHRASE))).toMatchObject(digests);
+    expect(changeCount(planWith(facts))).toBe(0);
+  });
+
+  it('are all restored from the recovery kit, and the cluster needs no change', async () => {
+    const folder = temporaryFolder('raftyard-stored-kit-');
+    const [kit, vault, passphrase] = [join(folder, 'kit'), join(folder, 'vault'), join(folder, 'passphrase')];
+    copyFileSync(join(STORED, 'kit.json'), kit);
+    writeFileSync(passphrase, PASSPHRASE, { mode: 0o600 });
+    const unlock = ['--kit-passphrase-file', passphrase, '--vault-passphrase-file', passphrase];
+    const { code, stderr } = await raftyard(['secrets', 'restore', kit, '--vault', vault, ...unlock]);
+    expect(code, stderr).toBe(0);
+    const restored = await Vault.open(vault, PASSPHRASE);
+    expect(await digestsIn(restored)).toMatchObject(digests);
+    expect(changeCount(planWith(facts, await ClusterSecrets.of(topology, restored)))).toBe(0);
+  });
+});
+
+describe(`the files that ${RELEASE} wrote on the hosts`, () => {
+  it('include the env file as this version writes it', () => {
+    const host = facts['docker04'];
+    if (host?.reachable !== true) throw new Error('docker04 was not recorded');
+    expect(secrets.render(envTemplate(topology, 'shop', agentAddress(topology, host)))).toBe(
+      text('shop.env'),
+    );
+  });
+
+  it('include the settings of the registrar as this version writes them', () => {
+    const node = desiredNodes(topology).find((one) => one.node === 'node4');
+    if (node === undefined) throw new Error('the document has no node4');
+    expect(secrets.render(settingsTemplate(topology, node))).toBe(text('registrar-settings.json'));
+  });
+
+  it.each(['state-server.json', 'state-client.json'])('include %s, which is read whole', (name) => {
+    const { history, ...recorded } = JSON.parse(text(name));
+    const { state, runs } = parseStateFile(Buffer.from(text(name)).toString('base64'));
+    expect(state).toEqual(recorded);
+    expect(runs).toEqual(history);
+  });
+});
+
+describe(`the registrar of ${RELEASE}`, () => {
+  it('gave services the IDs and revisions that this version gives, so none is registered again', () => {
+    const mapper = new Mapper(settingsReader(join(STORED, 'registrar-settings.json'))());
+    const services = mapper.services(JSON.parse(text('container.json')));
+    expect(services).toHaveLength(2);
+    expect(JSON.parse(text('services.json'))).toMatchObject(
+      Object.fromEntries(
+        services.map(({ ID, Name, Address, Port, Tags, Meta }) => [
+          ID,
+          { Service: Name, Address, Port, Tags, Meta },
+        ]),
+      ),
+    );
+  });
+
+  it('is all that a version with a newer program changes', () => {
+    const newer: Facts = Object.fromEntries(
+      Object.entries(facts).map(([host, found]) => [
+        host,
+        found.reachable
+          ? { ...found, registrar: { ...found.registrar, program: sha256Hex('newer') } }
+          : found,
+      ]),
+    );
+    const plan = planWith(newer);
+    expect(plan.steps.filter(({ action }) => action.kind === 'registrar-run')).toHaveLength(4);
+    expect(changeCount(plan)).toBe(4);
+  });
+});
+
+describe(`the records of ${RELEASE} on the computer`, () => {
+  it('include every run of the journal', () => {
+    const entries = text(`home/journal/${topology.id}.jsonl`).trimEnd().split('\n');
+    const ended = entries.map((line) => JSON.parse(line)).filter(({ run }) => run?.end !== undefined);
+    const journal = new Journal(join(home, 'journal'), topology.id);
+    expect(ended).toHaveLength(2);
+    expect(journal.runs().filter(({ end }) => end !== undefined)).toEqual(ended.map(({ run }) => run));
+    expect(journal.interrupted()).toBeNull();
+  });
+
+  it('include the snapshot with its whole record', async () => {
+    const [snapshot, ...others] = await listSnapshots(topology.id);
+    if (snapshot === undefined) throw new Error('the snapshot is not listed');
+    expect(others).toEqual([]);
+    expect(recordOf(snapshot.path)).toEqual(JSON.parse(readFileSync(`${snapshot.path}.json`, 'utf8')));
+    expect((await readSnapshot(snapshot.path)).index).toBe(snapshot.index);
+  });
+});
+
+it.each([
+  ['applications', 'unchanged'],
+  ['applications', 'option'],
+  ['anonymous', 'unchanged'],
+  ['anonymous', 'option'],
+] as const)(`a plan that ${RELEASE} saved is still valid: %s, %s`, (form, situation) => {
+  const saved = JSON.parse(
+    readFileSync(join(FIXTURES, 'saved-plans', RELEASE, `${form}-${situation}.json`), 'utf8'),
+  );
+  const cluster = recordedCluster(form, situation, RELEASE);
+  const options = { ...saved.options, ...(form === 'applications' ? { secrets: secrets.forPlan() } : {}) };
+  expect(isStillValid(saved.plan, planApply(cluster.topology, cluster.facts, options))).toBe(true);
+});
