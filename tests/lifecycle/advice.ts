@@ -23,7 +23,9 @@ interface Output {
   readonly notes?: readonly Finding[];
   readonly changes?: number;
   readonly applicable?: boolean;
-  readonly plan?: { readonly issues: readonly (Finding & { readonly severity: string })[] };
+  readonly plan?: {
+    readonly issues: readonly (Finding & { readonly severity: string; readonly code: string })[];
+  };
 }
 
 /** Returns the error that a command with `--json` ended with. */
@@ -33,7 +35,7 @@ function errorOf({ stdout }: Ended): Finding[] {
   return error === undefined ? [] : [error];
 }
 
-/** Returns the findings of `status` and what stops `plan`. A plan with changes is itself the advice to apply it. */
+/** Returns the findings of `status`, and what stops or outdates `plan`. A plan with changes is itself the advice to apply it. */
 async function findingsOn(computer: Computer): Promise<Finding[]> {
   const read = async (command: string): Promise<Finding[]> => {
     const words = [command, computer.file, '--json'];
@@ -47,7 +49,10 @@ async function findingsOn(computer: Computer): Promise<Finding[]> {
       ...problems,
       ...warnings,
       ...notes,
-      ...(plan?.issues ?? []).filter(({ severity }) => severity === 'blocker' || severity === 'conflict'),
+      ...(plan?.issues ?? []).filter(
+        ({ severity, code }) =>
+          severity === 'blocker' || severity === 'conflict' || code === 'revision-unseen',
+      ),
       ...(applicable === true && changes > 0 ? [{ message: 'The plan has changes (raftyard apply).' }] : []),
     ];
   };
