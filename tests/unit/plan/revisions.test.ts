@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { planApply } from '../../../src/shared/plan/index.js';
 import { documentChanges } from '../../../src/shared/plan/lineage/changes.js';
-import { revisionIssue, standingOf } from '../../../src/shared/plan/lineage/revisions.js';
+import { movedServersIssue, revisionIssue, standingOf } from '../../../src/shared/plan/lineage/revisions.js';
 import type { Revision } from '../../../src/shared/plan/lineage/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
@@ -73,6 +73,16 @@ describe('a document that lacks unseen revisions', () => {
     expect(issueOf(latest, first, { current: { ...third, document: 'raftyard: 2' } })?.severity).toBe(
       'blocker',
     );
+  });
+
+  it('is blocked if the servers have moved to hosts that it does not list', () => {
+    const on = (address: string) => {
+      const servers = [{ datacenter: 'dc1', addresses: [address] }];
+      const lineage = { id: 'first', follows: [], name: 'shop', updated: first.at, servers };
+      return movedServersIssue({ kind: 'destroy' }, base, lineage, first, false);
+    };
+    expect(on('192.0.2.99')).toMatchObject({ severity: 'blocker', code: 'revision-unseen' });
+    expect(on('192.0.2.1')).toBeNull();
   });
 
   it('shows no control characters from the host', () => {

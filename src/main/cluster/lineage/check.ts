@@ -3,7 +3,12 @@ import { randomUUID } from 'node:crypto';
 import type { Facts } from '../../../shared/plan/facts.js';
 import { changeCount, withIssue } from '../../../shared/plan/index.js';
 import { continuedLineage, hostsOfCluster, lineageOnHosts } from '../../../shared/plan/lineage/find.js';
-import { revisionIssue, type Standing, standingOf } from '../../../shared/plan/lineage/revisions.js';
+import {
+  movedServersIssue,
+  revisionIssue,
+  type Standing,
+  standingOf,
+} from '../../../shared/plan/lineage/revisions.js';
 import type { KnownClusters, Lineage, Revision } from '../../../shared/plan/lineage/types.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { operationOf, type RecordedRun } from '../../../shared/run/history.js';
@@ -126,9 +131,13 @@ export async function checkRevision(
     remember(inspection),
     current !== undefined && standing.kind === 'matching' ? records.markSeen(current) : undefined,
   ]);
-  const issue = current === undefined ? null : revisionIssue(plan, standing, current, overwrite);
+  const onHosts = lineageOnHosts(topology, facts);
+  const issue =
+    current === undefined
+      ? onHosts && seen && movedServersIssue(plan, topology, onHosts, seen, overwrite)
+      : revisionIssue(plan, standing, current, overwrite);
   return {
-    plan: issue === null ? plan : withIssue(plan, issue),
+    plan: issue == null ? plan : withIssue(plan, issue),
     baseline: {
       facts,
       lineage,

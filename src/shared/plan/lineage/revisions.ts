@@ -1,12 +1,14 @@
 /** Compares a document with the cluster's revision, so that an old copy does not undo the work of another computer. */
 import { oneLine } from '../../clean.js';
-import { type Message, msg, suggest, utcText } from '../../text/index.js';
+import { type Message, msg, nameList, suggest, utcText } from '../../text/index.js';
 import { readTopology } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import { blockingIssues, changeCount } from '../plan.js';
 import type { Plan, PlanIssue } from '../types.js';
 import { documentChanges, ITEM, type KeyChange, undoneChanges } from './changes.js';
-import type { Revision, RevisionEntry } from './types.js';
+import { addressesIn } from './find.js';
+import type { Lineage, Revision, RevisionEntry } from './types.js';
+import { withoutHosts } from './update.js';
 
 export interface Revisions {
   /** The latest one on the servers' hosts. */
@@ -71,6 +73,9 @@ function describe({ key: long, before, after }: KeyChange): Message {
     : msg`changed ${key} from ${oneLine(before, MAX_TEXT)} to ${value}`;
 }
 
+const orOverwrite = (advice: Message, command: Plan['kind']): Message =>
+  msg`${advice} To discard these changes instead, overwrite them${suggest('overwrite', command)}.`;
+
 const byline = ({ number, who, at }: RevisionEntry): Message =>
   msg`revision ${number} by ${oneLine(who, MAX_TEXT)} at ${utcText(oneLine(at, MAX_TEXT))}`;
 
@@ -83,6 +88,28 @@ function byAuthor(current: Revision, undone: readonly KeyChange[]): readonly Mes
     const own = undone.filter((change) => authorOf(change) === entry);
     return own.length === 0 ? [] : [msg`${byline(entry)} (${listed(own.map(describe))})`];
   });
+}
+
+/**
+ * Returns the issue of a document that lists none of the hosts to which another computer has moved servers; null if there is none. The revision
+ * is on those hosts, so only the lineage on the clients' hosts shows the change.
+ */
+export function movedServersIssue(
+  { kind }: Pick<Plan, 'kind'>,
+  topology: Topology,
+  lineage: Lineage,
+  seen: Revision,
+  overwrite: boolean,
+): PlanIssue | null {
+  const hosts = [topology, readTopology(seen.document).topology].flatMap((one) => one?.hosts ?? []);
+  const moved = addressesIn({ servers: withoutHosts(lineage.servers, hosts) }).map((address) =>
+    oneLine(address, MAX_TEXT),
+  );
+  if (moved.length === 0) return null;
+  const message = msg`Another computer has moved the servers to ${nameList(moved)}, which the document does not list`;
+  if (overwrite) return { severity: 'confirm', code: 'revision-unseen', message };
+  const recover = msg`Get the applied document from one of these hosts with raftyard pull --host.`;
+  return { severity: 'blocker', code: 'revision-unseen', message, hint: orOverwrite(recover, kind) };
 }
 
 /** Returns the issue of a plan whose document is not known to be current; null if there is none. */
@@ -124,6 +151,6 @@ export function revisionIssue(
         severity: 'blocker',
         code,
         message,
-        hint: msg`${pull} To discard these changes instead, overwrite them${suggest('overwrite', plan.kind)}.`,
+        hint: orOverwrite(pull, plan.kind),
       };
 }

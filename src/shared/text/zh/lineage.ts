@@ -66,6 +66,14 @@ export const lineage: Sentences = [
     'This rebuilds {0} with the keys and tokens of its previous deployment',
     '将沿用上一次部署的密钥和令牌重建 {0}',
   ],
+  [
+    'Another computer has moved the servers to {0}, which the document does not list',
+    '其他电脑已将 server 迁移到 {0}，而此文档未列出这些主机',
+  ],
+  [
+    'Get the applied document from one of these hosts with raftyard pull --host.',
+    '请用 raftyard pull --host 从其中一台主机获取已执行的文档。',
+  ],
   ['removed {0}', '删除了 {0}'],
   ['added {0}', '添加了 {0}'],
   ['set {0} to {1}', '将 {0} 设为 {1}'],
