@@ -72,7 +72,7 @@ module.exports = {
         '^src/shared/(desired|consul|topology|shell|digest)',
         '^src/shared/errors',
         ground,
-        ...npm('yaml'),
+        ...npm('yaml', 'diff'),
       ],
     ),
     only(

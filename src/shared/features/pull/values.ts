@@ -1,0 +1,91 @@
+/** Plain values of a document, in a form that does not depend on how it is written. */
+import { type Fields, fields, list } from '../../topology/lenient.js';
+import { writeHost } from '../../topology/serialise.js';
+import { writeServices } from '../../topology/services-shape.js';
+import { writeSettings } from '../../topology/setting-kinds.js';
+import { SETTINGS } from '../../topology/settings.js';
+import type { Node, Topology } from '../../topology/types.js';
+
+export const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Returns a mapping without the keys that have no value. */
+export const defined = (mapping: Fields): Fields =>
+  Object.fromEntries(Object.entries(mapping).filter(([, value]) => value !== undefined));
+
+/** Returns the value of a key, never an inherited one such as `constructor`. */
+export const own = (mapping: unknown, key: string): unknown =>
+  isFields(mapping) && Object.hasOwn(mapping, key) ? mapping[key] : undefined;
+
+/** Returns the keys of all mappings, each once. */
+export const keysOf = (...mappings: readonly unknown[]): string[] => [
+  ...new Set(mappings.flatMap((mapping) => Object.keys(fields(mapping)))),
+];
+
+/** Returns a text that is the same for equal values, whatever the order of their keys. */
+export const fingerprint = (value: unknown): string =>
+  JSON.stringify(value, (_, one: unknown) =>
+    isFields(one) ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1))) : one,
+  ) ?? '';
+
+export const equal = (a: unknown, b: unknown): boolean => a === b || fingerprint(a) === fingerprint(b);
+
+/** Returns the name of a list entry. A service is identified by its ID, which defaults to its name. */
+export const nameOf = (entry: unknown): string => String(own(entry, 'id') ?? own(entry, 'name'));
+
+export const byName = (entries: unknown): Map<string, Fields> =>
+  new Map(list(entries).map((entry) => [nameOf(entry), fields(entry)]));
+
+/** Where a value is. Entries of lists are named, not numbered: `datacenters[dc1].nodes[n1].role`. */
+export interface Place {
+  readonly key: string;
+  /** The key without the names of entries. */
+  readonly pattern: string;
+}
+
+export const TOP: Place = { key: '', pattern: '' };
+
+export const below = ({ key, pattern }: Place, name: string): Place =>
+  key === '' ? { key: name, pattern: name } : { key: `${key}.${name}`, pattern: `${pattern}.${name}` };
+
+export const entryOf = ({ key, pattern }: Place, name: string): Place => ({
+  key: `${key}[${name}]`,
+  pattern: `${pattern}[]`,
+});
+
+/** Returns whether the entries of a list are matched by name. */
+export const isNamedList = ({ pattern }: Place): boolean =>
+  /^(hosts|applications|datacenters(\[\]\.nodes(\[\]\.services)?)?)$/.test(pattern);
+
+/** Stands for the order of the datacenters, of which only the first matters. */
+export const PRIMARY = 'primaryDatacenter';
+
+const nodeValues = ({ services, agentOptions, bootstrap, ...node }: Node): Fields =>
+  defined({
+    ...node,
+    bootstrap: bootstrap || undefined,
+    agentOptions: agentOptions.length > 0 ? agentOptions : undefined,
+    ...writeServices(services),
+  });
+
+/** Returns what a topology says about the cluster: with client groups expanded and defaults filled in, and without SSH settings. */
+export function clusterValues(topology: Topology): Fields {
+  return {
+    ...writeSettings(SETTINGS, topology),
+    [PRIMARY]: topology.datacenters[0]?.name,
+    datacenters: topology.datacenters.map(({ name, nodes }) => ({ name, nodes: nodes.map(nodeValues) })),
+    // With an address for Consul, the one for SSH is personal: it can be an alias or a tunnel.
+    hosts: topology.hosts.map((host) =>
+      defined({
+        ...writeHost(host),
+        address: host.advertise || host.address,
+        advertise: undefined,
+        ssh: undefined,
+      }),
+    ),
+  };
+}
+
+/** Returns a value on one line, for a message. */
+export const valueText = (value: unknown): string =>
+  typeof value === 'string' && /^[\w./:@~=+-]+$/.test(value) ? value : JSON.stringify(value);
