@@ -3,7 +3,7 @@ import { groupBy } from '../../group-by.js';
 import { DEFAULT_GROUP_NAME, GROUP_CONTAINER, memberName } from '../../topology/client-groups.js';
 import { type Fields, list, text } from '../../topology/lenient.js';
 import { expandRanges, isIpAddress, MAX_HOSTS } from '../../values/index.js';
-import { defined, fingerprint, keysOf, nameOf } from './values.js';
+import { defined, fingerprint, keysOf } from './values.js';
 
 /** The nodes of a datacenter and all hosts, by name. */
 export interface Members {
@@ -11,6 +11,7 @@ export interface Members {
   readonly hosts: ReadonlyMap<string, Fields>;
 }
 
+/** Returns the prefix of the names of a group's members. */
 export const prefixOf = (group: Fields): string => text(group['name']) ?? DEFAULT_GROUP_NAME;
 
 function expand(pattern: unknown): string[] {
@@ -97,7 +98,7 @@ export function regroup(
     const kept = all.filter((address) => staying.has(memberName(prefix, address)));
     return kept.length === all.length ? [String(pattern)] : asRanges(kept);
   });
-  const hosts = added.flatMap((name) => merged.hosts.get(name) ?? []);
-  for (const name of [...members, ...hosts.map(nameOf)]) free.delete(name);
-  return { addresses: [...addresses, ...asRanges(hosts.map((host) => String(host['address'])))], keys };
+  const joined = added.map((name) => String(merged.hosts.get(name)?.['address']));
+  for (const name of [...members, ...added]) free.delete(name);
+  return { addresses: [...addresses, ...asRanges(joined)], keys };
 }

@@ -11,6 +11,7 @@ export interface RevisionSummary {
   readonly at: string;
 }
 
+/** Returns who applied a revision, and when. */
 export function revisionText({ number, who, at }: RevisionSummary, language: Language): Message {
   const when = Number.isNaN(Date.parse(at)) ? at : dateTimeText(at, language);
   return msg`Revision ${number} was applied by ${who} on ${when}.`;

@@ -6,6 +6,7 @@ import { writeSettings } from '../../topology/setting-kinds.js';
 import { SETTINGS } from '../../topology/settings.js';
 import type { Node, Topology } from '../../topology/types.js';
 
+/** Returns whether a value is a mapping. */
 export const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
@@ -28,11 +29,13 @@ export const fingerprint = (value: unknown): string =>
     isFields(one) ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1))) : one,
   ) ?? '';
 
+/** Compares values, ignoring the order of keys. */
 export const equal = (a: unknown, b: unknown): boolean => a === b || fingerprint(a) === fingerprint(b);
 
 /** Returns the name of a list entry. A service is identified by its ID, which defaults to its name. */
 export const nameOf = (entry: unknown): string => String(own(entry, 'id') ?? own(entry, 'name'));
 
+/** Returns the entries of a list by {@link nameOf}. */
 export const byName = (entries: unknown): Map<string, Fields> =>
   new Map(list(entries).map((entry) => [nameOf(entry), fields(entry)]));
 
@@ -45,9 +48,11 @@ export interface Place {
 
 export const TOP: Place = { key: '', pattern: '' };
 
+/** Returns the place of a key in a mapping. */
 export const below = ({ key, pattern }: Place, name: string): Place =>
   key === '' ? { key: name, pattern: name } : { key: `${key}.${name}`, pattern: `${pattern}.${name}` };
 
+/** Returns the place of an entry in a list. */
 export const entryOf = ({ key, pattern }: Place, name: string): Place => ({
   key: `${key}[${name}]`,
   pattern: `${pattern}[]`,
