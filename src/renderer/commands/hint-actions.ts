@@ -5,6 +5,7 @@ import { useUi } from '../stores/ui.js';
 import { showPlan } from './commands.js';
 import { importCa, restoreKit, saveKit } from './keys.js';
 import { restoreBackup } from './pages.js';
+import { askNewId, askOverwrite, askStartEmpty, pullDocument } from './pull.js';
 import { chooseUpgrade } from './upgrade.js';
 
 export interface HintButton {
@@ -41,7 +42,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
     label: msg`Keep MinQuorum at the number of servers`,
     run: () => showPlan({ ...applyOptions(), minQuorum: true }),
   },
-  'new-id': null,
+  'new-id': { label: msg`Give this document a new ID…`, run: askNewId },
   'no-snapshot': {
     label: msg`Plan without a snapshot`,
     run: () => {
@@ -50,11 +51,11 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
     },
   },
   openssh: null,
-  overwrite: null,
+  overwrite: { label: msg`Overwrite their changes…`, run: askOverwrite },
   pin: { label: msg`Show the image`, run: () => useUi.getState().goToField(['image']) },
   plan,
   'prometheus-credentials': null,
-  pull: null,
+  pull: { label: msg`Pull the applied document…`, run: pullDocument },
   'range-up': null,
   recover: { label: msg`Recover…`, run: () => showPlan({ recover: [] }) },
   'rehearsal-consul': null,
@@ -65,7 +66,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'snapshot-restore': { label: msg`Restore…`, run: restoreBackup },
   'snapshot-restore-other': null,
   'snapshot-stale': null,
-  'start-empty': null,
+  'start-empty': { label: msg`Start empty…`, run: askStartEmpty },
   status: { label: msg`Show problems`, run: () => useUi.getState().show('overview') },
   upgrade: { label: msg`Upgrade…`, run: chooseUpgrade },
   vault: null,

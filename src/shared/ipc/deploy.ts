@@ -20,7 +20,13 @@ export const deployChannels = {
     z.strictObject({ task, text: documentText, options: options.extend({ limit }), saved: name.optional() }),
   ).answers<PlanView>(),
   'cluster:plan-destroy': ask(
-    z.strictObject({ task, text: documentText, keepData: z.boolean(), snapshot: z.boolean().optional() }),
+    z.strictObject({
+      task,
+      text: documentText,
+      keepData: z.boolean(),
+      snapshot: z.boolean().optional(),
+      overwrite: z.boolean().optional(),
+    }),
   ).answers<PlanView>(),
   /** Asks for a file, and saves a plan held by main to it, with its document and the document's path. null if dismissed. */
   'cluster:save-plan': ask(z.strictObject({ plan: name, text: documentText, path })).answers<{

@@ -1,7 +1,7 @@
 /** Schemas of common request fields. */
 
 import { z } from 'zod';
-import { MAX_TEXT } from '../values/limits.js';
+import { MAX_DATACENTERS, MAX_TEXT } from '../values/limits.js';
 
 export const documentText = z.string().max(MAX_TEXT);
 export const path = z.string().min(1).max(4096);
@@ -26,6 +26,8 @@ export const options = z.strictObject({
   recover: z.array(name).max(100).readonly().optional(),
   image: z.string().min(1).max(512).optional(),
   upgrade: z.boolean().optional(),
+  overwrite: z.boolean().optional(),
+  startEmpty: z.array(name).max(MAX_DATACENTERS).readonly().optional(),
 });
 export const sshClient = z.enum(['builtin', 'openssh']);
 export const host = z.strictObject({

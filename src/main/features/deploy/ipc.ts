@@ -44,8 +44,8 @@ export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: 
     'cluster:plan': ({ task, text, options, saved }) => plan(task, text, changeOf(options), options, saved),
     'cluster:save-plan': ({ plan: id, text, path }) => files.save(plans.get(id), path, text),
     'cluster:open-plan': () => files.open(),
-    'cluster:plan-destroy': ({ task, text, keepData, snapshot }) =>
-      plan(task, text, { kind: 'destroy', keepData, snapshot }),
+    'cluster:plan-destroy': ({ task, text, keepData, snapshot, overwrite }) =>
+      plan(task, text, { kind: 'destroy', keepData, snapshot, overwrite }),
     'cluster:apply': ({ task, plan: id, breakLock }) =>
       tasks.run(task, (signal) =>
         cluster.apply(plans.get(id), {

@@ -13,12 +13,14 @@ import styles from './hosts.module.css';
 import { ImportDialog } from './ImportDialog.js';
 import { sharedLoginOf } from './login-form.js';
 import { NewClusterDialog } from './NewClusterDialog.js';
+import { RecoverDialog } from './RecoverDialog.js';
 
 /** Mounts the dialogs in which hosts are entered. */
 export function HostDialogs() {
   const dialog = useUi((state) => state.dialog);
   if (dialog?.kind === 'templates') return <NewClusterDialog />;
   if (dialog?.kind === 'add-hosts') return <AddHostsDialog tab={dialog.tab ?? 'paste'} />;
+  if (dialog?.kind === 'pull-host') return <RecoverDialog merge={dialog.merge} />;
   return dialog?.kind === 'import' ? <ImportDialog /> : null;
 }
 

@@ -15,6 +15,7 @@ import {
 } from './items.js';
 import { useKeys } from './keys.js';
 import styles from './palette.module.css';
+import { pullEntries } from './pull.js';
 import { type Entry, type Group, indexOf, search } from './search.js';
 
 const GROUPS: Readonly<Record<Group, Message>> = {
@@ -37,12 +38,13 @@ const allEntries = (open: boolean): readonly Entry[] =>
     ? [
         ...clusterActions(),
         ...appEntries(),
+        ...pullEntries(),
         ...pageEntries(),
         ...topologyEntries(),
         ...serviceEntries(),
         ...settingEntries(),
       ]
-    : appEntries();
+    : [...appEntries(), ...pullEntries()];
 
 /** Returns the matches for a query. The entries are those at the time the palette opened, so that the list holds still. */
 function useMatches(query: string): readonly Entry[] {

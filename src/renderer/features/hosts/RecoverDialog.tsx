@@ -1,0 +1,151 @@
+/** Asks for the host of a server, and recovers the document that was applied to its cluster. */
+import { Button, Modal, Select, TextInput } from '@mantine/core';
+import { useEffect, useState } from 'react';
+import { revisionText } from '../../../shared/features/pull/text.js';
+import type { Response } from '../../../shared/ipc/index.js';
+import { msg } from '../../../shared/text/index.js';
+import { workingDirectory } from '../../../shared/topology/fields.js';
+import { guarded, show } from '../../commands/files.js';
+import { notifyError } from '../../commands/notify.js';
+import { savePulled } from '../../commands/pull.js';
+import { useLanguage, useSay } from '../../i18n/index.js';
+import { call } from '../../lib/ipc.js';
+import { inputOf } from '../../lib/login.js';
+import { useTask } from '../../lib/tasks.js';
+import { useIsAsking } from '../../stores/questions.js';
+import { useUi } from '../../stores/ui.js';
+import { DocumentDiff, SensitiveSettings } from '../../ui/PullReview.js';
+import { ErrorNote } from '../../ui/parts.js';
+import { withLogin } from './form.js';
+import { HostSource, NOTHING_ENTERED } from './HostSource.js';
+import styles from './hosts.module.css';
+
+type Found = Response<'pull:recover'>;
+
+/** @param merge merge into the open document instead */
+export function RecoverDialog({ merge }: { readonly merge: boolean }) {
+  const say = useSay();
+  const { openDialog, closeDialog } = useUi.getState();
+  const asking = useIsAsking();
+  const [{ hosts, shared, valid }, setEntered] = useState(NOTHING_ENTERED);
+  const [workdir, setWorkdir] = useState('');
+  const [found, setFound] = useState<Found | null>(null);
+  const { running, error, run, cancel } = useTask('recover');
+  useEffect(() => cancel, [cancel]);
+  const problem = workdir === '' ? undefined : workingDirectory(workdir);
+  const entered = valid && hosts.length === 1 && problem === undefined ? hosts[0] : undefined;
+  const read = async (): Promise<void> => {
+    if (entered === undefined) return;
+    const host = inputOf(withLogin(shared, entered));
+    if (merge) openDialog({ kind: 'pull', host });
+    else setFound(await run((task) => call('pull:recover', { task, host, ...(workdir && { workdir }) })));
+  };
+  return (
+    <Modal
+      opened
+      size={760}
+      closeOnEscape={!asking}
+      closeOnClickOutside={false}
+      onClose={closeDialog}
+      title={<strong>{say(merge ? msg`Pull the applied document` : msg`Recover a lost document`)}</strong>}
+    >
+      {found !== null ? (
+        <Review found={found} />
+      ) : (
+        <form
+          onSubmit={(event) => {
+            event.preventDefault();
+            void read();
+          }}
+        >
+          <p className={styles.text}>
+            {say(
+              msg`Enter the host of one server. It has the document that was last applied. Nothing is changed on the host.`,
+            )}
+          </p>
+          <fieldset className={styles.plain} disabled={running}>
+            <HostSource onChange={setEntered} />
+            {!merge && error !== null && (
+              <TextInput
+                mt="sm"
+                label={say(msg`Working directory`)}
+                placeholder={say(msg`Found from the containers`)}
+                value={workdir}
+                error={problem && say(problem.message)}
+                onChange={(event) => setWorkdir(event.currentTarget.value.trim())}
+              />
+            )}
+          </fieldset>
+          {hosts.length > 1 && <p className={styles.hint}>{say(msg`Enter only one host.`)}</p>}
+          {error !== null && (
+            <div className={styles.result}>
+              <ErrorNote error={error} />
+            </div>
+          )}
+          <div className={styles.foot}>
+            <Button variant="default" onClick={closeDialog}>
+              {say(msg`Cancel`)}
+            </Button>
+            <Button
+              type="submit"
+              disabled={entered === undefined}
+              loading={running}
+              data-testid="recover-read"
+            >
+              {say(msg`Read the document`)}
+            </Button>
+          </div>
+        </form>
+      )}
+    </Modal>
+  );
+}
+
+function Review({ found }: { readonly found: Found }) {
+  const say = useSay();
+  const language = useLanguage();
+  const closeDialog = useUi((state) => state.closeDialog);
+  const [index, setIndex] = useState(0);
+  const [accepted, setAccepted] = useState<number | null>(null);
+  const chosen = found[index];
+  if (chosen === undefined) return null;
+  const { text, revision, sensitive } = chosen;
+  const open = (): void =>
+    guarded(() => {
+      show({ path: null, text, layout: {} });
+      savePulled(revision).catch(notifyError);
+    });
+  return (
+    <>
+      {found.length > 1 && (
+        <Select
+          mb="sm"
+          label={say(msg`This host has several clusters`)}
+          allowDeselect={false}
+          data={found.map(({ name }, at) => ({ value: String(at), label: name }))}
+          value={String(index)}
+          onChange={(value) => setIndex(Number(value))}
+        />
+      )}
+      <p className={styles.text}>{say(revisionText(revision, language))}</p>
+      <DocumentDiff before="" after={text} />
+      <SensitiveSettings
+        sensitive={sensitive}
+        accepted={accepted === index}
+        onChange={(on) => setAccepted(on ? index : null)}
+      />
+      <div className="dialog-buttons">
+        <Button variant="default" onClick={closeDialog}>
+          {say(msg`Cancel`)}
+        </Button>
+        <Button
+          disabled={sensitive.length > 0 && accepted !== index}
+          onClick={open}
+          data-testid="recover-save"
+        >
+          {say(msg`Save As…`)}
+        </Button>
+      </div>
+    </>
+  );
+}
