@@ -96,7 +96,7 @@ describe('pull', { timeout: 180_000 }, () => {
     alice.set('raftMultiplier', 2);
     expect(await bob.run(1, ...recoverFrom(1))).toContain('no cluster of Raftyard was found');
     await alice.run(0, 'apply', alice.file, '--yes');
-    expect(await bob.run(1, ...recoverFrom(1))).toContain(`cluster: ${hosts.hosts[0]?.advertise}`);
+    expect(await bob.run(1, ...recoverFrom(1))).toContain(`have the document: ${hosts.hosts[0]?.advertise}`);
     await bob.run(0, 'pull', bob.file, '--yes', '--allow-secret-references');
     await bob.run(0, 'plan', bob.file, '--detailed-exitcode');
   });

@@ -1,13 +1,14 @@
 /** Finds the revisions on a host without a document that names their working directory. */
+import { oneLine } from '../../../shared/clean.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import { parent } from '../../../shared/desired/paths.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { statePath } from '../../../shared/plan/index.js';
 import type { Revision } from '../../../shared/plan/lineage/types.js';
-import { msg } from '../../../shared/text/index.js';
+import { msg, suggest } from '../../../shared/text/index.js';
 import { workingDirectory } from '../../../shared/topology/fields.js';
 import { readRevision } from '../../cluster/lineage/revision-file.js';
-import { readState } from '../../cluster/state-file.js';
+import { parseStateFile } from '../../cluster/state-file.js';
 import type { HostConnection } from '../../host/types.js';
 
 const DEFAULT_WORKDIR = '/opt/consul';
@@ -48,16 +49,17 @@ export async function withoutRevision(
 ): Promise<RaftyardError> {
   const host = connection.host.name;
   for (const workdir of workdirs) {
-    const state = await readState(connection, statePath(workdir));
+    const file = await connection.readFile(statePath(workdir));
+    const { state, identity } = parseStateFile(file?.toString('base64'));
     if (state === undefined) continue;
-    const { clusterName, node, nodes = [] } = state;
-    const others = nodes.filter(({ name }) => name !== node).slice(0, MAX_NAMED_HOSTS);
-    return new RaftyardError('conflict', msg`this host runs ${node} of ${clusterName}, but has no revision`, {
+    const servers = identity.lineage?.servers.flatMap(({ addresses }) => addresses) ?? [];
+    const [node, cluster] = [oneLine(state.node), oneLine(state.clusterName)];
+    return new RaftyardError('conflict', msg`this host runs ${node} of ${cluster}, but has no revision`, {
       host,
       hint:
-        others.length === 0
-          ? msg`Only servers’ hosts have one, and only after an apply by a version of Raftyard that records revisions. Without one, import the cluster.`
-          : msg`Only servers’ hosts have one, and only after an apply by a version of Raftyard that records revisions. Try another host of the cluster: ${others.map(({ address }) => address)}.`,
+        servers.length === 0
+          ? msg`Earlier versions of Raftyard did not record the document. Apply it once from a computer that has it, or import the cluster${suggest('import')}.`
+          : msg`Only the servers’ hosts have the document: ${servers.slice(0, MAX_NAMED_HOSTS)}.`,
     });
   }
   return new RaftyardError('conflict', msg`no cluster of Raftyard was found in ${workdirs}`, {

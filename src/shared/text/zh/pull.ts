@@ -83,13 +83,10 @@ export const pull: Sentences = [
   ['Run the command again.', '请重新运行该命令。'],
   ['this host runs {0} of {1}, but has no revision', '此主机运行着 {1} 的 {0}，但没有修订版'],
   [
-    'Only servers’ hosts have one, and only after an apply by a version of Raftyard that records revisions. Without one, import the cluster.',
-    '只有服务器所在的主机才有修订版，而且需要先用支持修订版的 Raftyard 执行过计划。如果没有，请导入该集群。',
+    'Earlier versions of Raftyard did not record the document. Apply it once from a computer that has it, or import the cluster{0}.',
+    '旧版 Raftyard 不会记录文档。请在持有该文档的电脑上执行一次计划，或导入该集群{0}。',
   ],
-  [
-    'Only servers’ hosts have one, and only after an apply by a version of Raftyard that records revisions. Try another host of the cluster: {0}.',
-    '只有服务器所在的主机才有修订版，而且需要先用支持修订版的 Raftyard 执行过计划。请尝试集群的其他主机：{0}。',
-  ],
+  ['Only the servers’ hosts have the document: {0}.', '只有服务器所在的主机才保存着文档：{0}。'],
   ['no cluster of Raftyard was found in {0}', '在 {0} 中未找到 Raftyard 的集群'],
   [
     'Choose the host of a server. If the cluster has another working directory, specify it.',
