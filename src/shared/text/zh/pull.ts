@@ -29,7 +29,7 @@ export const pull: Sentences = [
   ['There is nothing to merge into {0}.', '没有需要合并到 {0} 的内容。'],
   [
     'Your document differs from the cluster in {0}. To see what an apply would change: raftyard plan {1}',
-    '你的文档与集群仍有差异：{0}。查看执行后会有哪些变更：raftyard plan {1}',
+    '您的文档与集群仍有差异：{0}。查看执行后会有哪些变更：raftyard plan {1}',
   ],
   ['{0} places', '共 {0} 处'],
   ['this host has no cluster {0}, only {1}', '此主机上没有集群 {0}，只有 {1}'],
@@ -43,11 +43,11 @@ export const pull: Sentences = [
   ['Current ID: {0}', '当前 ID：{0}'],
   ['Give {0} a new ID?', '为 {0} 生成新 ID？'],
   ['{0} now has the ID {1}.', '{0} 的 ID 现在是 {1}。'],
-  ['ours (your document): {0}', 'ours（你的文档）：{0}'],
+  ['ours (your document): {0}', 'ours（您的文档）：{0}'],
   ['theirs (applied): {0}', 'theirs（已部署）：{0}'],
   [
     'settings from the host need your consent, so nothing was written',
-    '来自主机的设置需要你同意，因此未写入任何内容',
+    '来自主机的设置需要您同意，因此未写入任何内容',
   ],
   [
     'Pull in a terminal without --yes and confirm, or use --allow-secret-references if you trust the settings above.',
@@ -56,9 +56,9 @@ export const pull: Sentences = [
   ['Accept these settings?', '接受这些设置？'],
   [
     'Merge the document that was last applied into yours, or recover a lost document',
-    '将最近部署的文档合并到你的文档，或找回丢失的文档',
+    '将最近部署的文档合并到您的文档，或找回丢失的文档',
   ],
-  ['Keep your value in every conflict', '所有冲突都保留你的值'],
+  ['Keep your value in every conflict', '所有冲突都保留您的值'],
   ['Take the applied value in every conflict', '所有冲突都采用已部署的值'],
   [
     'Decide one conflict: KEY=ours or KEY=theirs; can be repeated',
@@ -140,11 +140,11 @@ export const pull: Sentences = [
   ],
   ['The document contains revision {0}.', '文档已包含修订版 {0}。'],
   ['There is nothing to merge.', '没有需要合并的内容。'],
-  ['Your edits stay in {0}. The next plan shows them.', '你的修改会保留：{0}。下一次计划会显示这些修改。'],
+  ['Your edits stay in {0}. The next plan shows them.', '您的修改会保留：{0}。下一次计划会显示这些修改。'],
   ['Merge and save', '合并并保存'],
   ['Mark as seen', '标记为已查看'],
   ['Conflict at {0}', '冲突：{0}'],
-  ['Keep yours:', '保留你的值：'],
+  ['Keep yours:', '保留您的值：'],
   ['Take the applied value:', '采用已部署的值：'],
   ['The document has a new ID. Save it to keep the change.', '文档已有新 ID。保存后生效。'],
   ['Give this document a new ID', '为此文档生成新 ID'],
@@ -172,7 +172,7 @@ export const pull: Sentences = [
     '如果它是由更新版本的 Raftyard 部署的，请更新 Raftyard。',
   ],
   ['the document on the host has the ID {0} instead of {1}', '主机上文档的 ID 是 {0}，而不是 {1}'],
-  ['your edits and the applied changes do not fit together: {0}', '你的修改与已部署的变更无法共存：{0}'],
+  ['your edits and the applied changes do not fit together: {0}', '您的修改与已部署的变更无法共存：{0}'],
   [
     'Change or undo that edit in your document, then pull again.',
     '请在文档中调整或撤销该修改，然后重新拉取。',
@@ -191,7 +191,7 @@ export const pull: Sentences = [
   ['Revision {0} was applied by {1} on {2}.', '修订版 {0} 由 {1} 于 {2} 部署。'],
   [
     'This computer has not seen an earlier revision, so it cannot tell your edits from theirs. What only the cluster has is added; every other difference is a conflict.',
-    '本机没有见过更早的修订版，因此无法区分你的修改和对方的修改。仅集群中有的内容会被加入，其余差异都视为冲突。',
+    '本机没有见过更早的修订版，因此无法区分您的修改和对方的修改。仅集群中有的内容会被加入，其余差异都视为冲突。',
   ],
   [
     'These settings come from the host. They decide how this computer logs in, which of its secrets it sends, and what runs on the hosts:',
