@@ -64,7 +64,7 @@ export const pull: Sentences = [
     'Decide one conflict: KEY=ours or KEY=theirs; can be repeated',
     '决定一处冲突：KEY=ours 或 KEY=theirs；可重复使用',
   ],
-  ['Host of a server to read the document from', '从这台服务器所在的主机读取文档'],
+  ['Host of a server to read the document from', '从这台 server 所在的主机读取文档'],
   ['Private key file for --host', '用于 --host 的私钥文件'],
   ['File to write the recovered document to', '将找回的文档写入此文件'],
   [
@@ -86,11 +86,11 @@ export const pull: Sentences = [
     'Earlier versions of Raftyard did not record the document. Apply it once from a computer that has it, or import the cluster{0}.',
     '旧版 Raftyard 不会记录文档。请在持有该文档的电脑上执行一次计划，或导入该集群{0}。',
   ],
-  ['Only the servers’ hosts have the document: {0}.', '只有服务器所在的主机才保存着文档：{0}。'],
+  ['Only the servers’ hosts have the document: {0}.', '只有 server 所在的主机才保存着文档：{0}。'],
   ['no cluster of Raftyard was found in {0}', '在 {0} 中未找到 Raftyard 的集群'],
   [
     'Choose the host of a server. If the cluster has another working directory, specify it.',
-    '请选择服务器所在的主机。如果集群使用其他工作目录，请指定该目录。',
+    '请选择 server 所在的主机。如果集群使用其他工作目录，请指定该目录。',
   ],
   ['{0} and {1} have revisions that do not follow from each other', '{0} 和 {1} 上的修订版互不衔接'],
   [
@@ -101,7 +101,7 @@ export const pull: Sentences = [
     'the hosts that answered have revision {0}, but this computer has already seen revision {1}',
     '有响应的主机上是修订版 {0}，但本机已见过修订版 {1}',
   ],
-  ['Pull again when all servers’ hosts are reachable.', '请在所有服务器的主机都可连接后重新拉取。'],
+  ['Pull again when all servers’ hosts are reachable.', '请在所有 server 的主机都可连接后重新拉取。'],
   ['{0} was not asked, and may have a later revision: {1}', '未能读取 {0}，它可能有更新的修订版：{1}'],
   [
     'the cluster on this host has the ID {0}, but the document has {1}',
@@ -114,13 +114,13 @@ export const pull: Sentences = [
   ['no host has a revision of {0}', '没有主机保存着 {0} 的修订版'],
   [
     'Every apply records one on the servers’ hosts. If the servers have moved, pull from the host of a current server.',
-    '每次执行计划都会在服务器的主机上记录修订版。如果服务器已迁移，请从当前服务器的主机拉取。',
+    '每次执行计划都会在 server 的主机上记录修订版。如果 server 已迁移，请从当前 server 的主机拉取。',
   ],
   ['Pull the applied document', '拉取已部署的文档'],
   ['Recover a lost document', '找回丢失的文档'],
   [
     'Enter the host of one server. It has the document that was last applied. Nothing is changed on the host.',
-    '请输入任意一台服务器所在的主机，它保存着最近部署的文档。主机上不会有任何改动。',
+    '请输入任意一台 server 所在的主机，它保存着最近部署的文档。主机上不会有任何改动。',
   ],
   ['Found from the containers', '根据容器确定'],
   ['Enter only one host.', '只能输入一台主机。'],
@@ -160,11 +160,11 @@ export const pull: Sentences = [
   ['Plan to start empty', '生成从空数据启动的计划'],
   [
     'The new servers start without keys, services or tokens. If the former servers still run, there will be two separate clusters. Nothing changes until you run the plan.',
-    '新服务器启动后没有任何键、服务和令牌。如果原来的服务器仍在运行，将出现两个互不相干的集群。执行计划之前不会有任何改动。',
+    '新 server 启动后没有任何键、服务和令牌。如果原来的 server 仍在运行，将出现两个互不相干的集群。执行计划之前不会有任何改动。',
   ],
   [
     'The former servers of {0} are permanently gone, or never existed',
-    '{0} 原来的服务器已永久丢失，或从未存在',
+    '{0} 原来的 server 已永久丢失，或从未存在',
   ],
   ['the document on the host is not valid: {0}', '主机上的文档无效：{0}'],
   [
