@@ -18,6 +18,7 @@ import { lookupHandlers } from '../features/lookup/ipc.js';
 import { maintenanceHandlers } from '../features/maintenance/ipc.js';
 import { nodeHandlers } from '../features/nodes/ipc.js';
 import { LogStreams } from '../features/nodes/ipc-logs.js';
+import { pullHandlers } from '../features/pull/ipc.js';
 import { rangeHandlers } from '../features/range/ipc.js';
 import { registrarHandlers } from '../features/registrar/ipc.js';
 import { rehearsalHandlers } from '../features/rehearsal/ipc.js';
@@ -89,6 +90,7 @@ export function setupOperations({
     ...upgradeHandlers(cluster, tasks),
     ...historyHandlers(cluster, tasks),
     ...importHandlers(cluster, tasks),
+    ...pullHandlers(cluster, tasks),
     ...secretHandlers(cluster, dialogs),
     ...snapshotHandlers(cluster, tasks, dialogs),
     ...applicationHandlers(cluster, tasks),

@@ -2,6 +2,7 @@ import { HostDialogs } from '../features/hosts/index.js';
 import { QuestionDialogs } from '../features/hosts/QuestionDialogs.js';
 import { Palette } from '../features/palette/index.js';
 import { DestroyDialog } from '../features/plan/DestroyDialog.js';
+import { PullDialogs } from '../features/pull/index.js';
 import { SettingsDialogs } from '../features/settings/index.js';
 import { WelcomeDialogs } from '../features/welcome/index.js';
 import { NodeActionDialog } from '../ui/NodeActionDialog.js';
@@ -13,6 +14,7 @@ export function Dialogs() {
     <>
       <WelcomeDialogs />
       <HostDialogs />
+      <PullDialogs />
       <DestroyDialog />
       <SettingsDialogs />
       <Palette />

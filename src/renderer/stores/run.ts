@@ -32,6 +32,8 @@ export interface DestroyOptions {
   readonly keepData: boolean;
   /** false: save no snapshot first. */
   readonly snapshot?: boolean;
+  /** Also if the document lacks changes from another computer. */
+  readonly overwrite?: boolean;
 }
 
 export interface RunState {
@@ -276,6 +278,8 @@ export function applyOptions(): PlanOptionsInput {
     upgrade: _upgrade,
     installDocker: _done,
     limit: _some,
+    overwrite: _once,
+    startEmpty: _empty,
     ...kept
   } = rest;
   return kept;

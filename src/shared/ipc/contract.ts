@@ -24,6 +24,7 @@ import { labChannels } from './lab.js';
 import { lookupChannels } from './lookup.js';
 import { maintenanceChannels } from './maintenance.js';
 import { nodeChannels } from './nodes.js';
+import { pullChannels } from './pull.js';
 import { rangeChannels } from './range.js';
 import { registrarChannels } from './registrar.js';
 import { rehearsalChannels } from './rehearsal.js';
@@ -48,6 +49,7 @@ export const channels = {
   ...hostChannels,
   ...imageChannels,
   ...importChannels,
+  ...pullChannels,
   ...kvChannels,
   ...labChannels,
   ...lookupChannels,

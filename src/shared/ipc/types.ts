@@ -87,6 +87,10 @@ export interface Recoverable {
 }
 
 export interface PlanOptionsInput {
+  /** Go on although the plan undoes changes from another computer. */
+  readonly overwrite?: boolean | undefined;
+  /** Datacenters that may start without data. */
+  readonly startEmpty?: readonly string[] | undefined;
   /** Rotate the gossip key. */
   readonly rotate?: boolean | undefined;
   /** Give an application a new token, or revoke its previous one. */

@@ -50,6 +50,8 @@ const COMMON: Readonly<Record<string, Option>> = {
 const PLAN = {
   '--adopt': 'options.adopt',
   '--limit': 'options.limit',
+  '--overwrite': 'options.overwrite',
+  '--start-empty': 'options.startEmpty',
   '--keep-data': 'options.keepData',
   '--without-leader': 'options.withoutLeader',
 };
@@ -73,12 +75,29 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       '--expose-api': because('a confirmation on the plan page'),
     },
   ],
-  destroy: ['cluster:plan-destroy', { '--keep-data': 'keepData', '--no-snapshot': 'snapshot' }],
+  destroy: [
+    'cluster:plan-destroy',
+    { '--keep-data': 'keepData', '--no-snapshot': 'snapshot', '--overwrite': 'overwrite' },
+  ],
   rehearse: ['cluster:rehearse'],
   import: [
     'cluster:import',
     { '--host': 'hosts', '--identity': 'hosts', '--token': 'token', '--out': DIALOG },
   ],
+  pull: [
+    'pull:fetch',
+    {
+      '--ours': because('the app asks for each conflict'),
+      '--theirs': because('the app asks for each conflict'),
+      '--resolve': because('the app asks for each conflict'),
+      '--host': 'host',
+      '--identity': 'host',
+      '--out': DIALOG,
+      '--cluster': 'pull:recover',
+      '--workdir': 'pull:recover',
+    },
+  ],
+  'new-id': because('edits the document and connects to nothing; Give this document a new ID in the app'),
   status: ['live:start'],
   watch: [
     'cluster-list:watch',

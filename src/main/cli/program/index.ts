@@ -16,6 +16,7 @@ import { addInitCommand } from '../../features/init/cli.js';
 import { addLabCommand } from '../../features/lab/cli.js';
 import { addLookupCommand } from '../../features/lookup/cli.js';
 import { addMaintenanceCommand } from '../../features/maintenance/cli.js';
+import { addPullCommands } from '../../features/pull/cli.js';
 import { addRangeCommands } from '../../features/range/cli.js';
 import { addRecoverCommand } from '../../features/recovery/cli.js';
 import { addContainersCommand } from '../../features/registrar/cli.js';
@@ -49,6 +50,7 @@ const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => v
     addDeployCommands,
     addRehearseCommand,
     addImportCommand,
+    addPullCommands,
   ],
   [
     msg`Monitoring commands`,

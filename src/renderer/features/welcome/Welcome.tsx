@@ -1,10 +1,11 @@
 import { ActionIcon, Button } from '@mantine/core';
-import { FlaskConical, FolderOpen, LifeBuoy, Settings } from 'lucide-react';
+import { FileDown, FlaskConical, FolderOpen, LifeBuoy, Settings } from 'lucide-react';
 import { type ReactNode, useEffect, useState } from 'react';
 import type { Recoverable } from '../../../shared/ipc/index.js';
 import { dateTimeText, type Message, msg } from '../../../shared/text/index.js';
 import { openFile, show } from '../../commands/files.js';
 import { notifyError } from '../../commands/notify.js';
+import { recoverFromHost } from '../../commands/pull.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useUi } from '../../stores/ui.js';
@@ -73,6 +74,14 @@ export function Welcome() {
               data-testid="welcome-open"
             >
               {say(msg`Open a file…`)}
+            </Button>
+            <Button
+              variant="subtle"
+              leftSection={<FileDown size={16} aria-hidden />}
+              onClick={recoverFromHost}
+              data-testid="welcome-recover"
+            >
+              {say(msg`Recover a lost document…`)}
             </Button>
             <Button
               variant="subtle"
