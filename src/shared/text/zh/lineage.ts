@@ -79,7 +79,7 @@ export const lineage: Sentences = [
   ['set {0} to {1}', '将 {0} 设为 {1}'],
   ['changed {0} from {1} to {2}', '将 {0} 从 {1} 改为 {2}'],
   ['revision {0} by {1} at {2}', '修订版 {0}，由 {1} 于 {2} 执行'],
-  ['Merge the applied document into yours{0}.', '请将已执行的文档合并到你的文档中{0}。'],
+  ['Merge the applied document into yours{0}.', '请将已执行的文档合并到您的文档中{0}。'],
   ['This computer has no record of the cluster, and cannot read {0}', '本机没有此集群的记录，也无法读取{0}'],
   [
     'This computer has no record of the cluster, and cannot tell whether the document is newer than {0}. They differ in {1}',
