@@ -8,6 +8,7 @@ import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
 import { EmptyState, Stale } from '../../ui/parts.js';
 import { Canvas } from './canvas/Canvas.js';
+import { RemovalDialog } from './canvas/RemovalDialog.js';
 import { Drawer } from './drawer/index.js';
 import { Inspector } from './inspector/index.js';
 import { Palette } from './Palette.js';
@@ -28,6 +29,7 @@ export function TopologyView() {
   return (
     <ReactFlowProvider zIndexMode="manual">
       <div className={styles.view} data-inspector={inspectorOpen}>
+        <RemovalDialog />
         <Palette hosts={complete} />
         <div className={styles.middle}>
           <Stale />

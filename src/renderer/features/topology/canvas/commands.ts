@@ -9,6 +9,7 @@ import {
   removeHost,
   removeNodes,
 } from '../../../../shared/topology/index.js';
+import { type Reference, referencesTo, removeReferences } from '../../../../shared/topology/references.js';
 import { registerCommand } from '../../../commands/commands.js';
 import { attempt } from '../../../commands/notify.js';
 import { useDocument } from '../../../stores/document.js';
@@ -17,6 +18,18 @@ import { settle } from './arrange.js';
 import { focusAfterRemoval } from './focus.js';
 import { addToLayout, type Copied, currentAreas, doc, idOf, selectNodes, useCanvas } from './state.js';
 import { useFit } from './viewport.js';
+
+declare module '../../../stores/ui.js' {
+  interface FeatureDialogs {
+    readonly removal: {
+      readonly kind: 'removal';
+      /** Of the only selected item. */
+      readonly name: string | undefined;
+      readonly references: readonly Reference[];
+      remove(updateReferences: boolean): void;
+    };
+  }
+}
 
 const MS = 180;
 
@@ -113,12 +126,46 @@ const paste = (): void => insertCopies(useCanvas.getState().clipboard);
 
 const duplicateSelected = (): void => insertCopies(copies());
 
-/** Removes the selection: nodes (hosts with an address stay), datacenters with their nodes, hosts with their nodes. */
+/** Removes the selection. If other parts of the document refer to it, asks first whether to update them. */
 function removeSelected(): void {
   const { selection } = ui();
   if (selection.length === 0) return;
+  const { model, text } = doc();
+  const { datacenters, hosts } = model.draft;
+  const nodes = selection.flatMap((item) => {
+    const all = item.kind === 'host' ? [] : (datacenters[item.datacenter]?.nodes ?? []);
+    return item.kind === 'node' ? all.slice(item.node, item.node + 1) : all;
+  });
+  const references = referencesTo(model, { nodes, hosts: indexes(selection, 'host') });
+  if (references.length === 0) {
+    remove(selection, []);
+    return;
+  }
+  const names = selection.map(
+    (item) =>
+      (item.kind === 'host'
+        ? hosts[item.host]
+        : item.kind === 'node'
+          ? nodes[0]
+          : datacenters[item.datacenter]
+      )?.name,
+  );
+  ui().openDialog({
+    kind: 'removal',
+    name: names.length === 1 ? names[0] : undefined,
+    references,
+    remove: (update) => {
+      // Undo in the menu also works under a dialog, and the indexes are those of this text.
+      if (doc().text === text) remove(selection, update ? references : []);
+    },
+  });
+}
+
+/** Removes nodes (hosts with an address stay), datacenters with their nodes, and hosts with their nodes. */
+function remove(selection: readonly Selected[], references: readonly Reference[]): void {
   attempt(() => {
     let { text } = doc();
+    if (references.length > 0) text = removeReferences(text, references);
     const refs = nodeRefs(selection);
     if (refs.length > 0) text = removeNodes(text, refs);
     for (const index of indexes(selection, 'datacenter')) text = removeDatacenter(text, index);

@@ -1,0 +1,54 @@
+import { Button, List, Modal, Text } from '@mantine/core';
+import { useEffect } from 'react';
+import { msg } from '../../../../shared/text/index.js';
+import { useSay } from '../../../i18n/index.js';
+import { useUi } from '../../../stores/ui.js';
+
+const MAX_LISTED = 10;
+
+/** Offers to update what refers to the nodes or hosts that are being removed. */
+export function RemovalDialog() {
+  const say = useSay();
+  const dialog = useUi((state) => (state.dialog?.kind === 'removal' ? state.dialog : null));
+  const closeDialog = useUi((state) => state.closeDialog);
+  // The menu can replace the page, and a dialog that nothing shows would block commands.
+  useEffect(
+    () => () => {
+      if (useUi.getState().dialog?.kind === 'removal') closeDialog();
+    },
+    [closeDialog],
+  );
+  if (dialog === null) return null;
+  const { name, references } = dialog;
+  const remove = (update: boolean) => (): void => {
+    closeDialog();
+    dialog.remove(update);
+  };
+  const title = name === undefined ? msg`Remove the selection?` : msg`Remove ${name}?`;
+  return (
+    <Modal opened size={560} onClose={closeDialog} title={<strong>{say(title)}</strong>}>
+      <Text size="sm">
+        {say(msg`Other parts of the document refer to it. Raftyard can update them too:`)}
+      </Text>
+      <List size="sm" mt="xs" listStyleType="disc">
+        {references.slice(0, MAX_LISTED).map(({ path, change }) => (
+          <List.Item key={path.join('.')}>{say(change)}</List.Item>
+        ))}
+        {references.length > MAX_LISTED && (
+          <List.Item>{say(msg`and ${references.length - MAX_LISTED} more`)}</List.Item>
+        )}
+      </List>
+      <div className="dialog-buttons">
+        <Button variant="subtle" className="first-button" onClick={remove(false)}>
+          {say(msg`Remove without updating`)}
+        </Button>
+        <Button variant="default" onClick={closeDialog}>
+          {say(msg`Cancel`)}
+        </Button>
+        <Button data-autofocus onClick={remove(true)}>
+          {say(msg`Remove and update`)}
+        </Button>
+      </div>
+    </Modal>
+  );
+}
