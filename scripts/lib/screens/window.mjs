@@ -49,11 +49,13 @@ export class AppWindow {
   /** Saves a topology under its name, and opens it on the canvas. */
   async open(topology, text = stringify(topology, { aliasDuplicateObjects: false })) {
     const path = join(this.home, `${topology.name}.raftyard`);
+    // The open document can have the same file.
+    await this.menu('close-document');
+    await this.part('welcome-open').waitFor();
     writeFileSync(path, text);
     await this.app.evaluate(({ dialog }, file) => {
       dialog.showOpenDialog = async () => ({ canceled: false, filePaths: [file] });
     }, path);
-    await this.menu('close-document');
     await this.part('welcome-open').click();
     await this.part('health').waitFor();
     await this.menu('view-topology');

@@ -1,7 +1,9 @@
 /** Request handlers for documents, drafts and recent files. */
+import { sha256Hex } from '../../shared/digest.js';
 import { RaftyardError } from '../../shared/errors.js';
 import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
+import { compareFile, refuseChangedFile } from '../store/document-file.js';
 import type { DraftStore, LayoutStore } from '../store/drafts.js';
 import { clusterIdOf, originalOf } from '../store/drafts.js';
 import type { RecentStore } from '../store/recent.js';
@@ -71,19 +73,26 @@ export function documentHandlers(deps: DocumentDeps) {
       const chosen = path ?? (await dialogs.openTopology());
       return chosen === null ? null : await openDocument(deps, chosen);
     },
-    'document:save': async ({ path, suggestedName, text, layout }) => {
+    'document:save': async ({ path, suggestedName, text, layout, read, lastValid }) => {
       const chosen = path ?? (await dialogs.saveTopology(suggestedName ?? 'cluster.raftyard'));
       if (chosen === null) return null;
       if (!isTopologyFile(chosen))
         throw new RaftyardError('usage', msg`${chosen} does not end in .raftyard, .yaml or .yml`);
       // Only a file with a new name can be a copy; saving again does not ask.
       const copy = path === undefined ? await copyNote(recent, chosen, text) : {};
-      await writeTopologyFile(chosen, text);
+      await writeTopologyFile(chosen, text, async () => {
+        if (chosen === read?.path) await refuseChangedFile(chosen, read.digest, text);
+        // The save dialog has asked before another file is replaced.
+        else if (path !== undefined) await refuseChangedFile(chosen, null, text);
+      });
+      await drafts.lastValid.write(chosen, text, lastValid);
       await layouts.write(text, layout);
       await recent.add(chosen);
       deps.onRecent();
       return { path: chosen, ...copy };
     },
+    'document:compare': ({ path, digest, stamp }) => compareFile(path, digest, stamp),
+    'document:last-valid': ({ path, text }) => drafts.lastValid.read(path, text) ?? null,
     'document:remember': async (now) => {
       await recent.remember(now);
       return undefined;
@@ -103,17 +112,20 @@ export function documentHandlers(deps: DocumentDeps) {
       deps.onRecent();
       return undefined;
     },
-    'document:draft': async ({ key, path, text, layout, dirty }) => {
+    'document:draft': async ({ key, path, text, layout, dirty, digest, lastValid }) => {
       deps.onState({ dirty, path });
       if (text === null) await drafts.discard(key);
-      else if (text !== undefined) await drafts.write(key, { path, text, layout });
+      else if (text !== undefined) await drafts.write(key, { path, text, layout, digest, lastValid });
       return undefined;
     },
     'document:recoverable': () => drafts.list(),
     'document:recover': async ({ key, discard }) => {
       const found = discard === true ? null : drafts.take(key);
       await drafts.discard(key);
-      return found;
+      if (found === null) return null;
+      const { digest, ...draft } = found;
+      const onDisk = draft.path === null ? null : await readTopologyFile(draft.path).catch(() => null);
+      return onDisk !== null && sha256Hex(onDisk) === digest ? { ...draft, savedText: onDisk } : draft;
     },
   } satisfies SomeHandlers;
 }

@@ -4,9 +4,11 @@ import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import PQueue from 'p-queue';
 import { z } from 'zod';
-import type { Layout, OpenedDocument, Recoverable } from '../../shared/ipc/index.js';
+import type { RestoredDocument } from '../../shared/ipc/documents.js';
+import type { Layout, Recoverable } from '../../shared/ipc/index.js';
 import { writeFileAtomic } from './atomic.js';
 import { readJson } from './json-file.js';
+import { LastValidStore } from './last-valid.js';
 import { isTopologyFile, readTopologyFile } from './topology-file.js';
 
 /** Returns the value of a key of a document. The parser is loaded on demand: most starts of the app do not need it. */
@@ -42,6 +44,9 @@ const draftSchema = z.object({
   text: z.string(),
   layout: layoutSchema,
   savedAt: z.string(),
+  /** Digest of the file's text that the draft is based on. */
+  digest: z.string().nullish(),
+  lastValid: z.string().optional(),
 });
 type Draft = z.infer<typeof draftSchema>;
 const KEY = /^[\w-]{1,64}$/;
@@ -49,10 +54,14 @@ const NO_DRAFT: Draft = { path: null, text: '', layout: {}, savedAt: '' };
 
 /** Unsaved documents, one file each, so that they survive a crash. */
 export class DraftStore {
+  readonly lastValid: LastValidStore;
   readonly #folder: string;
+  /** Changes run in order, so that a slow write cannot bring back a discarded draft. */
+  readonly #changes = new PQueue({ concurrency: 1 });
 
   constructor(folder: string) {
     this.#folder = join(folder, 'drafts');
+    this.lastValid = new LastValidStore(folder);
   }
 
   #file(key: string): string {
@@ -62,20 +71,21 @@ export class DraftStore {
 
   async write(key: string, draft: Omit<Draft, 'savedAt'>): Promise<void> {
     const content = JSON.stringify({ ...draft, savedAt: new Date().toISOString() });
-    await writeFileAtomic(this.#file(key), content, 0o600);
+    await this.#changes.add(() => writeFileAtomic(this.#file(key), content, 0o600));
   }
 
   async discard(key: string): Promise<void> {
-    await rm(this.#file(key), { force: true });
+    await this.#changes.add(() => rm(this.#file(key), { force: true }));
   }
 
   /** Returns the existing drafts, newest first. */
-  list(): Promise<Recoverable[]> {
+  async list(): Promise<Recoverable[]> {
+    await this.#changes.onIdle();
     const found = this.#keys()
       .map((key) => ({ key, draft: this.#read(key) }))
       .filter(({ draft }) => draft.text !== '')
       .sort((a, b) => b.draft.savedAt.localeCompare(a.draft.savedAt));
-    return Promise.all(
+    return await Promise.all(
       found.map(async ({ key, draft }) => ({
         key,
         name: await nameOf(draft),
@@ -86,9 +96,9 @@ export class DraftStore {
   }
 
   /** Returns a draft; null if there is none. Its file stays until the document is saved or discarded under a new key. */
-  take(key: string): OpenedDocument | null {
-    const { path, text, layout, savedAt } = this.#read(key);
-    return savedAt === '' ? null : { path, text, layout, recovered: true };
+  take(key: string): (RestoredDocument & Pick<Draft, 'digest'>) | null {
+    const { savedAt, ...draft } = this.#read(key);
+    return savedAt === '' ? null : { ...draft, recovered: true };
   }
 
   #read(key: string): Draft {

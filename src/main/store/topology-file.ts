@@ -1,10 +1,11 @@
 /** Reads and writes topology documents on disk. */
-import { readFile, stat } from 'node:fs/promises';
+import { readFile, realpath, stat } from 'node:fs/promises';
 import { extname } from 'node:path';
+import { Readable } from 'node:stream';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { MAX_TEXT } from '../../shared/values/index.js';
-import { writeFileAtomic } from './atomic.js';
+import { writeStreamAtomic } from './atomic.js';
 import { fileError } from './file-error.js';
 
 const EXTENSIONS: ReadonlySet<string> = new Set(['.raftyard', '.yaml', '.yml']);
@@ -46,14 +47,23 @@ export async function readTopologyFile(path: string): Promise<string> {
   }
 }
 
-/** Writes a topology document and keeps the permissions of an existing file. @throws RaftyardError io */
-export async function writeTopologyFile(path: string, text: string): Promise<void> {
+/**
+ * Writes a topology document. An existing file keeps its permissions, and a symbolic link stays one.
+ * @param check runs just before the file is replaced; if it throws, the file stays as it was
+ * @throws RaftyardError io
+ */
+export async function writeTopologyFile(
+  path: string,
+  text: string,
+  check: () => Promise<void> = () => Promise.resolve(),
+): Promise<void> {
   try {
     const mode = await stat(path).then(
       (found) => found.mode & 0o777,
       () => 0o644,
     );
-    await writeFileAtomic(path, text, mode);
+    const target = await realpath(path).catch(() => path);
+    await writeStreamAtomic(target, Readable.from([Buffer.from(text)]), mode, check);
   } catch (error) {
     throw fileError(msg`cannot write to ${path}`, error);
   }

@@ -7,12 +7,14 @@ import { SettingsDialogs } from '../features/settings/index.js';
 import { WelcomeDialogs } from '../features/welcome/index.js';
 import { NodeActionDialog } from '../ui/NodeActionDialog.js';
 import { UpgradeDialog } from '../ui/UpgradeDialog.js';
+import { FileChangedDialog } from './FileChangedDialog.js';
 
 /** Mounts the dialogs that belong to no page. Each one renders only while it is open. */
 export function Dialogs() {
   return (
     <>
       <WelcomeDialogs />
+      <FileChangedDialog />
       <HostDialogs />
       <PullDialogs />
       <DestroyDialog />

@@ -7,7 +7,7 @@ import { runCommand } from '../commands/commands.js';
 import { closeDocument } from '../commands/files.js';
 import { useSay } from '../i18n/index.js';
 import { useApp } from '../stores/app.js';
-import { documentLabel, documentName, isDirty, useDocument } from '../stores/document.js';
+import { documentLabel, documentName, fileName, isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { canApply, isCurrent, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
@@ -28,8 +28,14 @@ export function TopBar() {
   const label = useDocument(documentLabel);
   const dirty = useDocument(isDirty);
   const pending = usePendingChanges();
-  const file = path?.split(/[\\/]/).at(-1);
-  const saved = path === null ? say(msg`never saved`) : dirty ? say(msg`not saved`) : say(msg`saved`);
+  const file = useDocument(fileName);
+  const changed = useDocument(({ disk }) => disk?.kind === 'changed');
+  const saved =
+    path === null
+      ? say(msg`never saved`)
+      : dirty
+        ? say(changed ? msg`changed on disk` : msg`not saved`)
+        : say(msg`saved`);
   return (
     <header className={styles.bar}>
       <button type="button" className={styles.home} onClick={closeDocument} title={say(msg`All clusters`)}>
@@ -38,8 +44,8 @@ export function TopBar() {
       </button>
       <Label label={label} />
       <span className={styles.file}>
-        {file !== undefined && <span className={styles.fileName}>{file}</span>}
-        {file === undefined ? saved : ` · ${saved}`}
+        {path !== null && <span className={styles.fileName}>{file}</span>}
+        {path === null ? saved : ` · ${saved}`}
       </span>
       <Health />
       {pending.length > 0 ? <PendingChanges changes={pending} /> : <DriftNote />}

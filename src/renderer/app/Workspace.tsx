@@ -8,6 +8,7 @@ import { documentLabel, useDocument } from '../stores/document.js';
 import { useUi, VIEW_GROUPS } from '../stores/ui.js';
 import { VIEW_NAMES } from '../ui/views.js';
 import styles from './App.module.css';
+import { DocumentNotices } from './DocumentNotices.js';
 import { useParts } from './loaded-parts.js';
 import { TopBar } from './TopBar.js';
 
@@ -26,6 +27,7 @@ export function Workspace() {
     <div className={styles.shell} data-label={label && labelKind(label)}>
       <TopBar />
       <Rail />
+      <DocumentNotices />
       <main className={styles.main} aria-label={say(VIEW_NAMES[view].label)}>
         {View && <View />}
       </main>

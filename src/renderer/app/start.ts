@@ -4,6 +4,7 @@ import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
 import { listenToMenu } from '../commands/commands.js';
 import { openFile, reopen, show } from '../commands/files.js';
+import { followFile } from '../commands/follow-file.js';
 import { notify, notifyError } from '../commands/notify.js';
 import { startDriftPolicy, startLivePolicy } from '../commands/watch.js';
 import { sayNow } from '../i18n/index.js';
@@ -11,6 +12,7 @@ import { call, listen } from '../lib/ipc.js';
 import { listenToSettings, useApp } from '../stores/app.js';
 import { followApplied } from '../stores/applied.js';
 import { isDirty, useDocument } from '../stores/document.js';
+import { lastValidOf, savedDigest } from '../stores/file.js';
 import { followHostChecks } from '../stores/host-problems.js';
 import { listenToLive } from '../stores/live.js';
 import { listenToQuestions } from '../stores/questions.js';
@@ -40,6 +42,7 @@ export async function startApp(): Promise<void> {
   listenToKeys();
   listenToDrops();
   startAutosave();
+  followFile();
   startLivePolicy();
   startDriftPolicy();
   followApplied();
@@ -103,7 +106,9 @@ function startAutosave(): void {
       });
     }
     if (state.key === null) return;
-    if (state.text === before.text && state.layout === before.layout && state.savedText === before.savedText)
+    if (
+      (['key', 'text', 'layout', 'savedText', 'disk'] as const).every((part) => state[part] === before[part])
+    )
       return;
     // A recovered document has no other copy.
     if (state.key !== before.key && isDirty(state)) void write('text');
@@ -123,6 +128,7 @@ async function write(what: 'state' | 'text'): Promise<void> {
     key: state.key,
     path: state.path,
     ...(dirty && what === 'state' ? {} : { text: dirty ? state.text : null }),
+    ...(dirty && what === 'text' ? { digest: savedDigest(state), ...lastValidOf(state) } : {}),
     layout: state.layout,
     dirty,
   });

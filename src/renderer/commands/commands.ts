@@ -1,9 +1,9 @@
 /** Command registry shared by the menu, the shortcuts and the buttons. */
-import type { MenuCommand, PlanOptionsInput } from '../../shared/ipc/index.js';
+import type { MenuCommand, PlanOptionsInput, PlanView } from '../../shared/ipc/index.js';
 import { onLanguageChange, sayNow } from '../i18n/index.js';
 import { call, listen } from '../lib/ipc.js';
 import { isDirty, useDocument } from '../stores/document.js';
-import { canRunHere, useRun } from '../stores/run.js';
+import { canRunHere, isDestructive, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { closeDocument, openFile, saveFile, showRequested } from './files.js';
 import { backUp, restoreBackup } from './pages.js';
@@ -31,6 +31,12 @@ export function showPlan(options?: PlanOptionsInput): void {
   void useRun.getState().plan(options);
 }
 
+/** Returns the plan that the menu and its shortcut would run. A destructive plan runs only from its button. */
+function planForShortcut(): PlanView | null {
+  const { view } = useRun.getState();
+  return view !== null && !isDestructive(view) && canRunHere() ? view : null;
+}
+
 const builtIn: Partial<Record<MenuCommand, Handler>> = {
   new: () => ui().openDialog({ kind: 'templates' }),
   open: () => void openFile(),
@@ -44,7 +50,9 @@ const builtIn: Partial<Record<MenuCommand, Handler>> = {
     void useRun.getState().check();
   },
   plan: () => showPlan(),
-  apply: () => void runDisplayedPlan(),
+  apply: () => {
+    if (planForShortcut() !== null) void runDisplayedPlan();
+  },
   destroy: () => ui().openDialog({ kind: 'destroy' }),
   export: () => ui().show('export'),
   upgrade: () => chooseUpgrade(),
@@ -92,11 +100,19 @@ export function listenToMenu(): void {
   listen('menu:command', ({ command }) => runCommand(command));
   listen('document:open-requested', showRequested);
   listen('app:close-requested', ({ running }) => {
-    const close = () => void call('app:close', 'close');
+    const close = async (): Promise<void> => {
+      const { key, path } = useDocument.getState();
+      // The changes were saved or discarded on purpose, so the next start must not offer them.
+      if (key !== null)
+        await call('document:draft', { key, path, text: null, layout: {}, dirty: false }).catch(
+          () => undefined,
+        );
+      await call('app:close', 'close');
+    };
     // Lab hosts count as a running task, but hold no data worth keeping.
     if (isDirty(useDocument.getState()) || (running && !ui().lab))
-      ui().openDialog({ kind: 'unsaved', next: close });
-    else close();
+      ui().openDialog({ kind: 'unsaved', next: () => void close() });
+    else void close();
   });
   keepMenuCurrent();
 }
@@ -106,13 +122,13 @@ function keepMenuCurrent(): void {
   let sent = '';
   const update = (): void => {
     const { key, past, future } = useDocument.getState();
-    const { view } = useRun.getState();
+    const view = planForShortcut();
     const state = {
       document: key !== null,
       canUndo: past.length > 0,
       canRedo: future.length > 0,
       selection: ui().selection.length > 0,
-      ...(view !== null && canRunHere() ? { apply: sayNow(actionLabel(view)) } : {}),
+      ...(view === null ? {} : { apply: sayNow(actionLabel(view)) }),
     };
     if (JSON.stringify(state) === sent) return;
     sent = JSON.stringify(state);

@@ -1,8 +1,10 @@
 /** Opens, saves and closes documents, and asks before unsaved changes are lost. */
 
+import type { RestoredDocument } from '../../shared/ipc/documents.js';
 import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { call } from '../lib/ipc.js';
-import { documentName, isDirty, useDocument } from '../stores/document.js';
+import { isDirty, useDocument } from '../stores/document.js';
+import { saveDocument } from '../stores/file.js';
 import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
@@ -11,13 +13,14 @@ import { notifyError } from './notify.js';
 import { watch } from './watch.js';
 
 /** Replaces the open document. The caller must have handled unsaved changes. */
-export function show(document: OpenedDocument): void {
+export function show(document: RestoredDocument): void {
   void useLive.getState().stop();
   useLive.getState().clear();
   useRun.getState().reset();
   useDocument.getState().open(document);
   useUi.setState({ view: beginVisit(document), selection: [], reveal: null, dialog: null, lab: false });
-  askAboutCopy(document.copyOf);
+  if (document.copyOf !== undefined) useUi.getState().openDialog({ kind: 'copy', original: document.copyOf });
+  void findLastValid();
   if (document.connect === true) showProblems();
 }
 
@@ -40,8 +43,12 @@ export function showRequested(document: OpenedDocument): void {
   else guarded(() => show(document));
 }
 
-function askAboutCopy(original: string | undefined): void {
-  if (original !== undefined) useUi.getState().openDialog({ kind: 'copy', original });
+/** Looks up the last valid version of a document that was saved with errors. */
+async function findLastValid(): Promise<void> {
+  const { key, path, text, valid } = useDocument.getState();
+  if (valid !== null || path === null) return;
+  const found = await call('document:last-valid', { path, text }).catch(() => null);
+  if (found && useDocument.getState().key === key) useDocument.getState().restoreValid(found);
 }
 
 /** Runs `next` immediately, or after the user has decided about unsaved changes. */
@@ -66,19 +73,8 @@ export function openText(text: string): void {
 
 /** Saves the document and returns whether it is on disk now. */
 export async function saveFile(as = false): Promise<boolean> {
-  const state = useDocument.getState();
-  if (state.key === null) return false;
-  const { text, layout, path } = state;
   try {
-    const saved = await call('document:save', {
-      text,
-      layout,
-      ...(path === null || as ? { suggestedName: `${documentName(state) || 'cluster'}.raftyard` } : { path }),
-    });
-    if (saved === null) return false;
-    useDocument.getState().saved(saved.path, text);
-    askAboutCopy(saved.copyOf);
-    return true;
+    return await saveDocument(as);
   } catch (error) {
     notifyError(error);
     return false;

@@ -7,10 +7,10 @@ import { isDirty, useDocument } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { type RunState, useRun } from '../stores/run.js';
 
-/** Watches the cluster of the open document in its current state. */
+/** Watches the cluster of the open document, in its last valid version. */
 export async function watch(): Promise<void> {
-  const { text, model } = useDocument.getState();
-  if (model.topology !== undefined) await useLive.getState().start(text);
+  const { valid } = useDocument.getState();
+  if (valid !== null) await useLive.getState().start(valid.text);
 }
 
 /** Returns whether an apply is running on a cluster that can be queried. Until its first tokens exist, agents log an error for each query. */
@@ -50,10 +50,12 @@ export function startLivePolicy(): void {
   });
   useDocument.subscribe((state, before) => {
     // A topology change (hosts, nodes) restarts the watch; moving a card does not.
-    const { topology } = state.model;
-    if (!useLive.getState().watching || topology === undefined || topology === before.model.topology) return;
+    if (!useLive.getState().watching || state.valid === before.valid) return;
     clearTimeout(timer);
-    timer = setTimeout(() => void watch(), 1500);
+    timer = setTimeout(() => {
+      // While the document has errors, the watch goes on as it is.
+      if (useLive.getState().watching && useDocument.getState().model.topology !== undefined) void watch();
+    }, 1500);
   });
 }
 

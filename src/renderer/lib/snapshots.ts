@@ -1,12 +1,12 @@
 /** The snapshots of the open cluster. */
-import { useDocument } from '../stores/document.js';
+import { useDocument, validText } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { call } from './ipc.js';
 import { useRead } from './queries.js';
 
 /** Lists the snapshots on this computer and, while connected, on the hosts; newest first. */
 export function useSnapshots() {
-  const cluster = useDocument((state) => state.model.topology?.id);
+  const cluster = useDocument((state) => state.valid?.topology.id);
   const connected = useLive(({ watching, liveState }) => watching && liveState !== null);
   const enabled = cluster !== undefined;
   const local = useRead(['snapshots', cluster], () => call('snapshots:list', { cluster: cluster ?? '' }), {
@@ -15,7 +15,7 @@ export function useSnapshots() {
   // Listing the hosts takes a while if one is down, so the snapshots on this computer do not wait for it.
   const all = useRead(
     ['snapshots-with-hosts', cluster],
-    () => call('snapshots:list', { cluster: cluster ?? '', text: useDocument.getState().text }),
+    () => call('snapshots:list', { cluster: cluster ?? '', text: validText() }),
     { enabled: enabled && connected },
   );
   const onHosts = all.data?.snapshots.filter(({ host }) => host !== undefined) ?? [];

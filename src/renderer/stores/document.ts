@@ -4,9 +4,10 @@
  */
 
 import { create } from 'zustand';
-import type { Layout, OpenedDocument, Position } from '../../shared/ipc/index.js';
+import type { FileReading, RestoredDocument } from '../../shared/ipc/documents.js';
+import type { Layout, Position } from '../../shared/ipc/index.js';
 import { reuse } from '../../shared/live/index.js';
-import { type DocumentModel, readModel, writtenAt } from '../../shared/topology/index.js';
+import { type DocumentModel, readModel, type Topology, writtenAt } from '../../shared/topology/index.js';
 import { preparePreview, previewModel } from '../../shared/topology/preview.js';
 import { MAX_TEXT } from '../../shared/values/index.js';
 import { newTask } from '../lib/ipc.js';
@@ -17,24 +18,45 @@ interface Snapshot {
   readonly layout: Layout;
 }
 
+/** A file that another program has changed. */
+export interface ChangedFile {
+  readonly kind: 'changed';
+  readonly text: string;
+  readonly content: 'valid' | 'invalid' | 'other-cluster';
+}
+
+interface ValidVersion {
+  readonly text: string;
+  readonly topology: Topology;
+}
+
 export interface DocumentState {
   /** Key of the draft; null: no document is open. */
   readonly key: string | null;
   readonly path: string | null;
   readonly text: string;
-  /** Content of the file; null for a document that was never saved. */
+  /** Content of the file when it was last read or written; null if there is no file, or a draft's file has changed. */
   readonly savedText: string | null;
+  /** What has become of the file since then; null if nothing has. */
+  readonly disk: ChangedFile | Extract<FileReading, { kind: 'missing' | 'unreadable' }> | null;
   readonly layout: Layout;
   /** For a large document, `findings` and `topology` follow the text after a moment. */
   readonly model: DocumentModel;
   /** The last model that could be parsed: shown on the canvas while the YAML is being edited. */
   readonly shown: DocumentModel;
+  /**
+   * The version that reaches the cluster for whatever needs no plan, so that an unfinished edit blocks nothing: the text if it has no errors,
+   * else `savedValid`, else the last text without errors.
+   */
+  readonly valid: ValidVersion | null;
+  /** The last version without errors that the file had. An edit passes through valid texts that nobody meant, such as half an address. */
+  readonly savedValid: ValidVersion | null;
   readonly past: readonly Snapshot[];
   readonly future: readonly Snapshot[];
 }
 
 interface DocumentActions {
-  open(document: OpenedDocument): void;
+  open(document: RestoredDocument): void;
   close(): void;
   /**
    * Changes the text, the layout, or both, as one undo step. With `merge`, a directly preceding step with the same key is continued instead
@@ -47,6 +69,10 @@ interface DocumentActions {
   undo(): void;
   redo(): void;
   saved(path: string, text: string): void;
+  /** Replaces the text with that of the file, as one undo step. */
+  reload(text: string): void;
+  /** Sets the valid version of a document that was opened with errors. */
+  restoreValid(text: string): void;
 }
 
 const EMPTY: DocumentModel = readModel('');
@@ -61,6 +87,9 @@ const closed: DocumentState = {
   path: null,
   text: '',
   savedText: null,
+  disk: null,
+  valid: null,
+  savedValid: null,
   layout: {},
   model: EMPTY,
   shown: EMPTY,
@@ -72,6 +101,9 @@ const closed: DocumentState = {
 const LARGE = 150;
 /** The merge key of the YAML view, whose text is often not readable while the user types. */
 export const TYPING = 'yaml';
+
+const validOf = (text: string, { topology }: DocumentModel): ValidVersion | null =>
+  topology === undefined ? null : { text, topology };
 
 function readWhole(text: string): DocumentModel {
   const model = readModel(text);
@@ -102,25 +134,42 @@ function readLater(
       findings: reuse(provisional.findings, result.findings),
     };
     if (preview === undefined) preparePreview(text, checked);
-    useDocument.setState({ model: checked, shown: checked.readable ? checked : state.shown });
+    useDocument.setState({
+      model: checked,
+      shown: checked.readable ? checked : state.shown,
+      valid: validOf(text, checked) ?? state.savedValid ?? state.valid,
+      savedValid: (text === state.savedText ? validOf(text, checked) : null) ?? state.savedValid,
+    });
   });
   return provisional;
 }
 
-function withText(
-  state: DocumentState,
-  text: string,
-  typing = false,
-): Pick<DocumentState, 'text' | 'model' | 'shown'> {
+type Parsed = Pick<DocumentState, 'text' | 'model' | 'shown' | 'valid'>;
+
+function parsed(state: DocumentState, text: string): Parsed {
+  const model = readWhole(text);
+  return {
+    text,
+    model,
+    shown: model.readable ? model : state.shown,
+    valid: validOf(text, model) ?? state.savedValid ?? state.valid,
+  };
+}
+
+function withText(state: DocumentState, text: string, typing = false): Parsed {
   if (text === state.text) return state;
-  const large = state.shown.draft.hosts.length > LARGE;
-  const model = (large ? readLater(state, text, typing) : undefined) ?? readWhole(text);
-  return { text, model, shown: model.readable ? model : state.shown };
+  const model = state.shown.draft.hosts.length > LARGE ? readLater(state, text, typing) : undefined;
+  if (model === undefined) return parsed(state, text);
+  return { text, model, shown: model.readable ? model : state.shown, valid: state.valid };
+}
+
+function withStep({ past, text, layout }: DocumentState): readonly Snapshot[] {
+  return [...past, { text, layout }].slice(-Math.min(LIMIT, Math.ceil(HISTORY / text.length)));
 }
 
 export const useDocument = create<DocumentState & DocumentActions>((set, get) => ({
   ...closed,
-  open: ({ path, text, layout, recovered }) => {
+  open: ({ path, text, layout, recovered, savedText = null, lastValid }) => {
     lastMerge = null;
     const model = readWhole(text);
     set({
@@ -128,11 +177,14 @@ export const useDocument = create<DocumentState & DocumentActions>((set, get) =>
       key: newTask('doc'),
       path,
       text,
-      savedText: path === null || recovered === true ? null : text,
+      savedText: path === null || recovered === true ? savedText : text,
       layout,
       model,
       shown: model,
+      valid: validOf(text, model),
+      savedValid: path === null || recovered === true ? null : validOf(text, model),
     });
+    if (lastValid !== undefined) get().restoreValid(lastValid);
   },
   close: () => set(closed),
   change: (next, merge) =>
@@ -147,12 +199,10 @@ export const useDocument = create<DocumentState & DocumentActions>((set, get) =>
         now - lastMerge.at < MERGE_MS &&
         state.past.length > 0;
       lastMerge = merge === undefined ? null : { word: merge, at: now };
-      const steps = Math.min(LIMIT, Math.ceil(HISTORY / state.text.length));
-      const before: Snapshot = { text: state.text, layout: state.layout };
       return {
         ...withText(state, text, merge === TYPING),
         layout,
-        past: joined ? state.past : [...state.past, before].slice(-steps),
+        past: joined ? state.past : withStep(state),
         future: [],
       };
     }),
@@ -182,17 +232,44 @@ export const useDocument = create<DocumentState & DocumentActions>((set, get) =>
         future: rest,
       };
     }),
-  saved: (path, text) => set({ path, savedText: text }),
+  saved: (path, text) =>
+    set(({ valid, savedValid }) => ({
+      path,
+      savedText: text,
+      disk: null,
+      savedValid: valid?.text === text ? valid : savedValid,
+    })),
+  reload: (text) => {
+    lastMerge = null;
+    const state = get();
+    set({ ...parsed(state, text), past: withStep(state), future: [], savedText: text, disk: null });
+    if (state.path !== null) state.saved(state.path, text);
+  },
+  restoreValid: (text) =>
+    set(({ valid }) => {
+      const savedValid = validOf(text, readModel(text));
+      return { savedValid, valid: valid ?? savedValid };
+    }),
 }));
 
-/** Returns whether the open document has unsaved changes. */
+/** Returns whether the open document differs from its file, or has none. */
 export const isDirty = (state: DocumentState): boolean =>
-  state.key !== null && state.text !== state.savedText;
+  state.key !== null && (state.text !== state.savedText || state.disk !== null);
+
+/** Returns the last valid topology. */
+export const validTopology = ({ valid }: DocumentState): Topology | undefined => valid?.topology;
+
+/** Returns the text for requests to the cluster that need no plan: the last valid one, if there is any. */
+export const validText = ({ valid, text }: DocumentState = useDocument.getState()): string =>
+  valid?.text ?? text;
+
+/** Returns the name of the document's file; empty if it has none. */
+export const fileName = ({ path }: DocumentState): string => path?.split(/[\\/]/).at(-1) ?? '';
 
 /** Returns the cluster's name, else the file's name, else an empty string. */
 export function documentName(state: DocumentState): string {
   const name: unknown = state.shown.value['name'];
-  return typeof name === 'string' && name !== '' ? name : (state.path?.split(/[\\/]/).at(-1) ?? '');
+  return typeof name === 'string' && name !== '' ? name : fileName(state);
 }
 
 /** Returns the label of the document, also while it has errors. */

@@ -2,7 +2,7 @@
 
 import { useEffect } from 'react';
 import { create } from 'zustand';
-import { useDocument } from './document.js';
+import { type DocumentState, useDocument } from './document.js';
 import { type Dialog, useUi } from './ui.js';
 
 declare module './ui.js' {
@@ -70,13 +70,16 @@ export function usePageRequest(kind: PageRequest, begin: () => void): void {
 
 /**
  * Returns the open dialog if it is of this kind. Closes it with the page that mounts it, which the menu can replace at any time, and while
- * the document has errors. Call it in a component that is also mounted then: a dialog that nothing shows would block commands.
+ * it cannot be shown. Call it in a component that is also mounted then: a dialog that nothing shows would block commands.
+ *
+ * @param canShow default: the document has a valid version
  */
 export function usePageDialog<Kind extends Dialog['kind']>(
   kind: Kind,
+  canShow = (state: DocumentState): boolean => state.valid !== null,
 ): Extract<Dialog, { kind: Kind }> | null {
   const dialog = useUi((state) => state.dialog);
-  const valid = useDocument((state) => state.model.topology !== undefined);
+  const valid = useDocument(canShow);
   useEffect(() => {
     if (!valid && dialog?.kind === kind) useUi.getState().closeDialog();
   }, [valid, dialog, kind]);

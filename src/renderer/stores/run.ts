@@ -11,7 +11,8 @@ import type { PlanIssue, Step } from '../../shared/plan/types.js';
 import type { ApplySummary, ProgressEvent, StepState } from '../../shared/run/types.js';
 import { msg, type Text } from '../../shared/text/index.js';
 import { call, listen, newTask } from '../lib/ipc.js';
-import { useDocument } from './document.js';
+import { isDirty, useDocument } from './document.js';
+import { catchUpWithFile, checkFile, saveDocument } from './file.js';
 import { useUi } from './ui.js';
 
 export interface StepRun {
@@ -52,6 +53,8 @@ export interface RunState {
   readonly savedIn: string | null;
   /** Whether the main process refused the plan because the hosts have changed. */
   readonly superseded: boolean;
+  /** Whether another program has changed the document's file since the checks and the plan began. */
+  readonly fileChanged: boolean;
   /** Hosts are being selected for a limit that the displayed plan does not have yet. */
   readonly limiting?: boolean;
   readonly options: PlanOptionsInput;
@@ -116,6 +119,7 @@ export const isDestructive = ({ operation }: PlanView): boolean => DESTRUCTIVE.h
 const notRun = {
   savedIn: null,
   superseded: false,
+  fileChanged: false,
   confirmed: [],
   steps: {},
   stepsOf: null,
@@ -143,10 +147,14 @@ export const useRun = create<RunState & RunActions>((set, get) => {
   ): Promise<T | null> => {
     if (get().phase !== 'idle') return null;
     const task = newTask(phase);
-    const { text } = useDocument.getState();
+    const { key, path } = useDocument.getState();
     set({ phase, task, cancelling: false, error: null });
     try {
-      return await work(task, text);
+      if (phase !== 'applying' && path !== null) {
+        const agreed = await catchUpWithFile();
+        if (!agreed || get().cancelling || useDocument.getState().key !== key) return null;
+      }
+      return await work(task, useDocument.getState().text);
     } catch (error) {
       const envelope = toEnvelope(error);
       set({ error: envelope });
@@ -158,12 +166,37 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       set({ phase: 'idle', task: null, cancelling: false });
     }
   };
+  let saving = false;
+  /** Saves the document before a plan runs, so that no cluster depends on an unsaved one. Returns whether the plan can still run. */
+  const saveFor = async (view: PlanView): Promise<boolean> => {
+    if (saving || get().phase !== 'idle') return false;
+    const { key, text } = useDocument.getState();
+    const unchanged = (): boolean => {
+      const now = useDocument.getState();
+      return now.key === key && now.text === text && get().view === view && !get().fileChanged;
+    };
+    saving = true;
+    set({ error: null });
+    try {
+      await checkFile();
+      if (!unchanged()) return false;
+      if (!isDirty(useDocument.getState())) return true;
+      // A new file can turn out to be a copy, and the answer can change the cluster's ID.
+      return (await saveDocument()) && unchanged() && useUi.getState().dialog?.kind !== 'copy';
+    } catch (error) {
+      set({ error: toEnvelope(error) });
+      return false;
+    } finally {
+      saving = false;
+    }
+  };
   /** The plan that stays on screen during the next planning. One that has run would look pending again. */
   const unapplied = (): PlanView | null => (get().summary === null ? get().view : null);
   return {
     ...idle,
     check: async () => {
       await during('checking', async (task, text) => {
+        if (get().fileChanged) set({ view: null, summary: null, fileChanged: false });
         const { checks, facts } = await call('cluster:preflight', { task, text });
         // A plan for an earlier text would look current.
         const gone = text === get().text ? {} : { view: null, summary: null };
@@ -213,7 +246,7 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       }),
     apply: async (breakLock) => {
       const { view } = get();
-      if (view === null) return null;
+      if (view === null || !(await saveFor(view))) return null;
       const ended = await during('applying', async (task) => {
         const waiting = (step: Step): [string, StepRun] => [step.id, { state: 'waiting', output: '' }];
         set({
@@ -260,6 +293,11 @@ export const useRun = create<RunState & RunActions>((set, get) => {
       if (get().phase === 'idle') set(idle);
     },
   };
+});
+
+useDocument.subscribe(({ disk }, before) => {
+  if (disk !== before.disk && disk !== null && disk.kind !== 'missing')
+    useRun.setState({ fileChanged: true });
 });
 
 /** Returns the choices made for the last plan, without those that select another operation, drop the snapshot or limit the hosts. */
@@ -384,5 +422,5 @@ export function discardOutOfSight(): () => void {
   };
 }
 
-/** Returns whether checks and plan match the current text. */
-export const isCurrent = (run: RunState, text: string): boolean => run.text === text;
+/** Returns whether checks and plan match the current text, and its file. */
+export const isCurrent = (run: RunState, text: string): boolean => run.text === text && !run.fileChanged;

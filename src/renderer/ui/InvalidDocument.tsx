@@ -5,16 +5,17 @@ import { useSay } from '../i18n/index.js';
 import { useUi } from '../stores/ui.js';
 import { EmptyState } from './parts.js';
 
+export function showDocumentProblems(): void {
+  useUi.getState().show('topology');
+  useUi.getState().openDrawer('problems');
+}
+
 /** Replaces a page that needs a valid document. */
 export function InvalidDocument({ icon, text }: { readonly icon: ReactNode; readonly text: Message }) {
   const say = useSay();
-  const showProblems = (): void => {
-    useUi.getState().show('topology');
-    useUi.getState().openDrawer('problems');
-  };
   return (
     <EmptyState icon={icon} title={say(msg`The document has errors`)} text={say(text)}>
-      <Button onClick={showProblems}>{say(msg`Show problems`)}</Button>
+      <Button onClick={showDocumentProblems}>{say(msg`Show problems`)}</Button>
     </EmptyState>
   );
 }

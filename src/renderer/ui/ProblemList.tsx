@@ -9,7 +9,8 @@ import {
 } from '../../shared/live/index.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
 import { english, type Message, moreSimilar, msg, namesOr } from '../../shared/text/index.js';
-import type { Finding } from '../../shared/topology/index.js';
+import { type Finding, writtenAt } from '../../shared/topology/index.js';
+import { openApplication } from '../commands/pages.js';
 import { useSay } from '../i18n/index.js';
 import { useDocument } from '../stores/document.js';
 import { fieldOfCheck } from '../stores/host-problems.js';
@@ -212,15 +213,18 @@ function FindingLinks({ finding, more }: { readonly finding: Finding; readonly m
     useUi.getState().show('topology');
     useUi.getState().goToText(line ?? 1, column ?? 1);
   };
+  const toField = (): void => {
+    const { valid, shown } = useDocument.getState();
+    const application =
+      path[0] === 'applications' ? writtenAt(shown.value, [...path.slice(0, 2), 'name']) : null;
+    if (typeof application === 'string' && valid !== null) openApplication(application);
+    else if (path.length === 0) toText();
+    else useUi.getState().goToField(path);
+  };
   const text = more === 0 ? message : msg`${message} (${more} more like this)`;
   return (
     <>
-      <button
-        type="button"
-        className={styles.text}
-        onClick={() => (path.length === 0 ? toText() : useUi.getState().goToField(path))}
-        title={say(msg`Go to the problem`)}
-      >
+      <button type="button" className={styles.text} onClick={toField} title={say(msg`Go to the problem`)}>
         {place !== '' && <span className={styles.place}>{place} </span>}
         {sentence(text)}
       </button>

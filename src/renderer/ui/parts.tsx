@@ -138,7 +138,7 @@ export function Stale() {
 /** Starts watching the cluster of the open document. */
 export function Connect(props: ButtonProps) {
   const say = useSay();
-  const valid = useDocument((state) => state.model.topology !== undefined);
+  const valid = useDocument((state) => state.valid !== null);
   const connect = async (): Promise<void> => {
     await watch();
     const { error } = useLive.getState();

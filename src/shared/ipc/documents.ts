@@ -1,22 +1,54 @@
 /** Channels for opening and saving documents. */
 import { z } from 'zod';
+import type { ErrorEnvelope } from '../errors.js';
 import { ask } from './channel.js';
 import { documentText, layout, name, nothing, path, task } from './fields.js';
 import { lastVisitSchema } from './last-visit.js';
 import type { OpenedDocument, Recoverable } from './types.js';
 
+/** A file, compared with the text that the window last read or wrote. `stamp` changes with the file. */
+export type FileReading = { readonly stamp: string } & (
+  | { readonly kind: 'same' }
+  | { readonly kind: 'missing' }
+  | { readonly kind: 'changed'; readonly text: string }
+  | { readonly kind: 'unreadable'; readonly error: ErrorEnvelope }
+);
+
+/** A document with what is known of its earlier versions. */
+export interface RestoredDocument extends OpenedDocument {
+  /** For a draft: the text of its file, if that has not changed since the draft was begun. */
+  readonly savedText?: string | undefined;
+  /** For a text with errors: its last valid version. */
+  readonly lastValid?: string | undefined;
+}
+
+/** SHA-256 of the text that a file had when it was last read or written; null if that is unknown. */
+const digest = z.string().length(64).nullable();
+
 export const documentChannels = {
   /** Shows a file dialog if there is no path. null if it was dismissed. */
   'document:open': ask(z.strictObject({ path: path.optional() })).answers<OpenedDocument | null>(),
-  /** Shows a save dialog if there is no path. null if it was dismissed. */
+  /**
+   * Shows a save dialog if there is no path. null if it was dismissed. Fails with `conflict` if the file has changed since it was read,
+   * unless it is another file that the user chose in the dialog.
+   */
   'document:save': ask(
     z.strictObject({
       path: path.optional(),
       suggestedName: name.optional(),
       text: documentText,
       layout,
+      read: z.strictObject({ path, digest }).optional(),
+      /** The last valid version, if the text has errors. */
+      lastValid: documentText.optional(),
     }),
   ).answers<{ readonly path: string; readonly copyOf?: string } | null>(),
+  /** null if the file still has the stamp of an earlier response. */
+  'document:compare': ask(
+    z.strictObject({ path, digest, stamp: z.string().max(200).optional() }),
+  ).answers<FileReading | null>(),
+  /** Returns the last valid version of a text that the app saved with errors. */
+  'document:last-valid': ask(z.strictObject({ path, text: documentText })).answers<string | null>(),
   /** Records the open document and its last visit; null: no saved document is open. */
   'document:remember': ask(z.strictObject({ path, visit: lastVisitSchema }).nullable()),
   /** Returns the document that was open when the app quit; null if there was none, or if drafts need to be recovered first. */
@@ -33,10 +65,12 @@ export const documentChannels = {
       text: documentText.nullable().optional(),
       layout,
       dirty: z.boolean(),
+      digest: digest.optional(),
+      lastValid: documentText.optional(),
     }),
   ),
   'document:recoverable': ask(nothing).answers<readonly Recoverable[]>(),
   'document:recover': ask(
     z.strictObject({ key: task, discard: z.boolean().optional() }),
-  ).answers<OpenedDocument | null>(),
+  ).answers<RestoredDocument | null>(),
 };

@@ -6,18 +6,21 @@ import { snippetsOf } from '../../../shared/features/applications/presets.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { useSay } from '../../i18n/index.js';
+import { useDocument } from '../../stores/document.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import styles from './access.module.css';
 import { PresetChoice, Snippets } from './Code.js';
 import { Environment } from './Environment.js';
-import { presetOf } from './form.js';
+import { errorsOf, presetOf } from './form.js';
 import { Grants } from './Grants.js';
 import { Part } from './Part.js';
 
 interface ApplicationDetailProps {
   readonly topology: Topology;
   readonly application: Application;
+  /** Its position in the document's list. */
+  readonly index: number;
   /** Its previous token is still valid. */
   readonly overlap: boolean;
   onEdit(): void;
@@ -28,6 +31,7 @@ interface ApplicationDetailProps {
 export function ApplicationDetail({
   topology,
   application,
+  index,
   overlap,
   onEdit,
   onRemove,
@@ -35,6 +39,10 @@ export function ApplicationDetail({
   const say = useSay();
   const { name } = application;
   const [preset, setPreset] = useState(() => presetOf(application));
+  const errors = errorsOf(
+    useDocument((state) => state.shown.findings),
+    index,
+  );
   return (
     <section className={styles.detail} aria-label={name}>
       <header className={styles.title}>
@@ -58,18 +66,25 @@ export function ApplicationDetail({
           {say(msg`Remove…`)}
         </Button>
       </header>
+      {errors.map(({ path, code, message }) => (
+        <p key={`${path.join('.')}/${code}`} className={styles.error} role="alert">
+          {say(message)}
+        </p>
+      ))}
       {/* Earlier results describe the application before the edit. */}
-      <div key={JSON.stringify(application)} className={styles.parts}>
-        <Grants application={application} acl={topology.secure.acl} />
-        <Environment topology={topology} application={application} />
-        {topology.secure.acl && <Rotation application={name} overlap={overlap} />}
-        <Part
-          title={msg`How to start it`}
-          actions={<PresetChoice size="xs" value={preset} onChoose={setPreset} />}
-        >
-          <Snippets snippets={snippetsOf(preset, topology, name)} />
-        </Part>
-      </div>
+      {errors.length === 0 && (
+        <div key={JSON.stringify(application)} className={styles.parts}>
+          <Grants application={application} acl={topology.secure.acl} />
+          <Environment topology={topology} application={application} />
+          {topology.secure.acl && <Rotation application={name} overlap={overlap} />}
+          <Part
+            title={msg`How to start it`}
+            actions={<PresetChoice size="xs" value={preset} onChoose={setPreset} />}
+          >
+            <Snippets snippets={snippetsOf(preset, topology, name)} />
+          </Part>
+        </div>
+      )}
     </section>
   );
 }

@@ -3,7 +3,7 @@ import { useMemo, useState } from 'react';
 import { type Preset, presetApplication, snippetsOf } from '../../../shared/features/applications/presets.js';
 import { servesContainers } from '../../../shared/features/container-api/endpoint.js';
 import { type Message, msg } from '../../../shared/text/index.js';
-import { allNodes, type Topology } from '../../../shared/topology/index.js';
+import type { Draft, Topology } from '../../../shared/topology/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
@@ -28,10 +28,14 @@ const SUGGESTED_NAMES: Readonly<Record<Preset, string>> = {
   generic: 'app',
 };
 
+const nodeHosts = ({ datacenters }: Draft): string[] =>
+  datacenters.flatMap(({ nodes }) => nodes.flatMap(({ host }) => host ?? []));
+
 /** Adds an application to the document, or edits one. A new one follows its preset and name until the user changes a grant. */
 export function ApplicationDialog({ topology, index, onClose }: ApplicationDialogProps) {
   const say = useSay();
   const text = useDocument((state) => state.text);
+  const draft = useDocument((state) => state.shown.draft);
   const { applications = [], secure } = topology;
   const edited = index === undefined ? undefined : applications[index];
   const [preset, setPreset] = useState<Preset>('generic');
@@ -99,6 +103,8 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
     onClose(name);
     if (plan) runCommand('plan');
   };
+  // A listed host that has lost its node stays, so that it can be cleared.
+  const hosts = [...new Set([...nodeHosts(draft), ...(edited?.hosts ?? [])])];
   const renamed = edited !== undefined && edited.name !== name;
   return (
     <Modal
@@ -145,7 +151,7 @@ export function ApplicationDialog({ topology, index, onClose }: ApplicationDialo
             </div>
             <HostChoice
               {...notes('hosts', msg`Hosts that get the env file`)}
-              hosts={allNodes(topology).map(({ host }) => host.name)}
+              hosts={hosts}
               value={[...form.hosts]}
               onChange={(hosts) => set({ hosts })}
             />

@@ -10,7 +10,7 @@ import { copyText } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
-import { useDocument } from '../../stores/document.js';
+import { validText } from '../../stores/document.js';
 import styles from './access.module.css';
 import { Code, RevealButton } from './Code.js';
 import { Part, TaskState } from './Part.js';
@@ -29,9 +29,7 @@ export function Environment({ topology, application: { name, hosts, group } }: E
   const [shown, setShown] = useState<{ readonly env: ApplicationEnv; readonly masked: string } | null>(null);
   useEffect(() => task.cancel, [task.cancel]);
   const read = (reveal: boolean): Promise<ApplicationEnv | null> =>
-    task.run((id) =>
-      call('applications:env', { task: id, text: useDocument.getState().text, name, host, reveal }),
-    );
+    task.run((id) => call('applications:env', { task: id, text: validText(), name, host, reveal }));
   const show = async (): Promise<void> => {
     const env = await read(false);
     if (env !== null) setShown({ env, masked: env.content });

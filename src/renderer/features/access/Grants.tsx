@@ -8,7 +8,7 @@ import { english, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
-import { useDocument } from '../../stores/document.js';
+import { validText } from '../../stores/document.js';
 import styles from './access.module.css';
 import { Part, TaskState } from './Part.js';
 
@@ -21,7 +21,7 @@ export function Grants({ application, acl }: { readonly application: Application
   const check = async (): Promise<void> => {
     if (task.running) return;
     setChecked(null);
-    const { text } = useDocument.getState();
+    const text = validText();
     setChecked(
       await task.run((id) => call('applications:check', { task: id, text, name: application.name })),
     );

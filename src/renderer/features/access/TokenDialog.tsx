@@ -7,7 +7,7 @@ import { copyText } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
-import { useDocument } from '../../stores/document.js';
+import { validText } from '../../stores/document.js';
 import { FormDialog } from '../../ui/FormDialog.js';
 import { ErrorNote } from '../../ui/parts.js';
 import styles from './access.module.css';
@@ -27,7 +27,7 @@ export function TokenDialog({ cluster, onClose }: { readonly cluster: string; on
   const [ttlMs, setTtlMs] = useState<number>(TOKEN_TTL.defaultMs);
   const [created, setCreated] = useState<TemporaryToken | null>(null);
   const create = async (): Promise<void> =>
-    setCreated(await run((task) => call('token:create', { task, text: useDocument.getState().text, ttlMs })));
+    setCreated(await run((task) => call('token:create', { task, text: validText(), ttlMs })));
   const close = running ? cancel : onClose;
   return (
     <FormDialog title={say(msg`Temporary management token`)} onClose={close}>

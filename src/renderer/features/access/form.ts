@@ -1,9 +1,12 @@
 /** Form values of an application, and their validation against the document. Pure. */
+import { toEnvelope } from '../../../shared/errors.js';
 import { grantsOf } from '../../../shared/features/applications/acl.js';
 import type { Application } from '../../../shared/features/applications/document.js';
 import { addApplication, updateApplication } from '../../../shared/features/applications/document-edits.js';
 import { PRESETS, type Preset, presetApplication } from '../../../shared/features/applications/presets.js';
+import type { Text } from '../../../shared/text/index.js';
 import { type Finding, readTopology, setField } from '../../../shared/topology/index.js';
+import { type Fields, fields, list } from '../../../shared/topology/lenient.js';
 
 /** Lists are text with one entry per line, as typed. */
 export interface ApplicationForm {
@@ -27,6 +30,28 @@ export const formOf = ({ services, keys, group = '', ...rest }: Application): Ap
   write: keys.write.join('\n'),
   group,
 });
+
+/** Returns the applications of a document that may have errors, as far as they are readable. */
+export function writtenApplications(document: Fields): Application[] {
+  const texts = (value: unknown): string[] => (typeof value === 'string' ? [value] : list(value).map(String));
+  return list(document['applications'])
+    .map(fields)
+    .map(({ name, hosts, services, keys, locks, readAgent, group }) => ({
+      name: String(name ?? ''),
+      hosts: texts(hosts),
+      services: texts(services),
+      keys: { read: texts(fields(keys)['read']), write: texts(fields(keys)['write']) },
+      locks: locks === true,
+      readAgent: readAgent === true,
+      ...(group === undefined ? {} : { group: String(group) }),
+    }));
+}
+
+/** Returns the errors in the application at an index. */
+export const errorsOf = (findings: readonly Finding[], index: number): Finding[] =>
+  findings.filter(
+    ({ severity, path }) => severity === 'error' && path[0] === 'applications' && path[1] === index,
+  );
 
 const entries = (lines: string): string[] =>
   lines
@@ -61,29 +86,48 @@ export interface Placement {
   readonly serveContainers: boolean;
 }
 
+interface Note {
+  readonly severity: Finding['severity'];
+  readonly message: Text;
+}
+
 export interface Proposal {
   /** The document with the application. */
   readonly text: string;
+  /** The application has no errors, and causes none elsewhere. */
   readonly valid: boolean;
   /** Findings by the field that they are about; `other`: about no field of the form. */
-  readonly findings: ReadonlyMap<FormField | 'other', readonly Finding[]>;
+  readonly findings: ReadonlyMap<FormField | 'other', readonly Note[]>;
 }
 
 const FIELDS: readonly FormField[] = ['name', 'hosts', 'services', 'read', 'write', 'group'];
 
-/** Returns the document with an application, and the findings that this causes. @param text a valid document */
+const keyOf = ({ code, path }: Finding): string => `${code}/${path.join('.')}`;
+
+/** Returns the document with an application, and the findings that this causes. Errors that the document has elsewhere do not count. */
 export function propose(text: string, application: Application, placement: Placement): Proposal {
+  try {
+    return proposeEdit(text, application, placement);
+  } catch (error) {
+    const note: Note = { severity: 'error', message: toEnvelope(error).message };
+    return { text, valid: false, findings: new Map([['other', [note]]]) };
+  }
+}
+
+function proposeEdit(text: string, application: Application, placement: Placement): Proposal {
   const { index, added, serveContainers } = placement;
   const edited = added ? addApplication(text, application) : updateApplication(text, index, application);
   const next = serveContainers ? setField(edited, ['api'], 'containers') : edited;
   const { topology, findings: all } = readTopology(next);
+  const earlier = new Set(topology === undefined ? readTopology(text).findings.map(keyOf) : []);
   const findings = new Map<FormField | 'other', Finding[]>();
   for (const finding of all) {
     const [top, at, key, part] = finding.path;
     const own = top === 'applications' && at === index;
-    if (!own && finding.severity !== 'error') continue;
+    if (!own && (finding.severity !== 'error' || earlier.has(keyOf(finding)))) continue;
     const field = FIELDS.find((name) => own && name === (key === 'keys' ? part : key)) ?? 'other';
     findings.set(field, [...(findings.get(field) ?? []), finding]);
   }
-  return { text: next, valid: topology !== undefined, findings };
+  const valid = [...findings.values()].flat().every(({ severity }) => severity !== 'error');
+  return { text: next, valid, findings };
 }

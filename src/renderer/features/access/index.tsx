@@ -1,12 +1,13 @@
 import { Button, SegmentedControl } from '@mantine/core';
 import { KeyRound, Plug, Plus } from 'lucide-react';
+import { useMemo } from 'react';
 import { hostsIn, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { connectApplication } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
-import { useDocument } from '../../stores/document.js';
+import { useDocument, validText, validTopology } from '../../stores/document.js';
 import { usePageDialog, usePages } from '../../stores/pages.js';
 import { useQuestions } from '../../stores/questions.js';
 import { useRun } from '../../stores/run.js';
@@ -18,12 +19,19 @@ import { ApplicationDetail } from './ApplicationDetail.js';
 import { ApplicationDialog } from './ApplicationDialog.js';
 import styles from './access.module.css';
 import { ClusterKeys, CreateCaDialog, PrometheusTokenDialog, ReplaceKeysDialog } from './ClusterKeys.js';
+import { errorsOf, writtenApplications } from './form.js';
 import { RemoveDialog } from './RemoveDialog.js';
 import { TokenDialog } from './TokenDialog.js';
 
 /** Shows who can use the cluster: the document's applications, temporary tokens for operators, and the cluster's own keys. */
 export function AccessView() {
-  const topology = useDocument((state) => state.model.topology);
+  const valid = useDocument(validTopology);
+  const { value } = useDocument((state) => state.shown);
+  // The applications are those in the text, also if it has errors: this is where they are fixed.
+  const topology = useMemo(
+    () => valid && { ...valid, applications: writtenApplications(value) },
+    [valid, value],
+  );
   const open = usePageDialog('access')?.which;
   const conflict = usePageDialog('replace-keys')?.conflict;
   const creatingCa = usePageDialog('create-ca') !== null;
@@ -45,14 +53,14 @@ export function AccessView() {
 }
 
 /** Returns the applications whose previous token is still valid. Asks again after a run, and after a question that may unlock the vault. */
-function useOverlaps({ secure, applications }: Topology): readonly string[] {
+function useOverlaps({ secure, applications = [] }: Topology): readonly string[] {
   const summary = useRun((state) => state.summary);
   const questions = useQuestions((state) => state.queue.length);
-  const possible = secure.acl && applications !== undefined;
+  const possible = secure.acl && applications.length > 0;
   // Errors are not shown: the plan of a rotation reports what is wrong with the vault.
   const { data: names = [] } = useRead(
     ['token-overlaps', summary, questions],
-    () => call('applications:in-overlap', { text: useDocument.getState().text }),
+    () => call('applications:in-overlap', { text: validText() }),
     { enabled: possible, keepPrevious: true },
   );
   return possible ? names : [];
@@ -68,6 +76,7 @@ function Access({ topology, open }: AccessProps) {
   const { applications = [], secure } = topology;
   const selected = usePages((state) => state.application);
   const overlaps = useOverlaps(topology);
+  const findings = useDocument((state) => state.shown.findings);
   const { openDialog, closeDialog } = useUi.getState();
   const tab = usePages((state) => state.accessTab);
   const show = (which: NonNullable<typeof open>) => (): void => openDialog({ kind: 'access', which });
@@ -134,8 +143,8 @@ function Access({ topology, open }: AccessProps) {
       ) : (
         <div className={styles.split}>
           <ul className={styles.list} aria-label={say(msg`Applications`)}>
-            {applications.map(({ name, hosts }) => (
-              <li key={name}>
+            {applications.map(({ name, hosts }, at) => (
+              <li key={at}>
                 <button
                   type="button"
                   className="list-button"
@@ -144,6 +153,7 @@ function Access({ topology, open }: AccessProps) {
                   data-testid={`application-row-${name}`}
                 >
                   <span className={styles.name}>{name}</span>
+                  {errorsOf(findings, at).length > 0 && <Dot tone="bad" size={7} />}
                   {overlaps.includes(name) && <Dot tone="warn" size={7} />}
                   <span className="muted">
                     {say(overlaps.includes(name) ? msg`2 tokens` : hostsIn(hosts.length))}
@@ -156,6 +166,7 @@ function Access({ topology, open }: AccessProps) {
             key={application.name}
             topology={topology}
             application={application}
+            index={index}
             overlap={overlaps.includes(application.name)}
             onEdit={show('edit')}
             onRemove={show('remove')}

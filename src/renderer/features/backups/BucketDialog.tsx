@@ -5,7 +5,7 @@ import { notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
-import { useDocument } from '../../stores/document.js';
+import { validText } from '../../stores/document.js';
 import styles from './backups.module.css';
 import { Outcome, type SnapshotRef } from './SnapshotDialogs.js';
 
@@ -26,7 +26,7 @@ interface BucketDialogProps {
 /** Lists the copies in a bucket, downloads them, and uploads a snapshot. The access key is discarded when the dialog closes. */
 export function BucketDialog({ snapshot, onClose }: BucketDialogProps) {
   const say = useSay();
-  const [{ text }] = useState(useDocument.getState);
+  const [text] = useState(() => validText());
   const work = useTask('bucket');
   const [form, setForm] = useState({
     url: '',

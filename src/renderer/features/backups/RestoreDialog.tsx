@@ -8,7 +8,7 @@ import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
-import { useDocument } from '../../stores/document.js';
+import { validText } from '../../stores/document.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import styles from './backups.module.css';
 import type { SnapshotRef } from './SnapshotDialogs.js';
@@ -28,7 +28,7 @@ interface RestoreDialogProps {
 export function RestoreDialog({ cluster, snapshots, complete, snapshot, onClose }: RestoreDialogProps) {
   const say = useSay();
   const language = useLanguage();
-  const [{ text }] = useState(useDocument.getState);
+  const [text] = useState(() => validText());
   const [chosen, setChosen] = useState(snapshot);
   // Chosen once: a list that changes later must not replace the snapshot that the user is confirming.
   if (chosen === undefined && complete && snapshots[0] !== undefined) setChosen({ name: snapshots[0].name });

@@ -6,7 +6,7 @@ import { notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
-import { useDocument } from '../../stores/document.js';
+import { validText } from '../../stores/document.js';
 import { FormDialog } from '../../ui/FormDialog.js';
 import { Outcome } from './SnapshotDialogs.js';
 
@@ -31,7 +31,7 @@ export function SaveDialog({ topology, leaderless, download, onClose }: SaveDial
   const [keep, setKeep] = useState<number | string>('');
   const stale = staleChoice ?? leaderless.includes(datacenter);
   const save = async (task: string): Promise<void> => {
-    const request = { task, text: useDocument.getState().text, toFile, encrypt };
+    const request = { task, text: validText(), toFile, encrypt };
     const pruning = toFile || keep === '' ? {} : { keep: Number(keep) };
     const saved =
       download === undefined

@@ -7,7 +7,7 @@ import { msg, sizeText } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { type Task, useTask } from '../../lib/tasks.js';
-import { useDocument } from '../../stores/document.js';
+import { validText } from '../../stores/document.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import { TwinDialog, TwinReport } from '../../ui/Twin.js';
 import styles from './backups.module.css';
@@ -38,7 +38,7 @@ export function Outcome({
 /** Verifies a snapshot, shows what it contains, and deletes it after a second click. */
 export function SnapshotDialog({ snapshot: { name, file }, onClose }: DialogProps) {
   const say = useSay();
-  const [{ text }] = useState(useDocument.getState);
+  const [text] = useState(() => validText());
   const work = useTask('snapshot');
   const { run, running, cancel } = work;
   const [content, setContent] = useState<SnapshotContent | null>(null);
@@ -102,7 +102,7 @@ export const DrillDialog = ({ snapshot, onClose }: DialogProps) => (
       const report = await call('snapshots:drill', {
         ...request,
         ...snapshot,
-        text: useDocument.getState().text,
+        text: validText(),
       });
       const lines = [
         msg`Restored with Consul ${report.consul} on practice hosts (servers: ${report.servers}).`,

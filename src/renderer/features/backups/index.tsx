@@ -9,7 +9,7 @@ import { backUp, restoreBackup } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useSnapshots } from '../../lib/snapshots.js';
-import { useDocument } from '../../stores/document.js';
+import { useDocument, validTopology } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { usePageDialog } from '../../stores/pages.js';
 import { type FeatureDialogs, useUi } from '../../stores/ui.js';
@@ -29,7 +29,7 @@ import { Summary } from './Summary.js';
 
 /** Lists the cluster's snapshots, and saves, schedules, tests and restores them. */
 export function BackupsView() {
-  const topology = useDocument((state) => state.model.topology);
+  const topology = useDocument(validTopology);
   const requested = usePageDialog('backups')?.which;
   if (topology === undefined)
     return (

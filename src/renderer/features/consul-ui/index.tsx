@@ -9,7 +9,7 @@ import { runCommand } from '../../commands/commands.js';
 import { notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call, listen } from '../../lib/ipc.js';
-import { useDocument } from '../../stores/document.js';
+import { useDocument, validText, validTopology } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useQuestions } from '../../stores/questions.js';
 import { useUi } from '../../stores/ui.js';
@@ -22,7 +22,7 @@ import styles from './consul-ui.module.css';
  */
 export function ConsulUiView() {
   const say = useSay();
-  const topology = useDocument((state) => state.model.topology);
+  const topology = useDocument(validTopology);
   const absent = useLive((state) => clusterPresence(state) === 'absent');
   const [node, setNode] = useState<string | null>(null);
   const { place, state, error, retry } = useConsulUi(topology !== undefined && !absent, node);
@@ -177,7 +177,7 @@ function useConsulUi(enabled: boolean, wanted: string | null): ConsulUi {
     let gone = false;
     setError(null);
     call('consul-ui:show', {
-      text: useDocument.getState().text,
+      text: validText(),
       bounds: boundsOf(element),
       ...(datacenter === undefined || node === undefined ? {} : { datacenter, node }),
     }).then(

@@ -7,7 +7,7 @@ import { allNodes, type Topology } from '../../../shared/topology/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import type { Level } from '../../lib/log-lines.js';
 import { matching } from '../../lib/search.js';
-import { useDocument } from '../../stores/document.js';
+import { useDocument, validTopology } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { usePages } from '../../stores/pages.js';
 import { InvalidDocument } from '../../ui/InvalidDocument.js';
@@ -32,7 +32,7 @@ const SMALL = { size: 'xs', variant: 'default' } as const;
 
 /** Shows the logs of one or more agents live, with a level filter, search and pause. */
 export function LogsView() {
-  const topology = useDocument((state) => state.model.topology);
+  const topology = useDocument(validTopology);
   const watched = useLive((state) => state.liveState !== null && clusterPresence(state) !== 'absent');
   if (topology === undefined)
     return (

@@ -21,7 +21,7 @@ export function MetricsView() {
   const say = useSay();
   const liveState = useLive((state) => state.liveState);
   const absent = useLive((state) => clusterPresence(state) === 'absent');
-  const scraped = useDocument((state) => state.model.topology?.prometheus === true);
+  const scraped = useDocument((state) => state.valid?.topology.prometheus === true);
   const { showExport, goToField } = useUi.getState();
   if (liveState === null || absent) return <NotWatching />;
   return (

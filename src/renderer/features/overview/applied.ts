@@ -6,6 +6,6 @@ import { useDocument } from '../../stores/document.js';
 export function useAppliedAccess() {
   const applied = useApplied(({ topology }) => topology);
   // A document that was opened with errors has no applied version.
-  const topology = useDocument(({ model }) => applied ?? model.topology);
+  const topology = useDocument(({ valid }) => applied ?? valid?.topology);
   return { ...(topology?.secure ?? NOT_SECURED), applications: topology?.applications?.length ?? 0 };
 }

@@ -14,12 +14,12 @@ import type { Plan } from '../../../shared/plan/types.js';
 import { tallyText } from '../../../shared/run/tally.js';
 import { durationText, msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
-import { actionLabel } from '../../commands/plan-action.js';
+import { actionLabel, runDisplayedPlan } from '../../commands/plan-action.js';
 import { useUpgrade } from '../../commands/upgrade.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useNow } from '../../lib/now.js';
-import { useDocument } from '../../stores/document.js';
+import { isDirty, useDocument } from '../../stores/document.js';
 import {
   canApply,
   isCurrent,
@@ -114,6 +114,7 @@ export function PlanPage() {
           {summary === null && <Headline view={view} />}
           <PlanHead onDiscard={discard} />
           {summary === null && <Outline view={view} />}
+          {canApply(run, text) && <SavedFirst />}
           {summary === null && phase !== 'applying' && <SnapshotChoice />}
           {summary === null && phase !== 'applying' && isPlainApply(view, run) && <Limit />}
           {summary === null && run.rehearsal?.plan === view.plan.id && (
@@ -189,6 +190,23 @@ function Outline({ view }: { readonly view: PlanView }) {
         </li>
       ))}
     </ul>
+  );
+}
+
+/** Says that running the plan saves the document. */
+function SavedFirst() {
+  const say = useSay();
+  const dirty = useDocument(isDirty);
+  const hasFile = useDocument(({ path }) => path !== null);
+  if (!dirty) return null;
+  return (
+    <p className="muted" data-testid="saved-first">
+      {say(
+        hasFile
+          ? msg`The document is saved before this plan runs.`
+          : msg`Before this plan runs, you choose where to save the document. You need it to manage the cluster later.`,
+      )}
+    </p>
   );
 }
 
@@ -325,7 +343,7 @@ function PlanHead({ onDiscard }: { onDiscard(): void }) {
         <Button
           color={isDestructive(view) ? 'red' : 'raft'}
           disabled={open > 0 || !canApply(run, text)}
-          onClick={() => runCommand('apply')}
+          onClick={() => void runDisplayedPlan()}
           data-testid="apply-button"
         >
           {say(actionLabel(view))}

@@ -19,7 +19,7 @@ import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { matching } from '../../lib/search.js';
 import { useTask } from '../../lib/tasks.js';
-import { useDocument } from '../../stores/document.js';
+import { useDocument, validText } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
 import { Dot, ErrorNote, TaskProgress, type Tone } from '../../ui/parts.js';
 import styles from './containers.module.css';
@@ -56,8 +56,8 @@ export function Containers({ liveState }: { readonly liveState: LiveState }) {
   const time = useTime();
   const [query, setQuery] = useState('');
   const [removal, setRemoval] = useState<Removal | null>(null);
-  const text = useDocument((state) => state.text);
-  const registers = useDocument((state) => state.model.topology?.registerContainers !== undefined);
+  const text = useDocument(validText);
+  const registers = useDocument((state) => state.valid?.topology.registerContainers !== undefined);
   const instances = liveState.services.reduce((sum, service) => sum + service.instances.length, 0);
   // Changes to the catalog or the problems trigger an early, debounced refresh.
   const [changes] = useDebouncedValue(`${instances}/${liveState.problems.length}`, SETTLE_MS);
@@ -242,7 +242,7 @@ function RemoveInstance({ node, instance: { id, name }, onClose }: Removal & { o
   const say = useSay();
   const { running, error, run, cancel } = useTask('remove-instance');
   const remove = async (): Promise<void> => {
-    const { text } = useDocument.getState();
+    const text = validText();
     const result = await run((task) => call('containers:remove-instance', { task, text, node, id }));
     if (result === null) return;
     notify(say(result.removed ? msg`Removed ${id} from ${node}` : msg`${id} was already gone from ${node}`));

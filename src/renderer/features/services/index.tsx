@@ -33,7 +33,7 @@ export function ServicesView() {
   const topology = useDocument((state) => state.model.topology);
   const tab = usePages((state) => state.servicesTab);
   const leaderless = useLeaderless();
-  const adding = usePageDialog('add-service') !== null;
+  const adding = usePageDialog('add-service', ({ model }) => model.topology !== undefined) !== null;
   return (
     <div className="view">
       <Stale />

@@ -141,7 +141,7 @@ export function Recovery() {
       <LifeBuoy size={18} aria-hidden />
       <p>
         {say(
-          msg`“${draft.name}” was not saved when Raftyard quit. Draft from ${dateTimeText(draft.savedAt, language)}.`,
+          msg`“${draft.name}” has changes that were not saved. Draft from ${dateTimeText(draft.savedAt, language)}.`,
         )}
       </p>
       <Button size="compact-sm" onClick={() => void take(draft.key, false)}>

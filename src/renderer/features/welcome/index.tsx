@@ -4,7 +4,7 @@ import { withNewId } from '../../../shared/topology/index.js';
 import { saveFile } from '../../commands/files.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
-import { documentName, isDirty, useDocument } from '../../stores/document.js';
+import { documentName, fileName, isDirty, useDocument } from '../../stores/document.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { RangeDialog } from './RangeDialog.js';
@@ -61,6 +61,8 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
   const closeDialog = useUi((state) => state.closeDialog);
   const name = useDocument(documentName);
   const dirty = useDocument(isDirty);
+  const file = useDocument(fileName);
+  const missing = useDocument(({ disk }) => disk?.kind === 'missing');
   const running = useRun((state) => state.phase !== 'idle');
   const stay = (): void => {
     closeDialog();
@@ -72,6 +74,8 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
   };
   const save = async (): Promise<void> => {
     if (await saveFile()) go();
+    // A question about the file has replaced this dialog.
+    else if (useUi.getState().dialog?.kind !== 'unsaved') void call('app:close', 'stay');
   };
   return (
     <Modal
@@ -80,7 +84,15 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
       title={<strong>{dirty ? say(msg`Save “${name}”?`) : say(msg`A run is in progress`)}</strong>}
       size="md"
     >
-      {dirty && <p className={styles.dialogText}>{say(msg`Unsaved changes will be lost.`)}</p>}
+      {dirty && (
+        <p className={styles.dialogText}>
+          {say(
+            missing
+              ? msg`${file} was deleted or moved. This window may have the only copy.`
+              : msg`Unsaved changes will be lost.`,
+          )}
+        </p>
+      )}
       {running && (
         <p className={styles.dialogText}>
           {say(

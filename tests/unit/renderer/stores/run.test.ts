@@ -37,6 +37,8 @@ beforeEach(() => {
   asked = [];
   issues = [];
   const invoke = async (channel: string, request: { readonly options?: PlanOptionsInput }) => {
+    if (channel === 'document:compare') return { ok: true, value: null };
+    if (channel === 'document:save') return { ok: true, value: { path: 'a.raftyard' } };
     asked.push(channel === 'cluster:apply' ? 'applied' : (request.options ?? channel));
     if (channel === 'cluster:apply' && refusal !== null)
       return { ok: false, error: { code: refusal, message: refusal } };

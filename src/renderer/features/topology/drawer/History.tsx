@@ -6,7 +6,7 @@ import { changesIn, dateTimeText, durationText, msg } from '../../../../shared/t
 import { useLanguage, useSay } from '../../../i18n/index.js';
 import { call } from '../../../lib/ipc.js';
 import { useRead } from '../../../lib/queries.js';
-import { useDocument } from '../../../stores/document.js';
+import { useDocument, validText } from '../../../stores/document.js';
 import { useLive } from '../../../stores/live.js';
 import { Connect, Dot, EmptyState, ErrorNote } from '../../../ui/parts.js';
 import { RehearsalReport } from '../../../ui/Twin.js';
@@ -35,7 +35,7 @@ function Recorded() {
     error,
     loading,
     again,
-  } = useRead(['history'], (task) => call('cluster:history', { task, text: useDocument.getState().text }));
+  } = useRead(['history'], (task) => call('cluster:history', { task, text: validText() }));
   if (error !== null && !loading)
     return (
       <ErrorNote error={error}>

@@ -47,10 +47,7 @@ export const welcome: Sentences = [
     '经典模式无法启用安全功能：通信不加密，也没有访问控制。',
   ],
   ['Create', '创建'],
-  [
-    '“{0}” was not saved when Raftyard quit. Draft from {1}.',
-    'Raftyard 退出时“{0}”尚未保存，有 {1} 的草稿。',
-  ],
+  ['“{0}” has changes that were not saved. Draft from {1}.', '“{0}”有未保存的更改，草稿时间为 {1}。'],
   ['Open the draft', '打开草稿'],
   ['Save “{0}”?', '保存“{0}”吗？'],
   ['Unsaved changes will be lost.', '未保存的更改将会丢失。'],

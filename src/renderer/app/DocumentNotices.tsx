@@ -1,0 +1,73 @@
+import { Button } from '@mantine/core';
+import { TriangleAlert } from 'lucide-react';
+import { type Message, msg, type Text } from '../../shared/text/index.js';
+import { saveFile } from '../commands/files.js';
+import { notifyError } from '../commands/notify.js';
+import { useSay } from '../i18n/index.js';
+import { fileName, useDocument } from '../stores/document.js';
+import { catchUpWithFile } from '../stores/file.js';
+import { useUi, type View } from '../stores/ui.js';
+import { showDocumentProblems } from '../ui/InvalidDocument.js';
+import styles from './file.module.css';
+
+/** Pages that show the document itself, and its errors. */
+const OF_DOCUMENT: ReadonlySet<View> = new Set(['topology', 'plan', 'export']);
+
+/** Says above every page when the document differs from its file, and when a page uses its last valid version. */
+export function DocumentNotices() {
+  const invalid = useDocument(({ model, valid }) => model.topology === undefined && valid !== null);
+  const ofCluster = useUi(({ view }) => !OF_DOCUMENT.has(view));
+  return (
+    <div className={styles.notices} role="status">
+      <FileNotice />
+      {invalid && ofCluster && (
+        <Notice
+          text={msg`The document has errors. Until you fix them, Raftyard reaches the cluster with its last valid version.`}
+          label={msg`Show problems`}
+          run={showDocumentProblems}
+        />
+      )}
+    </div>
+  );
+}
+
+function FileNotice() {
+  const disk = useDocument((state) => state.disk);
+  const name = useDocument(fileName);
+  if (disk === null) return null;
+  if (disk.kind === 'unreadable')
+    return <Notice text={disk.error.message} label={msg`Save As…`} run={() => void saveFile(true)} />;
+  if (disk.kind === 'missing')
+    return (
+      <Notice
+        text={msg`${name} was deleted or moved. This window may have the only copy.`}
+        label={msg`Save`}
+        run={() => void saveFile()}
+      />
+    );
+  const texts = {
+    valid: msg`${name} changed on disk. This window does not have those changes.`,
+    invalid: msg`${name} changed on disk and has errors, so it was not reloaded.`,
+    'other-cluster': msg`${name} now has the ID of another cluster, so it was not reloaded.`,
+  };
+  return (
+    <Notice
+      text={texts[disk.content]}
+      label={msg`Compare…`}
+      run={() => void catchUpWithFile().catch(notifyError)}
+    />
+  );
+}
+
+function Notice({ text, label, run }: { readonly text: Text; readonly label: Message; run(): void }) {
+  const say = useSay();
+  return (
+    <div className={styles.notice} data-testid="document-notice">
+      <TriangleAlert size={16} aria-hidden />
+      <p>{say(text)}</p>
+      <Button size="compact-sm" variant="default" onClick={run}>
+        {say(label)}
+      </Button>
+    </div>
+  );
+}

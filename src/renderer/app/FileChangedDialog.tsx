@@ -1,0 +1,114 @@
+import { Button, Modal } from '@mantine/core';
+import { structuredPatch } from 'diff';
+import { useEffect, useMemo } from 'react';
+import { type Message, msg } from '../../shared/text/index.js';
+import { readTopology } from '../../shared/topology/index.js';
+import { useSay } from '../i18n/index.js';
+import { mergeLines } from '../lib/merge-lines.js';
+import { type ChangedFile, fileName, useDocument } from '../stores/document.js';
+import type { FileChoice } from '../stores/file.js';
+import { useUi } from '../stores/ui.js';
+import styles from './file.module.css';
+
+const MAX_LINES = 500;
+
+/** Asks what becomes of a document whose file another program has changed. */
+export function FileChangedDialog() {
+  const dialog = useUi((state) => (state.dialog?.kind === 'file-changed' ? state.dialog : null));
+  const file = useDocument(({ disk }) => (disk?.kind === 'changed' ? disk : null));
+  useEffect(() => {
+    if (dialog !== null && file === null) useUi.getState().closeDialog();
+  }, [dialog, file]);
+  return dialog !== null && file !== null ? <Choices file={file} choose={dialog.choose} /> : null;
+}
+
+/** Returns the merged document; null if the changes collide or the result has errors. */
+function mergedDocument(base: string | null, ours: string, theirs: string): string | null {
+  const merged = base === null || base === ours ? null : mergeLines(base, ours, theirs);
+  return merged !== null && readTopology(merged).topology !== undefined ? merged : null;
+}
+
+const WARNINGS: Partial<Record<ChangedFile['content'], Message>> = {
+  invalid: msg`The file has errors. Another program may not have finished with it.`,
+  'other-cluster': msg`The file now has the ID of another cluster.`,
+};
+
+function Choices({ file, choose }: { readonly file: ChangedFile; choose(choice: FileChoice): void }) {
+  const say = useSay();
+  const name = useDocument(fileName);
+  const text = useDocument((state) => state.text);
+  const base = useDocument((state) => state.savedText);
+  const closeDialog = useUi((state) => state.closeDialog);
+  const merged = useMemo(
+    () => (file.content === 'valid' ? mergedDocument(base, text, file.text) : null),
+    [base, text, file],
+  );
+  const edited = base !== null && base !== text;
+  const warning = WARNINGS[file.content];
+  return (
+    <Modal
+      opened
+      size={680}
+      onClose={closeDialog}
+      title={<strong>{say(msg`${name} changed on disk`)}</strong>}
+    >
+      <div className={styles.choices}>
+        {warning !== undefined && <p className={styles.warning}>{say(warning)}</p>}
+        <Difference
+          title={base === null ? msg`How the file differs from your version` : msg`Changes in the file`}
+          before={base ?? text}
+          after={file.text}
+        />
+        {edited && <Difference title={msg`Your unsaved changes`} before={base} after={text} />}
+        {edited && merged === null && <p>{say(msg`These changes cannot be merged automatically.`)}</p>}
+        <p className="muted">
+          {say(
+            msg`Overwriting discards the changes in the file, and reloading discards yours. Undo brings them back until you close the cluster.`,
+          )}
+        </p>
+      </div>
+      <div className="dialog-buttons">
+        <Button variant="subtle" color="red" className="first-button" onClick={() => choose('overwrite')}>
+          {say(msg`Overwrite the file`)}
+        </Button>
+        <Button variant="default" data-autofocus onClick={closeDialog}>
+          {say(msg`Cancel`)}
+        </Button>
+        <Button variant="default" onClick={() => choose('reload')}>
+          {say(msg`Reload the file`)}
+        </Button>
+        {merged !== null && <Button onClick={() => choose({ merged })}>{say(msg`Merge and save`)}</Button>}
+      </div>
+    </Modal>
+  );
+}
+
+interface DifferenceProps {
+  readonly title: Message;
+  readonly before: string;
+  readonly after: string;
+}
+
+function Difference({ title, before, after }: DifferenceProps) {
+  const say = useSay();
+  const lines = useMemo(
+    () =>
+      structuredPatch('', '', before, after, '', '', { context: 2, maxEditLength: MAX_LINES })
+        ?.hunks.flatMap((hunk, index) => (index === 0 ? hunk.lines : ['…', ...hunk.lines]))
+        .filter((line) => !line.startsWith('\\')),
+    [before, after],
+  );
+  return (
+    <section aria-label={say(title)}>
+      <h3>{say(title)}</h3>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls */}
+      <pre className={styles.difference} tabIndex={0}>
+        {lines?.map((line, index) => (
+          <div key={index} data-sign={line[0]}>
+            {line}
+          </div>
+        )) ?? <div className="muted">{say(msg`Too many differences to show line by line.`)}</div>}
+      </pre>
+    </section>
+  );
+}
