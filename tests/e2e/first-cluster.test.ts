@@ -1,4 +1,5 @@
 /** From the first screen to a live, secured cluster, counting what the user has to do. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readTopology } from '../../src/shared/topology/index.js';
@@ -44,8 +45,12 @@ it('deploys three secured servers with at most 10 clicks and one paste', async (
   const plan = new PlanPage(app);
   await plan.applyButton.waitFor({ timeout: 60_000 });
   await plan.confirmAll();
+  await page.getByTestId('saved-first').getByText('you choose where to save').waitFor();
+  const file = join(app.home, 'first.raftyard');
+  await app.answerSaveDialog(file);
   await plan.applyButton.click();
   await page.locator('[data-testid="passphrase-input"]:focus').waitFor({ timeout: 60_000 });
+  const text = readFileSync(file, 'utf8');
   await page.keyboard.insertText(PASSPHRASE);
   await page.getByTestId('passphrase-again').click();
   await page.keyboard.insertText(PASSPHRASE);
@@ -55,12 +60,10 @@ it('deploys three secured servers with at most 10 clicks and one paste', async (
 
   const { clicks, pastes } = await counts.jsonValue();
   expect(clicks).toBeGreaterThan(0);
-  expect(clicks).toBeLessThanOrEqual(10);
+  // The page does not see the click in the system's save dialog.
+  expect(clicks + 1).toBeLessThanOrEqual(10);
   expect(pastes).toBe(1);
 
-  const file = join(app.home, 'first.raftyard');
-  await app.answerSaveDialog(file);
-  const text = await app.saved(file);
   const { topology } = readTopology(text);
   expect(topology?.secure).toEqual({ gossip: true, tls: true, acl: true });
   expect(topology?.datacenters[0]?.nodes.map(({ role }) => role)).toEqual(['server', 'server', 'server']);

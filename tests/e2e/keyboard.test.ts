@@ -1,4 +1,5 @@
 /** A secured cluster from the first screen to the end of an outage, with key presses only. */
+import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { afterEarlierSteps, more } from '../integration/steps.js';
@@ -69,6 +70,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
   });
 
   it('is applied', async () => {
+    await app.answerSaveDialog(join(app.home, 'shop.raftyard'));
     await startApply();
     await part('passphrase-input').waitFor(LONG);
     await keys.isOn(part('passphrase-input'));

@@ -5,6 +5,7 @@ import { setField } from '../../src/shared/topology/index.js';
 import { afterEarlierTests } from '../integration/steps.js';
 import { raftyard, rangeDocument, rootScript } from '../integration/support.js';
 import { appOnRange } from './fixture.js';
+import { BackupsPage } from './pages/backups.js';
 
 const it = appOnRange(() => ({
   change: (text) => setField(setField(text, ['name'], 'shop'), ['hosts', 1, 'ssh', 'user'], 'nobody-here'),
@@ -54,12 +55,37 @@ it('reports two stopped servers as one problem, whose button ends the outage', a
   expect(await errors.count()).toBe(0);
 });
 
-it('discards a destroy when its page is left', async ({ app, page, main, plan }) => {
+it('backs up and stays connected while the document has errors', async ({ app, page, main }) => {
+  await main.show('Topology');
+  await page.locator('.react-flow__pane').click({ position: { x: 8, y: 8 } });
+  await page.getByRole('textbox', { name: 'Name', exact: true }).fill('not a name!');
+  await main.show('Backups');
+  await page.getByTestId('document-notice').getByText('The document has errors').waitFor();
+  const backups = new BackupsPage(app);
+  await backups.backUp();
+  await backups.rows.first().waitFor();
+  await main.healthy();
+  await app.menu('undo');
+  await page.getByTestId('document-notice').waitFor({ state: 'detached' });
+});
+
+it('has no shortcut for a destroy, and discards it when its page is left', async ({
+  app,
+  page,
+  main,
+  plan,
+}) => {
   await app.menu('destroy');
   await page.getByLabel('Type “shop”').fill('shop');
   await page.getByTestId('plan-destroy').click();
   await plan.applyButton.filter({ hasText: 'Destroy shop' }).waitFor({ timeout: 60_000 });
   await plan.confirmAll();
+  expect(await plan.applyButton.isEnabled()).toBe(true);
+  const entry = await app.electron.evaluate(
+    ({ Menu }) => Menu.getApplicationMenu()?.getMenuItemById('apply')?.enabled,
+  );
+  expect(entry).toBe(false);
+  await app.menu('apply');
   await main.show('Topology');
   await app.menu('apply');
   await main.show('Plan');
