@@ -9,6 +9,7 @@ import { readJson } from './json-file.js';
 /** `digest` is that of the saved text: the version says nothing about a file that was changed elsewhere. */
 const schema = z.object({ digest: z.string(), text: z.string() }).nullable();
 
+/** Stores one version for each path. */
 export class LastValidStore {
   readonly #folder: string;
 

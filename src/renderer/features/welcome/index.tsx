@@ -1,4 +1,5 @@
 import { Button, Modal } from '@mantine/core';
+import { useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { withNewId } from '../../../shared/topology/index.js';
 import { saveFile } from '../../commands/files.js';
@@ -60,7 +61,8 @@ function UnsavedDialog({ next }: { readonly next: () => void }) {
   const say = useSay();
   const closeDialog = useUi((state) => state.closeDialog);
   const name = useDocument(documentName);
-  const dirty = useDocument(isDirty);
+  // The question stays the same if the file comes back meanwhile.
+  const [dirty] = useState(() => isDirty(useDocument.getState()));
   const file = useDocument(fileName);
   const missing = useDocument(({ disk }) => disk?.kind === 'missing');
   const running = useRun((state) => state.phase !== 'idle');
