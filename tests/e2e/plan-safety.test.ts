@@ -58,7 +58,7 @@ it('reports two stopped servers as one problem, whose button ends the outage', a
 it('backs up and stays connected while the document has errors', async ({ app, page, main }) => {
   await main.show('Topology');
   await page.locator('.react-flow__pane').click({ position: { x: 8, y: 8 } });
-  await page.getByRole('textbox', { name: 'Name', exact: true }).fill('not a name!');
+  await page.getByRole('textbox', { name: 'Name', exact: true }).fill('-shop');
   await main.show('Backups');
   await page.getByTestId('document-notice').getByText('The document has errors').waitFor();
   const backups = new BackupsPage(app);

@@ -1,10 +1,10 @@
 /** Compares the app's open document with its file, which editors, git and the command line also write. */
 import { stat } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { sha256Hex } from '../../shared/digest.js';
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import type { FileReading } from '../../shared/ipc/documents.js';
 import { msg } from '../../shared/text/index.js';
+import { pause } from '../lib/wait.js';
 import { readTopologyFile } from './topology-file.js';
 
 const MISSING = 'ENOENT';
@@ -45,7 +45,7 @@ export async function compareFile(
   if (stamp !== undefined && stamp === (await stampOf(path))) return null;
   let found = await read(path, digest);
   for (let round = 0; round < MAX_SETTLE_ROUNDS && found.kind !== 'same'; round++) {
-    await sleep(SETTLE_MS);
+    await pause(SETTLE_MS);
     if (found.stamp === (await stampOf(path))) break;
     found = await read(path, digest);
   }
