@@ -4,7 +4,7 @@ import { clusterPresence, suggestedBy } from '../../shared/live/index.js';
 import { dateText, filesIn, msg, plural } from '../../shared/text/index.js';
 import { languageNow, sayNow } from '../i18n/index.js';
 import { call } from '../lib/ipc.js';
-import { useDocument } from '../stores/document.js';
+import { useDocument, validText } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
 import { useUi } from '../stores/ui.js';
 import { notify, notifyError } from './notify.js';
@@ -16,7 +16,7 @@ declare module '../stores/ui.js' {
   }
 }
 
-const document = () => ({ text: useDocument.getState().text });
+const document = () => ({ text: validText() });
 
 export function importCa(): void {
   call('secrets:ca', document()).then((done) => {

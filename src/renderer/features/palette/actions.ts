@@ -117,16 +117,18 @@ export function appEntries(): readonly Entry[] {
 
 /** Returns the actions on the open cluster. Those that cannot run now are included, with the reason. */
 export function clusterActions(): readonly Entry[] {
-  const { model, shown, past, future, text } = useDocument.getState();
+  const { model, shown, valid, past, future, text } = useDocument.getState();
   const { gossip, tls, acl } = shown.draft.secure;
   const { watching } = useLive.getState();
   const invalid = model.topology === undefined ? msg`The document has errors` : undefined;
   const busy = invalid ?? whyBusy();
-  const offline = invalid ?? (watching ? undefined : msg`Connect first`);
-  const needs = (on: boolean, otherwise = invalid): Extras => ({
+  // Actions without a plan use the last valid version.
+  const unusable = valid === null ? invalid : undefined;
+  const offline = unusable ?? (watching ? undefined : msg`Connect first`);
+  const needs = (on: boolean, otherwise = unusable): Extras => ({
     unavailable: on ? otherwise : msg`Not enabled in the security settings`,
   });
-  const daily = { unavailable: invalid, suggested: true };
+  const daily = { unavailable: unusable, suggested: true };
   const kv = {
     unavailable: offline ?? (hasAgents(useLive.getState()) ? undefined : msg`No agent is running`),
   };
@@ -134,7 +136,7 @@ export function clusterActions(): readonly Entry[] {
   const keys = needs(gossip || tls || acl);
   return [
     action(msg`Connect`, () => void watch(), msg`watch monitor live{#synonyms}`, {
-      unavailable: watching ? msg`Already connected` : invalid,
+      unavailable: watching ? msg`Already connected` : unusable,
       suggested: true,
     }),
     action(msg`Plan{#verb}`, 'plan', msg`apply deploy changes drift diff renew certificates{#synonyms}`, {
@@ -147,7 +149,10 @@ export function clusterActions(): readonly Entry[] {
       suggested: true,
       unavailable: offline ?? busy,
     }),
-    action(msg`Add service…`, addService, msg`register new health check{#synonyms}`, daily),
+    action(msg`Add service…`, addService, msg`register new health check{#synonyms}`, {
+      ...daily,
+      unavailable: invalid,
+    }),
     action(
       msg`Connect an application…`,
       connectApplication,
