@@ -8,6 +8,7 @@ import { keyOf } from './alerts.js';
 import { isStopped } from './deployed.js';
 import { type Edits, isPendingChange } from './pending.js';
 import { REMEDIES, type Remedy } from './remedies.js';
+import { isSplit, REMOVES_SERVERS } from './server-sets.js';
 import { LEADERLESS } from './status.js';
 import type { LiveNode, LiveProblem, LiveProblemCode, LiveState, ProblemSeverity } from './types.js';
 
@@ -243,6 +244,12 @@ function applicationFailures(checks: readonly LiveProblem[]): Diagnosis[] {
   });
 }
 
+/** Returns a diagnosis without the remedies that could remove a set of servers. */
+const withSafeRemedies = (diagnosis: Diagnosis): Diagnosis => ({
+  ...diagnosis,
+  remedies: diagnosis.remedies.filter((one) => one.kind !== 'hint' || !REMOVES_SERVERS.has(one.action)),
+});
+
 const RANK: Readonly<Record<ProblemSeverity, number>> = { error: 0, warning: 1, note: 2 };
 
 /** Returns the causes of a cluster's problems, and separately the differences that are only edits to the document. */
@@ -290,8 +297,9 @@ export function diagnose(liveState: LiveState, edits: Edits): ClusterDiagnosis {
     })),
     ...applicationFailures(rest.filter(({ code }) => code === 'check-critical')),
   ];
+  const safe = isSplit(failures) ? problems.map(withSafeRemedies) : problems;
   return {
-    problems: problems.toSorted((a, b) => RANK[a.severity] - RANK[b.severity]),
+    problems: safe.toSorted((a, b) => RANK[a.severity] - RANK[b.severity]),
     pending: rest.filter(isPending),
   };
 }

@@ -14,6 +14,7 @@ import type {
 } from './observations.js';
 import { isLocked } from './observations.js';
 import { quorumLoss } from './quorum.js';
+import { withSafeHints } from './server-sets.js';
 import type {
   ContainerState,
   LiveDatacenter,
@@ -32,6 +33,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'token-needed': 'error',
   unreadable: 'error',
   returned: 'error',
+  'split-servers': 'error',
   'host-unreachable': 'error',
   'docker-unavailable': 'error',
   'container-not-running': 'error',
@@ -364,5 +366,5 @@ export function problemsOf(
     }),
     ...(seen.found ?? []),
   ];
-  return found.toSorted((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity));
+  return withSafeHints(found).toSorted((a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity));
 }

@@ -73,6 +73,9 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   unchecked: (problem) =>
     problem.hint === undefined ? [{ kind: 'reconnect' }] : [{ kind: 'unlock' }, ...suggestedBy(problem)],
   returned: suggestedOrPlan,
+  'split-servers': {
+    manual: msg`Raftyard cannot tell which set your applications need. Put the servers on the hosts of that set in the document before you apply.`,
+  },
   'host-unreachable': host,
   'docker-unavailable': host,
   'container-not-running': (problem) => [log(problem), PLAN],

@@ -1,6 +1,6 @@
 /** Types of the live view: the cluster's state as reported by Consul, and the changes between two states. */
 
-import type { Message } from '../text/message.js';
+import type { Message, Text } from '../text/message.js';
 import type { Quorum } from '../values/index.js';
 import type { ServiceEndpoint } from './ports.js';
 export type LiveStatus = 'alive' | 'failed' | 'left' | 'leaving' | 'unreachable' | 'missing' | 'none';
@@ -150,6 +150,7 @@ export type LiveProblemCode =
   | 'token-needed'
   | 'unreadable'
   | 'returned'
+  | 'split-servers'
   | 'not-joined'
   | 'service-missing'
   | 'autopilot-unhealthy'
@@ -166,6 +167,19 @@ export type LiveProblemCode =
   | 'registrar-lagging'
   | 'unchecked';
 
+/** Servers that form one Raft cluster. */
+export interface ServerSet {
+  readonly servers: readonly { readonly node: string; readonly host: string }[];
+  /** The document has one of them on its host. */
+  readonly inDocument: boolean;
+  /** ISO 8601: when the oldest of them started with its data; null if unknown. */
+  readonly since: string | null;
+  /** Number of keys in its KV store; null if unknown. */
+  readonly keys: number | null;
+  /** Why the number of keys is unknown. */
+  readonly keysUnknown?: Text;
+}
+
 export interface LiveProblem {
   readonly code: LiveProblemCode;
   readonly severity: ProblemSeverity;
@@ -177,6 +191,8 @@ export interface LiveProblem {
   readonly message: Message;
   /** Explanation or suggested action. */
   readonly hint?: Message;
+  /** For `split-servers`: the sets of servers that claim the datacenter. */
+  readonly sets?: readonly ServerSet[];
 }
 
 export interface LiveState {

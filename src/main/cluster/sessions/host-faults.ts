@@ -23,6 +23,16 @@ export async function containersOn(connection: HostConnection): Promise<readonly
   return await docker.listContainers({ all: true, abortSignal: AbortSignal.timeout(TIMEOUT_MS) });
 }
 
+/** Returns the running containers of a cluster's servers on a host. @throws like {@link containersOn} */
+export const runningServers = async (
+  clusterId: string,
+  connection: HostConnection,
+): Promise<readonly Docker.ContainerInfo[]> =>
+  (await containersOn(connection)).filter(
+    ({ Labels, State, Command }) =>
+      State === 'running' && Labels?.[CLUSTER_LABEL] === clusterId && / -server(=true)?( |$)/.test(Command),
+  );
+
 /** Returns a problem if a node's CA or certificate has expired, in its files or on its HTTPS port. */
 export async function certificateProblems(
   { workdir }: Topology,
@@ -86,12 +96,9 @@ export async function formerServerProblems(
   known: { readonly gone: readonly GoneServer[]; readonly isMember: (node: string) => boolean },
 ): Promise<readonly LiveProblem[]> {
   const host = connection.host.name;
-  const former = (await containersOn(connection)).filter(
-    ({ Labels, Names, State, Command }) =>
-      State === 'running' &&
-      Labels?.[CLUSTER_LABEL] === topology.id &&
-      / -server(=true)?( |$)/.test(Command) &&
-      (own === undefined || (Labels[NODE_LABEL] !== own.name && !Names.includes(`/${own.container}`))),
+  const former = (await runningServers(topology.id, connection)).filter(
+    ({ Labels, Names }) =>
+      own === undefined || (Labels[NODE_LABEL] !== own.name && !Names.includes(`/${own.container}`)),
   );
   const found = former.map(async ({ Id, Image, Labels }): Promise<LiveProblem[]> => {
     const node = Labels[NODE_LABEL] ?? '';

@@ -27,6 +27,7 @@ import { toCheck, toMember, toRaft, toWan } from '../../cluster/sessions/answers
 import { containersOn } from '../../cluster/sessions/host-faults.js';
 import type { WithSecrets } from '../../cluster/sessions/identities.js';
 import { causesOf } from '../../cluster/sessions/last-log-lines.js';
+import { usabilityAndSplitProblems } from '../../cluster/sessions/server-sets.js';
 import {
   agentApi,
   type NodeLocation,
@@ -34,7 +35,6 @@ import {
   plannedCluster,
   viewOf,
 } from '../../cluster/sessions/servers.js';
-import { usabilityProblems } from '../../cluster/sessions/usability.js';
 import { hostAndAgentProblems, lastSaved, readHostHealth } from '../../cluster/sessions/warnings.js';
 import { type AutopilotHealth, type ConsulApi, Unreadable } from '../../consul/client.js';
 import { presentedCertificate, securityOf } from '../../consul/security.js';
@@ -81,7 +81,7 @@ export async function readClusterState(
     );
     const [ofHosts, here] = [(await Promise.all(hostHealth)).flat(), await saved];
     const datacenters = reports.map((report) => report.seen);
-    const unusable = await usabilityProblems(topology, {
+    const unusable = await usabilityAndSplitProblems(topology, {
       ...context,
       datacenters,
       hostHealth: ofHosts,

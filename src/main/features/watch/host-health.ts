@@ -5,7 +5,7 @@ import type { LiveProblem, ObservedCluster } from '../../../shared/live/index.js
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { WithSecrets } from '../../cluster/sessions/identities.js';
-import { usabilityProblems } from '../../cluster/sessions/usability.js';
+import { usabilityAndSplitProblems } from '../../cluster/sessions/server-sets.js';
 import { hostAndAgentProblems, readHostHealth } from '../../cluster/sessions/warnings.js';
 import { listSnapshots } from '../snapshots/store/index.js';
 import type { HostLink } from './link.js';
@@ -53,7 +53,7 @@ export function hostHealthPoller(topology: Topology, hooks: HostHealthHooks): Po
       }));
       const saved = await listSnapshots(topology.id).catch(() => []);
       const [found, reported] = [(await Promise.all(hostHealth)).flat(), await Promise.all(health)];
-      const unusable = await usabilityProblems(topology, {
+      const unusable = await usabilityAndSplitProblems(topology, {
         ...hooks,
         datacenters: seen().datacenters,
         hostHealth: found,

@@ -1,0 +1,70 @@
+/** Sets of servers that claim one datacenter, each with its own Raft cluster. Pure. */
+import { actionsOf, type HintAction, type Message, msg, plural, suggest, utcText } from '../text/index.js';
+import type { LiveProblem, ServerSet } from './types.js';
+
+/** Groups servers that name a common Raft peer. Servers without peers have no data, and are left out. */
+export function byRaftCluster<Server extends { readonly peers: readonly string[] }>(
+  servers: readonly Server[],
+): readonly (readonly Server[])[] {
+  let sets: Server[][] = [];
+  for (const server of servers.filter(({ peers }) => peers.length > 0)) {
+    const related = sets.filter((set) =>
+      set.some(({ peers }) => peers.some((peer) => server.peers.includes(peer))),
+    );
+    sets = [...sets.filter((set) => !related.includes(set)), [...related.flat(), server]];
+  }
+  return sets;
+}
+
+const named = (servers: ServerSet['servers']): readonly Message[] =>
+  servers.map(({ node, host }) => msg`${node} on ${host}`);
+
+function describe({ servers, inDocument, since, keys, keysUnknown = '' }: ServerSet): Message {
+  const place = inDocument ? msg`in the document` : msg`not in the document`;
+  const age = since === null ? msg`age unknown` : msg`data since ${utcText(since)}`;
+  const count =
+    keys === null ? msg`number of keys unknown: ${keysUnknown}` : plural(keys, msg`1 key`, msg`${keys} keys`);
+  return msg`${named(servers)} (${place}, ${age}, ${count})`;
+}
+
+/** Returns the problem of a datacenter with several sets of servers. It suggests no action, since only the user knows which data matters. */
+export const splitProblem = (datacenter: string, sets: readonly ServerSet[]): LiveProblem => ({
+  code: 'split-servers',
+  severity: 'error',
+  datacenter,
+  message: msg`${datacenter} has ${sets.length} sets of servers with different data: ${sets.map(describe).reduce((all, one) => msg`${all}; ${one}`)}`,
+  hint: msg`Their data is not merged. Do not apply or destroy until you know which set your applications need, and the document has the servers on the hosts of that set.`,
+  sets,
+});
+
+/** Returns the problem of a datacenter whose only running servers are not those of the document, as before a migration. */
+export const elsewhereProblem = (datacenter: string, servers: ServerSet['servers']): LiveProblem => ({
+  code: 'returned',
+  severity: 'error',
+  datacenter,
+  message: msg`the running servers of ${datacenter} are not those of the document: ${named(servers)}`,
+  hint: msg`Put them back in the document, or review the plan that moves their data to the document’s servers${suggest('plan')}.`,
+});
+
+/** Returns whether a datacenter has several sets of servers. */
+export const isSplit = (problems: readonly LiveProblem[]): boolean =>
+  problems.some(({ code }) => code === 'split-servers');
+
+/** Actions that run a plan, which may remove a set of servers. */
+export const REMOVES_SERVERS: ReadonlySet<HintAction> = new Set<HintAction>([
+  'apply',
+  'acl-reset',
+  'recover',
+  'upgrade',
+  'wipe-returned',
+]);
+
+/** Returns the problems without hints that could remove a set of servers, if a datacenter has several. */
+export function withSafeHints(problems: readonly LiveProblem[]): readonly LiveProblem[] {
+  if (!isSplit(problems)) return problems;
+  return problems.map(({ hint, ...rest }) =>
+    hint === undefined || actionsOf(hint).some((action) => REMOVES_SERVERS.has(action))
+      ? rest
+      : { ...rest, hint },
+  );
+}
