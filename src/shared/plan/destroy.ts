@@ -4,9 +4,11 @@ import { msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
 import { PlanBuilder } from './builder.js';
 import { formerHosts } from './cluster/former-hosts.js';
+import { membershipOf } from './cluster/former-nodes.js';
 import type { Facts } from './facts.js';
 import { type DestroyOptions, removeNode } from './host/removal.js';
 import { addRevocation } from './host/snapshots.js';
+import { asFound, reportOtherNode, reportRemaining } from './outdated-destroy.js';
 import { finishPlan } from './plan.js';
 import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js';
 import { certificateValidity } from './security/certificate-dates.js';
@@ -25,8 +27,9 @@ export function planDestroy(
   const nodes = desiredNodes(topology);
   const reached = nodes.flatMap((node) => {
     const found = facts[node.host];
-    return found?.reachable === true ? [{ node, facts: found }] : [];
+    return found?.reachable === true ? [{ node: asFound(node, found), facts: found }] : [];
   });
+  const membership = membershipOf(topology, nodes, facts);
   const needs = [
     ...addRevocation(builder, reached),
     // Data that is kept must not list the registrars' services, and deregistering them needs a leader.
@@ -48,8 +51,16 @@ export function planDestroy(
       });
       continue;
     }
-    removeNode(node, found, { ...options, needs, role: node.role }, builder);
+    reportOtherNode(builder, node, found, membership);
+    const there = asFound(node, found);
+    removeNode(
+      there,
+      found,
+      { ...options, needs, ...(there.node === node.node ? { role: node.role } : {}) },
+      builder,
+    );
   }
+  reportRemaining(builder, topology, facts);
   for (const { node, facts: found } of formerHosts(topology, facts))
     removeNode(node, found, options, builder);
   if (builder.steps.length > 0)
@@ -58,6 +69,6 @@ export function planDestroy(
       code: 'docker-kept',
       message: msg`Docker Engine and its images stay on the hosts, also where Raftyard installed it`,
     });
-  const saving = withSafetySnapshots(builder, topology, facts, options);
+  const saving = withSafetySnapshots(builder, topology, facts, options, 'confirm');
   return finishPlan('destroy', topology, facts, new PlanBuilder(saving));
 }

@@ -1,7 +1,7 @@
 /** Removes a cluster's resources from a host and restores the host's previous state. */
 
 import { verifiedImagePath } from '../../desired/index.js';
-import { CLUSTER_LABEL } from '../../desired/labels.js';
+import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { reloadDuePath } from '../../features/agent-config/settings.js';
 import { addEnvRemoval } from '../../features/applications/plan-removal.js';
@@ -19,7 +19,7 @@ import { addDnsRules, addEngineUndo, addResolverUndo } from '../dns/steps.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import { revisionPath } from '../lineage/paths.js';
 import { restartDuePath } from '../security/restart-due.js';
-import { hasAnonymousData, runsServer } from '../server-data.js';
+import { dataVolumeOf, hasAnonymousData, runsServer } from '../server-data.js';
 import { addClosing } from './closing.js';
 import { fileAt } from './files.js';
 import { RESTORE_CHAINS } from './firewall.js';
@@ -60,6 +60,19 @@ export function addVolumeRemoval(lane: Lane, name: string, role: Role | undefine
 
 const roleOf = (container: ContainerFacts): Role => (runsServer(container) ? 'server' : 'client');
 
+/** Returns the names of the cluster's data volumes on a host. Preflight reads only one, which the container may not be using. */
+function volumesOn(
+  { clusterId }: DesiredNode,
+  { volume }: ReachableFacts,
+  own: readonly ContainerFacts[],
+): string[] {
+  const mounted = own.flatMap((container) => {
+    const name = `raftyard-${clusterId.slice(0, 8)}-${container.labels[NODE_LABEL]}`;
+    return dataVolumeOf(container) === name ? [name] : [];
+  });
+  return [...new Set([...(volume?.labels[CLUSTER_LABEL] === clusterId ? [volume.name] : []), ...mounted])];
+}
+
 /** Adds the steps that remove a cluster's resources from a host. */
 export function removeNode(
   node: DesiredNode,
@@ -83,16 +96,15 @@ export function removeNode(
       needs: options.needs ?? [],
     });
   }
-  const { volume } = facts;
-  if (volume !== undefined && volume.labels[CLUSTER_LABEL] === node.clusterId) {
+  for (const volume of volumesOn(node, facts, own)) {
     if (options.keepData === true)
       builder.issue({
         severity: 'note',
         code: 'data-kept',
         host: node.host,
-        message: msg`The data volume ${volume.name} is kept`,
+        message: msg`The data volume ${volume} is kept`,
       });
-    else addVolumeRemoval(lane, volume.name, own.map(roleOf)[0] ?? options.role);
+    else addVolumeRemoval(lane, volume, own.map(roleOf)[0] ?? options.role);
   }
   const { state, changeable } = facts.workdir;
   if (state?.clusterId !== node.clusterId) return;
