@@ -1,5 +1,6 @@
 /** Agents of one datacenter in a plan: servers first, then clients. */
 import type { DesiredNode } from '../../desired/types.js';
+import { msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Facts, ReachableFacts } from '../facts.js';
@@ -13,7 +14,7 @@ import { type Leadership, leadershipOf } from './leadership.js';
 import { addNetworkChecks } from './network-checks.js';
 import { confirmStaleStart, refusedServers } from './rejoin-age.js';
 import { type AtOnce, addReplacements } from './rolling.js';
-import { addJoin, addMembers, addQuorum, addStarts } from './steps.js';
+import { addJoin, addMembers, addQuorum, addRemoval, addStarts } from './steps.js';
 
 export interface Datacenter {
   readonly name: string;
@@ -56,7 +57,14 @@ export function prepareDatacenter(
   confirmStaleStart(builder, name, refused);
   const works = reachable(nodes, facts, builder).flatMap(([node, found]) => {
     const work = planNode(node, found, facts, { ...options, follows, refused, leadership }, builder);
-    return work === null ? [] : [work];
+    if (work === null) return [];
+    const retired = options.membership.retired.get(node.node);
+    if (retired !== undefined)
+      addRemoval(builder.lane(node), retired, {
+        risk: 'low',
+        note: msg`Its agent left the cluster for a move that the document takes back. A new container replaces it.`,
+      });
+    return [work];
   });
   const away = nodes
     .filter(({ role, host }) => role === 'server' && facts[host]?.reachable !== true)

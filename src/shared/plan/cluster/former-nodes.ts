@@ -13,6 +13,7 @@ import type { PlanBuilder } from '../builder.js';
 import type { AgentFacts, ContainerFacts, Facts, HostState, ReachableFacts } from '../facts.js';
 import { existingContainer, isOurs } from '../host/compare.js';
 import { type FormerHost, formerHosts } from './former-hosts.js';
+import { retiredContainer, temporarilyNamed, temporaryName } from './taken-back.js';
 
 /** A node as recorded on the hosts. */
 export type RecordedNode = NonNullable<HostState['nodes']>[number];
@@ -40,8 +41,10 @@ export interface Membership {
   readonly inspected: boolean;
   /** Names of the other hosts. */
   readonly spare: readonly string[];
-  /** Names of the nodes whose hosts were inspected and have no container for them. */
+  /** Names of the nodes whose hosts were inspected and have no container for them, or a retired one. */
   readonly toCome: ReadonlySet<string>;
+  /** Containers whose agents left for a move that the document takes back, by node name. */
+  readonly retired: ReadonlyMap<string, ContainerFacts>;
   /** Whether the leader of every datacenter reported its members; otherwise it is unknown which nodes are gone. */
   readonly known: boolean;
   /** Members that the plan can remove: on their host, or through the servers if they are dead. */
@@ -55,9 +58,6 @@ export interface Membership {
   /** Steps that open the firewalls of those hosts to new nodes. */
   readonly opened?: readonly string[];
 }
-
-/** Returns the name that the only server of a datacenter has while it moves to another host. */
-export const temporaryName = (name: string): string => `${name.slice(0, 56)}-moving`;
 
 const usable = ({ facts }: FormerHost): boolean => facts.docker !== undefined && facts.root !== 'none';
 
@@ -140,12 +140,24 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
   const addresses = new Set(
     nodes.flatMap(({ advertise, wanAddress }) => [advertise, wanAddress].map(canonicalAddress)),
   );
+  const retired = new Map(
+    nodes.flatMap((node) => {
+      const container = retiredContainer(node, nodes, facts);
+      return container === undefined ? [] : [[node.node, container] as const];
+    }),
+  );
   const toCome = new Set(
     nodes.flatMap((node) => {
       const there = facts[node.host];
-      return there?.reachable === true && existingContainer(node, there) === undefined ? [node.node] : [];
+      const missing = there?.reachable === true && existingContainer(node, there) === undefined;
+      return missing || retired.has(node.node) ? [node.node] : [];
     }),
   );
+  // Names that an agent on another host may hold.
+  const claimed = new Set([
+    ...toCome,
+    ...nodes.flatMap((node) => (temporarilyNamed(node, facts) === undefined ? [] : [node.node])),
+  ]);
   const ruled = new Set<string>();
   for (const { rules } of states) for (const rule of rules) ruled.add(rule);
   const allowed = new Set([...ruled].map((rule) => canonicalAddress(sourceOfRule(rule) ?? '')));
@@ -167,7 +179,7 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
   // Node names are unique in the gossip pool, so any other member with this name conflicts.
   const byNames = agents.flatMap(({ members = [] }) =>
     members.flatMap(({ name, address }): readonly RecordedNode[] =>
-      toCome.has(name) ? [{ name, address }] : [],
+      claimed.has(name) ? [{ name, address }] : [],
     ),
   );
   const former = new Map<string, RecordedNode>();
@@ -180,7 +192,7 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
   };
   const candidates = [...byRules, ...byNames, ...byHosts, ...states.flatMap((state) => state.nodes ?? [])];
   for (const node of candidates.map(current))
-    if (!addresses.has(canonicalAddress(node.address)) && (!names.has(node.name) || toCome.has(node.name)))
+    if (!addresses.has(canonicalAddress(node.address)) && (!names.has(node.name) || claimed.has(node.name)))
       former.set(`${node.name} ${canonicalAddress(node.address)}`, node);
 
   const members = renamedMembers(nodes, facts, agents);
@@ -211,6 +223,7 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
     inspected: nodes.every(({ host }) => facts[host]?.reachable === true),
     spare: Object.keys(facts).filter((host) => !placed.has(host)),
     toCome,
+    retired,
     known,
     leaving: members.filter(canLeave),
     stuck: members.filter((member) => !canLeave(member)),
@@ -278,9 +291,9 @@ export function addTokenRemoval(
   return [id];
 }
 
-/** Returns the container that a renamed node has under its previous name, if this plan replaces it. */
+/** Returns the container that a renamed node has under its previous name, or the retired one, if this plan replaces it. */
 export const previousContainer = (
   { node }: DesiredNode,
-  { leaving }: Membership,
+  { leaving, retired }: Membership,
 ): ContainerFacts | undefined =>
-  leaving.find(({ successor, moved }) => successor === node && !moved)?.at?.container;
+  retired.get(node) ?? leaving.find(({ successor, moved }) => successor === node && !moved)?.at?.container;

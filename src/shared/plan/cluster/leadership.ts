@@ -9,6 +9,7 @@ import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
 import { existingContainer, isOurs } from '../host/compare.js';
 import type { NodeWork } from '../host/work.js';
 import { datacenterOfContainer, runsServer } from '../server-data.js';
+import { retiredContainer } from './taken-back.js';
 
 /**
  * `led`: an agent reports a leader. `new`: no server has bootstrapped yet, so the first start begins or continues. `leaderless`: everything
@@ -49,6 +50,7 @@ export function leadershipOf(nodes: readonly DesiredNode[], facts: Facts): Leade
     return (
       node.role === 'server' &&
       existing !== undefined &&
+      retiredContainer(node, nodes, facts) === undefined &&
       !(isOurs(existing, node) && existing.voted === false)
     );
   });

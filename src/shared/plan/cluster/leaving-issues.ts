@@ -7,10 +7,11 @@ import type { Draft } from '../draft.js';
 import type { Facts } from '../facts.js';
 import { certificateValidity } from '../security/certificate-dates.js';
 import { isSkipped } from '../skipped.js';
-import { type FormerMember, temporaryName } from './former-nodes.js';
+import type { FormerMember } from './former-nodes.js';
 import { isLeaderless, leadershipOf } from './leadership.js';
 import { agentsOf, peerAddresses, votersOf } from './migration.js';
 import { leaveCommands } from './stepping-down.js';
+import { temporaryName } from './taken-back.js';
 
 type Input = Pick<Draft, 'topology' | 'nodes' | 'facts' | 'membership' | 'options'>;
 

@@ -11,6 +11,7 @@ import type { AgentFacts, Facts } from '../facts.js';
 import { existingContainer, isOurs } from '../host/compare.js';
 import { runsServer } from '../server-data.js';
 import { leadershipOf } from './leadership.js';
+import { retiredContainer } from './taken-back.js';
 
 /** Returns the agents that responded. */
 export const agentsOf = (facts: Facts): readonly AgentFacts[] =>
@@ -45,7 +46,12 @@ function hasServer(node: DesiredNode, facts: Facts, voters: readonly string[]): 
 /** Returns whether no server of the document has the data of its datacenter. @param nodes of one datacenter */
 export function allServersNew(nodes: readonly DesiredNode[], facts: Facts): boolean {
   const voters = votersOf(nodes[0]?.datacenter ?? '', facts);
-  return !nodes.some((node) => node.role === 'server' && hasServer(node, facts, voters));
+  return !nodes.some(
+    (node) =>
+      node.role === 'server' &&
+      retiredContainer(node, nodes, facts) === undefined &&
+      hasServer(node, facts, voters),
+  );
 }
 
 /**

@@ -12,9 +12,11 @@ import type { ContainerFacts, Facts } from '../facts.js';
 import { addVolumeRemoval } from '../host/removal.js';
 import type { NodeWork } from '../host/work.js';
 import { dataVolumeOf, hasAnonymousData } from '../server-data.js';
-import { type FormerMember, type Membership, temporaryName } from './former-nodes.js';
+import type { FormerMember, Membership } from './former-nodes.js';
+import { addLeave } from './leaving.js';
 import { votersOf } from './migration.js';
 import { addQuorum, addRemoval, addStarts } from './steps.js';
+import { temporarilyNamed, temporaryName } from './taken-back.js';
 
 type Input = Pick<Draft, 'nodes' | 'facts' | 'membership'>;
 
@@ -42,7 +44,10 @@ export function soleServerOf(
   return possible ? { ...member, at: member.at, configDir } : undefined;
 }
 
-function otherMembers({ datacenter, address }: SoleServer, facts: Facts): readonly string[] {
+function otherMembers(
+  { datacenter, address }: Pick<SoleServer, 'datacenter' | 'address'>,
+  facts: Facts,
+): readonly string[] {
   const members = Object.values(facts).flatMap((found) =>
     found.reachable && found.agent?.datacenter === datacenter ? (found.agent.members ?? []) : [],
   );
@@ -51,11 +56,18 @@ function otherMembers({ datacenter, address }: SoleServer, facts: Facts): readon
     .slice(0, MAX_JOINED);
 }
 
+const nameFile = (configDir: string): string => `${configDir}/raftyard-node-name.json`;
+
+const renameCommands = (container: string, configDir: string, to: string): readonly string[] => [
+  `${commandLine(['docker', 'cp', '-', `${container}:${configDir}`])}   # node_name = "${to}"`,
+  commandLine(['docker', 'exec', container, 'consul', 'leave']),
+];
+
 /** Adds the step that restarts the server under another name, once every host is prepared. */
 function addRename(builder: PlanBuilder, server: SoleServer, to: string, facts: Facts): string {
   const { id, name } = server.at.container;
   const { name: from, datacenter } = server;
-  const path = `${server.configDir}/raftyard-node-name.json`;
+  const path = nameFile(server.configDir);
   return builder.lane(server.at.node).add(
     { kind: 'server-rename', container: { id, name }, from, to, path, join: otherMembers(server, facts) },
     {
@@ -68,13 +80,42 @@ function addRename(builder: PlanBuilder, server: SoleServer, to: string, facts: 
         : msg`the leader of ${datacenter} under its new name`,
       risk: 'medium',
       note: msg`${datacenter} has no leader for a few seconds while the server restarts.`,
-      commands: [
-        `${commandLine(['docker', 'cp', '-', `${name}:${server.configDir}`])}   # node_name = "${to}"`,
-        commandLine(['docker', 'exec', name, 'consul', 'leave']),
-      ],
+      commands: renameCommands(name, server.configDir, to),
       needs: builder.steps.map((step) => step.id),
     },
   );
+}
+
+/** Adds the steps that give a server its name back after an interrupted move: the agent that took the name leaves first. */
+function addNameReturn(
+  builder: PlanBuilder,
+  draft: Draft,
+  work: NodeWork,
+  works: readonly NodeWork[],
+): NodeWork {
+  const { node: to, datacenter, advertise: address } = work.node;
+  const container = temporarilyNamed(work.node, draft.facts);
+  const configDir = container && imageFamily(container.image).configDir;
+  if (container === undefined || configDir === undefined) return work;
+  const holder = draft.membership.leaving.find(({ successor, moved }) => moved && successor === to);
+  const prepared = builder.steps.map((step) => step.id);
+  const left = holder === undefined ? [] : addLeave(builder, holder, works, prepared);
+  const { id, name } = container;
+  const from = temporaryName(to);
+  const join = otherMembers({ datacenter, address }, draft.facts).filter((one) => one !== holder?.address);
+  const started = builder.lane(work.node).add(
+    { kind: 'server-rename', container: { id, name }, from, to, path: nameFile(configDir), join },
+    {
+      title: msg`Rename ${from} to ${to} and keep its data`,
+      before: msg`it has a temporary name from an interrupted move`,
+      after: msg`the leader of ${datacenter} under its new name`,
+      risk: 'medium',
+      note: msg`${datacenter} has no leader for a few seconds while the server restarts.`,
+      commands: renameCommands(name, configDir, to),
+      needs: [...prepared, ...left],
+    },
+  );
+  return { ...work, started };
 }
 
 /** Adds the steps that start a renamed server on a copy of its data. The original is removed when that server leads. */
@@ -116,7 +157,7 @@ export function addSoleServerRenames(
   given: readonly NodeWork[],
 ): { readonly membership: Membership; readonly works: readonly NodeWork[] } {
   let { membership } = draft;
-  let works = given;
+  let works: readonly NodeWork[] = given.map((work) => addNameReturn(builder, draft, work, given));
   for (const { name } of draft.topology.datacenters) {
     const server = soleServerOf(draft, name);
     const work = works.find(({ node, need }) => node.node === server?.successor && need === 'run');
