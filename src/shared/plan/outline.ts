@@ -107,10 +107,10 @@ export function outlineOf(plan: Plan, lastMs?: number): readonly OutlineLine[] {
   const emptied = where(isOne('volume-remove'), 'host');
   return [
     ...issues.flatMap(({ code, message }) =>
-      code === NO_SNAPSHOT ? [{ text: msg`${message}.`, lasting: true }] : [],
+      code === NO_SNAPSHOT || code === 'split-servers' ? [{ text: msg`${message}.`, lasting: true }] : [],
     ),
     ...steps.flatMap(({ action, title }) =>
-      action.kind === 'snapshot' && action.source !== undefined
+      action.kind === 'data-backup' || (action.kind === 'snapshot' && action.source !== undefined)
         ? [{ text: msg`First: ${title}.`, lasting: false }]
         : [],
     ),

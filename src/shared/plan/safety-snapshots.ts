@@ -1,10 +1,14 @@
-/** Adds a safety snapshot before all other steps of a plan that deletes a server's data, or reports why none can be saved. */
+/** Saves a server's data before all other steps of a plan that deletes it: as a snapshot, or else as a copy of its data directory. */
 import { primaryDatacenter } from '../desired/index.js';
 import { commandLine } from '../shell/quote.js';
-import { type Message, msg, suggest } from '../text/index.js';
+import { isMessage, type Message, msg, suggest } from '../text/index.js';
+import { hostOf } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
+import { addressOf, quorumOf, sameAddress } from '../values/index.js';
 import { has } from '../versions/index.js';
 import { PlanBuilder, stepWith, type Written } from './builder.js';
+import { temporaryName } from './cluster/taken-back.js';
+import { addBackup, backupOf } from './data-backups.js';
 import type { AgentFacts, ContainerFacts, Facts } from './facts.js';
 import { type FoundServer, losesData, serversOn } from './server-data.js';
 import type { RunningServer, SnapshotAccess, SnapshotRefusal } from './snapshot-source.js';
@@ -35,15 +39,38 @@ interface State {
   readonly servers: readonly FoundServer[];
 }
 
+/** A server, and the address by which the others know it. */
+type Server = FoundServer & { readonly address: string };
+
+/** Returns whether these servers have a server as a Raft peer, or saw it leave. Only then do they have its data. */
+const know = (servers: readonly FoundServer[], { node, address }: Server): boolean =>
+  servers.some(
+    ({ agent }) =>
+      agent?.peers.some((peer) => sameAddress(addressOf(peer), address)) === true ||
+      agent?.members?.some(
+        (one) =>
+          [node, temporaryName(node)].includes(one.name) &&
+          sameAddress(one.address, address) &&
+          !one.alive &&
+          one.failed !== true,
+      ) === true,
+  );
+
 /** Returns the states that the servers of one datacenter have. */
-function statesOf(datacenter: string, all: readonly FoundServer[]): readonly State[] {
+function statesOf(datacenter: string, all: readonly Server[]): readonly State[] {
   const servers = all.filter((one) => (one.datacenter ?? datacenter) === datacenter);
   const current = servers.filter(({ returned }) => !returned);
-  const leadersOf = (some: readonly FoundServer[]): string[] => some.map(leaderOf).filter(Boolean);
-  const placed = leadersOf(current.filter((one) => one.placed));
-  const leaders = placed.length > 0 ? placed : leadersOf(current).slice(0, 1);
-  const follows = (one: FoundServer): boolean =>
-    leaderOf(one) === '' ? !one.returned : leaders.includes(leaderOf(one));
+  const led = current.filter((one) => leaderOf(one) !== '');
+  const first = led.find(({ placed }) => placed) ?? led[0];
+  // During an election, the servers of one Raft cluster can name different leaders.
+  const leaders = led
+    .filter((one) => one === first || (one.placed && first?.agent?.peers.includes(leaderOf(one)) === true))
+    .map(leaderOf);
+  const main = led.filter((one) => leaders.includes(leaderOf(one)));
+  const follows = (one: Server): boolean =>
+    leaderOf(one) === ''
+      ? !one.returned && (main.length === 0 || know(main, one))
+      : leaders.includes(leaderOf(one));
   // Servers with the same second leader have the same state; one without a leader has its own.
   const others = new Map<string, FoundServer[]>();
   for (const one of servers.filter((server) => !follows(server))) {
@@ -98,7 +125,7 @@ type Saving = Extract<Step['action'], { kind: 'snapshot' }>;
 function savingOf(
   topology: Topology,
   state: State,
-  all: readonly FoundServer[],
+  all: readonly Server[],
   { token, refused }: SnapshotAccess,
 ): Saving | Obstacle {
   const { datacenter, diverged } = state;
@@ -138,6 +165,54 @@ function issueOf({ datacenter, diverged, servers }: State, obstacle: Obstacle): 
   };
 }
 
+/** Returns whether servers that keep their data have this state. */
+const isKept = ({ diverged, servers }: State, losing: readonly FoundServer[]): boolean =>
+  !diverged && servers.some((one) => !losing.includes(one) && leaderOf(one) !== '');
+
+/** Returns whether the servers keep their quorum while one of them is paused. */
+function canSpareOne({ servers }: State): boolean {
+  const led = servers.filter((one) => leaderOf(one) !== '');
+  return led.length > quorumOf(led[0]?.agent?.peers.length ?? 0).needed;
+}
+
+/**
+ * Adds the copies of the data directories of a state without a snapshot, one after the other, or blocks the plan.
+ * @param losing servers whose data the plan deletes
+ * @returns the issues that remain
+ */
+function addBackups(
+  builder: PlanBuilder,
+  state: State,
+  obstacle: Obstacle,
+  { losing, facts, ids }: { losing: readonly FoundServer[]; facts: Facts; ids: string[] },
+): readonly PlanIssue[] {
+  const { why } = OBSTACLES[obstacle];
+  const backups = state.servers
+    .filter((server) => losing.includes(server))
+    .map((server) => ({ server, action: backupOf(server, state.datacenter, facts) }));
+  const stallsWrites = backups.some(({ server }) => leaderOf(server) !== '') && !canSpareOne(state);
+  if (isKept(state, losing) && (stallsWrites || backups.some(({ action }) => isMessage(action))))
+    return [issueOf(state, obstacle)];
+  return backups.flatMap(({ server, action }): PlanIssue[] => {
+    const { node, host } = server;
+    if (isMessage(action))
+      return [
+        {
+          severity: 'blocker',
+          code: 'no-copy',
+          host,
+          node,
+          message: msg`The plan would delete data that only ${node} on ${host} may have. No snapshot is possible: ${why}. Its data directory cannot be copied: ${action}`,
+          hint: msg`Fix either cause, or keep the data volumes${suggest('keep-data')}. If you do not need this data, continue without a snapshot${suggest('no-snapshot')}.`,
+        },
+      ];
+    // A volume of unknown origin belongs to a state of every datacenter.
+    if (!builder.stepsOn(host).some((step) => step.action.kind === 'data-backup'))
+      ids.push(addBackup(builder, server, action, why, ids.slice(-1)));
+    return [];
+  });
+}
+
 function wordsOf({ datacenter, diverged, servers }: State, { source }: Saving) {
   const stale = source?.stale === true ? ['--stale'] : [];
   return {
@@ -163,12 +238,12 @@ function wordsOf({ datacenter, diverged, servers }: State, { source }: Saving) {
  * @param replaced IDs of snapshots before an upgrade that are no longer needed
  */
 function snapshotsFirst(steps: readonly Step[], ids: readonly string[], replaced: readonly string[]): Step[] {
-  const hostOf = new Map(steps.map(({ id, host }) => [id, host]));
+  const hosts = new Map(steps.map(({ id, host }) => [id, host]));
   const others = steps
     .filter(({ id }) => !ids.includes(id) && !replaced.includes(id))
     .map((step) => {
       const needs = step.needs.filter((id) => !replaced.includes(id));
-      const waits = needs.some((id) => hostOf.get(id) === step.host);
+      const waits = needs.some((id) => hosts.get(id) === step.host);
       return stepWith(step, { needs: waits ? needs : [...ids, ...needs] });
     });
   return [...steps.filter(({ id }) => ids.includes(id)), ...others];
@@ -177,31 +252,46 @@ function snapshotsFirst(steps: readonly Step[], ids: readonly string[], replaced
 /**
  * Returns a plan's steps and issues with a snapshot of every state from which a step deletes a server's data. It replaces the snapshot that
  * precedes an upgrade of the same datacenter.
+ * @param otherwise without a snapshot: `copy` the data directories, or only ask the user to `confirm` the deletion
  */
 export function withSafetySnapshots(
   written: Written,
   topology: Topology,
   facts: Facts,
   { snapshot, snapshotAccess = { token: true, refused: {} } }: SnapshotOptions,
+  otherwise: 'copy' | 'confirm' = 'copy',
 ): Written {
   if (snapshot === false) return written;
-  const all = serversOn(topology, facts);
-  const losing = all.filter((server) =>
-    written.steps.some(({ host, action }) => host === server.host && losesData(action, server)),
-  );
+  const all = serversOn(topology, facts).map((one) => ({
+    ...one,
+    address: hostOf(topology, one.host).advertise,
+  }));
+  const losingIn = (steps: readonly Step[]): readonly Server[] =>
+    all.filter((server) =>
+      steps.some(({ host, action }) => host === server.host && losesData(action, server)),
+    );
+  const losing = losingIn(written.steps);
+  // A recovery keeps its own copy of the Raft data that it rewrites.
+  const deleted =
+    otherwise === 'copy' ? losingIn(written.steps.filter(({ action }) => action.kind !== 'raft-peers')) : [];
   const datacenters = new Set(
     losing.flatMap(({ datacenter }) => datacenter ?? topology.datacenters.map(({ name }) => name)),
   );
   const states = [...datacenters]
     .flatMap((name) => statesOf(name, all))
-    .filter(({ servers }) => servers.some((server) => losing.includes(server)));
+    .filter(({ servers }) => servers.some((server) => losing.some((one) => one === server)));
   const builder = new PlanBuilder(written);
   const issues: PlanIssue[] = [];
   const ids: string[] = [];
   const covered = new Set<string>();
   for (const state of states) {
     const saving = savingOf(topology, state, all, snapshotAccess);
-    if (typeof saving === 'string') issues.push(issueOf(state, saving));
+    if (typeof saving === 'string')
+      issues.push(
+        ...(state.servers.some((server) => deleted.some((one) => one === server))
+          ? addBackups(builder, state, saving, { losing: deleted, facts, ids })
+          : [issueOf(state, saving)]),
+      );
     else {
       const { through, server } = saving.source ?? {};
       ids.push(builder.add((through ?? server)?.host ?? '', saving, wordsOf(state, saving)));

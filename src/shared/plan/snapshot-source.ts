@@ -28,3 +28,13 @@ export interface SnapshotAccess {
   /** By the name of the server's host. */
   readonly refused: Readonly<Record<string, SnapshotRefusal>>;
 }
+
+/** Copies a server's data directory to this computer, in place of a snapshot. A running server is paused meanwhile. */
+export interface DataBackupAction {
+  readonly kind: 'data-backup';
+  readonly datacenter: string;
+  /** Name of the server. */
+  readonly server: string;
+  /** Location of the data: mounted in a container, or in a volume whose container is gone. */
+  readonly data: { readonly container: string; readonly mountedAt: string } | { readonly volume: string };
+}

@@ -14,6 +14,16 @@ function noteOf({ datacenter, source }: Saving, path: string, restorable: boolea
     : msg`A snapshot of ${datacenter} is saved in ${path}. To get the data back, create ${datacenter} again${suggest('apply')}, then restore the snapshot${suggest('snapshot-restore', path)}.`;
 }
 
+/** Returns the notes on the data directories that a run has copied. */
+const backupNotes = ({ steps }: Plan, paths: ReadonlyMap<string, string>): Message[] =>
+  steps.flatMap(({ id, host, action }) => {
+    const path = paths.get(id);
+    if (action.kind !== 'data-backup' || path === undefined) return [];
+    return [
+      msg`The data directory of ${action.server} on ${host} is saved in ${path}. To turn it into a snapshot that you can restore, run ${`${path}.sh`} in that folder, on a computer that has Consul and runs no agent.`,
+    ];
+  });
+
 /**
  * Adds to a summary where the snapshots of the run are, and how to restore them.
  * @param paths by step ID
@@ -29,7 +39,8 @@ export function withSavedSnapshots(
     const path = paths.get(id);
     return action.kind === 'snapshot' && path !== undefined ? [{ action, path }] : [];
   });
-  if (saved.length === 0) return summary;
+  const copies = backupNotes(plan, paths);
+  if (saved.length + copies.length === 0) return summary;
   const remains = ({ datacenter }: Saving): boolean =>
     plan.kind !== 'destroy' && datacenters.some(({ name }) => name === datacenter);
   return {
@@ -43,6 +54,7 @@ export function withSavedSnapshots(
     notes: [
       ...(summary.notes ?? []),
       ...saved.map(({ action, path }) => noteOf(action, path, remains(action))),
+      ...copies,
     ],
   };
 }

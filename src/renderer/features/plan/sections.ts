@@ -39,6 +39,7 @@ const BY_AGENT_EFFECT = {
 /** Steps that begin a phase without affecting an agent. Other steps, such as writing a file or waiting, continue the current phase. */
 const BEGINS: Partial<Record<StepKind, Phase>> = {
   snapshot: 'snapshot',
+  'data-backup': 'snapshot',
   directory: 'prepare',
   'image-pull': 'prepare',
   'image-load': 'prepare',

@@ -1,5 +1,6 @@
 /** Servers that were declared lost in a quorum recovery. */
 import type { ContainerFacts, Facts, GoneServer, ReachableFacts } from '../facts.js';
+import { splitsOf } from './split.js';
 
 /** Returns the servers declared lost in this cluster's recoveries, as recorded on its hosts. */
 export function recordedGone(clusterId: string, facts: Facts): readonly GoneServer[] {
@@ -32,11 +33,16 @@ export function returnedServers(clusterId: string, facts: Facts): readonly Retur
 }
 
 /**
- * Returns the facts without the answers of returned servers on hosts that have no node: their leader and members are not the cluster's.
+ * Returns the facts without the answers of returned servers, or of a second set of servers, on hosts that have no node: their leader and
+ * members are not the cluster's.
  * @param placed names of the hosts that have a node
  */
 export function withoutReturnedAgents(clusterId: string, facts: Facts, placed: ReadonlySet<string>): Facts {
-  const silenced = returnedServers(clusterId, facts).flatMap(({ facts: { agent: _agent, ...found } }) =>
+  const outside = [
+    ...returnedServers(clusterId, facts).map((one) => one.facts),
+    ...splitsOf(clusterId, facts, placed).flatMap(({ others }) => others),
+  ];
+  const silenced = outside.flatMap(({ agent: _agent, ...found }) =>
     placed.has(found.host) ? [] : [[found.host, found] as const],
   );
   return silenced.length === 0 ? facts : { ...facts, ...Object.fromEntries(silenced) };

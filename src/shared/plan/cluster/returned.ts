@@ -15,6 +15,7 @@ import { dataVolumeOf } from '../server-data.js';
 import { formerHosts } from './former-hosts.js';
 import { type Returned, returnedServers } from './gone.js';
 import { addLeave } from './leaving.js';
+import { reportSplits, splitsOf } from './split.js';
 import { addRemoval } from './steps.js';
 
 /** Returns the message that a server must not continue with its old data. */
@@ -25,11 +26,12 @@ export const hasReturned = ({ node, since }: Pick<GoneServer, 'node' | 'since'>)
 export const WIPE_HINT = msg`Run a recovery to delete its old data${suggest('wipe-returned')}. Then apply again.`;
 
 /**
- * Reports the returned servers in an apply. One on a host without a node is removed like any former node; one on a node's host blocks the
- * plan, which would mistake it for that node.
+ * Reports the returned servers, and any second set of servers, in an apply. One on a host without a node is removed like any former node;
+ * a returned server on a node's host blocks the plan, which would mistake it for that node.
  */
 export function reportReturned(builder: PlanBuilder, topology: Topology, facts: Facts): void {
   const placed = placedHosts(topology);
+  reportSplits(builder, splitsOf(topology.id, facts, placed));
   for (const { gone, facts: found, container } of returnedServers(topology.id, facts)) {
     const { host } = found;
     const removed = builder.steps.some(
