@@ -11,6 +11,7 @@ export const OLD_HOST = 'old-host';
 /** Notes that the removals on these hosts do not affect the node on its current host. */
 export function noteOldHosts(builder: PlanBuilder, topology: Topology): void {
   const hostOf = new Map(allNodes(topology).map(({ node, host }) => [node.name, host.name]));
+  const split = builder.issues.some(({ code }) => code === 'split-servers');
   const noted = new Set<string>();
   for (const { host, node = '', action } of builder.steps) {
     const current = hostOf.get(node);
@@ -22,7 +23,9 @@ export function noteOldHosts(builder: PlanBuilder, topology: Topology): void {
       code: OLD_HOST,
       host,
       node,
-      message: msg`${node} has moved to ${current}: only its leftovers on ${host} are removed`,
+      message: split
+        ? msg`The removals on ${host} do not affect ${node} on ${current}`
+        : msg`${node} has moved to ${current}: only its leftovers on ${host} are removed`,
     });
   }
 }
