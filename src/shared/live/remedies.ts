@@ -74,7 +74,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
     problem.hint === undefined ? [{ kind: 'reconnect' }] : [{ kind: 'unlock' }, ...suggestedBy(problem)],
   returned: suggestedOrPlan,
   'split-servers': {
-    manual: msg`Raftyard cannot tell which set your applications need. Put the servers on the hosts of that set in the document before you apply.`,
+    manual: msg`Raftyard cannot tell which set your applications need.`,
   },
   'host-unreachable': host,
   'docker-unavailable': host,

@@ -27,8 +27,12 @@ it.each(CODES)('%s has a button, or a reason why it has none', (code) => {
   }
 });
 
-it('leaves only clocks and disks to the user', () => {
-  expect(CODES.filter((code) => 'manual' in REMEDIES[code])).toEqual(['clock-apart', 'disk-filling']);
+it('leaves only clocks, disks and the choice between sets of servers to the user', () => {
+  expect(CODES.filter((code) => 'manual' in REMEDIES[code])).toEqual([
+    'split-servers',
+    'clock-apart',
+    'disk-filling',
+  ]);
 });
 
 it('names the agents that a button starts, or counts them', () => {

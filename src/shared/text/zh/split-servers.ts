@@ -46,10 +46,7 @@ export const splitServers: Sentences = [
     'Their data is not merged. Do not apply or destroy until you know which set your applications need, and the document has the servers on the hosts of that set.',
     '各组数据不会合并。请先确定应用需要哪一组，并在文档中将 server 放到该组所在的主机上；在此之前，不要执行变更或销毁集群。',
   ],
-  [
-    'Raftyard cannot tell which set your applications need. Put the servers on the hosts of that set in the document before you apply.',
-    'Raftyard 无法判断应用需要哪一组。执行变更前，请在文档中将 server 放到所需那一组的主机上。',
-  ],
+  ['Raftyard cannot tell which set your applications need.', 'Raftyard 无法判断应用需要哪一组。'],
   [
     'the running servers of {0} are not those of the document: {1}',
     '{0} 中正在运行的 server 与文档不符：{1}',
