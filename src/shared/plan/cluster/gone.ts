@@ -40,7 +40,7 @@ export function returnedServers(clusterId: string, facts: Facts): readonly Retur
 export function withoutReturnedAgents(clusterId: string, facts: Facts, placed: ReadonlySet<string>): Facts {
   const outside = [
     ...returnedServers(clusterId, facts).map((one) => one.facts),
-    ...splitsOf(clusterId, facts, placed).flatMap(({ others }) => others),
+    ...splitsOf(clusterId, facts, placed).flatMap(({ others }) => others.map((one) => one.facts)),
   ];
   const silenced = outside.flatMap(({ agent: _agent, ...found }) =>
     placed.has(found.host) ? [] : [[found.host, found] as const],
