@@ -9,8 +9,8 @@ import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import { actionsOf } from '../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
-import { secretsFor } from './secured.js';
-import { afterEarlierTests } from './steps.js';
+import { changesLeft, secretsFor } from './secured.js';
+import { afterEarlierTests, more } from './steps.js';
 import { applyTo, bareHosts, CONSUL, onHost, rangeDocument, rootScript, sharedContext } from './support.js';
 
 beforeEach(afterEarlierTests);
@@ -98,3 +98,30 @@ it('copies the data directory of the set that it removes, and the copy can be re
   const run = `docker run --rm --network none -v /opt/consul/copy:/copy -w /copy --entrypoint sh ${CONSUL} -c '${read}'`;
   expect(Number(await rootScript(base, 'docker01', run))).toBeGreaterThan(0);
 });
+
+more.it.each(['server-rename', 'quorum', 'leave'])(
+  'takes back a move that was interrupted after its %s step',
+  async (kind) => {
+    const consul = (command: string): Promise<string> =>
+      rootScript(
+        base,
+        'docker02',
+        `docker exec -e CONSUL_HTTP_TOKEN=${secrets.token(MANAGEMENT_TOKEN)} consul consul ${command}`,
+      );
+    await consul(`kv put ${kind} kept`);
+    const interrupted = new AbortController();
+    const moved = await applyTo(serverOn('docker01', ['docker01', 'docker02']), {
+      secrets,
+      signal: interrupted.signal,
+      onStep: (event) => {
+        if (event.type === 'step' && event.state === 'done' && event.step.includes(`/${kind}/`))
+          interrupted.abort();
+      },
+    });
+    expect(moved.summary.result).toBe('cancelled');
+    expect((await applyTo(both(), { secrets })).summary).toMatchObject({ result: 'done', failed: [] });
+    expect(await consul(`kv get ${kind}`)).toBe('kept');
+    expect(await changesLeft(both(), secrets)).toBe(0);
+    expect(await rootScript(base, 'docker01', 'docker ps -aq; docker volume ls -q')).toBe('');
+  },
+);

@@ -116,9 +116,19 @@ async function containerToPause({ data }: Backup, { connection }: StepContext): 
   return State.Running && !State.Paused ? data.container : '';
 }
 
-async function download(action: Backup, context: StepContext, path: string): Promise<void> {
+/** Returns whether a directory is known to be empty, like the volume of a server that never started. */
+async function isEmpty(directory: string, { connection, signal }: StepContext): Promise<boolean> {
+  const { code, stdout } = await connection.exec(['ls', '-A', '--', directory], { root: true, signal });
+  return code === 0 && stdout === '';
+}
+
+async function download(
+  action: Backup,
+  context: StepContext,
+  directory: string,
+  path: string,
+): Promise<void> {
   const { connection, signal } = context;
-  const directory = await directoryOf(connection, action.server, action.data);
   const paused = await containerToPause(action, context);
   const text = new PassThrough({ encoding: 'utf8' });
   const ended = new AbortController();
@@ -153,7 +163,9 @@ export async function backUpData(action: Backup, context: StepContext): Promise<
   const at = new Date().toISOString().replace(/\.\d+/, '').replaceAll(':', '-');
   const path = join(snapshotFolder(topology.id), 'data', `${name}-${at}.tar.gz`);
   try {
-    await download(action, context, path);
+    const directory = await directoryOf(connection, action.server, action.data);
+    if (await isEmpty(directory, context)) return 'skipped';
+    await download(action, context, directory, path);
     await writeFileAtomic(
       `${path}.sh`,
       instructions(`./${basename(path)}`, action.server, action.datacenter),

@@ -1,18 +1,45 @@
 /** Two sets of servers that claim one datacenter, each with its own Raft cluster and its own data. */
-import { CLUSTER_LABEL } from '../../desired/labels.js';
+import { DEFAULT_DATACENTER, parseAgentCommand } from '../../consul/index.js';
+import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
 import { type Message, msg, suggest } from '../../text/index.js';
+import { addressOf, canonicalAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
-import type { AgentFacts, Facts, ReachableFacts } from '../facts.js';
+import type { Facts, ReachableFacts } from '../facts.js';
 import { STEP_KINDS } from '../step-kinds.js';
 
-type Answering = ReachableFacts & { readonly agent: AgentFacts };
+interface Server {
+  readonly node: string;
+  readonly datacenter: string;
+  /** Addresses of its Raft peers; only its own if it does not answer. */
+  readonly peers: readonly string[];
+  readonly facts: ReachableFacts;
+}
 
 export interface Split {
   readonly datacenter: string;
   /** Servers with a leader on hosts that have a node. */
-  readonly placed: readonly Answering[];
+  readonly placed: readonly Server[];
   /** Servers on other hosts that share no Raft peer with them. */
-  readonly others: readonly Answering[];
+  readonly others: readonly Server[];
+}
+
+/** Returns the cluster's running server on a host, if it has data. One with other ACL tokens does not answer. */
+function serverOn(clusterId: string, facts: ReachableFacts): Server[] {
+  const { agent, containers } = facts;
+  const own = containers.find(({ labels, running }) => running && labels[CLUSTER_LABEL] === clusterId);
+  if (own === undefined) return [];
+  if (agent !== undefined) {
+    const { server, nodeName: node, datacenter, peers } = agent;
+    return server && peers.length > 0 ? [{ node, datacenter, peers: peers.map(addressOf), facts }] : [];
+  }
+  // An agent that is leaving has the restart policy `no`.
+  if (own.voted !== true || own.restarting || own.restart === 'no') return [];
+  const flags = parseAgentCommand(own.command);
+  const flag = (wanted: string): string | undefined => flags.findLast(({ name }) => name === wanted)?.value;
+  const address = flag('advertise');
+  if (address === undefined || !flags.some(({ name }) => name === 'server')) return [];
+  const datacenter = flag('datacenter') ?? flag('dc') ?? DEFAULT_DATACENTER;
+  return [{ node: own.labels[NODE_LABEL] ?? own.name, datacenter, peers: [address], facts }];
 }
 
 /**
@@ -20,34 +47,30 @@ export interface Split {
  * @param placed names of the hosts that have a node
  */
 export function splitsOf(clusterId: string, facts: Facts, placed: ReadonlySet<string>): readonly Split[] {
-  const servers = Object.values(facts).filter(
-    (found): found is Answering => found.reachable && found.agent?.server === true,
+  const servers = Object.values(facts).flatMap((found) =>
+    found.reachable ? serverOn(clusterId, found) : [],
   );
-  const former = servers.filter(
-    ({ host, agent, containers }) =>
-      !placed.has(host) &&
-      agent.peers.length > 0 &&
-      containers.some(({ labels, running }) => running && labels[CLUSTER_LABEL] === clusterId),
-  );
-  return [...new Set(former.map(({ agent }) => agent.datacenter))].flatMap((datacenter) => {
+  const former = servers.filter((one) => !placed.has(one.facts.host));
+  return [...new Set(former.map(({ datacenter }) => datacenter))].flatMap((datacenter) => {
     const led = servers.filter(
-      ({ host, agent }) => placed.has(host) && agent.datacenter === datacenter && agent.leader !== '',
+      (one) =>
+        placed.has(one.facts.host) && one.datacenter === datacenter && (one.facts.agent?.leader ?? '') !== '',
     );
-    const peers = new Set(led.flatMap(({ agent }) => [agent.leader, ...agent.peers]));
+    const peers = new Set(led.flatMap((one) => one.peers.map(canonicalAddress)));
     const others = former.filter(
-      ({ agent }) => agent.datacenter === datacenter && !agent.peers.some((peer) => peers.has(peer)),
+      (one) => one.datacenter === datacenter && !one.peers.some((peer) => peers.has(canonicalAddress(peer))),
     );
     return led.length === 0 || others.length === 0 ? [] : [{ datacenter, placed: led, others }];
   });
 }
 
-const named = (servers: readonly Answering[]): readonly Message[] =>
-  servers.map(({ agent, host }) => msg`${agent.nodeName} on ${host}`);
+const named = (servers: readonly Server[]): readonly Message[] =>
+  servers.map(({ node, facts }) => msg`${node} on ${facts.host}`);
 
 /** Requests confirmation of the set of servers that a plan removes. */
 export function reportSplits(builder: PlanBuilder, splits: readonly Split[]): void {
   for (const { datacenter, placed, others } of splits) {
-    const removed = others.filter(({ host }) =>
+    const removed = others.filter(({ facts: { host } }) =>
       builder.stepsOn(host).some(({ action }) => STEP_KINDS[action.kind].deletesData),
     );
     builder.issue({
