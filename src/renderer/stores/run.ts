@@ -387,7 +387,8 @@ export const isPending = ({ view, summary }: RunState): boolean =>
 export function snapshotChoice({ view, destroy, options }: RunState): boolean | null {
   if (view === null || view.changes === 0) return null;
   if ((destroy ?? options).snapshot === false) return false;
-  return view.plan.steps.some(({ action }) => action.kind === 'snapshot') ? true : null;
+  const saves = view.plan.steps.some(({ action: { kind } }) => kind === 'snapshot' || kind === 'data-backup');
+  return saves ? true : null;
 }
 
 /** Returns whether a pending plan still matches the document and the hosts, and nothing else is running. */

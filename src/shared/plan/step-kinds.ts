@@ -75,6 +75,7 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'engine-dns-undo':   ['host',      'engine',   'keeps',   'confirm', 'no',      3,    []],
   'host-resolver':     ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   snapshot:            ['none',      'none',     'keeps',   'no',      'no',      null, []],
+  'data-backup':       ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'snapshot-timer':    ['host',      'none',     'keeps',   'no',      'no',      null, []],
   'registrar-run':     ['host',      'none',     'keeps',   'confirm', 'no',      3,    ['revoking']],
   'registrar-remove':  ['host',      'none',     'keeps',   'confirm', 'no',      3,    ['revoking']],

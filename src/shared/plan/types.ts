@@ -14,7 +14,7 @@ import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/message.js';
 import type { HostState, InForce } from './facts.js';
 import type { IssueCode } from './issue-codes.js';
-import type { SnapshotSource } from './snapshot-source.js';
+import type { DataBackupAction, SnapshotSource } from './snapshot-source.js';
 
 export type Risk = 'none' | 'low' | 'medium' | 'high';
 
@@ -291,6 +291,7 @@ export type StepAction =
       /** Absent before an upgrade, when any server in the document is queried. */
       readonly source?: SnapshotSource;
     }
+  | DataBackupAction
   /** Starts the systemd timer that saves snapshots, or removes it; with `folder` its snapshots too. */
   | {
       readonly kind: 'snapshot-timer';

@@ -8,6 +8,7 @@ import { checkApiAnswer, setApiGuard } from '../../features/container-api/steps.
 import { installDocker } from '../../features/docker-install/steps.js';
 import { checkIndex, stopServer, writePeers } from '../../features/recovery/steps.js';
 import { removeRegistrar, runRegistrar } from '../../features/registrar/steps.js';
+import { backUpData } from '../../features/snapshots/data-backup.js';
 import { saveRunSnapshot, setSnapshotTimer } from '../../features/snapshots/steps.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
@@ -116,6 +117,7 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   'engine-dns-undo': restoreDockerDns,
   'host-resolver': setHostResolver,
   snapshot: saveRunSnapshot,
+  'data-backup': backUpData,
   'snapshot-timer': setSnapshotTimer,
   'dns-check': checkDnsAnswer,
   'api-guard': setApiGuard,

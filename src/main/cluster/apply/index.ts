@@ -206,7 +206,9 @@ export async function applyPlan(
     const steps = plan.steps.filter(({ host, action }) => {
       if (!refused.has(host)) return true;
       // Snapshots are saved on this computer, and no agent is stopped before. Other hosts wait for the checks of a host that only records.
-      return changing.includes(host) ? action.kind === 'snapshot' : action.kind !== 'record';
+      return changing.includes(host)
+        ? action.kind === 'snapshot' || action.kind === 'data-backup'
+        : action.kind !== 'record';
     });
     const starting = new Map(
       plan.steps.flatMap(({ id, node, action }) =>
