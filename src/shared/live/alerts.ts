@@ -28,6 +28,7 @@ const OF_HOSTS: readonly LiveProblemCode[] = [
   'clock-apart',
   'disk-filling',
   'port-open',
+  'keyring-differs',
   'snapshot-old',
   'registrar-down',
   'registrar-lagging',

@@ -92,6 +92,19 @@ const CAUSES = {
     title: msg`Keys, tokens and encryption`,
     ways: [{ by: 'apply', what: msg`apply adds what is missing` }],
   },
+  keyring: {
+    title: msg`Gossip keys that Raftyard did not install`,
+    ways: [
+      { by: 'apply', what: msg`apply returns to the stored key and removes the others, without a restart` },
+    ],
+  },
+  access: {
+    title: msg`Access that the document does not grant`,
+    ways: [
+      { by: 'apply', what: msg`apply deregisters these instances and revokes these tokens` },
+      { by: 'document', what: msg`add what is still in use to the document, or get a newer document` },
+    ],
+  },
   autopilot: {
     title: msg`Autopilot`,
     ways: [
@@ -250,11 +263,17 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
       return { cause: 'security', what: msg`${node}: ${step.before}` };
     case 'acl-bootstrap':
     case 'acl-tokens':
-    case 'acl-token-remove':
-    case 'application-revoke':
       return { cause: 'security', what: step.before };
+    case 'acl-token-remove':
+      return { cause: 'access', what: msg`still valid: ${[...action.tokens, ...(action.accessors ?? [])]}` };
+    case 'application-revoke':
     case 'application-deregister':
-      return { cause: 'service', what: step.before };
+      return { cause: 'access', what: step.before };
+    case 'keyring-repair':
+      // Every server repeats the repair.
+      return plan.steps.find((other) => other.action.kind === action.kind) === step
+        ? { cause: 'keyring', what: step.before }
+        : null;
     case 'registrar-run':
       return action.cause === 'settings' ? null : { cause: 'registrar', what: msg`${node}: ${step.before}` };
     case 'registrar-remove':
@@ -313,13 +332,15 @@ export function driftOf(topology: Topology, facts: Facts, plan: Plan): Drift {
     if (blind && STEP_KINDS[step.action.kind].needsSecrets) continue;
     const difference = differenceOf(step, plan, facts);
     if (difference === null) continue;
-    const cause = placed.has(step.host) || step.action.kind === 'acl-tokens' ? difference.cause : 'former';
+    const clusterWide = step.action.kind === 'acl-tokens' || ['access', 'keyring'].includes(difference.cause);
+    const cause = placed.has(step.host) || clusterWide ? difference.cause : 'former';
     found.push({ ...difference, cause, host: step.host });
   }
   const unseen: Difference[] = [];
   const stopping = new Set(blockingIssues(plan));
   for (const issue of plan.issues) {
     if (DIFFERS.has(issue.code)) found.push({ ...issueDifference(issue), cause: 'foreign' });
+    else if (issue.code === 'keyring-waits') found.push({ ...issueDifference(issue), cause: 'keyring' });
     else if (issue.code === 'returned-removed') found.push({ ...issueDifference(issue), cause: 'former' });
     else if (stopping.has(issue) || isOmission(issue)) unseen.push(issueDifference(issue));
   }

@@ -62,6 +62,12 @@ export interface NewHolder {
 /** Issue code: a host would receive a cluster's secrets for the first time. A general confirmation does not cover it. */
 export const NEW_HOLDER = 'new-to-secrets';
 
+/** Message and hint for a secret store that is older than the gossip key in a host's file. */
+export const OTHER_KEY = {
+  message: msg`this host has a different gossip key than this computer: the local secret store, or the recovery kit it was restored from, is outdated`,
+  hint: msg`Restore a newer recovery kit, or use the computer that last rotated the key.`,
+} as const;
+
 type Block = (code: IssueCode, message: Message, hint: Message, host?: string) => void;
 
 const OFF: Readonly<
@@ -126,12 +132,7 @@ function missingSecrets(node: DesiredNode, facts: Facts, secrets: PlanSecrets, b
   const known = [GOSSIP_KEY, GOSSIP_KEY_NEXT].map((name) => secrets.digest(secretPlaceholder(name)));
   // An outdated store would restore a key that was replaced, perhaps because it had leaked.
   if (key !== undefined && known[0] !== undefined && !known.includes(key))
-    block(
-      'other-key',
-      msg`this host has a different gossip key than this computer: the local secret store, or the recovery kit it was restored from, is outdated`,
-      msg`Restore a newer recovery kit, or use the computer that last rotated the key.`,
-      node.host,
-    );
+    block('other-key', OTHER_KEY.message, OTHER_KEY.hint, node.host);
   const ca = secret.files.find((file) => file.template === secretPlaceholder(CA_CERTIFICATE));
   const have = ca === undefined ? undefined : there(ca.path)?.sha256;
   if (ca === undefined || have === undefined) return;

@@ -4,6 +4,7 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { HostConnection } from '../../../host/types.js';
 import { inTime } from '../../../lib/wait.js';
+import { keysIn } from '../../preflight/keyring.js';
 import { type Action, agentOf, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 
@@ -141,6 +142,14 @@ async function pingOf(context: StepContext): Promise<(() => Buffer) | null> {
   return key === undefined ? null : () => encryptedPing(key);
 }
 
+/** Returns a ping with the primary key of the step's agent, which `consul keyring` may have changed; null if that key is unknown. */
+async function ownPingOf({ connection, nodes, step, topology }: StepContext): Promise<(() => Buffer) | null> {
+  const id = nodes.get(step.node ?? '')?.container;
+  if (id === undefined || !topology.secure.gossip) return null;
+  const [key = ''] = (await keysIn(connection, { id, image: topology.image }, 'local')) ?? [];
+  return [16, 24, 32].includes(Buffer.from(key, 'base64').length) ? () => encryptedPing(key) : null;
+}
+
 /** Tests each port on each peer, and reports the blocked directions. @throws RaftyardError blocked */
 export async function checkNetwork(
   action: Action<'network-check'>,
@@ -148,7 +157,7 @@ export async function checkNetwork(
 ): Promise<StepResult> {
   const { connection } = context;
   const here = connection.host.name;
-  const packet = await pingOf(context);
+  let packet = await pingOf(context);
   const probes = action.peers.flatMap(({ host, address, server }): Probe[] => [
     ...(server ? [8300, 8301] : [8301]).map((port) => ({ host, address, port, protocol: 'tcp' as const })),
     ...(packet === null ? [] : [{ host, address, port: 8301, protocol: 'udp' as const }]),
@@ -156,6 +165,7 @@ export async function checkNetwork(
   const probe = (some: readonly Probe[]) => silentOf(connection, some, packet?.() ?? PING);
   let silent = await probe(probes);
   if (silent.length === 0) return 'done';
+  packet = (await ownPingOf(context)) ?? packet;
   const peers = new Map(silent.map(({ host, address }) => [host, address]));
   await Promise.all([...peers].map(([host, address]) => waitUntilListening(context, host, address)));
   // Attempts are slow on a busy host, so both the time and their number must be exceeded.

@@ -1,11 +1,12 @@
 /** Steps that need a secret. Secrets reach the host only through standard input or a request body. */
 
 import { dirname } from 'node:path/posix';
-import { agentToken, MANAGEMENT_TOKEN } from '../../../../shared/desired/index.js';
+import { agentToken, GOSSIP_KEY, MANAGEMENT_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import type { KeyringPool } from '../../../consul/client.js';
 import { dockerStatus } from '../../../host/docker/errors.js';
+import { keyDigest } from '../../preflight/keyring.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { verifiedAgent } from '../../sessions/verified-agent.js';
 import { type Action, agentWith, pollInStep, type StepContext, stopIfCancelled } from '../context.js';
@@ -170,6 +171,44 @@ export async function changeKeyring(action: Action<'keyring'>, context: StepCont
     });
   };
   return await withoutKeys(context, change());
+}
+
+/**
+ * Installs the stored key on every agent, makes it primary, and then removes the keys that the plan named; skipped if that is done already.
+ * @throws RaftyardError consul-api, and connection errors
+ */
+export async function repairKeyring(
+  { container, remove }: Action<'keyring-repair'>,
+  context: StepContext,
+): Promise<StepResult> {
+  const secrets = secretsOf(context);
+  const key = secrets.value(GOSSIP_KEY);
+  const server = { name: context.step.node ?? '', role: 'server', container } as const;
+  const api = verifiedAgent(context.connection, server, secrets, MANAGEMENT_TOKEN);
+  const change = (op: 'install' | 'use' | 'remove', which: string): Promise<void> =>
+    retrying(context, () => api.changeKeyring(op, which));
+  const expect = async (wanted: PoolCheck): Promise<void> => {
+    const late = await waitForPools(context, () => api.keyring(), wanted);
+    if (late !== null)
+      throw new RaftyardError('consul-api', msg`not every agent has the stored gossip key yet: ${late}`, {
+        host: context.connection.host.name,
+        hint: msg`No key was removed. Restore all agents, then apply again.`,
+        retryable: true,
+      });
+  };
+  const repair = async (): Promise<StepResult> => {
+    const pools = await retrying(context, () => api.keyring());
+    const installed = new Set(pools.flatMap(({ keys }) => Object.keys(keys)));
+    const foreign = [...installed].filter((one) => one !== key && remove.includes(keyDigest(one)));
+    if (foreign.length === 0) return 'skipped';
+    await change('install', key);
+    await expect(({ keys, nodes }) => (keys[key] ?? 0) >= nodes);
+    await change('use', key);
+    await expect(({ keys, primary = keys, nodes }) => (primary[key] ?? 0) >= nodes);
+    for (const one of foreign) await change('remove', one);
+    return 'done';
+  };
+  return await withoutKeys(context, repair());
 }
 
 /** Reloads the agent's configuration, including certificates. https://developer.hashicorp.com/consul/commands/reload */

@@ -1,0 +1,25 @@
+/** The facts, step and issue codes of gossip keyrings in a plan. Keys appear only as SHA-256 digests. */
+
+/** The gossip keys of an agent. Its keyring is stored with its data, and takes precedence over the key in its configuration. */
+export interface KeyringFacts {
+  /** The key in its configuration file. */
+  readonly configured: string;
+  /** The keys that it accepts, in the LAN pool or the WAN pool. */
+  readonly installed: readonly string[];
+  /** The keys with which it encrypts: one, unless the pools differ. */
+  readonly primary: readonly string[];
+}
+
+/** Makes the stored gossip key the primary key of every agent, and removes other keys. */
+export interface KeyringRepairAction {
+  readonly kind: 'keyring-repair';
+  /** Server on the step's host. */
+  readonly container: string;
+  readonly remove: readonly string[];
+}
+
+export type KeyringIssueCode = 'foreign-key' | 'keyring-waits';
+
+/** Returns whether an agent's keyring has exactly this key. */
+export const hasOnlyKey = ({ installed }: KeyringFacts, key: string): boolean =>
+  installed.every((one) => one === key);
