@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { AclPolicy } from '../../shared/desired/index.js';
 import type { HttpRequest, HttpResponse } from '../host/types.js';
 import { datacenterQuery, type OtherDatacenter } from './other-datacenter.js';
-import { bootstrapAnswer, policiesAnswer, tokenAnswer, tokensAnswer } from './schemas.js';
+import { bootstrapAnswer, IDENTITY_FIELDS, policiesAnswer, tokenAnswer, tokensAnswer } from './schemas.js';
 
 export type AclBootstrapAnswer =
   | { readonly token: string }
@@ -15,9 +15,16 @@ export interface AclTokenAnswer {
   readonly secret: string;
   readonly description: string;
   readonly policies: readonly string[];
+  /** Names of its roles; absent if it has none. */
+  readonly roles?: readonly string[];
+  /** Its identities and templated policies, as Consul reports them; absent if it has none. */
+  readonly identities?: readonly {
+    readonly field: (typeof IDENTITY_FIELDS)[number];
+    readonly value: Readonly<Record<string, unknown>>;
+  }[];
 }
 
-export interface AclTokenSpec {
+export interface AclTokenSpec extends Pick<AclTokenAnswer, 'roles' | 'identities'> {
   /** UUID, the token's public identifier. */
   readonly accessor: string;
   /** UUID; absent to keep the current secret. */
@@ -42,6 +49,8 @@ export interface AclApi {
   aclPolicy(id: string): Promise<AclPolicy>;
   aclPutPolicy(policy: AclPolicy, id: string | undefined): Promise<void>;
   aclDeletePolicy(id: string): Promise<void>;
+  /** Returns the names of the roles (since 1.5). */
+  aclRoles(): Promise<readonly string[]>;
   /** Reads a token by its accessor ID; null if there is none. `from` reads tokens that are local to another datacenter. */
   aclToken(accessor: string, from?: OtherDatacenter): Promise<AclTokenAnswer | null>;
   /** Reads the token used for the request; null if Consul does not know it. */
@@ -78,6 +87,23 @@ const policyAnswer = z
 /** An update replaces the whole token, so fields that Raftyard does not know are sent back unchanged. */
 const wholeToken = z.looseObject({ Policies: z.array(z.looseObject({ Name: z.string() })).nullish() });
 
+const rolesAnswer = z.array(z.object({ Name: z.string() }).transform(({ Name }) => Name));
+
+/** Returns the fields for a token's roles and identities. Empty ones are left out, since older versions reject fields that they lack. */
+function linkFields({ roles = [], identities = [], services = [] }: AclTokenSpec): object {
+  const all = [
+    ...identities,
+    ...services.map((ServiceName) => ({ field: 'ServiceIdentities', value: { ServiceName } })),
+  ];
+  const lists = [
+    ['Roles', roles.map((Name) => ({ Name }))] as const,
+    ...IDENTITY_FIELDS.map(
+      (name) => [name, all.flatMap(({ field, value }) => (field === name ? [value] : []))] as const,
+    ),
+  ];
+  return Object.fromEntries(lists.filter(([, list]) => list.length > 0));
+}
+
 const expiryAnswer = z.object({ ExpirationTime: z.iso.datetime({ offset: true }).nullish() });
 
 /** Before 1.9 a missing token is reported as an ordinary error. */
@@ -113,6 +139,7 @@ export function aclMethods({ send, get, put, read, refuse }: Requester): AclApi 
       const response = await send('DELETE', path);
       if (response.status !== 200) refuse(path, response);
     },
+    aclRoles: () => get(rolesAnswer, '/v1/acl/roles'),
     async aclToken(accessor, from) {
       const path = `/v1/acl/token/${accessor}${datacenterQuery(from)}`;
       const response = await send('GET', path);
@@ -126,15 +153,14 @@ export function aclMethods({ send, get, put, read, refuse }: Requester): AclApi 
       return response.status === 200 ? read(tokenAnswer, path, response) : refuse(path, response);
     },
     aclTokens: () => get(tokensAnswer, '/v1/acl/tokens'),
-    async aclPutToken({ accessor, secret, description, policies, services, local = false }, exists) {
+    async aclPutToken(token, exists) {
+      const { accessor, secret, description, policies, local = false } = token;
       const body = JSON.stringify({
         AccessorID: accessor,
         ...(secret === undefined ? {} : { SecretID: secret }),
         Description: description,
         Policies: policies.map((Name) => ({ Name })),
-        ...(services === undefined
-          ? {}
-          : { ServiceIdentities: services.map((ServiceName) => ({ ServiceName })) }),
+        ...linkFields(token),
         Local: local,
       });
       const path = `/v1/acl/token${exists ? `/${accessor}` : ''}`;

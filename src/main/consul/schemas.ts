@@ -249,19 +249,35 @@ export const wanCoordinatesAnswer = list(
 
 export const bootstrapAnswer = z.object({ SecretID: z.string().min(1) });
 export const policiesAnswer = z.array(z.object({ ID: text, Name: text }));
+const named = z.array(z.object({ Name: text })).nullish();
+const identityList = z.array(z.record(text, z.unknown())).nullish();
+/** A token's lists of service identities (since 1.5), node identities (1.8.1) and templated policies (1.17). */
+export const IDENTITY_FIELDS = ['ServiceIdentities', 'NodeIdentities', 'TemplatedPolicies'] as const;
 export const tokenAnswer = z
   .object({
     AccessorID: text,
     SecretID: text,
     Description: words,
-    Policies: z.array(z.object({ Name: text })).nullish(),
+    Policies: named,
+    Roles: named,
+    ServiceIdentities: identityList,
+    NodeIdentities: identityList,
+    TemplatedPolicies: identityList,
   })
-  .transform(({ AccessorID, SecretID, Description, Policies }) => ({
-    accessor: AccessorID,
-    secret: SecretID,
-    description: Description,
-    policies: (Policies ?? []).map(({ Name }) => Name),
-  }));
+  .transform((token) => {
+    const roles = (token.Roles ?? []).map(({ Name }) => Name);
+    const identities = IDENTITY_FIELDS.flatMap((field) =>
+      (token[field] ?? []).map((value) => ({ field, value })),
+    );
+    return {
+      accessor: token.AccessorID,
+      secret: token.SecretID,
+      description: token.Description,
+      policies: (token.Policies ?? []).map(({ Name }) => Name),
+      ...(roles.length === 0 ? {} : { roles }),
+      ...(identities.length === 0 ? {} : { identities }),
+    };
+  });
 /** Before 1.10 the list does not include secrets. */
 export const tokensAnswer = z.array(
   z

@@ -23,7 +23,7 @@ export const REPLICATION_TOKEN = 'acl-replication';
 /** Returns the name, in the secret store, of the token of a node’s agent. */
 export const agentToken = (node: string): string => `acl-agent/${node}`;
 
-/** Returns the name of a replaced token that stays valid until no agent depends on it. Only Consul stores it. */
+/** Returns the name of a replaced token that stays valid until no agent depends on it. */
 export const formerToken = (name: string): string => `${name}/former`;
 /** Suffix of a replaced token's description. */
 export const REPLACED = ' (replaced)';

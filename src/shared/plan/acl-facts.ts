@@ -1,12 +1,18 @@
 /** Preflight facts about a cluster's ACLs. Contains no secrets. */
 import type { Registrations } from '../features/applications/plan-types.js';
 
+interface FoundToken {
+  /** The secret store has the same secret. */
+  readonly stored: boolean;
+  readonly policies: readonly string[];
+  /** Roles and identities that users added, such as `role-name=ops`; absent if there are none. */
+  readonly links?: readonly string[];
+}
+
 /** Raftyard's tokens and policies in Consul. */
 export interface TokenFacts {
-  /** By name. `stored`: the secret store has the same secret. */
-  readonly tokens: Readonly<
-    Record<string, { readonly stored: boolean; readonly policies: readonly string[] }>
-  >;
+  /** By name. */
+  readonly tokens: Readonly<Record<string, FoundToken>>;
   /** Rules by policy name. */
   readonly rules: Readonly<Record<string, string>>;
   /** Accessor IDs of earlier management tokens that are still valid. */
@@ -25,4 +31,6 @@ export interface AclFacts {
   readonly found: TokenFacts | 'no-token' | 'rejected';
   /** Collected only if an application loses a service, or has two tokens. */
   readonly registrations?: Registrations;
+  /** Nodes whose agents no longer use their replaced tokens, which are still valid; absent if there are none. */
+  readonly settled?: readonly string[];
 }

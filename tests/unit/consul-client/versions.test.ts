@@ -123,7 +123,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
 const OTHERS =
   'aclGrant aclPolicy connectRoots ' +
   'aclCreateExpiring aclDeletePolicy deregisterAtAgent deregisterInCatalog ' +
-  'aclBootstrap aclDeleteToken aclPutPolicy aclPutToken changeKeyring deregisterNode forceLeave join leave reload removePeer ' +
+  'aclBootstrap aclDeleteToken aclPutPolicy aclPutToken aclRoles changeKeyring deregisterNode forceLeave join leave reload removePeer ' +
   'kvCommit sessions restoreSnapshot setAgentToken setAutopilot setMaintenance snapshot transferLeader';
 
 /** The answer without one of its fields, or with something else in its place. */

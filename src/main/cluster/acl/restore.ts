@@ -20,6 +20,7 @@ import type { ConsulApi } from '../../consul/client.js';
 import { type AgentAccess, allowBootstrap, retryUntilReady } from '../apply/steps/acl.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { isDerivedAccessor } from '../secrets/tokens.js';
+import { withoutDanglingLinks, withPermissionsOf } from './additions.js';
 import { earlierManagement, type ListedToken, listTokens, readInventory } from './inventory.js';
 import { acceptedManagement } from './outdated.js';
 import { putPolicies, putToken, scrapeToken, type WantedToken } from './write.js';
@@ -64,7 +65,10 @@ export async function tokensToPreserve(
   const used = new Set([...tokens.values()].flatMap((token) => token.policies));
   const nodeless = ({ name }: AclPolicy): boolean =>
     ['raftyard-agent-', REGISTRAR_POLICY_PREFIX].some((prefix) => name.startsWith(prefix)) && !used.has(name);
-  return { policies: [...policies.values()].filter((one) => !nodeless(one)), tokens: [...tokens.values()] };
+  return {
+    policies: [...policies.values()].filter((one) => !nodeless(one)),
+    tokens: [...tokens.values()].map((token) => withPermissionsOf(token, live.tokens.get(token.name))),
+  };
 }
 
 /** Returns the API of one server with a token. */
@@ -143,7 +147,8 @@ export async function restoreTokens(
     const previousFirst = [...tokens.values()].toSorted(
       (a, b) => Number(b.description.endsWith(REPLACED)) - Number(a.description.endsWith(REPLACED)),
     );
-    for (const token of previousFirst) await putToken(api, secrets.clusterId, token);
+    for (const token of await withoutDanglingLinks(api, previousFirst))
+      await putToken(api, secrets.clusterId, token);
     for (const [name, id] of Object.entries(await api.aclPolicies()))
       if (applicationOfPolicy(name) !== undefined && !carried.policies.some((one) => one.name === name))
         await api.aclDeletePolicy(id);

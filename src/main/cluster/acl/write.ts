@@ -11,13 +11,13 @@ import { applicationOfToken } from '../../../shared/features/applications/acl.js
 import type { ConsulApi } from '../../consul/client.js';
 import { putApplicationToken } from '../../features/applications/tokens.js';
 import { accessorOf } from '../secrets/tokens.js';
+import { grantMissing, type Permissions, withPermissionsOf } from './additions.js';
 import { ANONYMOUS } from './inventory.js';
 
-export interface WantedToken {
+export interface WantedToken extends Permissions {
   readonly name: string;
   readonly secret: string;
   readonly description: string;
-  readonly policies: readonly string[];
 }
 
 /** Creates or updates policies, and adds the DNS policy to the anonymous token. */
@@ -43,37 +43,43 @@ export async function skippingAbsentTokens(api: ConsulApi): Promise<ConsulApi> {
   };
 }
 
-/**
- * Gives a token this secret and at least these policies. A secret cannot be changed, so a token with another one is deleted first.
- * @param keepFormer the other secret stays valid as {@link formerToken}, for an agent that still depends on it
- */
+/** What becomes of a token that is replaced by one with another secret. */
+interface Replacement {
+  /** Its secret stays valid as {@link formerToken}, for an agent that still depends on it. */
+  readonly keepFormer?: boolean;
+  /** That secret, for a run that was interrupted between deleting the token and creating it under its other name. */
+  readonly formerSecret?: string | null;
+  /** The new token does not get the policies, roles and identities that users added to it. */
+  readonly dropAdditions?: boolean;
+}
+
+/** Gives a token this secret and at least these permissions. A secret cannot be changed, so a token with another one is deleted first. */
 export async function putToken(
   api: ConsulApi,
   clusterId: string,
   { name, ...wanted }: WantedToken,
-  keepFormer = false,
+  { keepFormer = false, formerSecret = null, dropAdditions = false }: Replacement = {},
 ): Promise<void> {
   const application = applicationOfToken(name);
-  if (application !== undefined) return await putApplicationToken(api, clusterId, application, wanted);
+  if (application !== undefined)
+    return await putApplicationToken(api, clusterId, application, wanted, dropAdditions);
   const accessor = accessorOf(clusterId, name);
   const found = await api.aclToken(accessor);
-  if (found?.secret === wanted.secret) {
-    for (const policy of wanted.policies)
-      if (!found.policies.includes(policy)) await api.aclGrant(accessor, policy);
-    return;
-  }
-  if (found !== null) {
-    const former = accessorOf(clusterId, formerToken(name));
-    // After an interrupted run it exists already, with the secret that the agent has.
-    const keep = keepFormer && (await api.aclToken(former)) === null;
-    await api.aclDeleteToken(accessor);
-    if (keep)
-      await api.aclPutToken(
-        { ...found, accessor: former, description: `${wanted.description}${REPLACED}` },
-        false,
-      );
-  }
-  await api.aclPutToken({ accessor, ...wanted }, false);
+  if (found?.secret === wanted.secret) return await grantMissing(api, found, wanted);
+  const former = accessorOf(clusterId, formerToken(name));
+  // After an interrupted run it exists already, with the secret that the agent has.
+  const kept = keepFormer ? await api.aclToken(former) : null;
+  const replaced = found ?? (formerSecret === null ? null : { ...wanted, secret: formerSecret });
+  if (found !== null) await api.aclDeleteToken(accessor);
+  if (keepFormer && kept === null && replaced !== null)
+    await api.aclPutToken(
+      { ...replaced, accessor: former, description: `${wanted.description}${REPLACED}` },
+      false,
+    );
+  await api.aclPutToken(
+    { accessor, ...withPermissionsOf(wanted, dropAdditions ? null : (found ?? kept)) },
+    false,
+  );
 }
 
 /** Returns the token for Prometheus with this secret. Only Consul stores it. */

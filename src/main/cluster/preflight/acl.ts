@@ -9,10 +9,12 @@ import type { ConsulApi } from '../../consul/client.js';
 import { findRegistrations } from '../../features/applications/registrations.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import { describeLinks } from '../acl/additions.js';
 import { readInventory } from '../acl/inventory.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { agentApi, nodeLocations } from '../sessions/servers.js';
 import { verifiedAgent } from '../sessions/verified-agent.js';
+import { nodesOnCurrentToken } from './former-tokens.js';
 
 interface Server {
   readonly found: ReachableFacts;
@@ -46,10 +48,11 @@ export async function compareTokens(api: ConsulApi, secrets: ClusterSecrets): Pr
   const { tokens, policies, earlier, dns } = await readInventory(api, secrets, self.accessor);
   return {
     tokens: Object.fromEntries(
-      [...tokens].map(([name, token]) => [
-        name,
-        { stored: token.secret === secrets.token(name), policies: token.policies },
-      ]),
+      [...tokens].map(([name, token]) => {
+        const links = describeLinks(token);
+        const stored = token.secret === secrets.token(name);
+        return [name, { stored, policies: token.policies, ...(links.length === 0 ? {} : { links }) }];
+      }),
     ),
     rules: Object.fromEntries(policies.map(({ name, rules }) => [name, rules])),
     earlier: earlier.toSorted(),
@@ -70,7 +73,7 @@ export async function withAclFacts(
     const seen = await withHost(
       hostOf(topology, found.host),
       context,
-      async (connection): Promise<Pick<AclFacts, 'found' | 'registrations'> | undefined> => {
+      async (connection): Promise<Omit<AclFacts, 'node' | 'container'> | undefined> => {
         if ((await agentApi(connection, container).leader()) === '') return undefined;
         if (secrets === null || secrets.token(MANAGEMENT_TOKEN) === null) return { found: 'no-token' };
         if (!(await secrets.heldBy(connection))) return undefined;
@@ -79,14 +82,17 @@ export async function withAclFacts(
           verifiedAgent(connection, server, secrets, token, context.signal);
         const tokens = await compareTokens(apiWith(MANAGEMENT_TOKEN), secrets);
         if (typeof tokens !== 'object') return { found: tokens };
-        const accepts = async (token: string): Promise<boolean> =>
-          (await apiWith(() => token).aclSelf()) !== null;
         const registrations = await findRegistrations(topology, facts, context, {
           found: tokens,
           secrets,
-          accepts,
+          lookUp: (token) => apiWith(() => token).aclSelf(),
         });
-        return { found: tokens, ...(registrations === undefined ? {} : { registrations }) };
+        const settled = await nodesOnCurrentToken(topology, facts, context, { found: tokens, secrets });
+        return {
+          found: tokens,
+          ...(registrations === undefined ? {} : { registrations }),
+          ...(settled.length === 0 ? {} : { settled }),
+        };
       },
     ).catch(() => void stopIfAborted(context));
     if (seen !== undefined)

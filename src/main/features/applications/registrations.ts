@@ -15,9 +15,11 @@ import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';
 import { type NodeLocation, nodeLocations } from '../../cluster/sessions/servers.js';
+import type { AclTokenAnswer } from '../../consul/acl.js';
 import { runInContainer } from '../../consul/exec-http.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import { roleOfToken } from './tokens.js';
 
 const AT_ONCE = 16;
 const END = 'end';
@@ -63,20 +65,20 @@ async function savedOn(
 interface Known {
   readonly found: TokenFacts;
   readonly secrets: ClusterSecrets;
-  /** Returns whether Consul accepts a token. */
-  readonly accepts: (token: string) => Promise<boolean>;
+  /** Returns the token that has this secret; null if Consul does not know it. */
+  readonly lookUp: (secret: string) => Promise<AclTokenAnswer | null>;
 }
 
 /**
  * Returns the instances of applications that lose a service or have two tokens; undefined if there is no such application. Instances with
- * another valid token belong to someone else.
- * @throws RaftyardError cancelled; errors of `accepts`
+ * another valid token belong to someone else. The store need not have an application's tokens: Consul tells their accessor IDs.
+ * @throws RaftyardError cancelled; errors of `lookUp`
  */
 export async function findRegistrations(
   topology: Topology,
   facts: Facts,
   context: HostContext,
-  { found, secrets, accepts }: Known,
+  { found, secrets, lookUp }: Known,
 ): Promise<Registrations | undefined> {
   const watched = new Map(withdrawnServices(topology, found.rules));
   for (const { name, services } of topology.applications ?? [])
@@ -89,12 +91,13 @@ export async function findRegistrations(
       all: await savedOn(topology, facts, place, context),
     })),
   );
-  const accepted = new Map<string, boolean>([['', false]]);
+  const looked = new Map<string, AclTokenAnswer | null>([['', null]]);
   const kindOf = async (application: string, token: string): Promise<Registration['token'] | null> => {
     if (token === secrets.token(applicationToken(application))) return 'current';
     if (token === secrets.token(previousToken(application))) return 'former';
-    if (!accepted.has(token)) accepted.set(token, await accepts(token));
-    return accepted.get(token) === true ? null : 'invalid';
+    if (!looked.has(token)) looked.set(token, await lookUp(token));
+    const known = looked.get(token) ?? null;
+    return known === null ? 'invalid' : roleOfToken(topology.id, application, known);
   };
   const instances: Registration[] = [];
   for (const { node, all } of answers)

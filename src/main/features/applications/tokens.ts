@@ -5,6 +5,7 @@
 import { REPLACED } from '../../../shared/desired/index.js';
 import { applicationToken } from '../../../shared/features/applications/acl.js';
 import { previousToken } from '../../../shared/features/applications/plan-rotation.js';
+import { grantMissing, withPermissionsOf } from '../../cluster/acl/additions.js';
 import { accessorOf } from '../../cluster/secrets/tokens.js';
 import type { AclTokenAnswer } from '../../consul/acl.js';
 import type { ConsulApi } from '../../consul/client.js';
@@ -15,6 +16,16 @@ export const nameByDescription = (application: string, description: string): str
 
 const accessorsOf = (clusterId: string, application: string): readonly string[] =>
   [applicationToken(application), previousToken(application)].map((name) => accessorOf(clusterId, name));
+
+/** Returns whether a token is the current or the previous one of an application; null if it is neither. */
+export function roleOfToken(
+  clusterId: string,
+  application: string,
+  { accessor, description }: AclTokenAnswer,
+): 'current' | 'former' | null {
+  if (!accessorsOf(clusterId, application).includes(accessor)) return null;
+  return description.endsWith(REPLACED) ? 'former' : 'current';
+}
 
 /** Returns the tokens that an application has in Consul. @throws RaftyardError consul-api */
 export async function tokensOfApplication(
@@ -29,6 +40,7 @@ export async function tokensOfApplication(
 /**
  * Makes a secret the current or the previous token of an application, according to its description. Write the previous one first: the token
  * that had this role is deleted. Can be repeated after a failure.
+ * @param dropAdditions a new token does not get the policies, roles and identities that users added to its predecessor
  * @throws RaftyardError consul-api
  */
 export async function putApplicationToken(
@@ -36,6 +48,7 @@ export async function putApplicationToken(
   clusterId: string,
   application: string,
   wanted: Omit<AclTokenAnswer, 'accessor'>,
+  dropAdditions: boolean,
 ): Promise<void> {
   const role = nameByDescription(application, wanted.description);
   const found = await tokensOfApplication(api, clusterId, application);
@@ -45,11 +58,11 @@ export async function putApplicationToken(
   for (const token of others) if (token !== kept) await api.aclDeleteToken(token.accessor);
   if (same === undefined) {
     const accessor = accessorsOf(clusterId, application).find((id) => id !== kept?.accessor) ?? '';
-    await api.aclPutToken({ ...wanted, accessor }, false);
+    const predecessor = dropAdditions ? null : (others.find((token) => token !== kept) ?? kept);
+    await api.aclPutToken({ ...withPermissionsOf(wanted, predecessor), accessor }, false);
     return;
   }
-  if (same.description !== wanted.description)
-    await api.aclPutToken({ ...same, description: wanted.description }, true);
-  for (const policy of wanted.policies)
-    if (!same.policies.includes(policy)) await api.aclGrant(same.accessor, policy);
+  const renamed = { ...same, description: wanted.description };
+  if (same.description !== wanted.description) await api.aclPutToken(renamed, true);
+  await grantMissing(api, renamed, wanted);
 }

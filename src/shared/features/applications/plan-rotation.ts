@@ -93,6 +93,7 @@ export function addRotationStart(
       title: msg`Create a new token for ${application}`,
       before: msg`${application} has one token`,
       after: msg`the new token and the previous one are both valid`,
+      note: msg`The new token also gets the policies, roles and identities that were added to the previous one.`,
       commands: [`consul acl token create …   # ${applicationToken(application)}`],
       needs: builder.before('revoking'),
     },

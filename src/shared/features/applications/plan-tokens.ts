@@ -148,8 +148,11 @@ export function addRequestedRotation(
   return rotation.step === 'begin' ? [addRotationStart(builder, topology, rotation.application, asked)] : [];
 }
 
-/** Adds the step that deletes the tokens and policies that no application needs any more, and reports the overlaps that stay open. */
-export function addRevocations(builder: PlanBuilder, draft: Draft, asked: QueriedServer): void {
+/**
+ * Adds the step that deletes the tokens and policies that no application needs any more, and reports the overlaps that stay open.
+ * @returns the tokens that it deletes
+ */
+export function addRevocations(builder: PlanBuilder, draft: Draft, asked: QueriedServer): readonly string[] {
   const { host, node, container, found, registrations } = asked;
   const { topology, options } = draft;
   const { secrets } = options;
@@ -176,7 +179,7 @@ export function addRevocations(builder: PlanBuilder, draft: Draft, asked: Querie
     .filter((name) => !names.includes(name) && !waiting.has(name))
     .map(applicationPolicy)
     .filter((name) => found.rules[name] !== undefined);
-  if (tokens.length + policies.length === 0) return;
+  if (tokens.length + policies.length === 0) return [];
   const owners = new Set([...tokens.map(applicationOfToken), ...policies.map(applicationOfPolicy)]);
   const gone = [...owners].flatMap((name) => (name === undefined || names.includes(name) ? [] : [name]));
   const id = builder.add(
@@ -197,6 +200,7 @@ export function addRevocations(builder: PlanBuilder, draft: Draft, asked: Querie
     },
   );
   builder.last.set(host, id);
+  return tokens;
 }
 
 /** Returns the steps so far that write tokens and policies. */

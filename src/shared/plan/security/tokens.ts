@@ -1,7 +1,6 @@
 /** ACL tokens of a cluster that has a leader: they are written before any host is changed, and revoked after former nodes have left. */
 
 import {
-  agentToken,
   formerToken,
   freshTemplateOf,
   PROMETHEUS_POLICY,
@@ -10,6 +9,7 @@ import {
   secretPlaceholder,
 } from '../../desired/index.js';
 import { applicationOfToken, applicationToken } from '../../features/applications/acl.js';
+import { isStored } from '../../features/applications/plan-rotation.js';
 import {
   addDeregistrations,
   addRequestedRotation,
@@ -17,14 +17,18 @@ import {
 } from '../../features/applications/plan-tokens.js';
 import { registrarToken } from '../../features/registrar/acl.js';
 import { type Message, msg, suggest } from '../../text/index.js';
+import { canonicalAddress } from '../../values/index.js';
 import { PlanBuilder } from '../builder.js';
-import { addTokenRemoval } from '../cluster/former-nodes.js';
+import { addTokenRemoval, temporaryName } from '../cluster/former-nodes.js';
+import { agentsOf } from '../cluster/migration.js';
 import { type Draft, nodeWorkOf, type Phase } from '../draft.js';
 import type { TokenFacts } from '../facts.js';
 import { fileAt } from '../host/files.js';
 import type { IssueCode } from '../issue-codes.js';
+import type { Step } from '../types.js';
 import { addAllTokens, addTokenWrites } from './acl.js';
 import type { PlanSecrets } from './secrets.js';
+import { confirmUnknownTokens, reportDroppedAdditions } from './token-issues.js';
 import {
   aclSeen,
   OUTDATED_STORE,
@@ -99,13 +103,24 @@ function addDifferences(
   }
   if (policies.length + tokens.length === 0 && found.dns) return [];
   const { leaving, stuck } = draft.membership;
-  // An agent that still runs on the old machine keeps working until it has left.
-  const alive = [...leaving, ...stuck].flatMap((member) => (member.alive ? [agentToken(member.name)] : []));
+  // An agent that still runs on the old machine keeps working until it has left, and so do its registrar and its snapshot timer.
+  const alive = [...leaving, ...stuck].flatMap((member) => (member.alive ? tokensOf(member.name) : []));
+  const wasInterrupted = (name: string): boolean =>
+    found.tokens[name] === undefined && isStored(draft.options.secrets, formerToken(name));
   const keepFormer = tokens
     .map(({ secret }) => secret)
-    .filter((name) => found.tokens[name]?.stored === false || renew.includes(name))
+    .filter((name) => found.tokens[name]?.stored === false || renew.includes(name) || wasInterrupted(name))
     .filter((name) => name === REPLICATION_TOKEN || alive.includes(name));
-  const id = addTokenWrites(builder, seen, { policies, tokens, renew, keepFormer }, found, needs);
+  // A token has only one replaced secret, which must be the one that the leaving agent uses.
+  const revokeEarlier = (seen.settled ?? []).flatMap(tokensOf).filter((name) => keepFormer.includes(name));
+  const writes = {
+    policies,
+    tokens,
+    renew,
+    keepFormer,
+    ...(revokeEarlier.length === 0 ? {} : { revokeEarlier }),
+  };
+  const id = addTokenWrites(builder, seen, writes, found, needs);
   const changed = new Set(tokens.map(({ secret }) => secret));
   for (const { node, host } of draft.nodes)
     if (changed.has(REPLICATION_TOKEN) || tokensOf(node).some((name) => changed.has(name)))
@@ -128,6 +143,7 @@ export const writeTokens: Phase = (draft) => {
   if (secrets.asked === 'reset-acl') {
     renewed = wantedAcls(draft).tokens.map(({ secret }) => secret);
     reportAffected(builder, draft);
+    reportDroppedAdditions(builder, draft, asked?.found);
     if (seen !== undefined && rollOut.change !== 'roll-out') {
       const id = addAllTokens(builder, draft, seen, needs, true);
       for (const { host } of nodes) builder.last.set(host, id);
@@ -135,7 +151,7 @@ export const writeTokens: Phase = (draft) => {
   } else if (asked !== undefined) renewed = addDifferences(builder, draft, asked, asked.found, needs);
   else if (seen?.found === 'rejected' && hasTokens(draft, secrets))
     refuseOutdated(builder, OUTDATED_STORE.management);
-  if (asked !== undefined) addRevocations(builder, draft, asked);
+  if (asked !== undefined) confirmUnknownTokens(builder, draft, addRevocations(builder, draft, asked));
   if (secrets.rotation?.step === 'begin')
     renewed = [...renewed, applicationToken(secrets.rotation.application)];
   const { steps, issues, last } = builder;
@@ -161,7 +177,35 @@ export function addNodeTokenRemoval(
 ): readonly string[] {
   const existing = tokens.filter((name) => mayExist(draft, name));
   const owners = nodes.filter((node) => tokensOf(node).some((name) => existing.includes(name)));
-  return addTokenRemoval(builder, nodeWorkOf(draft), primaryDatacenter(draft.topology), owners, existing);
+  const ids = addTokenRemoval(
+    builder,
+    nodeWorkOf(draft),
+    primaryDatacenter(draft.topology),
+    owners,
+    existing,
+  );
+  if (ids.length > 0) confirmUnknownTokens(builder, draft, existing);
+  return ids;
+}
+
+/**
+ * Returns the nodes whose replaced tokens are still in use: an agent of that name runs on a machine where this plan neither makes it leave
+ * nor gives it the new ones.
+ */
+function stillOnOldTokens({ nodes, facts, membership }: Draft): readonly string[] {
+  const leaving = new Set(membership.leaving.map(({ address }) => canonicalAddress(address)));
+  const updated = new Set(
+    nodes.flatMap(({ host, advertise }) =>
+      facts[host]?.reachable === true ? [canonicalAddress(advertise)] : [],
+    ),
+  );
+  const unknown = agentsOf(facts)
+    .flatMap(({ members = [] }) => members)
+    .filter(
+      ({ alive, address }) => alive && ![leaving, updated].some((set) => set.has(canonicalAddress(address))),
+    );
+  const names = new Set([...unknown, ...membership.stuck].map(({ name }) => name));
+  return [...names, ...nodes.flatMap(({ node }) => (names.has(temporaryName(node)) ? [node] : []))];
 }
 
 /** Returns the tokens that agents outside the plan's reach still depend on. */
@@ -176,14 +220,18 @@ function stillUsed(draft: Draft): readonly string[] {
   const replicating = away.some(
     ({ role, datacenter }) => role === 'server' && datacenter !== primaryDatacenter(topology),
   );
+  const leavingLater = membership.stuck.some(
+    ({ server, datacenter }) => server && datacenter !== primaryDatacenter(topology),
+  );
   // The plan removes the registrars on these hosts unless the document enables them.
   const reached = new Set(nodeWorkOf(draft).map(({ node }) => registrarToken(node.node)));
   return [
     ...[...staying, ...membership.stuck]
       .flatMap(({ name }) => tokensOf(name))
       .filter((name) => !reached.has(name)),
-    ...membership.stuck.map(({ name }) => formerToken(agentToken(name))),
-    ...(replicating ? [formerToken(REPLICATION_TOKEN)] : []),
+    ...stillOnOldTokens(draft).flatMap(tokensOf).map(formerToken),
+    ...(leavingLater ? [REPLICATION_TOKEN] : []),
+    ...(replicating || leavingLater ? [formerToken(REPLICATION_TOKEN)] : []),
   ];
 }
 
@@ -214,7 +262,13 @@ export function addLeftoverRemoval(builder: PlanBuilder, draft: Draft): readonly
     ({ node }) => node.role === 'server' && node.datacenter === primaryDatacenter(topology),
   )?.node;
   if (server === undefined || tokens.length + accessors.length === 0) return [];
+  confirmUnknownTokens(builder, draft, tokens);
   const names = [...tokens, ...accessors];
+  // After a move is taken back, the old host uses its replaced tokens until its files have the new ones.
+  const rewritten = ({ action, node = '' }: Step): boolean =>
+    action.kind === 'secret-file' &&
+    !membership.toCome.has(node) &&
+    tokensOf(node).some((name) => tokens.includes(formerToken(name)));
   const id = builder.add(
     server.host,
     { kind: 'acl-token-remove', tokens, ...(accessors.length === 0 ? {} : { accessors }) },
@@ -226,7 +280,9 @@ export function addLeftoverRemoval(builder: PlanBuilder, draft: Draft): readonly
       commands: names.map((name) => `consul acl token delete -id …   # ${name}`),
       needs: [
         ...builder.steps.flatMap((step) =>
-          ['quorum', 'leave', 'acl-tokens', 'agent-token'].includes(step.action.kind) ? [step.id] : [],
+          ['quorum', 'leave', 'acl-tokens', 'agent-token'].includes(step.action.kind) || rewritten(step)
+            ? [step.id]
+            : [],
         ),
         ...builder.before('revoking'),
       ],

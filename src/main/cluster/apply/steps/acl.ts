@@ -196,7 +196,7 @@ async function resetOthers(
     // Replaced rather than deleted, so that a later restore does not keep the snapshot's.
     if (name === PROMETHEUS_POLICY.name) {
       await putPolicies(api, [PROMETHEUS_POLICY]);
-      await putToken(api, secrets.clusterId, scrapeToken(randomUUID()));
+      await putToken(api, secrets.clusterId, scrapeToken(randomUUID()), { dropAdditions: true });
     } else {
       await api.aclDeleteToken(accessor);
       await secrets.forget([name]);
@@ -204,18 +204,50 @@ async function resetOthers(
   }
 }
 
+/**
+ * Gives tokens new secrets in the store. Consul can keep an old secret only by deleting its token and creating another, so the store holds
+ * that secret until it is revoked.
+ */
+async function renewInStore(
+  { renew = [], keepFormer = [], revokeEarlier = [], reset }: Action<'acl-tokens'>,
+  api: ConsulApi,
+  context: StepContext,
+): Promise<void> {
+  const secrets = secretsOf(context);
+  const staying = reset === true ? [] : renew.filter((name) => keepFormer.includes(name));
+  const inUse = new Set<string>();
+  await retryUntilReady(context, async () => {
+    if (staying.length === 0) return;
+    const listing = await skippingAbsentTokens(api);
+    for (const name of staying) {
+      const [current, former = null] = await Promise.all(
+        [name, formerToken(name)].map((one) => listing.aclToken(accessorOf(secrets.clusterId, one))),
+      );
+      const isStale = former !== null && revokeEarlier.includes(name);
+      if (isStale) await api.aclDeleteToken(former.accessor);
+      if ((former === null || isStale) && current?.secret === secrets.token(name)) inUse.add(name);
+    }
+  });
+  for (const name of inUse) await secrets.overlapToken(name);
+  await secrets.renewTokens(renew.filter((name) => !inUse.has(name)));
+}
+
 /** Writes policies and tokens, and grants the anonymous token the DNS policy. New secrets are stored before Consul gets them. */
 export async function makeTokens(action: Action<'acl-tokens'>, context: StepContext): Promise<StepResult> {
   const secrets = secretsOf(context);
   const api = serverWith(context, action.container, MANAGEMENT_TOKEN);
-  const { renew = [], keepFormer = [] } = action;
-  await secrets.renewTokens(renew);
+  const { keepFormer = [] } = action;
+  await renewInStore(action, api, context);
   await retryUntilReady(context, async () => {
     await putPolicies(api, action.policies);
     const listing = await skippingAbsentTokens(api);
     for (const { secret: name, ...token } of action.tokens) {
       const wanted = { ...token, name, secret: secrets.value(name) };
-      await putToken(listing, secrets.clusterId, wanted, keepFormer.includes(name));
+      await putToken(listing, secrets.clusterId, wanted, {
+        keepFormer: keepFormer.includes(name),
+        formerSecret: secrets.token(formerToken(name)),
+        dropAdditions: action.reset === true,
+      });
     }
     if (action.reset === true) await resetOthers(action, api, secrets);
   });
