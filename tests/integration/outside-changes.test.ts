@@ -21,6 +21,9 @@ const application = (name: string): Application => ({
   hosts: [SERVER],
 });
 const [SHOP, BILLING] = [application('shop'), application('billing')];
+/** The application's own policy, and what a user adds to its token. */
+const ADDED =
+  '-policy-name raftyard-application-shop -policy-name events -role-name extras -service-identity by-hand';
 
 describe('changes from outside', { timeout: 400_000 }, () => {
   const folder = temporaryFolder('raftyard-outside-');
@@ -157,20 +160,19 @@ describe('changes from outside', { timeout: 400_000 }, () => {
     const refused = await command(1, 'apply FILE --yes', other);
     expect(refused).toContain('is outdated');
     expect(refused).not.toContain('Reset the gossip keyrings');
-    expect(await command(0, 'status FILE', other)).not.toContain('gossip');
+    expect(await command(0, 'status FILE', other)).not.toContain('keyring');
     expect(await keys()).toEqual(rotated);
   });
 
   it('what was added to an application’s token survives its rotation', async () => {
     const old = await tokenOf('shop');
     const { AccessorID } = JSON.parse(await get(old, 'acl/token/self')) as { AccessorID: string };
-    const added = '-policy-name events -role-name extras -service-identity by-hand';
     await consul(
       management,
-      `acl policy create -name events -rules 'event_prefix "" { policy = "write" }'`,
+      `acl policy create -name events -rules 'event_prefix "" { policy = "write" } agent_prefix "" { policy = "read" }'`,
       `acl policy create -name extra -rules 'key_prefix "extra/" { policy = "write" }'`,
       'acl role create -name extras -policy-name extra',
-      `acl token update -id ${AccessorID} -policy-name raftyard-application-shop ${added}`,
+      `acl token update -id ${AccessorID} ${ADDED}`,
     );
     await command(0, 'app rotate FILE shop --yes');
     const fresh = await tokenOf('shop');
@@ -228,7 +230,7 @@ describe('changes from outside', { timeout: 400_000 }, () => {
     await consul(
       management,
       'acl role create -name later -policy-name extra',
-      `acl token update -id ${AccessorID} -merge-policies -merge-roles -merge-service-identities -role-name later`,
+      `acl token update -id ${AccessorID} ${ADDED} -role-name later`,
     );
     await command(0, `snapshot restore FILE ${snapshot} --replace outside`);
     await useAdditions(token);
