@@ -61,6 +61,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'clock-apart': 'warning',
   'disk-filling': 'warning',
   'port-open': 'warning',
+  'keyring-differs': 'warning',
   'snapshot-old': 'warning',
   'services-truncated': 'warning',
   'node-maintenance': 'note',

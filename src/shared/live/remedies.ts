@@ -103,6 +103,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'node-maintenance': endMaintenance,
   'service-maintenance': endMaintenance,
   'port-open': () => [PLAN],
+  'keyring-differs': suggestedOrPlan,
   'clock-apart': { manual: msg`Raftyard does not change the clocks of hosts.` },
   'disk-filling': { manual: msg`Raftyard does not delete other files on a host.` },
 };

@@ -158,6 +158,7 @@ export type LiveProblemCode =
   | 'clock-apart'
   | 'disk-filling'
   | 'port-open'
+  | 'keyring-differs'
   | 'snapshot-old'
   | 'node-id-differs'
   | 'node-differs'

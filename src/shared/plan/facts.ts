@@ -17,6 +17,7 @@ import type { AclFacts } from './acl-facts.js';
 import type { DnsFacts, DnsHostState } from './dns/facts.js';
 import type { Lineage, RevisionMark } from './lineage/types.js';
 import type { ObstacleFacts } from './obstacle-facts.js';
+import type { KeyringFacts } from './security/keyring-types.js';
 
 export type { AclFacts, TokenFacts } from './acl-facts.js';
 
@@ -320,6 +321,8 @@ export interface ReachableFacts extends ObstacleFacts {
   readonly agent?: AgentFacts;
   /** Certificate that the server presents on its HTTPS port, with the digest of its PEM form; absent if it presents none. */
   readonly certificate?: { readonly sha256: string; readonly ends: string; readonly expired: boolean };
+  /** Gossip keys of the cluster's agent on this host, even if it is stopped; absent if it has none, or they are unknown. */
+  readonly keyring?: KeyringFacts;
   /** Why the agent's response cannot be parsed, if `agent` is absent for that reason. */
   readonly agentProblem?: ErrorEnvelope;
   /** The cluster's ACLs; on the host of one server of the primary datacenter, and only while that has a leader. */

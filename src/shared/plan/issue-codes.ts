@@ -5,6 +5,7 @@ import type { ApplicationIssueCode } from '../features/applications/plan-types.j
 import type { ContainerApiIssueCode } from '../features/container-api/plan-types.js';
 import type { DockerInstallIssueCode } from '../features/docker-install/plan-types.js';
 import type { RegistrarIssueCode } from '../features/registrar/plan-types.js';
+import type { KeyringIssueCode } from './security/keyring-types.js';
 
 /** A host whose Docker cannot be used reports the code of that error. */
 export type IssueCode =
@@ -75,6 +76,7 @@ export type IssueCode =
   | 'image-nowhere'
   | 'image-unavailable'
   | 'keyless'
+  | KeyringIssueCode
   | 'kits-outdated'
   | 'leave-waits'
   | 'led'
@@ -149,9 +151,11 @@ export type IssueCode =
   | 'split-servers'
   | 'still-there'
   | 'tls-off'
+  | 'token-additions-dropped'
   | 'token-waits'
   | 'tolerance-falls'
   | 'too-old'
+  | 'unknown-token'
   | 'unsupported-upgrade'
   | 'upgrade'
   | 'upgrade-unknown'

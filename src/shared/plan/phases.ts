@@ -36,6 +36,7 @@ import { lineageIssues } from './lineage/issues.js';
 import { networkIssues } from './networks.js';
 import { withSafetySnapshots } from './safety-snapshots.js';
 import { addTokens } from './security/acl.js';
+import { removeKeysAfterRotation, repairKeyrings } from './security/keyring.js';
 import { unfulfilledRequestIssue } from './security/requested.js';
 import { addRounds } from './security/roll-out.js';
 import { addRotation } from './security/rotation.js';
@@ -296,6 +297,7 @@ export const APPLY = {
   checkFormerNodes,
   checkDataLoss,
   writeTokens,
+  repairKeyrings: phase(repairKeyrings),
   reregisterNodes,
   openFormerFirewalls,
   prepareHosts,
@@ -305,6 +307,7 @@ export const APPLY = {
   startAgents,
   removeFormerNodes,
   rollOutSecurity,
+  removeKeysAfterRotation: phase(removeKeysAfterRotation),
   registerServices,
   deployApplications: phase(addApplications),
   configureDns,

@@ -98,6 +98,7 @@ const LEFT_OUT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   NO_LEADER,
   'restarts-wait',
   'leave-waits',
+  'keyring-waits',
 ]);
 
 /**

@@ -14,6 +14,7 @@ import type { KeptIn } from '../shell/packet-filter.js';
 import type { Message } from '../text/message.js';
 import type { HostState, InForce } from './facts.js';
 import type { IssueCode } from './issue-codes.js';
+import type { KeyringRepairAction } from './security/keyring-types.js';
 import type { DataBackupAction, SnapshotSource } from './snapshot-source.js';
 
 export type Risk = 'none' | 'low' | 'medium' | 'high';
@@ -111,6 +112,7 @@ export type StepAction =
       /** Name of the key in the secret store. */
       readonly key: string;
     }
+  | KeyringRepairAction
   /** Creates the management token and stores it. */
   | { readonly kind: 'acl-bootstrap'; readonly reset: boolean; readonly container?: string }
   /** Creates or updates the policies and tokens that the document needs. */
@@ -124,6 +126,8 @@ export type StepAction =
       readonly renew?: readonly string[];
       /** Tokens whose previous secret stays valid until a later step revokes it. */
       readonly keepFormer?: readonly string[];
+      /** Those among them whose previous secret from an earlier move is revoked first. */
+      readonly revokeEarlier?: readonly string[];
       /** Also replaces the token of Prometheus, and revokes Raftyard's tokens that are not listed. */
       readonly reset?: true;
     }

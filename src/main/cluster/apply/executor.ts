@@ -33,7 +33,13 @@ import { waitForQuorum } from './steps/quorum.js';
 import { registerNodes } from './steps/register.js';
 import { allowRejoin } from './steps/rejoin.js';
 import { replaceContainer } from './steps/replace.js';
-import { changeKeyring, promoteSecret, reloadAgent, writeSecretFile } from './steps/secrets.js';
+import {
+  changeKeyring,
+  promoteSecret,
+  reloadAgent,
+  repairKeyring,
+  writeSecretFile,
+} from './steps/secrets.js';
 import { waitForServices } from './steps/services.js';
 import { copyData, renameServer } from './steps/sole-server.js';
 
@@ -97,6 +103,7 @@ const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   autopilot: setAutopilot,
   rejoin: allowRejoin,
   keyring: changeKeyring,
+  'keyring-repair': repairKeyring,
   'secret-promote': promoteSecret,
   'container-restart': restartContainer,
   'container-run': runContainer,

@@ -38,6 +38,7 @@ import { certificateOn } from './certificate.js';
 import { ClockWatch } from './clock.js';
 import { dnsFacts } from './dns.js';
 import { dockerFacts, Engine } from './docker.js';
+import { keyringOn } from './keyring.js';
 import { withLastSeen } from './last-seen.js';
 import { obstacleFacts } from './obstacles.js';
 import * as parse from './parse.js';
@@ -243,15 +244,16 @@ async function hostFacts(
     ...dns,
     ...agent,
   };
-  const [withApi, applications, certificate, registrar] = await Promise.all([
+  const [withApi, applications, certificate, keyring, registrar] = await Promise.all([
     withContainerApi(connection, topology, facts, signal),
     applicationFacts(connection, topology, all, signal),
     certificateOn(connection, nodes, answer.containers),
+    keyringOn(connection, topology, answer.containers),
     answer.docker === undefined
       ? {}
       : engine.then((found) => registrarFacts(found, topology, nodes.length > 0)),
   ]);
-  return { ...withApi, ...applications, ...certificate, ...registrar };
+  return { ...withApi, ...applications, ...certificate, ...keyring, ...registrar };
 }
 
 async function factsOf(

@@ -19,6 +19,7 @@ import {
   type WithSecrets,
   withoutVault,
 } from './identities.js';
+import { keyringProblems } from './keyring.js';
 import { errorText, type NodeLocation, nodeLocations } from './servers.js';
 import type { HostHealth } from './warnings.js';
 
@@ -107,6 +108,8 @@ export async function usabilityProblems(
       own === undefined || !topology.secure.tls
         ? []
         : [survey.on(host, (connection) => certificateProblems(topology, own, connection))];
+    const keyring =
+      own === undefined ? [] : [survey.on(host, (connection) => keyringProblems(topology, own, connection))];
     // Before the first apply, and while the agent is down, report only the agent's problem.
     const registrar =
       own === undefined ||
@@ -115,7 +118,7 @@ export async function usabilityProblems(
         ? []
         : [survey.on(host, (connection) => registrarProblems(topology, own, connection))];
     // A host without a node, such as a jump host, need not have Docker; one with a node is reported through its agent.
-    return [...certificates, ...registrar, former].map((found) => found.catch(() => []));
+    return [...certificates, ...keyring, ...registrar, former].map((found) => found.catch(() => []));
   });
   const ofCatalogs = survey.datacenters.map((seen) =>
     fromAny(

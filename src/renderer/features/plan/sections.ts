@@ -47,6 +47,7 @@ const BEGINS: Partial<Record<StepKind, Phase>> = {
   'docker-chains': 'prepare',
   'raft-peers': 'recover',
   keyring: 'secure',
+  'keyring-repair': 'secure',
   'acl-bootstrap': 'secure',
   'acl-tokens': 'secure',
   'agent-token': 'secure',
