@@ -53,9 +53,6 @@ const REFUSED: Readonly<Record<string, Message>> = {
   'snapshot restore': msg`Use raftyard snapshot restore, which keeps the cluster’s tokens valid.`,
 };
 
-/** Flags of `keyring` that change it. Agents that join later would not get those keys. */
-const KEYRING_CHANGE = /^--?(install|use|remove)(=|$)/;
-
 /** Flags that would put a token into a process list, or send the cluster's token elsewhere. */
 const OWN_FLAG = /^--?(token|token-file|http-addr)(=|$)/;
 const HELP = /^--?(h|help)$/;
@@ -110,10 +107,6 @@ export function consulCall(args: readonly string[]): ConsulCall {
   const hint = REFUSED[name];
   if (hint !== undefined && !readOnly)
     throw new RaftyardError('usage', msg`Raftyard does not run consul ${name}`, { hint });
-  if (name === 'keyring' && rest.some((one) => KEYRING_CHANGE.test(one)))
-    throw new RaftyardError('usage', msg`Raftyard does not change gossip keys with consul keyring`, {
-      hint: msg`Use raftyard rotate, which also gives the new key to your secret store and to nodes that join later.`,
-    });
   const readsInput =
     !COMMANDS.has(name) || rest.some((one) => /(^|=)-$|\/dev\/stdin|^--?pass-stdin/.test(one));
   return { name, readOnly, readsInput };

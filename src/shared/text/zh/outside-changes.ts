@@ -17,14 +17,6 @@ export const outsideChanges: Sentences = [
     'The keyring was changed with consul keyring, or a rotation is unfinished. Apply the document to repair it{0}.',
     '有人用 consul keyring 修改了密钥环，或者某次轮换尚未完成。请应用文档来修复{0}。',
   ],
-  [
-    'Raftyard does not change gossip keys with consul keyring',
-    'Raftyard 不会通过 consul keyring 修改 gossip 密钥',
-  ],
-  [
-    'Use raftyard rotate, which also gives the new key to your secret store and to nodes that join later.',
-    '请使用 raftyard rotate：它还会把新密钥存入您的密钥存储，并提供给以后加入的节点。',
-  ],
   ['the primary gossip key of {0} was not installed by Raftyard', '{0} 的 gossip 主密钥并非由 Raftyard 安装'],
   [
     'a gossip key that Raftyard did not install is accepted by {0}',

@@ -64,14 +64,6 @@ describe('consulCall', () => {
     expect(() => call(line)).toThrow('Raftyard does not run consul');
   });
 
-  it.each(['keyring -install=a2V5', 'keyring -relay-factor=1 --use a2V5', 'keyring -remove a2V5'])(
-    'points to rotate for %j',
-    (line) => {
-      expect(() => call(line)).toThrow(/^Raftyard does not change gossip keys with consul keyring$/);
-      expect(call('keyring -list').name).toBe('keyring');
-    },
-  );
-
   it.each([
     ['kv put a -', true],
     ['acl policy create -name=a -rules=-', true],
