@@ -12,6 +12,20 @@ const TYPES = { string: 'text', integer: 'integer', boolean: 'boolean', array: '
 
 const code = (value) => `\`${Array.isArray(value) ? `[${value.join(', ')}]` : value}\``;
 
+const EFFECTS = {
+  none: 'no restart',
+  reload: 'reload',
+  restart: 'restart',
+  move: 'moves data',
+  refused: 'refused',
+};
+
+const effectOf = ({ onChange = [] }) =>
+  [onChange]
+    .flat()
+    .map((effect) => EFFECTS[effect])
+    .join(' or ');
+
 function valuesOf(key) {
   if (key.const !== undefined) return code(key.const);
   if (key.enum !== undefined) return key.enum.map(code).join(', ');
@@ -30,7 +44,7 @@ function rowsOf({ properties, required = [] }, lists, described, prefix = '') {
     const names = keys.map((name) => code(prefix + name)).join(', ');
     // Keys with a common description are Consul's own, and are documented by Consul.
     if (keys.length > 1) {
-      rows.push([names, '', '', description]);
+      rows.push([names, '', '', '', description]);
       continue;
     }
     const [name] = keys;
@@ -40,7 +54,13 @@ function rowsOf({ properties, required = [] }, lists, described, prefix = '') {
     const isRepeated = described.has(`${names} ${description}`);
     described.add(`${names} ${description}`);
     if (isRepeated && prefix !== '') continue;
-    rows.push([names, valuesOf(key), required.includes(name) ? 'required' : fallback, description]);
+    rows.push([
+      names,
+      valuesOf(key),
+      required.includes(name) ? 'required' : fallback,
+      effectOf(key),
+      description,
+    ]);
     if (key.items?.properties !== undefined && !isRepeated) lists.set(name, key.items);
     // A service's `check` has the keys of an entry of `checks`.
     if (key.properties !== undefined && name !== 'check')
@@ -66,15 +86,19 @@ function withTables(page, schema) {
     if (mapping === undefined) throw new Error(`${PAGE}: no earlier table has a list named ${name}`);
     pending.delete(name);
     const rows = [
-      ['Key', 'Values', 'Default', 'Description'],
-      Array(4).fill('---'),
+      ['Key', 'Values', 'Default', 'On change', 'Description'],
+      Array(5).fill('---'),
       ...rowsOf(mapping, pending, described),
-    ];
+      // Only the cluster's settings declare an effect.
+    ].map((cells) => (name === 'document' ? cells : cells.toSpliced(3, 1)));
     return `${start}${rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}${end}`;
   });
   if (pending.size > 0) throw new Error(`${PAGE} has no table for: ${[...pending.keys()].join(', ')}`);
   return filled;
 }
+
+/** Omits `onChange`, which is no keyword of JSON Schema. */
+const withoutEffects = (key, value) => (key === 'onChange' ? undefined : value);
 
 /**
  * Returns the texts of the page and the JSON Schema for a document schema, by path.
@@ -90,7 +114,7 @@ export function referenceOf(schema) {
   });
   return {
     [PAGE]: withTables(readFileSync(new URL(`../../../${PAGE}`, import.meta.url), 'utf8'), json),
-    [SCHEMA]: `${JSON.stringify({ $schema, title: 'Raftyard topology document', ...json }, null, 2)}\n`,
+    [SCHEMA]: `${JSON.stringify({ $schema, title: 'Raftyard topology document', ...json }, withoutEffects, 2)}\n`,
   };
 }
 

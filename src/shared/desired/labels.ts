@@ -8,6 +8,8 @@ export const NODE_LABEL = 'raftyard.node';
 export const CONFIG_LABEL = 'raftyard.config';
 /** Digest over the configuration files that a container was started with, on containers that have such files. */
 export const FILES_LABEL = 'raftyard.files';
+/** Name of the volume from which a container's data was copied, on containers that started on such a copy. */
+export const COPIED_FROM_LABEL = 'raftyard.copied-from';
 
 /** Returns the name of a container while its replacement is being started. */
 export function backupContainerName(name: string): string {

@@ -76,7 +76,7 @@ export function documentIssues(
   if (topology.data === 'anonymous')
     confirm(
       'data-anonymous',
-      msg`The Raft state is on an anonymous volume, and is lost when a container is recreated.`,
+      msg`The Raft state is on an anonymous volume, and is lost if a container is removed or replaced without Raftyard.`,
     );
   for (const issue of [...sharedMachines(topology), ...optionIssues(topology, nodes)]) builder.issue(issue);
   unsentAge(nodes, topology.serverRejoinAgeMax, builder);

@@ -25,7 +25,8 @@ export interface FoundServer {
   readonly returned: boolean;
 }
 
-const ANONYMOUS = /^[0-9a-f]{64}$/;
+/** Returns whether a volume has a name like those that Docker generates. */
+export const isAnonymousVolume = (name: string): boolean => /^[0-9a-f]{64}$/.test(name);
 
 /** Returns the name of the volume with a container's data; undefined if it has none. */
 export function dataVolumeOf({ image, mounts }: ContainerFacts): string | undefined {
@@ -33,9 +34,9 @@ export function dataVolumeOf({ image, mounts }: ContainerFacts): string | undefi
   return mounts.find(({ type, target }) => target === dataDir && type === 'volume')?.source;
 }
 
-/** Returns whether a container's data is on an anonymous volume, which no later container uses. */
+/** Returns whether a container's data is on an anonymous volume, which is deleted when the container is removed. */
 export const hasAnonymousData = (container: ContainerFacts): boolean =>
-  ANONYMOUS.test(dataVolumeOf(container) ?? '');
+  isAnonymousVolume(dataVolumeOf(container) ?? '');
 
 /** Returns whether a container's command starts a server. */
 export const runsServer = ({ command }: ContainerFacts): boolean =>
@@ -89,7 +90,8 @@ export function serversOn(topology: Topology, facts: Facts): readonly FoundServe
 /** Returns whether a step on a server's host deletes, abandons or rewrites its Raft data. */
 export function losesData(action: StepAction, { container }: FoundServer): boolean {
   const losesWith = (id: string): boolean => container?.id === id && hasAnonymousData(container);
-  if (action.kind === 'container-replace') return losesWith(action.oldId);
+  if (action.kind === 'container-replace')
+    return container?.id === action.oldId && dataVolumeOf(container) === undefined;
   if (action.kind === 'container-remove') return action.successor === undefined && losesWith(action.id);
   return STEP_KINDS[action.kind].deletesData;
 }

@@ -46,6 +46,7 @@ const registryUser: Rule = (value) =>
     : { code: 'bad-registry-user', message: msg`"${show(value)}" is not a valid user name for a registry` };
 
 export const pullSetting = custom({
+  onChange: 'none',
   schema: z.strictObject({
     mirror: line(registryMirror)
       .optional()

@@ -38,6 +38,7 @@ function writeSecure(secure: Secure): Readonly<Partial<Record<SecurePart, true>>
 const part = (description: string) => z.boolean().optional().meta({ description, default: false });
 
 export const secureSetting = custom({
+  onChange: ['restart', 'refused'],
   schema: z.strictObject({
     gossip: part('Encrypt gossip.'),
     tls: part("Use TLS between agents, with the cluster's own CA."),

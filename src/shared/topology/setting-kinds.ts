@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { english, type Message } from '../text/message.js';
 import { durationWithin, type Rule } from './fields.js';
 import { type Fields, fields } from './lenient.js';
+import type { OnChange } from './setting-effects.js';
 import { text } from './text-shape.js';
 
 export type SectionName =
@@ -34,6 +35,8 @@ interface Placement {
 }
 
 interface Declaration extends Placement {
+  /** What changing it does to a running cluster. */
+  readonly onChange: OnChange;
   readonly label: Message;
   readonly help?: Help;
   /** Shown in an empty field. Default: the default value. */
@@ -79,6 +82,8 @@ export type Field = Declaration &
 
 /** A key of the document. `Value` is its type in the topology, and includes undefined if the key can be absent there. */
 export interface Setting<Value = unknown> extends Placement {
+  /** What changing it does to a running cluster; for a group, what changing its keys does. */
+  readonly onChange: OnChange;
   readonly schema: z.ZodType;
   readonly required?: boolean;
   readonly default?: unknown;
@@ -114,10 +119,10 @@ function mapSettings<T>(settings: Settings, map: (setting: Setting, key: string)
   );
 }
 
-/** Returns the zod shape of a table of settings, with descriptions and defaults as metadata. */
+/** Returns the zod shape of a table of settings, with descriptions, defaults and effects as metadata. */
 export const shapeOf = (settings: Settings): Record<string, z.ZodType> =>
-  mapSettings(settings, ({ schema, required, description, default: fallback }) =>
-    (required ? schema : schema.optional()).meta({ description, default: fallback }),
+  mapSettings(settings, ({ schema, required, description, default: fallback, onChange }) =>
+    (required ? schema : schema.optional()).meta({ description, default: fallback, onChange }),
   );
 
 /** Returns the values of a valid mapping as the topology has them. */
@@ -234,7 +239,11 @@ export function list<Always extends boolean = false>(
 
 /** Declares a mapping of settings. The topology has it only while it is active: by default, while it has a key. */
 export function group<T extends Settings>(
-  declaration: Placement & { readonly settings: T; readonly active?: (values: Values<T>) => boolean },
+  declaration: Placement & {
+    readonly onChange: OnChange;
+    readonly settings: T;
+    readonly active?: (values: Values<T>) => boolean;
+  },
 ): Setting<Values<T> | undefined> & { readonly settings: T } {
   const { settings, active = (values) => Object.keys(values).length > 0 } = declaration;
   return {
@@ -251,6 +260,7 @@ export function group<T extends Settings>(
 /** Declares a key that has its own schema, conversion and component. By default it is written as the topology has it. */
 export function custom<Written, Value>(
   declaration: Placement & {
+    readonly onChange: OnChange;
     readonly schema: z.ZodType<Written>;
     readonly required?: boolean;
     readonly read: (written: Written | undefined) => Value;

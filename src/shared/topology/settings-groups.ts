@@ -37,12 +37,14 @@ const searchDomain: Rule = (value) =>
 const hasDns = (document: Fields): boolean => Object.keys(fields(document['dns'])).length > 0;
 
 export const dnsSetting = group({
+  onChange: 'restart',
   section: 'dns',
   description: 'Who resolves names such as `web.service.consul`.',
   // The lists have no effect on their own.
   active: ({ containers, hosts }) => containers || hosts,
   settings: {
     containers: flag({
+      onChange: 'restart',
       always: true,
       term: 'dns',
       label: msg`DNS for containers`,
@@ -53,6 +55,7 @@ export const dnsSetting = group({
       description: 'Containers use Consul DNS. Enabling it restarts Docker Engine on each host.',
     }),
     hosts: flag({
+      onChange: 'restart',
       always: true,
       term: 'dns',
       label: msg`DNS for the hosts`,
@@ -63,6 +66,7 @@ export const dnsSetting = group({
       description: 'systemd-resolved on each host forwards `.consul` to Consul.',
     }),
     upstream: list({
+      onChange: 'restart',
       rule: upstreamAddress,
       max: MAX_UPSTREAM,
       default: [],
@@ -74,6 +78,7 @@ export const dnsSetting = group({
       description: "IP addresses of DNS servers for other names. If empty, each host's own.",
     }),
     search: list({
+      onChange: 'restart',
       rule: searchDomain,
       max: 6,
       default: DEFAULT_SEARCH,
@@ -94,15 +99,18 @@ export const UNCHANGED = msg`Keep Consul’s value`;
  * https://developer.hashicorp.com/consul/api-docs/operator/autopilot#update-configuration
  */
 export const autopilotSetting = group({
+  onChange: 'none',
   section: 'autopilot',
   description: 'Applied to every datacenter without a restart. A removed key keeps its value in Consul.',
   settings: {
     cleanupDeadServers: boolean({
+      onChange: 'none',
       placeholder: UNCHANGED,
       label: msg`Remove dead servers`,
       help: msg`Removes failed servers from Raft.`,
     }),
     lastContactThreshold: duration({
+      onChange: 'none',
       min: '200ms',
       max: '1m',
       placeholder: UNCHANGED,
@@ -110,6 +118,7 @@ export const autopilotSetting = group({
       help: msg`A server is unhealthy if it has no contact with the leader for longer than this.`,
     }),
     maxTrailingLogs: integer({
+      onChange: 'none',
       min: 100,
       max: 1_000_000,
       placeholder: UNCHANGED,
@@ -117,6 +126,7 @@ export const autopilotSetting = group({
       help: msg`A server is unhealthy if it trails the leader by more entries than this.`,
     }),
     serverStabilizationTime: duration({
+      onChange: 'none',
       min: '1s',
       max: '30s',
       placeholder: UNCHANGED,

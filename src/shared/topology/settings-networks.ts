@@ -25,6 +25,7 @@ export const network: Rule = (value) => {
 
 export const networksSetting: Setting<readonly string[] | undefined> = {
   ...list({
+    onChange: 'none',
     rule: network,
     maxLength: 64,
     max: 32,

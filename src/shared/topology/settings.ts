@@ -32,6 +32,7 @@ export const allowsSnapshots = (document: Fields): boolean =>
 
 const clientsAtOnce: Setting<number | string | undefined> = {
   ...string({
+    onChange: 'none',
     rule: rule.atOnce,
     mono: true,
     section: 'upkeep',
@@ -49,12 +50,14 @@ const clientsAtOnce: Setting<number | string | undefined> = {
 
 export const SETTINGS = {
   name: string({
+    onChange: 'none',
     rule: rule.clusterName,
     always: true,
     label: msg`Name`,
     description: 'Display name, at most 64 characters.',
   }),
   label: string({
+    onChange: 'none',
     rule: rule.label,
     maxLength: 24,
     suggestions: LABELS,
@@ -64,6 +67,7 @@ export const SETTINGS = {
       "`development`, `staging`, `production` or your own word; sets the window's colour. With `production`, risky changes require the cluster's name.",
   }),
   image: custom({
+    onChange: ['restart', 'refused'],
     schema: text(rule.imageReference),
     required: true,
     read: String,
@@ -73,6 +77,7 @@ export const SETTINGS = {
   pull: pullSetting,
   installDocker: installDockerSetting,
   bootstrap: choice({
+    onChange: 'restart',
     default: 'robust',
     always: true,
     section: 'start',
@@ -93,6 +98,7 @@ export const SETTINGS = {
       '`robust` gives all servers the same flags. With `classic`, the others join one bootstrap server, and agents have no configuration file.',
   }),
   api: choice({
+    onChange: 'restart',
     default: 'loopback',
     always: true,
     section: 'network',
@@ -123,6 +129,8 @@ export const SETTINGS = {
     description: 'Who can reach the HTTP API: the host, also its containers, or the whole network.',
   }),
   firewall: choice({
+    // Stopping or starting firewalld can flush Docker's chains, which a restart of Docker restores.
+    onChange: ['none', 'restart'],
     default: 'open',
     always: true,
     section: 'network',
@@ -150,6 +158,7 @@ export const SETTINGS = {
   }),
   networks: networksSetting,
   data: choice({
+    onChange: 'move',
     default: 'volume',
     always: true,
     section: 'data',
@@ -162,14 +171,15 @@ export const SETTINGS = {
       },
       anonymous: {
         label: msg`Anonymous volume`,
-        help: msg`Lost with the container: the server rejoins as a new member.`,
+        help: msg`Raftyard keeps the data when it recreates the container. It is lost if the container is removed or replaced in any other way.`,
       },
     },
     description:
-      "Consul's data is in a named volume, or in an anonymous one that is lost with the container.",
+      "Consul's data is in a named volume, or in an anonymous one that is lost if the container is replaced without Raftyard.",
   }),
   secure: secureSetting,
   certificateLifetime: duration({
+    onChange: 'none',
     min: '1m',
     // The lifetime of a CA that Raftyard creates.
     max: '87600h',
@@ -184,6 +194,7 @@ export const SETTINGS = {
   }),
   dns: dnsSetting,
   workdir: string({
+    onChange: 'move',
     rule: rule.workingDirectory,
     default: '/opt/consul',
     always: true,
@@ -194,6 +205,7 @@ export const SETTINGS = {
     description: 'Directory for the start script and the configuration on every host.',
   }),
   raftMultiplier: integer({
+    onChange: 'restart',
     min: 1,
     max: 10,
     default: 1,
@@ -214,6 +226,7 @@ export const SETTINGS = {
     description: "Consul's `performance.raft_multiplier`. Not set in the classic style.",
   }),
   agentOptions: list({
+    onChange: 'restart',
     rule: (option) => rule.agentOption(option) ?? nodeMetaOption(option),
     maxLength: 1024,
     max: 64,
@@ -225,37 +238,42 @@ export const SETTINGS = {
     description: 'Extra options of `consul agent`, as `-name=value`. An unknown name causes a warning.',
   }),
   logLimit: string({
+    onChange: 'restart',
     rule: logLimit,
     maxLength: 16,
     mono: true,
     section: 'config',
     placeholder: msg`Docker default`,
     label: msg`Log size limit`,
-    help: msg`Disk space for each agent’s log, such as ${DEFAULT_LOG_LIMIT}. Changing it recreates the agents’ containers.`,
+    help: msg`Disk space for each agent’s log, such as ${DEFAULT_LOG_LIMIT}.`,
     description: "Disk space for each agent's log, `5MB` to `100GB`. If unset, Docker's setting applies.",
   }),
   config: configSetting('Consul configuration for all agents.'),
   serverConfig: configSetting('Overrides `config` on servers.'),
   clientConfig: configSetting('Overrides `config` on clients.'),
   scriptChecks: flag({
+    onChange: 'none',
     label: msg`Allow checks that run commands`,
     help: msg`Applies to the whole cluster, and only to checks in files on the hosts, never from the HTTP API. For a check in a container, the Docker socket is mounted into Consul’s container: anyone who controls Consul there has root access to the host. The affected agents are restarted.`,
     description: 'Allow watches, and checks that run commands.',
   }),
   prometheus: flag({
+    onChange: 'restart',
     section: 'upkeep',
     label: msg`Metrics for Prometheus`,
-    help: msg`Agents also serve their metrics in Prometheus format. Changing this restarts them one at a time and opens no port. The Export page has the Prometheus and Grafana configuration.`,
-    description: 'Serve metrics in Prometheus format. A change restarts the agents.',
+    help: msg`Agents also serve their metrics in Prometheus format. No port is opened. The Export page has the Prometheus and Grafana configuration.`,
+    description: 'Serve metrics in Prometheus format.',
   }),
   disableUpdateCheck: flag({
+    onChange: 'restart',
     section: 'upkeep',
     position: 3,
     label: msg`Disable update checks`,
-    help: msg`Sets disable_update_check. Otherwise each agent contacts HashiCorp to check for new versions and known issues, which fails on isolated networks. Changing this restarts the agents.`,
+    help: msg`Sets disable_update_check. Otherwise each agent contacts HashiCorp to check for new versions and known issues, which fails on isolated networks.`,
     description: 'Stop agents from checking with HashiCorp for updates.',
   }),
   serverRejoinAgeMax: string({
+    onChange: 'restart',
     rule: rule.rejoinAge,
     maxLength: 16,
     mono: true,
@@ -263,12 +281,13 @@ export const SETTINGS = {
     position: 2,
     placeholder: '168h',
     label: msg`Maximum server downtime`,
-    help: msg`Sets server_rejoin_age_max in hours (Consul ${firstWith('key', 'server_rejoin_age_max')} and later). A server that was stopped for longer refuses to start because its data is outdated. Changing this restarts the servers.`,
+    help: msg`Sets server_rejoin_age_max in hours (Consul ${firstWith('key', 'server_rejoin_age_max')} and later). A server that was stopped for longer refuses to start because its data is outdated.`,
     description:
       "Hours that a server can be down and still rejoin, `6h` to `87600h`. Consul's default is `168h`.",
   }),
   clientsAtOnce,
   hostsAtOnce: integer({
+    onChange: 'none',
     min: 1,
     max: 512,
     section: 'upkeep',
@@ -279,6 +298,7 @@ export const SETTINGS = {
   }),
   autopilot: autopilotSetting,
   dailySnapshots: integer({
+    onChange: 'none',
     min: 1,
     max: 366,
     section: 'data',
@@ -290,6 +310,7 @@ export const SETTINGS = {
     description: "Daily snapshots to keep on each server's host. With ACLs, requires `snapshotToken`.",
   }),
   snapshotDays: integer({
+    onChange: 'none',
     min: 1,
     max: 3660,
     section: 'data',
@@ -298,6 +319,7 @@ export const SETTINGS = {
     description: 'Days until a daily snapshot is deleted. The latest is always kept.',
   }),
   snapshotToken: flag({
+    onChange: 'none',
     section: 'data',
     visible: (document) => hasAcl(document) || document['snapshotToken'] === true,
     label: msg`Allow a token for snapshots`,
@@ -306,6 +328,7 @@ export const SETTINGS = {
   }),
   registerContainers: registerContainersSetting,
   applications: custom({
+    onChange: 'none',
     schema: z.array(application).max(200),
     read: applicationsFrom,
     write: (applications) => applications.map(writeApplication),

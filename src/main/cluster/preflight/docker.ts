@@ -7,7 +7,7 @@ import {
   versionOfImage,
   versionOfProgram,
 } from '../../../shared/consul/index.js';
-import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
+import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import { logStateOf } from '../../../shared/features/agent-config/log.js';
@@ -227,14 +227,19 @@ async function image(docker: Docker, node: DesiredNode, registry: Registry): Pro
   };
 }
 
+async function labeledVolume(docker: Docker, label: string[]) {
+  const [found] = (await docker.listVolumes({ filters: { label } })).Volumes ?? [];
+  return found === undefined ? undefined : { name: found.Name, labels: found.Labels ?? {} };
+}
+
 async function volume(docker: Docker, node: DesiredNode | undefined, cluster: string) {
-  if (node === undefined) {
-    // The name of a former node's volume is not known from the document.
-    const { Volumes } = await docker.listVolumes({ filters: { label: [`${CLUSTER_LABEL}=${cluster}`] } });
-    const [found] = Volumes ?? [];
-    return found === undefined ? undefined : { name: found.Name, labels: found.Labels ?? {} };
+  // The name of a former node's volume is not known from the document.
+  if (node === undefined) return await labeledVolume(docker, [`${CLUSTER_LABEL}=${cluster}`]);
+  if (node.volume === undefined) {
+    // The node may have had a named volume before `data` changed.
+    const label = [`${CLUSTER_LABEL}=${cluster}`, `${NODE_LABEL}=${node.node}`];
+    return await labeledVolume(docker, label);
   }
-  if (node.volume === undefined) return undefined;
   const info = await orNull(docker.getVolume(node.volume.name).inspect());
   return info === null ? undefined : { name: info.Name, labels: info.Labels ?? {} };
 }

@@ -9,7 +9,7 @@ import { reloadDuePath, settingsPath } from '../../../shared/features/agent-conf
 import { guardPaths } from '../../../shared/features/container-api/guard.js';
 import { registrarFiles } from '../../../shared/features/registrar/paths.js';
 import { groupBy } from '../../../shared/group-by.js';
-import { textPool } from '../../../shared/memo.js';
+import { oncePer, textPool } from '../../../shared/memo.js';
 import { failedCheckPaths } from '../../../shared/plan/cluster/check-markers.js';
 import type { Facts, HostFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { timerFiles, uploadPath } from '../../../shared/plan/index.js';
@@ -42,6 +42,7 @@ import { keyringOn } from './keyring.js';
 import { withLastSeen } from './last-seen.js';
 import { obstacleFacts } from './obstacles.js';
 import * as parse from './parse.js';
+import { withPreviousWorkdir } from './previous-workdir.js';
 import { CLOCK_SCRIPT, DISK_SCRIPT, FIREWALL, MAX_STATE_BYTES, NAMES, PREFLIGHT_SCRIPT } from './script.js';
 import { withVotes } from './voted.js';
 
@@ -256,6 +257,19 @@ async function hostFacts(
   return { ...withApi, ...applications, ...certificate, ...keyring, ...registrar };
 }
 
+type NodesByHost = ReadonlyMap<string, readonly DesiredNode[]>;
+const variantsOf = oncePer((_: Topology) => new Map<string, { topology: Topology; nodes: NodesByHost }>());
+
+/** Returns the document and its nodes with another working directory, computed once for all hosts. */
+function inWorkdir(written: Topology, workdir: string) {
+  const known = variantsOf(written).get(workdir);
+  if (known !== undefined) return known;
+  const topology = { ...written, workdir };
+  const variant = { topology, nodes: groupBy(desiredNodes(topology), ({ host }) => host) };
+  variantsOf(written).set(workdir, variant);
+  return variant;
+}
+
 async function factsOf(
   host: Host,
   subject: Subject,
@@ -265,9 +279,16 @@ async function factsOf(
   const signal: Signal = context.signal === undefined ? {} : { signal: context.signal };
   stopIfAborted(context);
   try {
-    return await withHost(host, context, (connection) =>
-      hostFacts(connection, subject, topology, registryFor(topology, context.connector), signal),
-    );
+    return await withHost(host, context, async (connection) => {
+      const registry = registryFor(topology, context.connector);
+      const inspect = (workdir: string): Promise<ReachableFacts> => {
+        const moved = inWorkdir(topology, workdir);
+        const nodes = moved.nodes.get(host.name) ?? [];
+        return hostFacts(connection, { ...subject, nodes }, moved.topology, registry, signal);
+      };
+      const facts = await hostFacts(connection, subject, topology, registry, signal);
+      return await withPreviousWorkdir(connection, topology, facts, inspect, signal);
+    });
   } catch (error) {
     stopIfAborted(context);
     return { host: host.name, reachable: false, error: toEnvelope(error, host.name) };

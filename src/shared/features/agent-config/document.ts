@@ -43,6 +43,7 @@ export const configOf = (config: ConsulConfig | undefined): { readonly config?: 
 /** Declares one of the top-level keys with a configuration. */
 export const configSetting = (description: string) =>
   custom({
+    onChange: ['reload', 'restart'],
     schema: consulConfig,
     read: (config) => configOf(config).config,
     write: (config) => configOf(config).config,

@@ -22,10 +22,12 @@ const packageMirror: Rule = (value) => {
 };
 
 export const installDockerSetting = group({
+  onChange: 'none',
   section: 'image',
   description: 'Where `apply --install-docker` gets Docker for hosts that have none.',
   settings: {
     from: choice({
+      onChange: 'none',
       default: 'distribution',
       label: msg`Docker for hosts without it`,
       choices: {
@@ -42,6 +44,7 @@ export const installDockerSetting = group({
         "The distribution's package, or Docker's repository. If unset, distributions without a package use Docker's repository.",
     }),
     mirror: string({
+      onChange: 'none',
       rule: packageMirror,
       maxLength: 255,
       mono: true,

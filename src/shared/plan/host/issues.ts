@@ -12,6 +12,7 @@ import { firstWith, has, upgradeProblem } from '../../versions/index.js';
 import { previousContainer } from '../cluster/former-nodes.js';
 import type { ContainerFacts, ReachableFacts, UnreachableFacts } from '../facts.js';
 import type { IssueCode } from '../issue-codes.js';
+import { dataVolumeOf } from '../server-data.js';
 import type { PlanIssue } from '../types.js';
 import { isOurs, sameImage } from './compare.js';
 import { notPinned, versionToCome } from './image.js';
@@ -333,8 +334,8 @@ export function emptyLogBlocker(
   { volume }: ReachableFacts,
   existing: ContainerFacts | undefined,
 ): PlanIssue | null {
-  if (node.role !== 'server' || node.volume === undefined || has(node.version, 'data', 'raft/wal'))
-    return null;
+  const name = (existing && dataVolumeOf(existing)) ?? node.volume?.name;
+  if (node.role !== 'server' || name === undefined || has(node.version, 'data', 'raft/wal')) return null;
   // The same image continues with the log that it created, whatever its configuration.
   const left =
     existing === undefined ? volume : existing.image === node.container.image ? undefined : existing;
@@ -345,6 +346,6 @@ export function emptyLogBlocker(
     code: 'data-of-newer',
     host: node.host,
     message: msg`${node.node} would lose its data: Consul ${wal} or later created it, and Consul ${node.version ?? ''} would start with an empty Raft log, without an error`,
-    hint: msg`Use Consul ${wal} or later in the document. To downgrade, remove the volume ${node.volume.name} yourself, and restore a snapshot that the older Consul created.`,
+    hint: msg`Use Consul ${wal} or later in the document. To downgrade, remove the volume ${name} yourself, and restore a snapshot that the older Consul created.`,
   };
 }

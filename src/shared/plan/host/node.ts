@@ -30,6 +30,7 @@ import { inForceBefore, type RollOut, reachedOf } from '../security/stages.js';
 import type { SnapshotAccess } from '../snapshot-source.js';
 import type { PlanIssue } from '../types.js';
 import { existingContainer, isOurs } from './compare.js';
+import { dataMoveIssues, leavesNamedVolume, unusedVolumeBlocker, volumeToCopy } from './data-move.js';
 import { hasEarlierScript } from './earlier-script.js';
 import { addFirewall, leftOpen } from './firewall.js';
 import { type FirewallNeed, firewallNeed } from './firewall-need.js';
@@ -121,6 +122,7 @@ function firstIssues(
     ...extra.flatMap((issue) => (issue === null ? [] : [issue])),
     ...conflicts(input, existing),
     ...(need === 'run' ? newContainerIssues(node, facts, input.all, leadership) : []),
+    ...(need === 'run' ? unusedVolumeBlocker(node, facts) : []),
     ...(need === 'run' || need === 'replace' ? apiElsewhere(node) : []),
     ...refusedBlocker(node, refused),
     ...containerApiIssues(
@@ -148,7 +150,7 @@ const orphans = (
       message: msg`${name} belongs to this cluster, but not to any node in the document; destroy removes it`,
     }));
 
-/** Returns the issues of a container that is recreated now, or only later. */
+/** Returns the issues of a container that is recreated only later. */
 function containerIssues(node: DesiredNode, need: Need): readonly PlanIssue[] {
   if (need === 'later')
     return [
@@ -157,15 +159,6 @@ function containerIssues(node: DesiredNode, need: Need): readonly PlanIssue[] {
         code: 'at-next-re-creation',
         host: node.host,
         message: msg`${node.node}: the bootstrap flags differ from the document; this has no effect until the container is next recreated`,
-      },
-    ];
-  if (need === 'replace' && node.volume === undefined)
-    return [
-      {
-        severity: 'confirm',
-        code: 'data-loss',
-        host: node.host,
-        message: msg`${node.node} is recreated with an anonymous volume: its Raft state is lost, and it gets a new node ID`,
       },
     ];
   return [];
@@ -183,6 +176,15 @@ function losesServers({ node, membership }: HostInput, existing: ContainerFacts 
   if (membership.leaving.length + membership.hosts.length === 0) return false;
   const wanted = joinTargets(node.container.command);
   return !joinTargets(existing.command).some((address) => wanted.includes(address));
+}
+
+/** Adds the reasons for a recreation that a comparison of the containers does not show. */
+function withOwnReasons(input: HostInput, existing: ContainerFacts | undefined, found: Wanted): Wanted {
+  if (input.movesData === true)
+    return { need: 'replace', why: [...(found.need === 'replace' ? found.why : []), msg`data volume`] };
+  return losesServers(input, existing) && found.need === 'later'
+    ? { need: 'replace', why: [msg`server addresses`] }
+    : found;
 }
 
 /** Returns what is planned for a container: without a leader it is only started, unless a user typed the cluster's name. */
@@ -257,6 +259,7 @@ export function planNode(
   const adopted = foreign && (recorded || options.adopt === true);
   const lane = builder.lane(node);
   const dns = dnsNeed(node, facts);
+  const movesData = !foreign && leavesNamedVolume(node, facts, existing);
   const input: HostInput = {
     node,
     facts,
@@ -267,14 +270,11 @@ export function planNode(
     ...(dns === undefined ? {} : { dns }),
     minQuorum: options.follows,
     keepsScript: hasEarlierScript(node, facts, existing),
+    movesData,
   };
 
   const found = containerNeed(node, facts, existing, adopted, leadership !== 'new');
-  const wanted: Wanted =
-    losesServers(input, existing) && found.need === 'later'
-      ? { need: 'replace', why: [msg`server addresses`] }
-      : found;
-  const { need, why, held } = allowed(node, existing, wanted, options);
+  const { need, why, held } = allowed(node, existing, withOwnReasons(input, existing, found), options);
   const issues = firstIssues(input, existing, foreign, options, need);
   for (const issue of issues) builder.issue(issue);
   if (issues.some(({ severity }) => severity === 'blocker' || severity === 'conflict')) return null;
@@ -293,6 +293,7 @@ export function planNode(
   const services = held === undefined ? servicesNeed(input, options.secrets) : NO_SERVICES;
   serviceIssues(node, facts, existing, adopted, builder);
   for (const issue of containerIssues(node, need)) builder.issue(issue);
+  for (const issue of dataMoveIssues(node, facts, { existing, aside }, need)) builder.issue(issue);
 
   const creating = need === 'run' || need === 'replace';
   const newlyAdopted = adopted && !recorded;
@@ -345,11 +346,13 @@ export function planNode(
     addVolume(lane, input);
   }
   addRejoin(lane, node, existing, options.refused);
+  // Without a leader, the recreation cannot verify the new agent, and leaves the original data for a later step to remove.
+  const unverified = need === 'replace' && leadership !== 'led' && volumeToCopy(node, existing) !== undefined;
   return {
     node,
     facts,
     existing,
-    aside,
+    aside: aside ?? (unverified ? existing : undefined),
     need,
     why,
     ...(held === undefined ? {} : { held }),

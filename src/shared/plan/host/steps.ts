@@ -28,6 +28,8 @@ export interface HostInput {
   readonly minQuorum?: boolean;
   /** The start script of an earlier version stays, in the working directory and in the record. */
   readonly keepsScript?: boolean;
+  /** Its data has to move from a named volume to an anonymous one. */
+  readonly movesData?: boolean;
 }
 
 /** Returns the path of the host state file, which records the host's state before Raftyard and the resources that Raftyard manages. */
@@ -147,6 +149,8 @@ export function recordedState(input: HostInput, need: FirewallNeed): RecordedSta
     ...(adopted ? { adopted: true, ...beyondOf(input) } : {}),
     ...(input.minQuorum === true && node.role === 'server' ? { minQuorum: true } : {}),
     ...recordedGoneOn(input),
+    ...(input.movesData === true ? { movesData: true as const } : {}),
+    ...(facts.workdir.previous === undefined ? {} : { movedFrom: facts.workdir.previous }),
     ...(recordsTimer(input) ? { snapshots: true as const } : {}),
   };
 }

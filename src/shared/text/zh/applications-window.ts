@@ -174,10 +174,7 @@ export const applicationsWindow: Sentences = [
   ['Overrides the configuration for all agents.', '优先于“所有 agent”中的配置。'],
   ['For clients', '仅 client'],
   ['Log size limit', '日志大小上限'],
-  [
-    'Disk space for each agent’s log, such as {0}. Changing it recreates the agents’ containers.',
-    '每个 agent 的日志可占用的磁盘空间，例如 {0}。修改后会重建 agent 的容器。',
-  ],
+  ['Disk space for each agent’s log, such as {0}.', '每个 agent 的日志可占用的磁盘空间，例如 {0}。'],
   ['Docker default', '沿用 Docker 的设置'],
   [
     'Containers reach their host’s agent on Docker’s bridge address, and their tokens determine what they can do. Other machines cannot reach it.',

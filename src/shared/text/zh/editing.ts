@@ -25,8 +25,8 @@ export const editing: Sentences = [
   ['{0} daily snapshots', '{0} 份每日快照'],
   ['1 daily snapshot', '1 份每日快照'],
   [
-    'Sets server_rejoin_age_max in hours (Consul {0} and later). A server that was stopped for longer refuses to start because its data is outdated. Changing this restarts the servers.',
-    'server_rejoin_age_max，自 Consul {0} 起，以小时计：离线更久的 server 因数据陈旧而拒绝启动。改动会重启 server。',
+    'Sets server_rejoin_age_max in hours (Consul {0} and later). A server that was stopped for longer refuses to start because its data is outdated.',
+    'server_rejoin_age_max，自 Consul {0} 起，以小时计：离线更久的 server 因数据陈旧而拒绝启动。',
   ],
   ['No', '否'],
   ['Yes', '是'],
@@ -104,13 +104,13 @@ export const editing: Sentences = [
   ['Daily snapshots to keep on each server', '每台 server 保留的每日快照数'],
   ['Maximum server downtime', 'server 最长离线时间'],
   [
-    'Sets disable_update_check. Otherwise each agent contacts HashiCorp to check for new versions and known issues, which fails on isolated networks. Changing this restarts the agents.',
-    '即 disable_update_check。不禁用时，每个 agent 都会向 HashiCorp 查询新版本和已知缺陷，在内网环境中会失败。修改后会重启 agent。',
+    'Sets disable_update_check. Otherwise each agent contacts HashiCorp to check for new versions and known issues, which fails on isolated networks.',
+    '即 disable_update_check。不禁用时，每个 agent 都会向 HashiCorp 查询新版本和已知缺陷，在内网环境中会失败。',
   ],
   ['Disable update checks', '禁用更新检查'],
   [
-    'Agents also serve their metrics in Prometheus format. Changing this restarts them one at a time and opens no port. The Export page has the Prometheus and Grafana configuration.',
-    'agent 同时以 Prometheus 格式提供指标。更改此项会依次重启 agent，不会开放任何端口。Prometheus 和 Grafana 的配置可在“导出”中获取。',
+    'Agents also serve their metrics in Prometheus format. No port is opened. The Export page has the Prometheus and Grafana configuration.',
+    'agent 同时以 Prometheus 格式提供指标。不会开放任何端口。Prometheus 和 Grafana 的配置可在“导出”中获取。',
   ],
   ['Metrics for Prometheus', 'Prometheus 指标'],
   ['For every node, one per line.', '对所有节点生效，每行一个。'],
@@ -130,8 +130,8 @@ export const editing: Sentences = [
   ['Holds the start script and configuration on every host.', '每台主机上存放启动脚本和配置的目录。'],
   ['Working directory', '工作目录'],
   [
-    'Lost with the container: the server rejoins as a new member.',
-    '随容器一起丢失，server 会作为新成员重新加入。',
+    'Raftyard keeps the data when it recreates the container. It is lost if the container is removed or replaced in any other way.',
+    'Raftyard 重建容器时会保留数据；以其他方式删除或替换容器则会丢失数据。',
   ],
   ['Anonymous volume', '匿名卷'],
   [

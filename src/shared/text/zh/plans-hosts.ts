@@ -140,8 +140,8 @@ export const planHosts: Sentences = [
     '{0}：引导参数与文档不同；下次重建容器时生效，在那之前没有影响',
   ],
   [
-    '{0} is recreated with an anonymous volume: its Raft state is lost, and it gets a new node ID',
-    '{0} 使用匿名卷重建：Raft 状态会丢失，并得到新的节点 ID',
+    'The data of {0} is not on a volume: its new container starts without it, and gets a new node ID',
+    '{0} 的数据不在数据卷中：新容器启动时没有这些数据，并会得到新的节点 ID',
   ],
   [
     'The data of {0} is on an anonymous volume, and is deleted with its container',

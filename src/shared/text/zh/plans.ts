@@ -197,8 +197,8 @@ export const plans: Sentences = [
     '每台主机的防火墙都会停止并禁用；之后没有任何端口受保护。',
   ],
   [
-    'The Raft state is on an anonymous volume, and is lost when a container is recreated.',
-    'Raft 状态放在匿名卷上，重建容器时会丢失。',
+    'The Raft state is on an anonymous volume, and is lost if a container is removed or replaced without Raftyard.',
+    'Raft 状态放在匿名卷上，不通过 Raftyard 删除或替换容器时会丢失。',
   ],
   [
     '-{0} is ignored: Consul {1} does not support it and would not start with it',

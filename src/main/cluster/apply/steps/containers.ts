@@ -9,6 +9,7 @@ import { whyExited } from '../../sessions/last-log-lines.js';
 import { type Action, pollInStep, type StepContext } from '../context.js';
 import { isAgentHealthy, rollingRestart, waitForAgentHealthy } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
+import { removeAnonymous, removeCopied } from './carry-data.js';
 
 /** Seconds that Docker waits for an agent to stop before it kills it. */
 export const STOP_SECONDS = 20;
@@ -236,9 +237,12 @@ export async function removeContainer(
     if (successor !== undefined)
       await succeeded(context, action.name, docker.getContainer(successor), successor);
     const container = docker.getContainer(id);
+    const was = await container.inspect();
     await ensureStopped(container);
     // v: also remove anonymous volumes; named ones have a separate step.
     await container.remove({ v: true });
+    await removeAnonymous(docker, was);
+    if (successor !== undefined) await removeCopied(docker, was, successor);
     return 'done';
   } catch (error) {
     if (dockerStatus(error) === 404) return 'skipped';

@@ -17,6 +17,7 @@ import {
   withRollingGate,
 } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
+import { carryData, needsCopy, removeCopied, volumeOf } from './carry-data.js';
 import {
   assertRunning,
   createAndStart,
@@ -35,21 +36,26 @@ const NEVER = { RestartPolicy: { Name: 'no' } };
 
 /**
  * Returns the container that an earlier recreation renamed, if its successor never recovered: it has the last healthy data. Returns null if
- * there is none; removes it if its successor has recovered.
+ * there is none; removes it if its successor has recovered, or has run on other data, since a rollback would then return to stale data.
  */
 async function backupContainer(
   context: StepContext,
   docker: Docker,
   { container: desired, oldId }: Action<'container-replace'>,
+  current: Docker.ContainerInspectInfo,
 ): Promise<Docker.ContainerInspectInfo | null> {
   const left = await inspectOrNull(docker, backupContainerName(desired.name));
   if (left === null || left.Id === oldId) return null;
   const labels = left.Config.Labels ?? {};
   if ([CLUSTER_LABEL, NODE_LABEL].some((name) => labels[name] !== desired.labels[name])) return null;
-  if (!(await isAgentHealthy(context, context.step.node ?? ''))) return left;
+  const healthy = await isAgentHealthy(context, context.step.node ?? '');
+  const stale = volumeOf(left) !== volumeOf(current) && current.State.StartedAt > NEVER_STARTED;
+  if (!healthy && !stale) return left;
   const container = docker.getContainer(left.Id);
   await ensureStopped(container);
-  await container.remove({ v: true });
+  await container.remove({ v: healthy });
+  if (healthy) await removeCopied(docker, left, oldId);
+  else context.output(`the volume ${volumeOf(left) ?? ''} has earlier data, and is kept\n`);
   return null;
 }
 
@@ -74,7 +80,7 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
     const old = docker.getContainer(oldId);
     const was = await old.inspect();
     const before = nameOf(was);
-    const kept = await backupContainer(context, docker, action);
+    const kept = await backupContainer(context, docker, action, was);
     const servicesBack = live ? await recordServices(context, node) : undefined;
     const beforeStop = live
       ? await prepareToStop(context, node).catch((error) => restoreOldFiles(context, error))
@@ -100,17 +106,22 @@ async function replaceNow(action: Action<'container-replace'>, context: StepCont
     const successor = docker.getContainer(desired.name);
     const up = (): Promise<void> => assertRunning(context, successor, desired.name);
     try {
-      await createAndStart(context, desired);
+      await createAndStart(context, await carryData(context, last.was, desired));
       if (beforeStop !== undefined) await waitForAgentHealthy(context, node, { ...beforeStop, version }, up);
     } catch (error) {
       const kind = { ...last, tried: kept === null ? [] : [was], desired };
       throw failed(context, desired.name, error, await undo(() => keepOrRollBack(context, kind)));
     }
-    // A container left by an earlier recreation, with an unverified successor, is removed by a separate step at the end.
-    if (kept === null || live) await last.old.remove({ v: false });
+    const copied = needsCopy(last.was, desired);
+    // With an unverified successor, a container that has the original data or was left by an earlier recreation is removed by a later step.
+    if (!copied && (kept === null || live)) await last.old.remove({ v: false });
     discardBackups(context);
     context.apply.clients?.delete(node);
     if (live) await waitForServersHealthy(context, node);
+    if (copied && live) {
+      await last.old.remove({ v: false });
+      await removeCopied(docker, last.was, desired.name);
+    }
     // Do not fail the run because of a check with a long interval, or one that this change makes fail.
     const late = await servicesBack?.();
     if (late != null) context.output(`${english(late)}\n`);

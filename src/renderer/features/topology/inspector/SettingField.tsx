@@ -2,6 +2,7 @@
 import { Autocomplete } from '@mantine/core';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import { type DocumentPath, writtenAt } from '../../../../shared/topology/index.js';
+import { effectText } from '../../../../shared/topology/setting-effects.js';
 import { helpText } from '../../../../shared/topology/setting-kinds.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
@@ -46,11 +47,14 @@ export function SettingField({ path, notes = [] }: SettingFieldProps) {
   if (field.visible?.(document) === false) return null;
   const written = writtenAt(document, path);
   const help = helpText(field.help, written ?? fallback, document);
+  const sentences = [help, effectText(field.onChange)].flatMap((text) =>
+    text === undefined ? [] : say(text),
+  );
   const common = {
     path,
     label: say(field.label),
     term: field.term,
-    help: help === undefined ? undefined : [say(help), ...notes].join(' '),
+    help: sentences.length === 0 ? undefined : [...sentences, ...notes].join(' '),
   };
   const placeholder = say(field.placeholder ?? listToLines(asList([fallback].flat())));
   switch (field.control) {
