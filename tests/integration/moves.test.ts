@@ -1,7 +1,8 @@
 /** The settings that move data, `data` and `workdir`, on a secured cluster. The judge is a key that is read back. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type ClusterSecrets, preflight } from '../../src/main/cluster/index.js';
+import { ClusterSecrets, preflight } from '../../src/main/cluster/index.js';
 import type { HostConnection } from '../../src/main/host/types.js';
+import { preparePracticeHosts } from '../../src/main/range/index.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { WRITE_TOKEN } from '../../src/shared/desired/index.js';
 import { planDestroy } from '../../src/shared/plan/index.js';
@@ -14,6 +15,7 @@ import {
   applyTo,
   bareHosts,
   destroyAll,
+  onHost,
   rangeDocument,
   rootScript,
   sharedContext,
@@ -133,7 +135,23 @@ describe('the only server of a secured cluster', () => {
     expect(JSON.parse(await onServer(`cat ${MOVED}/.raftyard/state.json`)).history).toHaveLength(4);
   });
 
+  more.it('runs on its original data again if the new container does not start', async () => {
+    const broken = { ...topology, data: 'volume' as const, agentOptions: ['-no-such-option'] };
+    const { summary } = await applyTo(broken, { secrets });
+    expect(JSON.stringify(summary.failed)).toContain('the old container is running again');
+    const read = (): Promise<string> => withToken((connection) => readKey(connection, 'kept'));
+    await expect.poll(read, { timeout: 60_000 }).toBe(`value ${written}`);
+  });
+
+  more.it('is recognized by a computer that has its secrets, and no record of the host', async () => {
+    const other = { ...topology, workdir: '/opt/consul' };
+    await store.write({ [`hosts/${topology.id}`]: null });
+    const second = await ClusterSecrets.of(other, store);
+    expect(await onHost(other, host, (connection) => second.heldBy(connection))).toBe(true);
+  });
+
   more.it('moves the files of the registrar and of the API guard', async () => {
+    await preparePracticeHosts({ ...topology, registerContainers: {} });
     await change({ registerContainers: {}, api: 'containers' });
     await change({ workdir: '/opt/consul', data: 'volume' });
     expect(await onServer(`ls -d ${MOVED} 2>/dev/null || true`)).toBe('');

@@ -4,14 +4,9 @@ import { secretDirectory } from '../../../shared/desired/paths.js';
 import { envPath } from '../../../shared/features/applications/env.js';
 import { guardPaths } from '../../../shared/features/container-api/guard.js';
 import type { ContainerFacts, HostState, ReachableFacts } from '../../../shared/plan/facts.js';
+import { movedFiles, movedPath, relativeTo, rulesOfBoth } from '../../../shared/plan/host/workdir-state.js';
 import { timerFiles } from '../../../shared/plan/index.js';
-import {
-  movedFiles,
-  movedPath,
-  relativeTo,
-  rulesOfBoth,
-  type WorkdirMove,
-} from '../../../shared/plan/workdir-facts.js';
+import type { WorkdirMove } from '../../../shared/plan/workdir-facts.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { workingDirectory } from '../../../shared/topology/fields.js';
 import type { Topology } from '../../../shared/topology/types.js';

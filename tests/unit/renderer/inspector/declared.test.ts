@@ -15,6 +15,7 @@ const added = {
     default: 4,
     section: 'network',
     label: msg`Spare servers`,
+    onChange: 'restart',
     help: msg`Servers to keep in reserve.`,
   }),
 };
@@ -97,7 +98,7 @@ it('is found by its label, help and key', () => {
 it('is in the reference page and the JSON Schema', () => {
   const files = referenceOf(documentSchema);
   expect(files['docs/reference/document.md']).toContain(
-    '| `spareServers` | 2–9 | `4` | Servers to keep in reserve. |',
+    '| `spareServers` | 2–9 | `4` | restart | Servers to keep in reserve. |',
   );
   expect(JSON.parse(files['docs/reference/document.schema.json'] ?? '').properties.spareServers).toEqual({
     type: 'integer',

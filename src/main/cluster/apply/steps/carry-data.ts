@@ -1,7 +1,7 @@
 /** Gives a new container the data of the one that it replaces, and deletes volumes that have served their purpose. */
 import type Docker from 'dockerode';
 import { imageFamily } from '../../../../shared/consul/index.js';
-import { COPIED_FROM_LABEL } from '../../../../shared/desired/labels.js';
+import { CLUSTER_LABEL, COPIED_FROM_LABEL, NODE_LABEL } from '../../../../shared/desired/labels.js';
 import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { anonymousCopyOf, nextVolume, REPLACED_DATA } from '../../../../shared/plan/host/data-move.js';
@@ -22,7 +22,7 @@ const DISPOSABLE = '.raftyard-copying';
  * Arguments: source and destination. Replaces the remains of an interrupted copy, and sets any other content aside: it may be the last copy
  * of earlier data. The script of an interrupted run may still be running, hence the lock.
  */
-export const COPY_DATA = `set -eu
+const COPY_DATA = `set -eu
 cd -- "$2"
 if command -v flock >/dev/null 2>&1; then exec 9<.; flock 9; fi
 [ -d "$1" ]
@@ -74,7 +74,9 @@ export async function carryData(
     : desired.mounts;
   if (to === from) return { ...desired, mounts };
   const docker = await connection.docker();
-  if (isAnonymousVolume(to)) await docker.createVolume({ Name: to });
+  // A named volume is missing if it was the original of an interrupted move in the other direction.
+  const owner = Object.entries(desired.labels).filter(([key]) => key === CLUSTER_LABEL || key === NODE_LABEL);
+  await docker.createVolume({ Name: to, Labels: isAnonymousVolume(to) ? {} : Object.fromEntries(owner) });
   const directories = await Promise.all(
     [from, to].map(async (name) => (await docker.getVolume(name).inspect()).Mountpoint),
   );

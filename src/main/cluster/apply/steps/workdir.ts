@@ -5,7 +5,7 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { REGISTRAR_LABEL } from '../../../../shared/features/registrar/paths.js';
 import type { HostState } from '../../../../shared/plan/facts.js';
 import { statePath } from '../../../../shared/plan/host/steps.js';
-import { movedFiles, rulesOfBoth } from '../../../../shared/plan/workdir-facts.js';
+import { movedFiles, rulesOfBoth } from '../../../../shared/plan/host/workdir-state.js';
 import { msg } from '../../../../shared/text/index.js';
 import { parseState } from '../../state-file.js';
 import type { Action, StepContext } from '../context.js';
@@ -47,7 +47,7 @@ move_snapshots() {
 `;
 
 /** Further arguments: the files. A newer file in .raftyard is kept; the registrar's status changes all the time, and is not needed. */
-export const COPY_WORKDIR = `${PRELUDE}for file do put "$file"; done
+const COPY_WORKDIR = `${PRELUDE}for file do put "$file"; done
 cd -- "$from"
 # The agent also reads the configuration files that its operator has added.
 for file in config/*; do [ -e "$to/$file" ] || put "$file"; done
@@ -60,7 +60,7 @@ sync
 `;
 
 /** Further arguments: `yes` to remove the directory itself, then the files. The state goes last: it is how the next plan finds the rest. */
-export const REMOVE_WORKDIR = `${PRELUDE}directory=$1; shift
+const REMOVE_WORKDIR = `${PRELUDE}directory=$1; shift
 [ ! "$from/.raftyard" -ef "$to/.raftyard" ] || exit 0
 [ ! -d "$to/.raftyard" ] || move_snapshots
 for file do drop "$file"; done

@@ -74,6 +74,8 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
   adopt: msg`adopting its container…`,
   record: msg`recording the current state…`,
   'file-remove': msg`removing files…`,
+  'workdir-copy': msg`writing files…`,
+  'workdir-remove': msg`removing files…`,
 };
 
 const NO_STATUS = {
