@@ -11,6 +11,7 @@ import { type Message, msg, nameList } from '../text/index.js';
 import type { ApiExposure, Datacenter, Node, Topology } from '../topology/types.js';
 import type { ContainerFacts, Facts, ReachableFacts } from './facts.js';
 import { presentSettings } from './present-settings.js';
+import { hasAnonymousData } from './server-data.js';
 import { changesHost, STEP_KINDS } from './step-kinds.js';
 import type { Plan, Step } from './types.js';
 
@@ -90,7 +91,8 @@ function present(
   const { gossip, tls, acl } = server.host.agent ?? {};
   const { prometheus, ...rest } = after;
   const { autopilot: _, ...untuned } = rest;
-  const robust = mounts.some(({ target }) => target === `${after.workdir}/config`);
+  const workdirs = [after.workdir, server.host.workdir.previous];
+  const robust = mounts.some(({ target }) => workdirs.some((workdir) => target === `${workdir}/config`));
   return {
     ...(steps.some(({ action }) => action.kind === 'autopilot') ? untuned : rest),
     ...((robust ? prometheus : command.includes(TELEMETRY_OPTION)) ? { prometheus: true } : {}),
@@ -98,7 +100,7 @@ function present(
     agentOptions: [],
     api: apiOf(server),
     bootstrap: robust ? 'robust' : 'classic',
-    data: server.host.volume === undefined ? 'anonymous' : 'volume',
+    data: server.host.volume === undefined || hasAnonymousData(server.container) ? 'anonymous' : 'volume',
     secure: {
       gossip: gossip?.encrypted === true,
       tls: tls?.configured === true,
