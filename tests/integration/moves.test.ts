@@ -128,9 +128,11 @@ describe('the only server of a secured cluster', () => {
     const { plan } = await change({ workdir: MOVED });
     expect(plan.issues.map(({ code }) => code)).toContain('workdir-moves');
     expect((await onServer(`cd ${MOVED}; ${list}`)).split('\n')).toEqual(expect.arrayContaining(before));
-    expect(await onServer(`find /opt/consul ! -type d; rm -r /opt/consul ${MOVED}/config/mine.json`)).toBe(
-      '/opt/consul/config/mine.json',
-    );
+    expect(
+      await onServer(
+        `find /opt/consul ! -type d; rm -r /opt/consul; cd ${MOVED}; rm config/mine.json .raftyard/later.json`,
+      ),
+    ).toBe('/opt/consul/config/mine.json');
     expect(await onServer('grep -rl /opt/consul /etc/systemd/system || true')).toBe('');
     expect(JSON.parse(await onServer(`cat ${MOVED}/.raftyard/state.json`)).history).toHaveLength(4);
   });
