@@ -65,6 +65,9 @@ const hostState = z.looseObject({
   dataIn: z.string().exactOptional(),
   minQuorum: z.boolean().exactOptional(),
   snapshots: z.literal(true).exactOptional(),
+  movesData: z.literal(true).exactOptional(),
+  movedFrom: z.string().exactOptional(),
+  movedTo: z.string().exactOptional(),
   gone: z.array(z.object({ node: z.string(), id: z.string(), since: z.string() })).exactOptional(),
 });
 

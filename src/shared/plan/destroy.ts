@@ -8,6 +8,7 @@ import { membershipOf } from './cluster/former-nodes.js';
 import type { Facts } from './facts.js';
 import { type DestroyOptions, removeNode } from './host/removal.js';
 import { addRevocation } from './host/snapshots.js';
+import { otherWorkdirBlockers } from './host/workdir-move.js';
 import { asFound, reportOtherNode, reportRemaining } from './outdated-destroy.js';
 import { finishPlan } from './plan.js';
 import { type SnapshotOptions, withSafetySnapshots } from './safety-snapshots.js';
@@ -24,6 +25,7 @@ export function planDestroy(
   options: DestroyOptions & SnapshotOptions = {},
 ): Plan {
   const builder = new PlanBuilder();
+  for (const issue of otherWorkdirBlockers(topology, facts)) builder.issue(issue);
   const nodes = desiredNodes(topology);
   const reached = nodes.flatMap((node) => {
     const found = facts[node.host];

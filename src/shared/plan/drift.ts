@@ -223,6 +223,8 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     case 'application-env':
     case 'file-remove':
       return { cause: 'file', what: msg`${action.path}: ${step.before}` };
+    case 'workdir-remove':
+      return { cause: 'file', what: msg`${action.from}: ${step.before}` };
     case 'snapshot-timer':
       return { cause: 'file', what: msg`${action.unit}.timer: ${step.before}` };
     case 'firewall-open':

@@ -18,6 +18,7 @@ import type { DnsFacts, DnsHostState } from './dns/facts.js';
 import type { Lineage, RevisionMark } from './lineage/types.js';
 import type { ObstacleFacts } from './obstacle-facts.js';
 import type { KeyringFacts } from './security/keyring-types.js';
+import type { WorkdirMove } from './workdir-facts.js';
 
 export type { AclFacts, TokenFacts } from './acl-facts.js';
 
@@ -201,6 +202,11 @@ export interface HostState {
   readonly minQuorum?: boolean;
   /** The systemd timer for daily snapshots is Raftyard's; absent: there is none. */
   readonly snapshots?: true;
+  /** An apply has begun to move the data from a named volume to an anonymous one. */
+  readonly movesData?: true;
+  /** Until a move of the working directory is finished: the directory that this state replaces, or the one that replaces it. */
+  readonly movedFrom?: string;
+  readonly movedTo?: string;
   /** Servers that `recover` declared permanently lost. They must not run again with their old data. */
   readonly gone?: readonly GoneServer[];
 }
@@ -313,6 +319,10 @@ export interface ReachableFacts extends ObstacleFacts {
     readonly proven?: VerifiedImage;
     /** Left by a rollout round; {@link restartDueOf} returns it only while it is valid. */
     readonly restartDue?: RestartDue;
+    /** Directory that still has the cluster's files after `workdir` changed. Until `move.copied`, the facts above come from there. */
+    readonly previous?: string;
+    /** Present with `previous`. */
+    readonly move?: WorkdirMove;
   };
   /** Collected if the document enables DNS, or if Raftyard changed DNS settings here. */
   readonly dns?: DnsFacts;

@@ -31,6 +31,8 @@ export type IssueCode =
   | 'data-anonymous'
   | 'data-kept'
   | 'data-loss'
+  | 'data-moves'
+  | 'data-unused'
   | 'data-of-newer'
   | 'datacenter-leaves'
   | 'datacenter-renamed'
@@ -165,5 +167,6 @@ export type IssueCode =
   | 'version-untried'
   | 'voters-unknown'
   | 'workdir-changeable'
+  | 'workdir-moves'
   | 'workdir-no-directory'
   | 'writes-stop';

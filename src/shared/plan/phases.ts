@@ -31,6 +31,7 @@ import { checkObstacles } from './host/obstacles.js';
 import { addServices } from './host/services.js';
 import { addTimers } from './host/snapshots.js';
 import { addSnapshots, refuseLegacyTokens, upgradeNote, versionIssues } from './host/versions.js';
+import { moveWorkdirs } from './host/workdir-move.js';
 import { limitIssues } from './limit.js';
 import { lineageIssues } from './lineage/issues.js';
 import { networkIssues } from './networks.js';
@@ -319,6 +320,7 @@ export const APPLY = {
   revokeFormerAccess,
   repeatFailedChecks,
   guardContainerApi: containerApi,
+  moveWorkdirs,
   reportConsequences,
   reportLeaderless,
   reportReturnedServers,

@@ -34,6 +34,8 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   directory:           ['host',      'none',     'keeps',   'no',      'no',      null, []],
   file:                ['host',      'none',     'keeps',   'no',      'no',      null, []],
   'file-remove':       ['host',      'none',     'keeps',   'no',      'no',      null, []],
+  'workdir-copy':      ['host',      'none',     'keeps',   'no',      'no',      2,    []],
+  'workdir-remove':    ['host',      'none',     'keeps',   'no',      'no',      null, []],
   adopt:               ['host',      'none',     'keeps',   'no',      'no',      1,    []],
   'firewall-open':     ['host',      'none',     'keeps',   'confirm', 'no',      4,    []],
   'firewall-close':    ['host',      'none',     'keeps',   'no',      'no',      4,    []],

@@ -16,12 +16,14 @@ import type { HostState, InForce } from './facts.js';
 import type { IssueCode } from './issue-codes.js';
 import type { KeyringRepairAction } from './security/keyring-types.js';
 import type { DataBackupAction, SnapshotSource } from './snapshot-source.js';
+import type { WorkdirAction } from './workdir-facts.js';
 
 export type Risk = 'none' | 'low' | 'medium' | 'high';
 
 export type StepAction =
   | ContainerApiAction
   | DockerInstallAction
+  | WorkdirAction
   | { readonly kind: 'directory'; readonly path: string }
   | { readonly kind: 'file'; readonly path: string; readonly mode: number; readonly content: string }
   | {

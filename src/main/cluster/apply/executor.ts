@@ -42,12 +42,15 @@ import {
 } from './steps/secrets.js';
 import { waitForServices } from './steps/services.js';
 import { copyData, renameServer } from './steps/sole-server.js';
+import { copyWorkdir, removeWorkdir } from './steps/workdir.js';
 
 const HANDLERS: { readonly [K in StepKind]: Handler<K> } = {
   record: writeRecord,
   directory: writeDirectory,
   file: writeFileStep,
   'file-remove': removeFile,
+  'workdir-copy': copyWorkdir,
+  'workdir-remove': removeWorkdir,
   'firewall-open': async (action, { connection, cutOff }) => {
     await openFirewall(connection, action.firewall, action.rules, action, { signal: cutOff });
     return 'done';

@@ -51,14 +51,15 @@ async function currentRevision(
   const marked = hostsOfCluster(topology, facts)
     .flatMap(({ host, workdir }) =>
       workdir.lineage?.id === lineage && workdir.revision !== undefined
-        ? [{ host, at: workdir.lineage.updated, ...workdir.revision }]
+        ? [{ host, workdir, at: workdir.lineage.updated, ...workdir.revision }]
         : [],
     )
     .sort((a, b) => b.number - a.number || Number(a.id === seen?.id) - Number(b.id === seen?.id));
-  for (const { host, id } of marked) {
+  for (const { host, workdir, id } of marked) {
     if (id === seen?.id) return seen;
+    const directory = (workdir.move?.copied === false && workdir.previous) || topology.workdir;
     const found = await withHost(hostOf(topology, host), context, (connection) =>
-      readRevision(connection, topology.workdir),
+      readRevision(connection, directory),
     ).catch(() => undefined);
     context.signal?.throwIfAborted();
     if (found?.lineage === lineage) return found;

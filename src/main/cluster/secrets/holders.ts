@@ -4,7 +4,7 @@
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { z } from 'zod';
-import { secretDirectory } from '../../../shared/desired/index.js';
+import { CLUSTER_LABEL, secretDirectory } from '../../../shared/desired/index.js';
 import type { NewHolder } from '../../../shared/plan/index.js';
 import { placedHosts } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -19,7 +19,11 @@ const SECRET = /[A-Za-z0-9+/=-]{32,}/g;
 const MAX = 40;
 
 /** Prints the digest of each cluster secret on the host, hashed with a nonce: no secret leaves either side. */
-const PROOF = `cat "$1/secret.json" "$1/agent-key.pem" 2>/dev/null | grep -oE '[A-Za-z0-9+/=-]{32,}' | head -n ${MAX} |
+const PROOF = `directory=$1
+# After workdir has changed, the secrets are still where the cluster's container mounts them.
+[ -f "$1/secret.json" ] || directory=$(docker ps -aq --filter "label=${CLUSTER_LABEL}=$3" 2>/dev/null |
+  xargs -r docker inspect -f '{{range .Mounts}}{{println .Source}}{{end}}' | grep -m 1 '/[.]secret/agent$')
+cat "$directory/secret.json" "$directory/agent-key.pem" 2>/dev/null | grep -oE '[A-Za-z0-9+/=-]{32,}' | head -n ${MAX} |
 while read -r one; do printf '%s%s' "$2" "$one" | sha256sum; done`;
 
 const nameOf = (cluster: string): string => `hosts/${cluster}`;
@@ -116,7 +120,9 @@ export class Holders {
       secretsIn(values).map((one) => createHash('sha256').update(`${nonce}${one}`).digest('hex')),
     );
     const { stdout } = await connection
-      .script(PROOF, [secretDirectory(this.#topology.workdir), nonce], { root: 'if-possible' })
+      .script(PROOF, [secretDirectory(this.#topology.workdir), nonce, this.#topology.id], {
+        root: 'if-possible',
+      })
       .catch(() => ({ stdout: '' }));
     const proven = stdout.split('\n').some((line) => wanted.has(line.slice(0, 64)));
     // Valid for this run even if the store cannot be written now.
