@@ -19,6 +19,7 @@ import { appHandlers, PAGES } from './app-handlers.js';
 import { commandOf, parseArguments } from './arguments.js';
 import { setupBackground } from './background.js';
 import { systemDialogs } from './dialogs.js';
+import { documentLocator } from './document-locator.js';
 import { openKeyring } from './keyring.js';
 import { setupLog, write } from './log.js';
 import { loginPath } from './login-path.js';
@@ -177,6 +178,7 @@ function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToF
     if (process.platform === 'darwin') process.env['PATH'] = await loginPath(process.env);
     const { setupOperations } = await import('./operations.js');
     const loaded = setupOperations({ folder, window, settings, questions, dialogs, language, learn });
+    loaded.cluster.secrets.locateDocuments(documentLocator(() => recent.files.map(({ path }) => path)));
     // An unlocked vault may have the token that a watch lacks.
     loaded.cluster.secrets.onChange(() => clusterList.restart());
     loaded.live.setHidden(hidden);

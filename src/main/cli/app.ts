@@ -9,6 +9,7 @@ import type { SshClientName } from '../../shared/topology/types.js';
 import type { ClusterOperations } from '../cluster/index.js';
 import type { ConnectorPrompts } from '../host/types.js';
 import { fileError } from '../store/file-error.js';
+import { trackingDocuments } from './document-paths.js';
 import { EXIT, exitCodeOf, InvalidTopology } from './exit.js';
 import type { Io } from './io.js';
 import { consentLines } from './print/consent.js';
@@ -42,6 +43,10 @@ export class App {
   readonly errStyle: Style;
   /** While set, Ctrl-C does not cancel the running work. */
   completing = false;
+  /** The files of the documents that the command has read, by cluster ID. */
+  readonly documents = new Map<string, string>();
+  /** Notes of the secret store, each once; printed when the command ends. */
+  readonly #notices = new Map<string, Message>();
   readonly #abort = new AbortController();
   readonly #questions = new PQueue({ concurrency: 1 });
   #cluster: Promise<ClusterOperations> | undefined;
@@ -216,7 +221,10 @@ export class App {
       secrets: {
         keyring: null,
         vault: vaultPath(this.options),
+        documentOf: (cluster) => this.documents.get(cluster),
+        notice: (text) => this.#notices.set(JSON.stringify(text), text),
         passphrase: passphrases(this.options, {
+          signal: this.signal,
           interactive: this.io.interactive,
           askSecret: (question) => this.askSecret(question),
           line: (text) => this.err.line(text),
@@ -231,9 +239,10 @@ export class App {
     return this.#cluster;
   }
 
-  /** Closes the connections to hosts. */
+  /** Prints the remaining notes, and closes the connections to hosts. */
   async close(): Promise<void> {
     this.err.setLive([]);
+    for (const text of this.#notices.values()) this.note(text);
     await (await this.#cluster?.catch(() => undefined))?.connections.close();
   }
 
@@ -275,7 +284,7 @@ export async function perform(app: App, work: (app: App) => Promise<number>): Pr
     app.interrupt();
   });
   try {
-    const code = await work(app);
+    const code = await trackingDocuments(app.documents, () => work(app));
     const failure = await app.io.stdout.written();
     if (failure !== null) throw fileError(msg`cannot write to standard output`, failure);
     return code;

@@ -8,12 +8,14 @@ import { withText } from '../cluster/topology-of.js';
 import { writeFileAtomic } from '../store/atomic.js';
 import { fileError } from '../store/file-error.js';
 import { readText } from '../store/input-file.js';
+import { noteDocument } from './document-paths.js';
 import { InvalidTopology } from './exit.js';
 
 /** Parses a document. @throws InvalidTopology */
 export function parseTopology(file: string, text: string): Topology {
   const { topology, findings } = readTopology(text);
   if (topology === undefined) throw new InvalidTopology(file, findings);
+  noteDocument(topology.id, file);
   return withText(topology, text);
 }
 

@@ -1,4 +1,4 @@
-/** Obtains passphrases of vaults and recovery kits: from a file, a file descriptor or a prompt. */
+/** Obtains passphrases of vaults, secrets files and recovery kits: from a file, a file descriptor, a command or a prompt. */
 import { closeSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { RaftyardError } from '../../shared/errors.js';
@@ -12,6 +12,9 @@ export interface VaultOptions {
   readonly vault?: string;
   readonly vaultPassphraseFile?: string;
   readonly vaultPassphraseFd?: number;
+  readonly vaultPassphraseCommand?: string;
+  /** For a new secrets file, while the options above unlock the vault. */
+  readonly newPassphraseFile?: string;
   /** A recovery kit has its own passphrase. */
   readonly kitPassphraseFile?: string;
   readonly kitPassphraseFd?: number;
@@ -20,6 +23,7 @@ export interface VaultOptions {
 /** Terminal functions for passphrase prompts. */
 interface Terminal {
   readonly interactive: boolean;
+  readonly signal?: AbortSignal;
   askSecret(question: Message): Promise<string | null>;
   /** Prints a line, also with `--json`. */
   line(text: Message): void;
@@ -31,6 +35,10 @@ const TRIES = 3;
 
 export const vaultPath = (options: VaultOptions): string =>
   options.vault ?? join(raftyardHome(), 'vault.json');
+
+/** Returns whether an option supplies the passphrase of the vault or secrets file. */
+export const hasVaultPassphrase = (options: VaultOptions): boolean =>
+  (options.vaultPassphraseFile ?? options.vaultPassphraseFd ?? options.vaultPassphraseCommand) !== undefined;
 
 const oneLine = (text: string): string => text.replace(/\r?\n$/, '');
 
@@ -76,30 +84,49 @@ async function typeTwice(terminal: Terminal, path: string): Promise<string | nul
   return null;
 }
 
-/** Returns the function that obtains the passphrase of a vault or kit. @throws RaftyardError usage, io, secrets-needed */
+/** Where options say that a passphrase comes from. */
+interface Source {
+  readonly file?: string | undefined;
+  readonly fd?: number | undefined;
+  readonly command?: string | undefined;
+  /** Names these options. */
+  readonly hint: Message;
+}
+
+/** Returns the function that obtains the passphrase of a vault, a secrets file or a kit. @throws RaftyardError usage, io, secrets-needed */
 export function passphrases(options: VaultOptions, terminal: Terminal): SecretOptions['passphrase'] {
+  const vault: Source = {
+    file: options.vaultPassphraseFile,
+    fd: options.vaultPassphraseFd,
+    command: options.vaultPassphraseCommand,
+    hint: msg`Use --vault-passphrase-file, --vault-passphrase-fd or --vault-passphrase-command.`,
+  };
+  const kit: Source = {
+    file: options.kitPassphraseFile,
+    fd: options.kitPassphraseFd,
+    hint: msg`Use --kit-passphrase-file or --kit-passphrase-fd.`,
+  };
+  const newShared: Source = { file: options.newPassphraseFile, hint: msg`Use --new-passphrase-file.` };
+  // A descriptor can be read only once, and a password manager should ask only once.
+  const supplied = new Map<Source, Promise<string>>();
+  const supply = async ({ file = '', fd, command }: Source): Promise<string> => {
+    if (command === undefined) return fd === undefined ? readPassphrase(file) : readDescriptor(fd);
+    const { passphraseFrom } = await import('./passphrase-command.js');
+    return await passphraseFrom(command, terminal.interactive, terminal.signal);
+  };
   return async (of, path, wrong) => {
-    const [file, fd] = of.endsWith('kit')
-      ? [options.kitPassphraseFile, options.kitPassphraseFd]
-      : [options.vaultPassphraseFile, options.vaultPassphraseFd];
-    const given = file !== undefined || fd !== undefined;
-    // Retrying with the same file or descriptor would not help.
+    const source = of.endsWith('kit') ? kit : of === 'new-shared' ? newShared : vault;
+    const given = (source.file ?? source.fd ?? source.command) !== undefined;
+    // Retrying with the same option would not help.
     if (given && wrong !== null) throw wrong;
     if (!given && !terminal.interactive)
       throw new NoPassphrase(msg`${path} requires a passphrase, but no terminal is attached`, {
-        hint: of.endsWith('kit')
-          ? msg`Use --kit-passphrase-file or --kit-passphrase-fd.`
-          : msg`Use --vault-passphrase-file or --vault-passphrase-fd.`,
+        hint: source.hint,
       });
     if (of === 'new-vault') terminal.notify(msg`Cluster keys are stored in the new vault ${path}.`);
-    const passphrase =
-      fd !== undefined
-        ? readDescriptor(fd)
-        : file !== undefined
-          ? readPassphrase(file)
-          : of === 'new-vault' || of === 'new-kit'
-            ? await typeTwice(terminal, path)
-            : await typeOnce(terminal, path, wrong !== null);
+    if (given && !supplied.has(source)) supplied.set(source, supply(source));
+    const passphrase = await (supplied.get(source) ??
+      (of.startsWith('new-') ? typeTwice(terminal, path) : typeOnce(terminal, path, wrong !== null)));
     if (of === 'new-vault' && passphrase !== null)
       terminal.notify(
         msg`If you lose the vault or its passphrase, the keys are lost. Create a recovery kit with raftyard secrets kit.`,

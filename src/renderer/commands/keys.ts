@@ -33,6 +33,37 @@ export function saveKit(): void {
   }, notifyError);
 }
 
+/** Creates the secrets file beside the document. */
+export function shareSecrets(): void {
+  call('secrets:share', document()).then(({ path }) => {
+    notify(sayNow(msg`The keys are in ${path}. Commit it whenever it changes.`));
+  }, notifyError);
+}
+
+function merge(withOther: boolean): void {
+  call('secrets:merge', { ...document(), withOther }).then((done) => {
+    if (done === null) return;
+    const { path, changed, disputed } = done;
+    const lines = [
+      changed
+        ? msg`${path} has changed. Commit it with the document.`
+        : msg`${path} already has every value.`,
+      ...(disputed.length === 0
+        ? []
+        : [
+            msg`Both versions changed ${disputed}. The later value is current, and the other one is kept as a former value.`,
+          ]),
+    ];
+    notify(lines.map((line) => sayNow(line)).join(' '));
+  }, notifyError);
+}
+
+/** Resolves the conflict markers of the secrets file, and adds this computer's changes that it lacks. */
+export const mergeSecrets = (): void => merge(false);
+
+/** Merges another version or a recovery kit into the secrets file. */
+export const mergeOtherSecrets = (): void => merge(true);
+
 function importKit(replace: boolean): Promise<void> {
   return call('secrets:restore', { ...document(), replace }).then((done) => {
     if (done !== null)

@@ -1,12 +1,47 @@
 /** Channels for recovery kits, the CA, and credentials for other tools. */
 import { z } from 'zod';
+import type { Message } from '../text/index.js';
 import { ask } from './channel.js';
 import { documentText } from './fields.js';
 
 /** A new directory, and the number of files in it; null if the dialog is dismissed. */
 type Folder = { readonly path: string; readonly files: number } | null;
 
+/** The recovery kit that this computer last exported or restored, compared with the cluster's secrets. */
+export interface KitState {
+  readonly state: 'missing' | 'current' | 'outdated';
+  /** ISO 8601; unknown for a restored kit. */
+  readonly exportedAt?: string;
+  /** The last change that the kit lacks, ISO 8601. */
+  readonly changedAt?: string;
+  /** Why it is outdated. */
+  readonly reasons: readonly Message[];
+}
+
+export interface SecretsState {
+  /** null if the store is locked or missing. */
+  readonly kit: KitState | null;
+  /** The secrets file beside the document; null if there is none. */
+  readonly file: {
+    readonly path: string;
+    /** It has conflict markers, or lacks changes that were made on this computer. */
+    readonly needsMerge: boolean;
+    /** When this process last changed it, ISO 8601. */
+    readonly changedAt?: string;
+  } | null;
+}
+
 export const secretChannels = {
+  /** Never asks for a passphrase. */
+  'secrets:state': ask(z.strictObject({ id: z.string().max(200) })).answers<SecretsState>(),
+  /** Asks for a passphrase, and creates the secrets file beside the document. */
+  'secrets:share': ask(z.strictObject({ text: documentText })).answers<{ readonly path: string }>(),
+  /** Merges the versions of the secrets file. `withOther`: also asks for another version or a kit; null if dismissed. */
+  'secrets:merge': ask(z.strictObject({ text: documentText, withOther: z.boolean().optional() })).answers<{
+    readonly path: string;
+    readonly changed: boolean;
+    readonly disputed: readonly string[];
+  } | null>(),
   /** Asks for a file and a passphrase. null if dismissed. */
   'secrets:kit': ask(z.strictObject({ text: documentText })).answers<{ readonly path: string } | null>(),
   /** Asks for a recovery kit and imports it. `replace`: imports the last one again, over different keys on this computer. */

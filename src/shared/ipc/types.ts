@@ -186,8 +186,8 @@ export type Question =
   | {
       readonly id: string;
       readonly kind: 'passphrase';
-      /** Whether the passphrase is for an existing or a new vault or recovery kit. */
-      readonly of: 'vault' | 'new-vault' | 'kit' | 'new-kit';
+      /** Whether the passphrase is for an existing or a new vault, recovery kit or secrets file. */
+      readonly of: 'vault' | 'new-vault' | 'kit' | 'new-kit' | 'shared' | 'new-shared';
       readonly path: string;
       /** The previous attempt failed. */
       readonly wrong: boolean;

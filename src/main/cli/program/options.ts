@@ -1,5 +1,5 @@
 /** Options that several commands have. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
 import type { App } from '../app.js';
@@ -81,6 +81,12 @@ export const vaultOptions = (command: Command): Command =>
       '--vault-passphrase-fd <n>',
       msg`File descriptor to read the vault passphrase from`.template,
       integerOption('--vault-passphrase-fd', 0, 9999),
+    )
+    .addOption(
+      new Option(
+        '--vault-passphrase-command <command>',
+        msg`Shell command that prints the vault passphrase, such as that of a password manager`.template,
+      ).conflicts(['vaultPassphraseFile', 'vaultPassphraseFd']),
     );
 
 /** Adds the options for the passphrase of a recovery kit. */

@@ -1,6 +1,7 @@
 /** Changes to a cluster, planned in the same way for the command line and the app. */
 
-import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
+import { createHash } from 'node:crypto';
+import { GOSSIP_KEY, MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { applicationNamed, applicationToken } from '../../../shared/features/applications/acl.js';
 import type { Rotation } from '../../../shared/features/applications/plan-types.js';
@@ -69,6 +70,16 @@ export function refuseChange(topology: Topology, change: Change): void {
     });
 }
 
+/** Recognizes a displaced gossip key that all hosts still have. */
+function recognizeGossipKey(facts: Facts, secrets: ClusterSecrets): void {
+  const files = Object.values(facts).flatMap((found) => (found.reachable ? found.workdir.files : []));
+  const [digest, other] = new Set(files.flatMap(({ gossipKey }) => gossipKey ?? []));
+  const secret = secrets
+    .formerValues(GOSSIP_KEY, { displaced: true })
+    .find((key) => createHash('sha256').update(key).digest('hex') === digest);
+  if (secret !== undefined && other === undefined) secrets.recognize(new Map([[GOSSIP_KEY, { secret }]]));
+}
+
 /**
  * Plans a change with the secrets available now.
  * @param legacy see {@link PlanSecrets}
@@ -96,6 +107,7 @@ export function planChange(
   if (change.kind === 'recover') return planRecover(topology, facts, { ...change.options, snapshotAccess });
   const options = { ...(change.kind === 'apply' ? change.options : {}), snapshotAccess, known: clusters };
   if (secrets === undefined) return planApply(topology, facts, options);
+  if (secrets !== null) recognizeGossipKey(facts, secrets);
   const rotation = rotationOf(change);
   const known = {
     ...(rotation === undefined ? {} : { rotation }),
@@ -116,6 +128,7 @@ export async function makeSecretsFor(change: Change, secrets: KeptSecrets): Prom
   const { kind } = change;
   if (kind === 'destroy' || kind === 'images' || kind === 'install-docker' || kind === 'recover') return;
   await secrets?.admit();
+  await secrets?.keepRecognized();
   await secrets?.make();
   if (kind === 'rotate') await secrets?.makeNextKey();
   const rotation = rotationOf(change);

@@ -26,7 +26,8 @@ const PROOF = `directory=$1
 cat "$directory/secret.json" "$directory/agent-key.pem" 2>/dev/null | grep -oE '[A-Za-z0-9+/=-]{32,}' | head -n ${MAX} |
 while read -r one; do printf '%s%s' "$2" "$one" | sha256sum; done`;
 
-const nameOf = (cluster: string): string => `hosts/${cluster}`;
+/** Returns the store name of a cluster's approved hosts. */
+export const holdersName = (cluster: string): string => `hosts/${cluster}`;
 
 const identityOf = ({ hostKey, host }: HostConnection): string =>
   `${hostKey} ${host.advertise || host.address}`;
@@ -39,9 +40,15 @@ const secretsIn = (values: Values): string[] =>
 
 const parsed = (text: string): string[] => z.array(z.string()).parse(JSON.parse(text));
 
+/** Returns the union of two records; undefined if there is none. */
+export const mergedHolders = (a: string | undefined, b: string | undefined): string | undefined =>
+  (a ?? b) === undefined
+    ? undefined
+    : JSON.stringify([...new Set([a, b].flatMap((one) => parsed(one ?? '[]')))].sort());
+
 /** Returns the recorded hosts; null if there is no record. */
 async function recordOf(store: SecretStore, cluster: string): Promise<ReadonlySet<string> | null> {
-  const text = (await store.read(nameOf(cluster)))[nameOf(cluster)];
+  const text = (await store.read(holdersName(cluster)))[holdersName(cluster)];
   return text === undefined ? null : new Set(parsed(text));
 }
 
@@ -139,7 +146,7 @@ export class Holders {
       const known = [...(this.#known ?? [])];
       if (before !== null && known.every((one) => before.has(one))) return;
       // Another Raftyard may have added hosts since.
-      await this.#store.update(nameOf(id), (present) =>
+      await this.#store.update(holdersName(id), (present) =>
         JSON.stringify([...new Set([...parsed(present ?? '[]'), ...known])].sort()),
       );
     });

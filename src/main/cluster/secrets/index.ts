@@ -16,12 +16,12 @@ import {
 import { FORMER_CA } from '../../../shared/desired/tls.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { PlanSecrets } from '../../../shared/plan/index.js';
-import { msg } from '../../../shared/text/index.js';
+import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { KeyPair } from '../../consul/certificates.js';
 import type { SnapshotKeys } from '../../features/snapshots/store/index.js';
 import type { HostConnection } from '../../host/types.js';
-import type { SecretStore } from '../../store/secrets/types.js';
+import type { Changes, SecretStore } from '../../store/secrets/types.js';
 import { sealedVault } from '../../store/secrets/vault.js';
 import {
   caOf,
@@ -31,22 +31,26 @@ import {
   expiriesOf,
   replacesCa,
 } from './certificates.js';
+import {
+  type Contents,
+  changesTo,
+  clusterPrefix,
+  contentsOf,
+  formerOf,
+  GOSSIP_GENERATION,
+  LINEAGE,
+  TOKENS_AHEAD,
+  withChanges,
+} from './history.js';
 import { Holders } from './holders.js';
-import { GOSSIP_GENERATION, sealName } from './kits.js';
+import { sealName } from './kits.js';
 
 /** AES-256, same as `consul keygen`. https://developer.hashicorp.com/consul/commands/keygen */
 const GOSSIP_KEY_BYTES = 32;
 
-/** Present while the store has tokens that Consul may not have yet. */
-const TOKENS_AHEAD = 'acl-ahead';
-
-/** Not a secret: the record of the cluster that the secrets belong to. It is stored with them, so that recovery kits carry it. */
-const LINEAGE = 'lineage';
-
 const newGossipKey = (): string => randomBytes(GOSSIP_KEY_BYTES).toString('base64');
 
-/** Returns the name prefix of a cluster's secrets in a store. */
-export const clusterPrefix = (id: string): string => `cluster/${id}/`;
+export { clusterPrefix };
 
 /** The secrets of one cluster: read from a store, created if missing, and saved to it. */
 export class ClusterSecrets {
@@ -55,26 +59,98 @@ export class ClusterSecrets {
   readonly #topology: Topology;
   readonly #holders: Holders;
   #values: SecretValues;
+  #history: Contents['history'];
   #lineage: string | undefined;
+  readonly #notice: ((text: Message) => void) | undefined;
+  /** Names of the secrets that this object has changed. */
+  readonly #fresh = new Set<string>();
+  /** Former values that the cluster turned out to use. They count as current here, and are stored by {@link keepRecognized}. */
+  readonly #recognized = new Map<string, string>();
+  /** The values of the management token that servers have accepted. */
+  readonly #accepted = new Set<string>();
+  /** Whether Consul has tokens that were deliberately replaced since, and no unknown ones. */
+  #consulBehind = false;
 
-  private constructor(store: SecretStore, topology: Topology, stored: SecretValues, holders: Holders) {
-    const { [LINEAGE]: lineage, ...values } = stored;
-    this.#lineage = lineage;
+  private constructor(
+    store: SecretStore,
+    topology: Topology,
+    { values, history, lineage }: Contents,
+    holders: Holders,
+    notice: ((text: Message) => void) | undefined,
+  ) {
     this.#store = store;
     this.#prefix = clusterPrefix(topology.id);
     this.#topology = topology;
     this.#values = values;
+    this.#history = history;
+    this.#lineage = lineage;
     this.#holders = holders;
+    this.#notice = notice;
   }
 
-  /** Reads a cluster's secrets from a store. */
-  static async of(topology: Topology, store: SecretStore): Promise<ClusterSecrets> {
-    const prefix = clusterPrefix(topology.id);
-    const kept = await store.read(prefix);
-    const values = Object.fromEntries(
-      Object.entries(kept).map(([name, value]) => [name.slice(prefix.length), value]),
-    );
-    return new ClusterSecrets(store, topology, values, await Holders.of(topology, store));
+  /** Reads a cluster's secrets from a store. @param notice told when the cluster uses a former value */
+  static async of(
+    topology: Topology,
+    store: SecretStore,
+    notice?: (text: Message) => void,
+  ): Promise<ClusterSecrets> {
+    const contents = contentsOf(topology.id, await store.read(clusterPrefix(topology.id)));
+    return new ClusterSecrets(store, topology, contents, await Holders.of(topology, store), notice);
+  }
+
+  /**
+   * Returns the values that a secret had before it was replaced or removed, newest first. Not to be confused with {@link formerToken},
+   * the name of a token that is still valid during a rotation.
+   * @param options.displaced only those that lost in a restore or merge, and were not replaced on purpose
+   */
+  formerValues(name: string, { displaced = false } = {}): readonly string[] {
+    return formerOf({ history: this.#history }, name)
+      .filter((former) => !displaced || former.displaced === true)
+      .map(({ value }) => value)
+      .filter((value) => value !== this.#values[name]);
+  }
+
+  /** Returns whether this run has changed a secret. */
+  isFresh(name: string): boolean {
+    return this.#fresh.has(name);
+  }
+
+  /** Notes the value of a token that an agent has accepted. */
+  noteAccepted(name: string, value: string): void {
+    if (name !== MANAGEMENT_TOKEN) return;
+    this.#accepted.add(value);
+    if (value !== this.#values[name])
+      this.#notice?.(
+        msg`Servers reject the current management token and accept a former one, which Raftyard uses instead. If that one was exposed, reset the tokens${suggest('acl-reset')}.`,
+      );
+  }
+
+  /**
+   * Compares the secrets that the cluster uses with the former values. One that a restore or merge displaced counts as current again.
+   * One that was replaced on purpose, perhaps because it had leaked, does not: an apply gives Consul the current value.
+   */
+  recognize(used: ReadonlyMap<string, { readonly secret: string }>): void {
+    if (this.has(TOKENS_AHEAD)) return;
+    const differing = () =>
+      [...used].filter(([name, { secret }]) => this.has(name) && secret !== this.#values[name]);
+    for (const [name, { secret }] of differing())
+      if (!this.isFresh(name) && this.formerValues(name, { displaced: true }).includes(secret)) {
+        this.#recognized.set(name, secret);
+        this.#values = { ...this.#values, [name]: secret };
+      }
+    const rest = differing();
+    this.#consulBehind ||=
+      rest.length > 0 && rest.every(([name, { secret }]) => this.formerValues(name).includes(secret));
+  }
+
+  /** Makes the former values that the cluster uses current in the store. The management token stays while two sets of servers disagree. */
+  async keepRecognized(): Promise<void> {
+    const [token, other] = this.#accepted;
+    if (token !== undefined && other === undefined && token !== this.#values[MANAGEMENT_TOKEN])
+      this.#recognized.set(MANAGEMENT_TOKEN, token);
+    if (this.#recognized.size > 0) await this.#set(Object.fromEntries(this.#recognized));
+    this.#recognized.clear();
+    this.#accepted.clear();
   }
 
   /** Returns whether a host was given the secrets before, with the user's consent. */
@@ -171,13 +247,13 @@ export class ClusterSecrets {
 
   /** Whether a token change from this store is unfinished. Otherwise, a token that differs in Consul means that the store is outdated. */
   get tokensAhead(): boolean {
-    return this.has(TOKENS_AHEAD);
+    return this.has(TOKENS_AHEAD) || this.#consulBehind;
   }
 
   /** Records that a change of tokens begins or has ended. */
   async setTokensAhead(ahead: boolean): Promise<void> {
     // A random value, because stored values are removed from messages.
-    if (ahead !== this.tokensAhead) await this.#set({ [TOKENS_AHEAD]: ahead ? randomUUID() : null });
+    if (ahead !== this.has(TOKENS_AHEAD)) await this.#set({ [TOKENS_AHEAD]: ahead ? randomUUID() : null });
   }
 
   /** Gives ACL tokens new secrets, which Consul does not have yet. */
@@ -294,19 +370,29 @@ export class ClusterSecrets {
     return this.all.reduce((clean, secret) => clean.replaceAll(secret, '(secret)'), text);
   }
 
-  /** All values that must not be logged. PEM keys are listed by line, because quoting may break or escape the lines. */
+  /** All current and former values that must not be logged. PEM keys are listed by line, because quoting may break or escape the lines. */
   get all(): readonly string[] {
-    return Object.values(this.#values).flatMap((value) => {
+    const { [GOSSIP_GENERATION]: _, ...current } = this.#values;
+    const former = Object.values(this.#history).flatMap((record) => record.former.map(({ value }) => value));
+    return [...new Set([...Object.values(current), ...former])].flatMap((value) => {
       if (!value.startsWith('-----BEGIN ')) return [value];
       const lines = value.split('\n').filter((line) => line.length > 8 && !line.startsWith('-----'));
       return value.includes('PRIVATE KEY-----') ? lines : [];
     });
   }
 
-  async #set(changes: Readonly<Record<string, string | null>>): Promise<void> {
+  async #set(changes: Changes): Promise<void> {
     if (Object.keys(this.#values).length === 0) await this.#holders.begin();
-    const named = Object.entries(changes).map(([name, value]) => [`${this.#prefix}${name}`, value]);
-    await this.#store.write(Object.fromEntries(named) as Record<string, string | null>);
+    const { id } = this.#topology;
+    let history = this.#history;
+    // Based on the store's present values: another process may have changed them since they were read.
+    await this.#store.change(this.#prefix, (present) => {
+      const next = withChanges(contentsOf(id, present), changes, Date.now());
+      history = next.history;
+      return changesTo(id, present, next);
+    });
+    this.#history = history;
+    for (const name of Object.keys(changes)) this.#fresh.add(name);
     const now = new Map(Object.entries(this.#values));
     for (const [name, value] of Object.entries(changes))
       if (value === null) now.delete(name);

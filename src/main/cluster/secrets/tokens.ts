@@ -2,7 +2,9 @@
 import { createHash } from 'node:crypto';
 import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../../shared/desired/index.js';
 import { authorised, type TokenSource } from '../../consul/authorised.js';
-import type { HostConnector } from '../../host/types.js';
+import { consulApi } from '../../consul/client.js';
+import type { HostConnection, HostConnector } from '../../host/types.js';
+import { acceptedToken, canReadAgent } from './accepted.js';
 import type { ClusterSecrets } from './index.js';
 
 type Known = ClusterSecrets | undefined | null;
@@ -15,6 +17,16 @@ export const tokenSourceForHolders =
     const found = now == null ? null : token(now);
     return found !== null && (await now?.heldBy(connection)) === true ? found : null;
   };
+
+/** Returns the read token that a host's agent accepts: servers that diverged from the cluster may know only a former one. */
+const readTokenFor = (secrets: ClusterSecrets, connection: HostConnection): Promise<string | null> =>
+  acceptedToken(secrets, {
+    name: READ_TOKEN,
+    agent: `${connection.host.address} ${connection.hostKey}`,
+    former: secrets.formerValues(READ_TOKEN),
+    accepts: (token) => canReadAgent(consulApi(connection, { token: () => token })),
+    frequent: true,
+  });
 
 /** Wraps a connector to note every host for the plan. */
 const trackingHosts = (connector: HostConnector, secrets: () => Known): HostConnector => ({
@@ -37,7 +49,13 @@ export function withReadToken<C extends { readonly connector: HostConnector }>(
 ): C {
   if (secrets == null) return context;
   const now = typeof secrets === 'function' ? secrets : (): Known => secrets;
-  const token = tokenSourceForHolders(now, (known) => known.token(READ_TOKEN));
+  const current = tokenSourceForHolders(now, (known) => known.token(READ_TOKEN));
+  const token: TokenSource = async (connection) => {
+    const known = now();
+    return known == null || (await current(connection)) === null
+      ? null
+      : await readTokenFor(known, connection);
+  };
   // `secrets` lets status and watch check whether Consul accepts the other tokens.
   return { ...context, secrets: now, connector: authorised(trackingHosts(context.connector, now), token) };
 }

@@ -84,7 +84,7 @@ export async function tokenProblems(
         'token-rejected',
         place,
         msg`Consul rejects this computer's management token`,
-        msg`Reset the ACL tokens${suggest('acl-reset')}. If someone else has reset them, restore their recovery kit instead${suggest('restore-kit')}.`,
+        msg`Reset the ACL tokens${suggest('acl-reset')}. If someone else has reset them, get their secrets file or restore their recovery kit instead${suggest('restore-kit')}.`,
       ),
     ];
   const hint = msg`Apply the document to create the missing tokens${suggest('apply')}.`;

@@ -1,6 +1,8 @@
-import { HTTPS_PORT } from '../../../shared/desired/index.js';
+import { HTTPS_PORT, MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
+import type { TokenSource } from '../../consul/authorised.js';
 import { type ConsulApi, consulApi } from '../../consul/client.js';
 import type { HostConnection } from '../../host/types.js';
+import { acceptedToken, canReadAgent } from '../secrets/accepted.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import { tokenSourceForHolders } from '../secrets/tokens.js';
 import type { NodeLocation } from './servers.js';
@@ -8,7 +10,7 @@ import type { NodeLocation } from './servers.js';
 /**
  * Returns an agent's API for requests with more than the read-only token, or with a key. While the agent is down, any program on the host
  * can listen on its port. Servers therefore authenticate with their certificate if the cluster uses TLS; otherwise the port must belong to
- * the agent's container.
+ * the agent's container. If the agent rejects a named token, its former values are tried.
  * @param token its name in the store, or a function that returns it; the management token is for servers of the primary datacenter only
  */
 export function verifiedAgent(
@@ -21,12 +23,29 @@ export function verifiedAgent(
   const cancelled = signal === undefined ? {} : { signal };
   if (secrets === undefined) return consulApi(connection, { container, ...cancelled });
   const proof = role === 'server' ? secrets.serverIdentity(name) : null;
-  return consulApi(connection, {
-    ...cancelled,
-    listener: { container, ...(proof === null ? {} : { tls: { port: HTTPS_PORT, ...proof } }) },
-    token: tokenSourceForHolders(
-      () => secrets,
-      () => (typeof token === 'string' ? secrets.token(token) : token()),
-    ),
-  });
+  const listener = { container, ...(proof === null ? {} : { tls: { port: HTTPS_PORT, ...proof } }) };
+  const apiWith = (source: TokenSource): ConsulApi =>
+    consulApi(connection, { ...cancelled, listener, token: source });
+  const forHolders = (value: () => string | null): TokenSource => tokenSourceForHolders(() => secrets, value);
+  if (typeof token !== 'string') return apiWith(forHolders(token));
+  const isManagement = token === MANAGEMENT_TOKEN;
+  const accepts = async (value: string): Promise<boolean> => {
+    const api = apiWith(() => value);
+    // Only the leader looks up a token, but a server without one can still provide a snapshot.
+    return isManagement && (await api.leader()) === ''
+      ? await canReadAgent(api)
+      : (await api.aclSelf()) !== null;
+  };
+  const current = forHolders(() => secrets.token(token));
+  return apiWith(async (to) =>
+    (await current(to)) === null
+      ? null
+      : await acceptedToken(secrets, {
+          name: token,
+          agent: `${connection.host.address} ${connection.hostKey} ${container}`,
+          // An apply repairs the other tokens, if it has the management token.
+          former: secrets.formerValues(token, { displaced: !isManagement }),
+          accepts,
+        }),
+  );
 }

@@ -15,6 +15,11 @@ export interface RestoreOptions extends VaultOptions {
   readonly force?: boolean;
 }
 
+export interface RestoreKitOptions extends RestoreOptions {
+  /** The document whose store gets the keys. */
+  readonly into?: string;
+}
+
 export interface ScrapeOptions extends KitOptions, RestoreOptions {
   readonly renew?: boolean;
 }
@@ -24,8 +29,7 @@ export async function exportKit(app: App, file: string, { out }: KitOptions): Pr
   const topology = await loadTopology(file);
   const { secrets: access } = await app.cluster();
   const secrets = await access.forKit(topology);
-  const count = Object.keys(secrets).length;
-  await access.createKit(topology, out, secrets);
+  const count = await access.createKit(topology, out, secrets);
   if (app.json) app.result<'secrets kit'>({ kit: out, secrets: count });
   else
     app.out.line(
@@ -35,11 +39,16 @@ export async function exportKit(app: App, file: string, { out }: KitOptions): Pr
 }
 
 /** `raftyard secrets restore KIT` */
-export async function restoreKit(app: App, kit: string, options: RestoreOptions): Promise<number> {
+export async function restoreKit(app: App, kit: string, options: RestoreKitOptions): Promise<number> {
+  const cluster = options.into === undefined ? undefined : (await loadTopology(options.into)).id;
   const { secrets } = await app.cluster();
-  const count = await secrets.restore(kit, { force: options.force === true });
-  const inKeyring = app.services.usesKeyring?.() === true;
-  const vault = inKeyring ? 'keyring' : vaultPath(options);
+  const count = await secrets.restore(kit, {
+    force: options.force === true,
+    ...(cluster !== undefined && { cluster }),
+  });
+  const shared = cluster === undefined ? undefined : (await secrets.state(cluster)).file?.path;
+  const inKeyring = shared === undefined && app.services.usesKeyring?.() === true;
+  const vault = shared ?? (inKeyring ? 'keyring' : vaultPath(options));
   if (app.json) app.result<'secrets restore'>({ vault, secrets: count });
   else
     app.out.line(msg`${secretsIn(count)} restored into ${inKeyring ? msg`this computer’s keyring` : vault}.`);

@@ -15,7 +15,7 @@ import {
 } from '../../cli/program/options.js';
 import type { VaultOptions } from '../../cli/vault.js';
 import type { CaOptions, CertificatesOptions } from './cli-certificates.js';
-import type { KitOptions, RestoreOptions, ScrapeOptions } from './cli-commands.js';
+import type { KitOptions, RestoreKitOptions, ScrapeOptions } from './cli-commands.js';
 
 type Change = typeof import('./cli-rotate.js').rotate;
 
@@ -58,9 +58,29 @@ export function addSecretCommands(program: Command, act: Act): void {
     .description(msg`Import keys from a recovery kit into the vault`.template)
     .argument('<kit>', msg`Recovery kit`.template)
     .option('--force', msg`Replace this cluster’s keys in the vault`.template)
+    .option('--into <file>', msg`Topology document whose secrets file gets the keys, if it has one`.template)
     .option(...JSON_OPTION)
-    .action((kit: string, options: RestoreOptions) =>
+    .action((kit: string, options: RestoreKitOptions) =>
       act(options, async (app) => (await import('./cli-commands.js')).restoreKit(app, kit, options)),
+    );
+  vaultOptions(secrets.command('share'))
+    .description(msg`Keep a cluster’s keys in an encrypted file beside its document, for a team`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .option(
+      '--new-passphrase-file <file>',
+      msg`File containing the passphrase of the new secrets file; must be readable only by you`.template,
+    )
+    .option(...JSON_OPTION)
+    .action((file: string, options: VaultOptions) =>
+      act(options, async (app) => (await import('./cli-sharing.js')).share(app, file)),
+    );
+  kitOptions(vaultOptions(secrets.command('merge')))
+    .description(msg`Merge diverged versions of a secrets file, such as after a git conflict`.template)
+    .argument('<file>', msg`Topology document`.template)
+    .argument('[other]', msg`Another version of the secrets file, or a recovery kit`.template)
+    .option(...JSON_OPTION)
+    .action((file: string, other: string | undefined, options: VaultOptions) =>
+      act(options, async (app) => (await import('./cli-sharing.js')).merge(app, file, other)),
     );
   vaultOptions(secrets.command('prometheus'))
     .description(msg`Create a metrics token and write it to a directory with the CA certificate`.template)

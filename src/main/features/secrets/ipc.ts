@@ -33,6 +33,15 @@ export function secretHandlers(cluster: ClusterOperations, dialogs: Dialogs) {
       await secrets.createKit(topology, path, kept);
       return { path };
     },
+    'secrets:state': ({ id }) => secrets.state(id),
+    'secrets:share': async ({ text }) => ({ path: (await secrets.share(topologyOf(text))).file }),
+    'secrets:merge': async ({ text, withOther = false }) => {
+      const topology = topologyOf(text);
+      const other = withOther ? await dialogs.openKit() : undefined;
+      if (other === null) return null;
+      const { file, changed, disputed } = await secrets.merge(topology, other);
+      return { path: file, changed, disputed };
+    },
     'secrets:ca': async ({ text }) => {
       const topology = topologyOf(text);
       requireTls(topology);

@@ -11,7 +11,7 @@ import { loadTopology } from '../../cli/documents.js';
 import { declined } from '../../cli/execute.js';
 import { EXIT } from '../../cli/exit.js';
 import { table } from '../../cli/print/style.js';
-import type { VaultOptions } from '../../cli/vault.js';
+import { hasVaultPassphrase, type VaultOptions } from '../../cli/vault.js';
 import * as snapshots from './operations.js';
 import { kitOf, readSnapshot, recordOf } from './store/index.js';
 
@@ -88,8 +88,7 @@ export async function saveSnapshot(app: App, file: string, options: SaveOptions)
   const cluster = await app.cluster();
   const { secrets } = cluster;
   // Open the vault explicitly: a cluster without ACLs would not, and its recovery kit is stored next to the snapshot.
-  if (options.vaultPassphraseFile !== undefined || options.vaultPassphraseFd !== undefined)
-    await secrets.of(topology, { create: false });
+  if (hasVaultPassphrase(options)) await secrets.of(topology, { create: false });
   const saved = await snapshots.backUp(cluster, topology, { ...request, keep, access }, app.signal);
   const { uploaded, deleted } = saved;
   if (app.json) app.result<'snapshot save'>(saved);

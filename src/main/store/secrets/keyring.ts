@@ -43,6 +43,13 @@ export class KeyringStore implements SecretStore {
     });
   }
 
+  async change(
+    prefix: string,
+    changesOf: (present: Readonly<Record<string, string>>) => Changes,
+  ): Promise<void> {
+    await this.#change(async () => changesOf(await this.read(prefix)));
+  }
+
   async #change(changesOf: (kept: ReadonlyMap<string, string>) => Promise<Changes>): Promise<void> {
     // The lock keeps concurrent Raftyard processes from losing each other's changes.
     await withLock(`${this.#path}.lock`, async () => {

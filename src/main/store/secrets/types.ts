@@ -13,4 +13,6 @@ export interface SecretStore {
   write(changes: Changes): Promise<void>;
   /** Replaces one secret with the result of `next` on its current value; no other process can write in between. */
   update(name: string, next: (present: string | undefined) => string): Promise<void>;
+  /** Like {@link write}, with changes derived from the entries under a prefix; no other process can write in between. */
+  change(prefix: string, changesOf: (present: Readonly<Record<string, string>>) => Changes): Promise<void>;
 }

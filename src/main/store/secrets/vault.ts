@@ -100,13 +100,17 @@ function unseal(path: string, key: Buffer, file: VaultFile): Secrets {
   }
 }
 
-function readVault(path: string): VaultFile {
-  let text: string;
+/** Reads the text of a vault, a kit or a secrets file. @throws RaftyardError io */
+export function readVaultText(path: string): string {
   try {
-    text = readFileSync(path, 'utf8');
+    // Editors on Windows may add a byte order mark.
+    return readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
   } catch (error) {
     throw fileError(msg`cannot read ${path}`, error);
   }
+}
+
+function parseVault(path: string, text: string): VaultFile {
   try {
     if (text.length > MAX_BYTES) throw new Error('too large');
     return vaultFile.parse(JSON.parse(text));
@@ -114,6 +118,35 @@ function readVault(path: string): VaultFile {
     throw damaged(msg`${path} is not a Raftyard vault, or is damaged`, path, cause);
   }
 }
+
+const readVault = (path: string): VaultFile => parseVault(path, readVaultText(path));
+
+const sealText = (kdf: Kdf, key: Buffer): string => JSON.stringify({ kdf, key: key.toString('base64') });
+
+const newKdf = (): Kdf => ({ name: 'scrypt', ...COST, salt: randomBytes(16).toString('base64') });
+
+/** Returns the salt that identifies the passphrase of a vault's text. @throws RaftyardError io */
+export const saltIn = (path: string, text: string): string => parseVault(path, text).kdf.salt;
+
+/** Returns the seal that opens a vault's text. @throws RaftyardError secrets-needed for a wrong passphrase; io */
+export async function sealFor(path: string, text: string, passphrase: string): Promise<string> {
+  const file = parseVault(path, text);
+  const key = await derive(passphrase, file.kdf);
+  unseal(path, key, file);
+  return sealText(file.kdf, key);
+}
+
+/** Returns a seal for a new file. @throws RaftyardError usage if the passphrase is too short */
+export async function newSeal(passphrase: string): Promise<string> {
+  const problem = passphraseProblem(passphrase);
+  if (problem !== null) throw new RaftyardError('usage', problem);
+  const kdf = newKdf();
+  return sealText(kdf, await derive(passphrase, kdf));
+}
+
+/** Decrypts a vault's text. @throws RaftyardError secrets-needed if the seal does not fit; io */
+export const openWithSeal = (path: string, text: string, of: string): Secrets =>
+  unseal(path, sealParts(of).key, parseVault(path, text));
 
 /** Returns the key of a seal, and the salt that identifies its passphrase. */
 export function sealParts(of: string): { readonly key: Buffer; readonly salt: string } {
@@ -173,7 +206,7 @@ export class Vault implements SecretStore {
     if (problem !== null) throw new RaftyardError('usage', problem);
     return await withLock(lockOf(path), async () => {
       if (existsSync(path)) throw new RaftyardError('io', msg`${path} already exists and is not overwritten`);
-      const kdf: Kdf = { name: 'scrypt', ...COST, salt: randomBytes(16).toString('base64') };
+      const kdf = newKdf();
       const key = await derive(passphrase, kdf);
       await save(path, seal(key, kdf, content));
       return new Vault(path, key, kdf);
@@ -182,7 +215,7 @@ export class Vault implements SecretStore {
 
   /** Lets {@link sealedVault} encrypt with this vault's passphrase, which it does not contain. */
   get seal(): string {
-    return JSON.stringify({ kdf: this.#kdf, key: this.#key.toString('base64') });
+    return sealText(this.#kdf, this.#key);
   }
 
   async read(prefix: string): Promise<Secrets> {
@@ -196,6 +229,12 @@ export class Vault implements SecretStore {
 
   async update(name: string, next: (present: string | undefined) => string): Promise<void> {
     await this.#change((all) => ({ [name]: next(all.get(name)) }));
+  }
+
+  async change(prefix: string, changesOf: (present: Secrets) => Changes): Promise<void> {
+    await this.#change((all) =>
+      changesOf(Object.fromEntries([...all].filter(([name]) => name.startsWith(prefix)))),
+    );
   }
 
   async #change(changesOf: (all: ReadonlyMap<string, string>) => Changes): Promise<void> {

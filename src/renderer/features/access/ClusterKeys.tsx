@@ -22,6 +22,7 @@ import { useUi } from '../../stores/ui.js';
 import { EmptyState } from '../../ui/parts.js';
 import styles from './access.module.css';
 import { Part } from './Part.js';
+import { SecretsFile } from './SecretsFile.js';
 
 export function ClusterKeys({ topology: { secure } }: { readonly topology: Topology }) {
   const say = useSay();
@@ -58,6 +59,7 @@ export function ClusterKeys({ topology: { secure } }: { readonly topology: Topol
             msg`An encrypted copy of the cluster’s keys. You need it to manage the cluster from another computer.`,
           )}
         </Part>
+        <SecretsFile busy={busy} />
         {secure.gossip && (
           <Part
             title={msg`Gossip key`}
@@ -121,7 +123,7 @@ export const ReplaceKeysDialog = ({
     title={msg`Replace the keys on this computer?`}
     lines={[
       msg`The kit was not imported: ${conflict.message}.`,
-      msg`Replacing cannot be undone. If the cluster uses this computer’s keys, Raftyard loses access to it, so export them to a recovery kit first.`,
+      msg`The replaced keys are kept as former values. If the cluster still uses those tokens or that gossip key, Raftyard returns to them.`,
     ]}
     action={msg`Replace keys`}
     onConfirm={replaceKeys}

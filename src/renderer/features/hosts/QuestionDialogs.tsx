@@ -110,6 +110,8 @@ const PASSPHRASE_TITLE = {
   'new-vault': msg`Create a vault for your keys`,
   kit: msg`Open the recovery kit`,
   'new-kit': msg`Set a passphrase for the recovery kit`,
+  shared: msg`Unlock the secrets file`,
+  'new-shared': msg`Set a passphrase for the secrets file`,
 };
 
 const PASSPHRASE_TEXT = {
@@ -117,16 +119,18 @@ const PASSPHRASE_TEXT = {
   'new-vault': msg`Raftyard creates a key for this cluster, and this system has no keyring to store it. The key is stored encrypted in this file. If you lose the passphrase, you lose the key.`,
   kit: msg`The kit contains the keys of a cluster.`,
   'new-kit': msg`The kit contains this cluster’s keys. Keep it on another computer, and store its passphrase separately.`,
+  shared: msg`This file contains the cluster’s keys. Enter the passphrase that your team uses for it.`,
+  'new-shared': msg`Anyone with this file and its passphrase controls the cluster. Choose a long passphrase, and keep it out of the repository.`,
 };
 
 /**
- * Asks for the passphrase of a vault or a recovery kit; a new one is entered twice. It is sent to the main process and stored nowhere else.
+ * Asks for the passphrase of a file of secrets; a new one is entered twice. It is sent to the main process and stored nowhere else.
  */
 function PassphraseDialog({ question, onAnswer }: PassphraseDialogProps) {
   const say = useSay();
   const [secret, setSecret] = useState('');
   const [again, setAgain] = useState('');
-  const isNew = question.of === 'new-vault' || question.of === 'new-kit';
+  const isNew = question.of.startsWith('new-');
   const short = [...secret].length < MIN;
   const other = again !== '' && again !== secret;
   const ready = isNew ? !short && again === secret : secret !== '';

@@ -33,9 +33,9 @@ export function NextSteps({ state, backups, kit }: NextStepsProps) {
       why: msg`You need it to manage this cluster later.`,
       action: { label: msg`Save…`, run: () => void saveFile() },
     },
-    (kit === 'missing' || kit === 'exported') && {
+    ['missing', 'current', 'outdated'].includes(kit.state) && {
       id: 'kit',
-      done: kit === 'exported',
+      done: kit.state !== 'missing',
       title: msg`Export a recovery kit`,
       why: msg`It keeps the cluster’s keys if this computer is lost.`,
       action: { label: msg`Export…`, run: saveKit },

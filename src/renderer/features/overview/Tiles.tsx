@@ -12,7 +12,7 @@ import type { Outline } from '../../../shared/live/outline.js';
 import { isTooOld } from '../../../shared/snapshots/index.js';
 import { dateText, dateTimeText, type Message, msg, sizeText } from '../../../shared/text/index.js';
 import { showPlan } from '../../commands/commands.js';
-import { restoreKit, saveKit } from '../../commands/keys.js';
+import { mergeSecrets, restoreKit, saveKit } from '../../commands/keys.js';
 import { backUp, connectApplication, restoreBackup } from '../../commands/pages.js';
 import { chooseUpgrade } from '../../commands/upgrade.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
@@ -65,8 +65,9 @@ export function Tiles({ state, current, backups, kit }: TilesProps) {
           <Action label={msg`Renew…`} disabled={busy} run={showPlan} />
         )}
       </Tile>
-      <Tile id="kit" icon={LifeBuoy} title={msg`Recovery kit`} fact={kitFact(kit, current)}>
-        {kit !== 'needless' && (
+      <Tile id="kit" icon={LifeBuoy} title={msg`Recovery kit`} fact={kitFact(kit, current, language)}>
+        {kit.state === 'unmerged' && <Action label={msg`Merge versions`} run={mergeSecrets} />}
+        {kit.state !== 'needless' && kit.state !== 'unmerged' && (
           <>
             <Action label={msg`Export…`} run={saveKit} />
             <Action label={msg`Import…`} run={restoreKit} />

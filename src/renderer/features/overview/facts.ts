@@ -1,6 +1,13 @@
 /** The texts of the Overview's tiles. Pure. */
 import type { Outline } from '../../../shared/live/outline.js';
-import { type Message, msg, plural, type Text } from '../../../shared/text/index.js';
+import {
+  dateTimeText,
+  type Language,
+  type Message,
+  msg,
+  plural,
+  type Text,
+} from '../../../shared/text/index.js';
 import { reaches } from '../../../shared/values/index.js';
 import { isOutOfSupport, RECOMMENDED } from '../../../shared/versions/index.js';
 import type { Tone } from '../../ui/parts.js';
@@ -64,17 +71,37 @@ export function certificateFact({ certificate }: Outline, tls: boolean, date: (a
 }
 
 /** Returns the state of the recovery kit. @param current whether the cluster is being watched */
-export function kitFact(kit: Kit, current: boolean): Fact {
-  const facts: Record<Kit, Fact> = {
+export function kitFact(kit: Kit, current: boolean, language: Language): Fact {
+  const { exportedAt, changedAt, reasons = [] } = kit;
+  const facts: Record<Kit['state'], Fact> = {
     needless: { value: msg`Not needed`, note: msg`This cluster has no keys or tokens.` },
     unknown: {
       value: UNKNOWN,
       note: current ? msg`The vault is locked or missing.` : msg`Connect to check.`,
     },
     missing: { value: msg`Not exported`, note: msg`This computer has no record of a kit.`, tone: 'warn' },
-    exported: { value: msg`Exported`, note: msg`Export a new one after keys change.` },
+    current: {
+      value: msg`Up to date{#kit}`,
+      note:
+        exportedAt === undefined
+          ? msg`It has the current keys.`
+          : msg`Exported on ${dateTimeText(exportedAt, language)}.`,
+    },
+    outdated: {
+      value: msg`Outdated{#kit}`,
+      note:
+        changedAt === undefined
+          ? msg`Since the export, ${reasons}.`
+          : msg`Since the export, ${reasons} (${dateTimeText(changedAt, language)}).`,
+      tone: 'warn',
+    },
+    shared: {
+      value: msg`Secrets file`,
+      note: msg`The file beside the document serves as a kit, once it is committed.`,
+    },
+    unmerged: { value: msg`Merge needed`, note: msg`The secrets file has diverged.`, tone: 'warn' },
   };
-  return facts[kit];
+  return facts[kit.state];
 }
 
 /** Returns who can use the cluster. */

@@ -9,6 +9,7 @@ import {
   saveCertificates,
   saveKit,
   savePrometheusCredentials,
+  shareSecrets,
 } from '../../commands/keys.js';
 import { notifyError } from '../../commands/notify.js';
 import {
@@ -214,6 +215,7 @@ export function clusterActions(): readonly Entry[] {
       needs(gossip, busy),
     ),
     action(msg`Export recovery kit…`, saveKit, msg`backup keys secrets{#synonyms}`, keys),
+    action(msg`Create secrets file…`, shareSecrets, msg`share team git keys{#synonyms}`, keys),
     action(msg`Import recovery kit…`, restoreKit, msg`restore keys secrets{#synonyms}`, keys),
     action(msg`Use your own CA…`, importCa, msg`import certificate authority TLS{#synonyms}`, needs(tls)),
     action(msg`Save certificates…`, saveCertificates, msg`export TLS CA secrets{#synonyms}`, needs(tls)),

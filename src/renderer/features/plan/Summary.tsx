@@ -15,6 +15,7 @@ import { useUi } from '../../stores/ui.js';
 import { HintButtons } from '../../ui/HintButtons.js';
 import { ErrorNote } from '../../ui/parts.js';
 import { ImageAlternatives } from './Issues.js';
+import { KeysAfterRun } from './KeysAfterRun.js';
 import styles from './plan.module.css';
 import { resultKey } from './steps.js';
 
@@ -84,6 +85,7 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
             <HintButtons of={{ message: note }} except={['apply']} />
           </div>
         ))}
+        {!destroyed && <KeysAfterRun />}
         {!good &&
           hostStates(plan.steps, summary.hosts).map(({ hosts, text }) => (
             <p key={hosts[0]} className="muted">

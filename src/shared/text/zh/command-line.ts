@@ -199,10 +199,6 @@ export const commandLine: Sentences = [
     'Use --kit-passphrase-file or --kit-passphrase-fd.',
     '请指定 --kit-passphrase-file 或 --kit-passphrase-fd。',
   ],
-  [
-    'Use --vault-passphrase-file or --vault-passphrase-fd.',
-    '请指定 --vault-passphrase-file 或 --vault-passphrase-fd。',
-  ],
   ['Passphrase for {0}:', '{0} 的口令：'],
   ['Wrong passphrase.', '口令不正确。'],
   ['New passphrase for {0}:', '为 {0} 设置口令：'],

@@ -61,10 +61,6 @@ export const backups: Sentences = [
   ['Revoke and save…', '吊销并保存…'],
   ['Replace the keys on this computer?', '替换本机的密钥？'],
   ['The kit was not imported: {0}.', '恢复包未导入：{0}。'],
-  [
-    'Replacing cannot be undone. If the cluster uses this computer’s keys, Raftyard loses access to it, so export them to a recovery kit first.',
-    '替换后无法撤销。如果集群使用的是本机现有的密钥，Raftyard 将无法再访问集群，请先把它们导出为恢复包。',
-  ],
   ['Replace keys', '替换密钥'],
   ['Cluster keys', '集群密钥'],
   ['Session token (optional)', '会话令牌（可选）'],

@@ -100,8 +100,6 @@ export const overview: Sentences = [
   ['Connect to check.', '连接后才能检查。'],
   ['Not exported', '尚未导出'],
   ['This computer has no record of a kit.', '本机没有恢复包的记录。'],
-  ['Exported', '已导出'],
-  ['Export a new one after keys change.', '密钥变化后请重新导出。'],
   ['Requests need no token.', '请求无需令牌。'],
   ['1 application', '1 个应用'],
   ['{0} applications', '{0} 个应用'],

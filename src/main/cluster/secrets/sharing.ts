@@ -1,0 +1,113 @@
+/** Creates a cluster's secrets file, and merges versions of it. */
+import { resolve } from 'node:path';
+import type { SecretValues } from '../../../shared/desired/index.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { msg } from '../../../shared/text/index.js';
+import { versionsIn } from '../../store/secrets/conflict-markers.js';
+import { newSeal, openWithSeal, readVaultText, sealParts } from '../../store/secrets/vault.js';
+import { clusterPrefix, contentsOf } from './history.js';
+import { holdersName } from './holders.js';
+import { exportName, noKeysYet } from './kits.js';
+import { areRelated, disputed } from './merge.js';
+import { isPresent, mergedEntries, readVersions, requireSharedFile, sharedPathOf } from './shared-file.js';
+import type { Stores } from './stores.js';
+
+export interface SharedSecrets {
+  /** Path of the secrets file. */
+  readonly file: string;
+  /** Number of current secrets in it. */
+  readonly secrets: number;
+}
+
+export interface MergedSecrets extends SharedSecrets {
+  /** Whether the file was rewritten. */
+  readonly changed: boolean;
+  /** Secrets that two versions changed independently. The later value is current, and the other one is a former value. */
+  readonly disputed: readonly string[];
+}
+
+const countIn = (id: string, entries: SecretValues): number =>
+  Object.keys(contentsOf(id, entries).values).length;
+
+/**
+ * Creates a cluster's secrets file from this computer's store, which stays as it is.
+ * @throws RaftyardError usage, conflict if the file exists, secrets-needed, cancelled, io
+ */
+export async function shareSecrets(stores: Stores, id: string): Promise<SharedSecrets> {
+  const document = await stores.documentOf?.(id);
+  if (document === undefined)
+    throw new RaftyardError('usage', msg`save the document first: the secrets file is created beside it`);
+  const path = resolve(sharedPathOf(document));
+  const requireAbsent = (): void => {
+    if (isPresent(path))
+      throw new RaftyardError('conflict', msg`${path} already exists and is not overwritten`);
+  };
+  requireAbsent();
+  const store = await stores.existing(id);
+  const entries = { ...(await store?.read(clusterPrefix(id))), ...(await store?.read(holdersName(id))) };
+  // An empty file would hide the keys that another store has.
+  if (countIn(id, entries) === 0) throw noKeysYet();
+  const seal = await newSeal(await stores.passphrase('new-shared', path));
+  requireAbsent();
+  const file = stores.fileAt(path, id, seal);
+  await file.absorb(entries, { rewrite: true });
+  await file.write({ ...(await store?.read(exportName(id))) });
+  stores.remember(sealParts(seal).salt, seal);
+  return { file: path, secrets: countIn(id, entries) };
+}
+
+/** Decrypts another secrets file or a recovery kit of a cluster; two versions if it has conflict markers. */
+async function readOther(stores: Stores, id: string, path: string): Promise<SecretValues[]> {
+  const versions: SecretValues[] = [];
+  for (const text of versionsIn(readVaultText(path))) {
+    const entries = openWithSeal(path, text, await stores.sealOf(path, text, 'kit'));
+    if (countIn(id, entries) === 0)
+      throw new RaftyardError('usage', msg`${path} has no keys of this cluster`);
+    versions.push(entries);
+  }
+  return versions;
+}
+
+/**
+ * Merges into a cluster's secrets file: the two sides of its conflict markers, this computer's changes that it lacks, and another file.
+ * @param other another version of the file, or a recovery kit
+ * @throws RaftyardError usage; conflict if the versions belong to different deployments; secrets-needed, cancelled, io
+ */
+export async function mergeSecrets(stores: Stores, id: string, other?: string): Promise<MergedSecrets> {
+  const path = await stores.sharedPath(id);
+  if (path === undefined)
+    throw new RaftyardError('usage', msg`there is no secrets file beside this document`);
+  const [ours, theirs] = readVersions(path);
+  const seal = await stores.sealOf(path, ours, 'shared');
+  let all = openWithSeal(path, ours, seal);
+  requireSharedFile(path, id, all);
+  const versions: SecretValues[] = [];
+  if (theirs !== undefined) {
+    const entries = openWithSeal(path, theirs, await stores.sealOf(path, theirs, 'shared'));
+    requireSharedFile(path, id, entries);
+    versions.push(entries);
+  }
+  if (other !== undefined) versions.push(...(await readOther(stores, id, other)));
+  const names = new Set<string>();
+  for (const version of versions) {
+    const sides = [contentsOf(id, all), contentsOf(id, version)] as const;
+    if (!areRelated(...sides))
+      throw new RaftyardError(
+        'conflict',
+        msg`these secrets belong to two different deployments of the document, so they are not merged`,
+        {
+          hint: msg`Keep the version of the cluster that you use, and store the other one under another name.`,
+        },
+      );
+    for (const name of disputed(...sides)) names.add(name);
+    all = mergedEntries(id, all, version);
+  }
+  const file = stores.fileAt(path, id, seal);
+  const changed = await file.absorb(all, { rewrite: theirs !== undefined });
+  return {
+    file: path,
+    secrets: countIn(id, await file.read(clusterPrefix(id))),
+    changed,
+    disputed: [...names],
+  };
+}
