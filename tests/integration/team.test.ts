@@ -1,16 +1,17 @@
 /** Two operators with separate homes, who share only a git repository and a passphrase. */
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ClusterSecrets } from '../../src/main/cluster/index.js';
+import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { Vault } from '../../src/main/store/secrets/vault.js';
 import { presetApplication } from '../../src/shared/features/applications/presets.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
-import { ALL } from './secured.js';
+import { ALL, secretsFor } from './secured.js';
 import { afterEarlierSteps, more } from './steps.js';
 import { bareHosts, raftyard, rangeDocument } from './support.js';
 
@@ -159,5 +160,16 @@ describe('two operators', { timeout: 400_000 }, () => {
     ann.commit();
     bob.pull('ann');
     expect(await bob.run(0, SETTLED)).not.toContain('former');
+  });
+
+  more.it('recover from the forced restore of a kit with other keys and another CA', async () => {
+    const store = memoryStore();
+    await (await secretsFor(withClient, store)).keepManagementToken(randomUUID());
+    rmSync(kit);
+    await Vault.create(kit, PASSPHRASE, await store.read('cluster/'));
+    await ann.run(0, 'secrets restore KIT --force --into FILE --kit-passphrase-file PASSPHRASE');
+    await ann.run(0, 'apply FILE --yes');
+    await ann.run(0, SETTLED);
+    await ann.run(0, 'app check FILE shop');
   });
 });

@@ -1,7 +1,6 @@
 /** Changes to a cluster, planned in the same way for the command line and the app. */
 
-import { createHash } from 'node:crypto';
-import { GOSSIP_KEY, MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
+import { MANAGEMENT_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { applicationNamed, applicationToken } from '../../../shared/features/applications/acl.js';
 import type { Rotation } from '../../../shared/features/applications/plan-types.js';
@@ -22,6 +21,7 @@ import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ClusterSecrets } from './index.js';
+import { recognizeGossipKey } from './on-hosts.js';
 
 export type Change =
   | {
@@ -70,16 +70,6 @@ export function refuseChange(topology: Topology, change: Change): void {
     });
 }
 
-/** Recognizes a displaced gossip key that all hosts still have. */
-function recognizeGossipKey(facts: Facts, secrets: ClusterSecrets): void {
-  const files = Object.values(facts).flatMap((found) => (found.reachable ? found.workdir.files : []));
-  const [digest, other] = new Set(files.flatMap(({ gossipKey }) => gossipKey ?? []));
-  const secret = secrets
-    .formerValues(GOSSIP_KEY, { displaced: true })
-    .find((key) => createHash('sha256').update(key).digest('hex') === digest);
-  if (secret !== undefined && other === undefined) secrets.recognize(new Map([[GOSSIP_KEY, { secret }]]));
-}
-
 /**
  * Plans a change with the secrets available now.
  * @param legacy see {@link PlanSecrets}
@@ -107,7 +97,7 @@ export function planChange(
   if (change.kind === 'recover') return planRecover(topology, facts, { ...change.options, snapshotAccess });
   const options = { ...(change.kind === 'apply' ? change.options : {}), snapshotAccess, known: clusters };
   if (secrets === undefined) return planApply(topology, facts, options);
-  if (secrets !== null) recognizeGossipKey(facts, secrets);
+  if (secrets !== null) recognizeGossipKey(secrets, facts);
   const rotation = rotationOf(change);
   const known = {
     ...(rotation === undefined ? {} : { rotation }),

@@ -98,6 +98,17 @@ export const formerOf = ({ history }: Pick<Contents, 'history'>, name: string): 
 /** Returns when a secret last changed; 0 if that is not recorded. */
 export const changedAt = ({ history }: Contents, name: string): number => history[name]?.changed ?? 0;
 
+/** Returns the texts to hide in logs. PEM keys are listed by line, because quoting may break or escape the lines. */
+export function redactable({ values, history }: Omit<Contents, 'lineage'>): readonly string[] {
+  const { [GOSSIP_GENERATION]: _, ...current } = values;
+  const former = Object.values(history).flatMap((record) => record.former.map(({ value }) => value));
+  return [...new Set([...Object.values(current), ...former])].flatMap((value) => {
+    if (!value.startsWith('-----BEGIN ')) return [value];
+    const lines = value.split('\n').filter((line) => line.length > 8 && !line.startsWith('-----'));
+    return value.includes('PRIVATE KEY-----') ? lines : [];
+  });
+}
+
 /** Returns the former values to store: each once, newest first, without the current one. */
 export function tidyFormer(name: string, all: readonly Former[], current: string | undefined): Former[] {
   if (isMarker(name)) return [];

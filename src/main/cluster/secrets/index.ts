@@ -12,8 +12,9 @@ import {
   MANAGEMENT_TOKEN_NEXT,
   renderSecrets,
   type SecretValues,
+  secretDirectory,
 } from '../../../shared/desired/index.js';
-import { FORMER_CA } from '../../../shared/desired/tls.js';
+import { FORMER_CA, tlsPaths } from '../../../shared/desired/tls.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { PlanSecrets } from '../../../shared/plan/index.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
@@ -39,11 +40,13 @@ import {
   formerOf,
   GOSSIP_GENERATION,
   LINEAGE,
+  redactable,
   TOKENS_AHEAD,
   withChanges,
 } from './history.js';
 import { Holders } from './holders.js';
 import { sealName } from './kits.js';
+import { recognizeCa } from './on-hosts.js';
 
 /** AES-256, same as `consul keygen`. https://developer.hashicorp.com/consul/commands/keygen */
 const GOSSIP_KEY_BYTES = 32;
@@ -166,6 +169,7 @@ export class ClusterSecrets {
   /** Notes a host inspected for a plan, so that the plan can show whether it gets the cluster's secrets for the first time. */
   async noteHost(connection: HostConnection): Promise<void> {
     await this.#holders.noteHost(connection, this.#values);
+    await recognizeCa(this, connection, tlsPaths(secretDirectory(this.#topology.workdir)).ca);
   }
 
   /** Allows the hosts inspected for a confirmed plan to receive the secrets. */
@@ -370,15 +374,9 @@ export class ClusterSecrets {
     return this.all.reduce((clean, secret) => clean.replaceAll(secret, '(secret)'), text);
   }
 
-  /** All current and former values that must not be logged. PEM keys are listed by line, because quoting may break or escape the lines. */
+  /** All current and former values that must not be logged. */
   get all(): readonly string[] {
-    const { [GOSSIP_GENERATION]: _, ...current } = this.#values;
-    const former = Object.values(this.#history).flatMap((record) => record.former.map(({ value }) => value));
-    return [...new Set([...Object.values(current), ...former])].flatMap((value) => {
-      if (!value.startsWith('-----BEGIN ')) return [value];
-      const lines = value.split('\n').filter((line) => line.length > 8 && !line.startsWith('-----'));
-      return value.includes('PRIVATE KEY-----') ? lines : [];
-    });
+    return redactable({ values: this.#values, history: this.#history });
   }
 
   async #set(changes: Changes): Promise<void> {

@@ -123,7 +123,7 @@ export const ReplaceKeysDialog = ({
     title={msg`Replace the keys on this computer?`}
     lines={[
       msg`The kit was not imported: ${conflict.message}.`,
-      msg`The replaced keys are kept as former values. If the cluster still uses those tokens or that gossip key, Raftyard returns to them.`,
+      msg`The replaced keys are kept as former values. If the cluster still uses them, Raftyard returns to them.`,
     ]}
     action={msg`Replace keys`}
     onConfirm={replaceKeys}

@@ -38,8 +38,8 @@ export const sharedSecrets: Sentences = [
     '有 server 拒绝当前的管理令牌，但接受一个旧令牌，Raftyard 已改用该令牌。如果它曾经泄露，请重置令牌{0}。',
   ],
   [
-    'The replaced keys are kept as former values. If the cluster still uses those tokens or that gossip key, Raftyard returns to them.',
-    '被替换的密钥会作为旧值保留。如果集群仍在使用其中的令牌或 gossip 密钥，Raftyard 会重新使用它们。',
+    'The replaced keys are kept as former values. If the cluster still uses them, Raftyard returns to them.',
+    '被替换的密钥会作为旧值保留。如果集群仍在使用它们，Raftyard 会改回使用这些密钥。',
   ],
 
   // The secrets file
