@@ -3,16 +3,22 @@ import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 import { CA_CERTIFICATE, CA_KEY, GOSSIP_KEY } from '../../../shared/desired/index.js';
 import type { Facts } from '../../../shared/plan/facts.js';
 import type { HostConnection } from '../../host/types.js';
-import type { ClusterSecrets } from './index.js';
 
-const displaced = (secrets: ClusterSecrets, name: string): readonly string[] =>
+/** The part of `ClusterSecrets` that is needed here. */
+interface Secrets {
+  formerValues(name: string, options: { readonly displaced: boolean }): readonly string[];
+  heldBy(connection: HostConnection): Promise<boolean>;
+  recognize(used: ReadonlyMap<string, { readonly secret: string }>): void;
+}
+
+const displaced = (secrets: Secrets, name: string): readonly string[] =>
   secrets.formerValues(name, { displaced: true });
 
 const withDigest = (values: readonly string[], digest: string | undefined): string | undefined =>
   values.find((value) => createHash('sha256').update(value).digest('hex') === digest);
 
 /** Recognizes a gossip key that all inspected hosts have. */
-export function recognizeGossipKey(secrets: ClusterSecrets, facts: Facts): void {
+export function recognizeGossipKey(secrets: Secrets, facts: Facts): void {
   const files = Object.values(facts).flatMap((found) => (found.reachable ? found.workdir.files : []));
   // The start script has a placeholder in the same setting.
   const agents = files.filter(({ path }) => path.endsWith('/secret.json'));
@@ -25,11 +31,7 @@ export function recognizeGossipKey(secrets: ClusterSecrets, facts: Facts): void 
  * Recognizes the CA of an approved host. This cannot wait for the facts, because the CA authenticates the servers that provide them.
  * @param path of the CA's certificate on the host
  */
-export async function recognizeCa(
-  secrets: ClusterSecrets,
-  connection: HostConnection,
-  path: string,
-): Promise<void> {
+export async function recognizeCa(secrets: Secrets, connection: HostConnection, path: string): Promise<void> {
   const certificates = displaced(secrets, CA_CERTIFICATE);
   if (certificates.length === 0 || !(await secrets.heldBy(connection))) return;
   const { stdout } = await connection
