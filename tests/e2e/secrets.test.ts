@@ -1,5 +1,5 @@
 /** A cluster with encrypted gossip, made by hand in the window, on a system without a keyring. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect } from 'vitest';
 import { consulApi } from '../../src/main/consul/client.js';
@@ -12,6 +12,7 @@ import { appOnRange } from './fixture.js';
 
 const PASSPHRASE = 'a vault for the tests';
 const KIT_PASSPHRASE = 'a kit for the tests';
+const TEAM_PASSPHRASE = 'a secrets file for the tests';
 
 const home = temporaryFolder('raftyard-e2e-secrets-');
 const it = appOnRange(() => ({ home }));
@@ -80,7 +81,9 @@ describe('keys of a cluster', () => {
     await questions.passphrase(KIT_PASSPHRASE, { isNew: true });
     await page.getByText(/The recovery kit was saved to/).waitFor();
     const kept = await (await Vault.open(kit, KIT_PASSPHRASE)).read('');
-    expect(Object.values(kept)).toEqual(await keys());
+    expect(
+      Object.entries(kept).flatMap(([name, key]) => (name.endsWith(`/${GOSSIP_KEY}`) ? key : [])),
+    ).toEqual(await keys());
   });
 
   it('are changed without a restart', async ({ page, plan }) => {
@@ -92,6 +95,12 @@ describe('keys of a cluster', () => {
     const now = await keys();
     expect(now).toHaveLength(1);
     expect(now).not.toContain(old);
+  });
+
+  it('make the recovery kit outdated', async ({ main, page }) => {
+    await page.getByTestId('kit-outdated').getByRole('button', { name: 'Export recovery kit…' }).waitFor();
+    await main.show('Overview');
+    await page.getByTestId('tile-kit').getByText('the gossip key has changed').waitFor();
   });
 
   it('are there in the next run, behind their passphrase, and nowhere else', async ({
@@ -117,5 +126,36 @@ describe('keys of a cluster', () => {
     expect(Object.entries(kept).filter(([name]) => name.endsWith(`/${GOSSIP_KEY}`))).toEqual([
       [expect.any(String), key],
     ]);
+  });
+
+  it('move into a secrets file beside the document, whose conflicts are merged', async ({
+    file,
+    main,
+    page,
+    questions,
+  }) => {
+    const path = `${file.path}.secrets`;
+    await main.show('Access');
+    await page.getByText('Cluster keys', { exact: true }).click();
+    await page.getByRole('button', { name: 'Create secrets file…' }).click();
+    await page.getByTestId('passphrase-input').waitFor();
+    await questions.passphrase(TEAM_PASSPHRASE, { isNew: true });
+    await page.getByTestId('secrets-file').waitFor();
+    const text = readFileSync(path, 'utf8');
+    writeFileSync(path, `<<<<<<< ours\n${text}=======\n${text}>>>>>>> theirs\n`);
+    await page.getByRole('button', { name: 'Merge versions' }).waitFor();
+    await page.getByRole('button', { name: 'Merge versions' }).click();
+    await page.getByText(/has changed\. Commit it/).waitFor();
+    const kept = await (await Vault.open(path, TEAM_PASSPHRASE)).read('cluster/');
+    expect(Object.values(kept)).toContain((await keys())[0]);
+  });
+
+  it('come from the secrets file in the next run', async ({ app, plan, questions }) => {
+    await app.restart();
+    const planned = plan.make();
+    await app.page.getByText('Unlock the secrets file').waitFor();
+    await questions.passphrase(TEAM_PASSPHRASE);
+    await planned;
+    expect(await plan.counts.textContent()).toMatch(/^0 changes/);
   });
 });
