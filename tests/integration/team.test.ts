@@ -148,7 +148,7 @@ describe('two operators', { timeout: 400_000 }, () => {
     await ann.run(0, SETTLED);
     const out = join(folder, 'state.snap');
     await ann.run(0, `snapshot save FILE --encrypt --out ${out}`);
-    await bob.run(0, `snapshot restore FILE ${out} --yes`);
+    await bob.run(0, `snapshot restore FILE ${out} --replace team`);
   });
 
   more.it('recover from the forced restore of an old kit', async () => {
