@@ -26,9 +26,7 @@ export const needsKit = (advice: Advice): boolean => advice.startsWith('secrets 
 
 /** Returns the commands in a finding, such as `(raftyard secrets restore --force KIT)`, without their placeholders. */
 function commandsIn({ message, hint = '' }: Finding): Advice[] {
-  // Some hints name the kit without its command.
-  const kit = /restore a newer recovery kit(?! \()/i.test(hint) ? '(raftyard secrets restore)' : '';
-  return [...`${message} ${hint} ${kit}`.matchAll(/\(raftyard ([^)]+)\)/g)].flatMap(([, command = '']) =>
+  return [...`${message} ${hint}`.matchAll(/\(raftyard ([^)]+)\)/g)].flatMap(([, command = '']) =>
     FOLLOWED.filter((advice) => advice === command.replaceAll(/ [A-Z]+\b/g, '')),
   );
 }

@@ -3,7 +3,7 @@ import { type HintAction, type Message, msg } from '../../shared/text/index.js';
 import { applyOptions, useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
 import { showPlan } from './commands.js';
-import { importCa, restoreKit, saveKit } from './keys.js';
+import { importCa, mergeSecrets, restoreKit, saveKit } from './keys.js';
 import { restoreBackup } from './pages.js';
 import { askNewId, askOverwrite, askStartEmpty, pullDocument } from './pull.js';
 import { chooseUpgrade } from './upgrade.js';
@@ -38,6 +38,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   'keep-data': null,
   maintenance: { label: msg`Show the nodes`, run: () => useUi.getState().show('topology') },
   'make-kit': { label: msg`Export recovery kit…`, run: saveKit },
+  'merge-secrets': { label: msg`Merge versions`, run: mergeSecrets },
   'min-quorum': {
     label: msg`Keep MinQuorum at the number of servers`,
     run: () => showPlan({ ...applyOptions(), minQuorum: true }),

@@ -2,13 +2,11 @@
 import { z } from 'zod';
 import type { AutopilotValues } from '../consul/index.js';
 import { ask } from './channel.js';
-import { name, nothing } from './fields.js';
+import { name } from './fields.js';
 import type { DatacenterReading } from './types.js';
 
 export const statusChannels = {
   'live:autopilot': ask(z.strictObject({ datacenter: name })).answers<AutopilotValues>(),
-  /** Returns whether a recovery kit was exported or imported on this computer; null while the vault is locked. Never prompts. */
-  'live:has-kit': ask(nothing).answers<boolean | null>(),
   /** Returns services and checks of a datacenter, queried through the agent of a node in any datacenter. */
   'live:read': ask(z.strictObject({ datacenter: name, through: name })).answers<DatacenterReading>(),
 };

@@ -22,6 +22,7 @@ const COMMANDS = {
   'keep-data': 'raftyard apply --keep-data',
   maintenance: 'raftyard maintenance',
   'make-kit': 'raftyard secrets kit',
+  'merge-secrets': 'raftyard secrets merge FILE',
   'min-quorum': 'raftyard min-quorum',
   'new-id': 'raftyard new-id FILE',
   'no-snapshot': '--no-snapshot',

@@ -28,11 +28,6 @@ describe('the advice that the lifecycle test follows', () => {
   it('is the recovery kit only if there is a newer one', () => {
     expect(adviceIn([offering('acl-reset', 'restore-kit')], true)).toEqual(['secrets restore']);
     expect(adviceIn([offering('replace-kit', 'acl-reset')], false)).toEqual(['acl-reset']);
-    const inWords = {
-      message: 'another key',
-      hint: 'Restore a newer recovery kit, or use another computer.',
-    };
-    expect(adviceIn([inWords], true)).toEqual(['secrets restore']);
   });
 
   it('never waives a safeguard', () => {

@@ -46,6 +46,7 @@ export async function compareTokens(api: ConsulApi, secrets: ClusterSecrets): Pr
   const self = await api.aclSelf();
   if (self === null) return 'rejected';
   const { tokens, policies, earlier, dns } = await readInventory(api, secrets, self.accessor);
+  secrets.recognize(tokens);
   return {
     tokens: Object.fromEntries(
       [...tokens].map(([name, token]) => {

@@ -2,6 +2,7 @@ import type { App } from '../../cli/app.js';
 import { loadTopology } from '../../cli/documents.js';
 import { EXIT } from '../../cli/exit.js';
 import type { VaultOptions } from '../../cli/vault.js';
+import { kitLines, readKit } from '../secrets/cli-kit-status.js';
 import { statusLines } from './cli-print.js';
 import { readStatus } from './operations.js';
 
@@ -13,8 +14,9 @@ export interface StatusOptions extends VaultOptions {
 export async function status(app: App, file: string, { detailedExitcode }: StatusOptions): Promise<number> {
   const topology = await loadTopology(file);
   const found = await readStatus(await app.cluster(), topology, app.signal);
-  if (app.json) app.result<'status'>(found);
-  else for (const line of statusLines(found, app.style)) app.out.line(line);
+  const kit = await readKit(app, topology);
+  if (app.json) app.result<'status'>({ ...found, ...(kit !== null && { kit }) });
+  else for (const line of [...statusLines(found, app.style), ...kitLines(kit, app.style)]) app.out.line(line);
   if (!found.healthy) return EXIT.failed;
   return detailedExitcode === true && found.warnings.length > 0 ? EXIT.changes : EXIT.good;
 }

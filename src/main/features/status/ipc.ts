@@ -10,7 +10,6 @@ import { readDatacenter } from './read-datacenter.js';
 export function statusHandlers(cluster: ClusterOperations, watched: () => Topology) {
   return {
     'live:autopilot': ({ datacenter }) => readAutopilot(cluster, watched(), datacenter, { unlock: false }),
-    'live:has-kit': () => cluster.secrets.hasKit(watched()),
     'live:read': ({ datacenter, through }) => {
       const topology = watched();
       return cluster.ask(topology, (context) => readDatacenter(topology, datacenter, through, context), {

@@ -65,7 +65,7 @@ export const NEW_HOLDER = 'new-to-secrets';
 /** Message and hint for a secret store that is older than the gossip key in a host's file. */
 export const OTHER_KEY = {
   message: msg`this host has a different gossip key than this computer: the local secret store, or the recovery kit it was restored from, is outdated`,
-  hint: msg`Restore a newer recovery kit, or use the computer that last rotated the key.`,
+  hint: msg`Get the latest secrets file from your team, restore a newer recovery kit${suggest('replace-kit')}, or use the computer that last rotated the key.`,
 } as const;
 
 type Block = (code: IssueCode, message: Message, hint: Message, host?: string) => void;

@@ -14,7 +14,7 @@ export const OUTDATED_STORE = {
   management: msg`Consul rejects this computer’s management token: the vault, or the recovery kit it was restored from, is outdated`,
   tokens: (names: readonly string[]): Message =>
     msg`the cluster has tokens that this computer does not have (${names}): the vault, or the recovery kit it was restored from, is outdated`,
-  hint: msg`Restore a newer recovery kit${suggest('replace-kit')}. If there is none, replace all tokens${suggest('acl-reset')}.`,
+  hint: msg`Get the latest secrets file from your team, or restore a newer recovery kit${suggest('replace-kit')}. If there is none, replace all tokens${suggest('acl-reset')}.`,
 } as const;
 
 export type Seen = AclFacts & { readonly host: string };

@@ -24,8 +24,8 @@ export const health: Sentences = [
   ["cannot confirm that {0} has the cluster's secrets", '无法确认 {0} 持有该集群的密钥'],
   ["Consul rejects this computer's management token", 'Consul 拒绝本机的管理令牌'],
   [
-    'Reset the ACL tokens{0}. If someone else has reset them, restore their recovery kit instead{1}.',
-    '请重置 ACL 令牌{0}。如果已有他人重置过，请改为导入对方的恢复包{1}。',
+    'Reset the ACL tokens{0}. If someone else has reset them, get their secrets file or restore their recovery kit instead{1}.',
+    '请重置 ACL 令牌{0}。如果已有他人重置过，请改为获取对方的机密文件，或导入对方的恢复包{1}。',
   ],
   ['Apply the document to create the missing tokens{0}.', '请执行变更以创建缺少的令牌{0}。'],
   ["Consul rejects Raftyard's token {0}", 'Consul 拒绝 Raftyard 的令牌 {0}'],

@@ -181,8 +181,8 @@ export const planSecurity: Sentences = [
     '此主机的 gossip 密钥与本机的不同：本机的密钥存储或恢复它所用的恢复包已过期',
   ],
   [
-    'Restore a newer recovery kit, or use the computer that last rotated the key.',
-    '请恢复较新的恢复包，或使用最近一次轮换密钥的那台电脑。',
+    'Get the latest secrets file from your team, restore a newer recovery kit{0}, or use the computer that last rotated the key.',
+    '请获取团队最新的机密文件、导入较新的恢复包{0}，或使用最近一次轮换密钥的那台电脑。',
   ],
   [
     'Existing recovery kits become outdated when the gossip key is rotated',

@@ -74,8 +74,8 @@ export const tokens: Sentences = [
     '集群中有本机没有的令牌（{0}）：密钥库（或用来恢复它的恢复包）已过时',
   ],
   [
-    'Restore a newer recovery kit{0}. If there is none, replace all tokens{1}.',
-    '请导入较新的恢复包{0}。如果没有，请更换所有令牌{1}。',
+    'Get the latest secrets file from your team, or restore a newer recovery kit{0}. If there is none, replace all tokens{1}.',
+    '请获取团队最新的机密文件，或导入较新的恢复包{0}。如果没有，请更换所有令牌{1}。',
   ],
   [
     'Every token that Raftyard created is replaced. Agents and snapshot timers get their new ones; other computers and existing recovery kits do not',
