@@ -1,7 +1,7 @@
 /** Shared by the integration tests: a connector for the range's hosts, host clean-up, and independent inspection. */
 import { execFile } from 'node:child_process';
 import { setMaxListeners } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
@@ -24,6 +24,7 @@ import { createConnector } from '../../src/main/host/index.js';
 import type { ConnectorPrompts, HostConnection, HostConnector } from '../../src/main/host/types.js';
 import { rangeTopology } from '../../src/main/range/index.js';
 import type { RangeStatus } from '../../src/main/range/types.js';
+import { journalDirectory } from '../../src/main/store/paths.js';
 import { imageFamily } from '../../src/shared/consul/index.js';
 import {
   changeCount,
@@ -284,8 +285,10 @@ export async function rootScript(topology: Topology, name: string, text: string)
 /** systemd allows five starts in ten seconds; reset the count left by earlier tests. */
 export const RESTART_SSH = 'systemctl reset-failed ssh; systemctl restart ssh';
 
-/** Resets every host to its initial state. */
+/** Resets every host to its initial state, and forgets their cluster: the test files of a range share its ID and a home directory. */
 export async function bareHosts(topology: Topology): Promise<void> {
+  for (const name of [topology.id, `${topology.id}.jsonl`])
+    rmSync(join(journalDirectory(), name), { recursive: true, force: true });
   await Promise.all(topology.hosts.map((host) => rootScript(topology, host.name, WIPE)));
 }
 

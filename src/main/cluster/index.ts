@@ -2,7 +2,6 @@
 
 export { applyPlan } from './apply/index.js';
 export { Journal } from './apply/journal.js';
-export { LocalRecords } from './lineage/local-records.js';
 export { refuseNewHolders, refuseOpenApi, refuseOtherName } from './operations/consent.js';
 export { ClusterOperations } from './operations/index.js';
 export { plannedOperation } from './operations/naming.js';

@@ -2,6 +2,7 @@
 import type { Sentences } from './types.js';
 
 export const outsideChanges: Sentences = [
+  ['repairing the gossip keyring…', '正在修复 gossip 密钥环…'],
   // gossip keyrings
   ['Gossip keys that Raftyard did not install', '并非由 Raftyard 安装的 gossip 密钥'],
   [

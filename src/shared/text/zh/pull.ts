@@ -141,7 +141,6 @@ export const pull: Sentences = [
   ['The document contains revision {0}.', '文档已包含修订版 {0}。'],
   ['There is nothing to merge.', '没有需要合并的内容。'],
   ['Your edits stay in {0}. The next plan shows them.', '您的修改会保留：{0}。下一次计划会显示这些修改。'],
-  ['Merge and save', '合并并保存'],
   ['Mark as seen', '标记为已查看'],
   ['Conflict at {0}', '冲突：{0}'],
   ['Keep yours:', '保留您的值：'],
