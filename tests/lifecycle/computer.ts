@@ -54,7 +54,8 @@ export class Computer {
   async #run(words: readonly string[], watch?: (child: ChildProcess) => void): Promise<Ended> {
     const { passphraseFile, signal } = this.workplace;
     const program = ['--import', renaming(this.name), PROGRAM, '--lang', 'en'];
-    const argv = [...program, ...words, '--vault-passphrase-file', passphraseFile];
+    const vault = words[0] === 'pull' ? [] : ['--vault-passphrase-file', passphraseFile];
+    const argv = [...program, ...words, ...vault];
     const env = { ...process.env, RAFTYARD_HOME: this.home };
     const started = Date.now();
     const ended = await new Promise<Ended>((resolve) => {

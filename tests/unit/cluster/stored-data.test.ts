@@ -142,15 +142,16 @@ describe(`the records of ${RELEASE} on the computer`, () => {
 });
 
 it.each([
-  ['applications', 'unchanged'],
-  ['applications', 'option'],
-  ['anonymous', 'unchanged'],
-  ['anonymous', 'option'],
-] as const)(`a plan that ${RELEASE} saved is still valid: %s, %s`, (form, situation) => {
+  ['applications', 'unchanged', true],
+  ['applications', 'option', true],
+  ['anonymous', 'unchanged', true],
+  // That plan recreates the server without its data. Today's keeps the data, so apply shows it and asks again.
+  ['anonymous', 'option', false],
+] as const)(`a plan that ${RELEASE} saved (%s, %s) is valid: %s`, (form, situation, valid) => {
   const saved = JSON.parse(
     readFileSync(join(FIXTURES, 'saved-plans', RELEASE, `${form}-${situation}.json`), 'utf8'),
   );
   const cluster = recordedCluster(form, situation, RELEASE);
   const options = { ...saved.options, ...(form === 'applications' ? { secrets: secrets.forPlan() } : {}) };
-  expect(isStillValid(saved.plan, planApply(cluster.topology, cluster.facts, options))).toBe(true);
+  expect(isStillValid(saved.plan, planApply(cluster.topology, cluster.facts, options))).toBe(valid);
 });

@@ -55,6 +55,7 @@ describe('a cluster that applications cannot use', () => {
     const secrets = {
       heldBy: async () => true,
       serverIdentity: () => null,
+      formerValues: () => [],
       token: (name: string) => name,
     } as unknown as ClusterSecrets;
     const without = async (...unknown: string[]) => {

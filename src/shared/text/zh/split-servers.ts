@@ -2,7 +2,6 @@
 import type { Sentences } from './types.js';
 
 export const splitServers: Sentences = [
-  ['copying its data…', '正在复制数据…'],
   ['the login user on {0} is not root', '{0} 上的登录用户没有 root 权限'],
   ['{0} has no docker command with which to pause {1}', '{0} 上没有 docker 命令，无法暂停 {1}'],
   ['Copy the data directory of {0} from {1} to this computer', '将 {0} 的数据目录从 {1} 复制到本机'],
