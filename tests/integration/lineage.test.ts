@@ -80,6 +80,14 @@ describe('a cluster that two computers manage', { timeout: 300_000 }, () => {
     expect(refused.code).toBe(1);
     expect(refused.text).toContain('The ID of this document belongs to the cluster production');
     expect(await containersOn('docker02')).toBe('');
+    const certificates = await ann.unlocked(
+      'secrets',
+      'certificates',
+      copy,
+      '--out',
+      join(ann.folder, 'tls'),
+    );
+    expect(certificates.text).toContain('belongs to the cluster production');
 
     // A computer without records cannot know that the ID is taken.
     const runner = new Computer();
@@ -107,6 +115,8 @@ describe('a cluster that two computers manage', { timeout: 300_000 }, () => {
       expect(refused.text).toMatch(/revision 2 by \S+@\S+ at .* UTC \(added applications\.billing\)/);
       expect(refused.text).toContain(`raftyard ${command} --overwrite`);
     }
+    const drift = await ann.unlocked('drift', ann.file);
+    expect([drift.code, drift.text]).toEqual([2, expect.stringContaining('added applications.billing')]);
     await asApplication('billing', 'kv put billing/invoice 7');
   });
 

@@ -2,7 +2,6 @@
 
 import { RaftyardError } from '../../../shared/errors.js';
 import { checkHosts } from '../../../shared/plan/checks/index.js';
-import type { Facts } from '../../../shared/plan/facts.js';
 import { needsName } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
@@ -46,14 +45,21 @@ export class ClusterOperations {
     // Without a token, a cluster with ACLs reveals little about its agents; the hosts provide the rest.
     const secrets = await this.secrets.forQueries(topology).catch(() => null);
     signal.throwIfAborted();
-    const facts = await this.facts(topology, secrets, signal);
+    const facts = await this.connections.use(topology, signal, (context) =>
+      this.#planner.facts(topology, context, secrets),
+    );
     return { facts, checks: checkHosts(topology, facts) };
   }
 
-  /** Runs the preflight with the given secrets. @throws RaftyardError cancelled */
-  facts(topology: Topology, secrets: KeptSecrets, signal: AbortSignal | undefined): Promise<Facts> {
+  /** Plans an apply with the given secrets, which may be unavailable. Changes nothing. @throws RaftyardError cancelled */
+  planWith(
+    topology: Topology,
+    secrets: KeptSecrets,
+    signal: AbortSignal | undefined,
+  ): Promise<PlannedChange> {
+    const change = { kind: 'apply', options: { snapshot: false } } as const;
     return this.connections.use(topology, signal, (context) =>
-      this.#planner.facts(topology, context, secrets),
+      this.#planner.planned(topology, change, context, secrets, undefined),
     );
   }
 

@@ -6,6 +6,7 @@ import { msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { SecretStore } from '../../store/secrets/types.js';
 import { sealParts, Vault } from '../../store/secrets/vault.js';
+import { refuseCopy } from '../lineage/copies.js';
 import { type Change, type KeptSecrets, makeSecretsFor } from './change.js';
 import { changesTo, clusterPrefix, contentsOf } from './history.js';
 import { ClusterSecrets } from './index.js';
@@ -104,6 +105,7 @@ export class SecretAccess {
     // Loaded on demand: the certificate library is large.
     const ca = await (await import('./ca.js')).readCaFiles(files, Date.now());
     const secrets = await this.of(topology, { create: true });
+    refuseCopy(topology, secrets);
     await secrets?.importCa(ca);
     this.#learn(secrets);
     return secrets?.certificates.find(({ node }) => node === null)?.ends ?? '';
@@ -121,6 +123,7 @@ export class SecretAccess {
   async withCertificates(topology: Topology): Promise<ClusterSecrets> {
     requireTls(topology);
     const secrets = await ClusterSecrets.of(topology, await this.#stores.made(topology.id));
+    refuseCopy(topology, secrets);
     await secrets.make();
     this.#learn(secrets);
     return secrets;

@@ -3,7 +3,6 @@
 import { type Drift, driftOf } from '../../../shared/plan/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { AskOptions, ClusterOperations } from '../../cluster/index.js';
-import { planChange } from '../../cluster/secrets/change.js';
 
 /** Returns the configuration drift, derived from the plan and grouped by cause. @throws RaftyardError secrets-needed, cancelled */
 export async function findDrift(
@@ -14,6 +13,6 @@ export async function findDrift(
   const secrets = await (unlock
     ? cluster.secrets.of(topology, { create: false })
     : cluster.secrets.opened(topology));
-  const facts = await cluster.facts(topology, secrets, signal);
-  return driftOf(topology, facts, planChange({ kind: 'apply', options: {} }, topology, facts, secrets));
+  const { facts, plan } = await cluster.planWith(topology, secrets, signal);
+  return driftOf(topology, facts, plan);
 }

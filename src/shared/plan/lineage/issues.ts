@@ -11,13 +11,21 @@ import {
   hostsOfCluster,
   isAnotherCluster,
 } from './find.js';
-import type { KnownClusters } from './types.js';
+import type { KnownClusters, Lineage } from './types.js';
 
 /** Returns whether this computer has secrets for the document's `id`, and none of the hosts has received them. */
 function noHostHasSecrets({ nodes, facts, options }: Draft): boolean {
   const newcomers = new Set(options.secrets?.newcomers?.map(({ host }) => host));
   return newcomers.size > 0 && nodes.every(({ host }) => newcomers.has(host) || !facts[host]?.reachable);
 }
+
+/** Returns the blocker for a document that has the ID of this deployed cluster. */
+export const copyIssue = (other: Pick<Lineage, 'name' | 'servers'>): PlanIssue => ({
+  severity: 'blocker',
+  code: 'id-in-use',
+  message: msg`The ID of this document belongs to the cluster ${other.name}, which runs on ${nameList(addressesIn(other))}`,
+  hint: msg`If the document is a copy, give it its own ID${suggest('new-id')}. To move or rebuild ${other.name}, keep its name.`,
+});
 
 function idInUse({ topology, facts }: Draft, known: KnownClusters): PlanIssue | null {
   const own = continuedLineage(topology, facts, known);
@@ -26,23 +34,10 @@ function idInUse({ topology, facts }: Draft, known: KnownClusters): PlanIssue | 
     ...(known.unrecorded === undefined ? [] : [known.unrecorded]),
   ].find((one) => isAnotherCluster(one, topology));
   if (other === undefined) return null;
-  const message = msg`The ID of this document belongs to the cluster ${other.name}, which runs on ${nameList(addressesIn(other))}`;
+  if (hostsOfCluster(topology, facts).length === 0) return copyIssue(other);
   // A new ID would leave a running cluster without its document.
-  if (hostsOfCluster(topology, facts).length > 0)
-    return own === undefined
-      ? null
-      : {
-          severity: 'warning',
-          code: 'id-in-use',
-          message,
-          hint: msg`Use a separate vault for each of the two clusters, or rebuild one with its own ID.`,
-        };
-  return {
-    severity: 'blocker',
-    code: 'id-in-use',
-    message,
-    hint: msg`If the document is a copy, give it its own ID${suggest('new-id')}. To move or rebuild ${other.name}, keep its name.`,
-  };
+  const hint = msg`Use a separate vault for each of the two clusters, or rebuild one with its own ID.`;
+  return own === undefined ? null : { ...copyIssue(other), severity: 'warning', hint };
 }
 
 /** Reports secrets that were created for another lineage than the one that the plan deploys. */
