@@ -1,22 +1,11 @@
 /** Channels for recovery kits, the CA, and credentials for other tools. */
 import { z } from 'zod';
-import type { Message } from '../text/index.js';
+import type { KitState } from '../live/index.js';
 import { ask } from './channel.js';
 import { documentText } from './fields.js';
 
 /** A new directory, and the number of files in it; null if the dialog is dismissed. */
 type Folder = { readonly path: string; readonly files: number } | null;
-
-/** The recovery kit that this computer last exported or restored, compared with the cluster's secrets. */
-export interface KitState {
-  readonly state: 'missing' | 'current' | 'outdated';
-  /** ISO 8601; unknown for a restored kit. */
-  readonly exportedAt?: string;
-  /** The last change that the kit lacks, ISO 8601. */
-  readonly changedAt?: string;
-  /** Why it is outdated. */
-  readonly reasons: readonly Message[];
-}
 
 export interface SecretsState {
   /** null if the store is locked or missing. */

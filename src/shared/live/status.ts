@@ -1,4 +1,5 @@
 /** Result of `status`: the live state after querying every agent once. Pure. */
+import type { Message } from '../text/index.js';
 import { maintenanceOf } from './maintenance.js';
 import type { ObservedDatacenter } from './observations.js';
 import type { LiveNode, LiveProblem, LiveProblemCode, LiveSecurity, LiveState, LiveStatus } from './types.js';
@@ -34,6 +35,17 @@ export interface DatacenterStatus {
   }[];
 }
 
+/** The recovery kit that this computer last exported or restored, compared with the cluster's secrets. */
+export interface KitState {
+  readonly state: 'missing' | 'current' | 'outdated';
+  /** ISO 8601; unknown for a restored kit. */
+  readonly exportedAt?: string;
+  /** The last change that the kit lacks, ISO 8601. */
+  readonly changedAt?: string;
+  /** Why it is outdated. */
+  readonly reasons: readonly Message[];
+}
+
 export interface ClusterStatus {
   readonly cluster: string;
   readonly healthy: boolean;
@@ -45,6 +57,8 @@ export interface ClusterStatus {
   /** Intentional conditions (maintenance), and checks that could not be run. */
   readonly notes: readonly LiveProblem[];
   readonly asOf: string;
+  /** Absent if the cluster has no secrets, or their store is locked. */
+  readonly kit?: KitState;
 }
 
 /** Problems that mean a datacenter has no agreed leader. */

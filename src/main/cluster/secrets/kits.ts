@@ -9,7 +9,7 @@ import {
   MANAGEMENT_TOKEN_NEXT,
 } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { KitState } from '../../../shared/ipc/secrets.js';
+import type { KitState } from '../../../shared/live/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { type Contents, changedAt, formerOf, GOSSIP_GENERATION, isMarker } from './history.js';
 

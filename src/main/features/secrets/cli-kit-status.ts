@@ -1,7 +1,7 @@
 /** What `raftyard status` says about the recovery kit. It concerns this computer, so it changes neither the health nor the exit code. */
 
 import { hasSecrets } from '../../../shared/desired/index.js';
-import type { KitState } from '../../../shared/ipc/secrets.js';
+import type { KitState } from '../../../shared/live/index.js';
 import { dateTimeText, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { App } from '../../cli/app.js';

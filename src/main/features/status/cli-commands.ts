@@ -13,9 +13,10 @@ export interface StatusOptions extends VaultOptions {
 /** `raftyard status FILE`: exit code 1 if the cluster is unhealthy; with `--detailed-exitcode` 2 if there are warnings. */
 export async function status(app: App, file: string, { detailedExitcode }: StatusOptions): Promise<number> {
   const topology = await loadTopology(file);
-  const found = await readStatus(await app.cluster(), topology, app.signal);
+  const live = await readStatus(await app.cluster(), topology, app.signal);
   const kit = await readKit(app, topology);
-  if (app.json) app.result<'status'>({ ...found, ...(kit !== null && { kit }) });
+  const found: typeof live = kit === null ? live : { ...live, kit };
+  if (app.json) app.result<'status'>(found);
   else for (const line of [...statusLines(found, app.style), ...kitLines(kit, app.style)]) app.out.line(line);
   if (!found.healthy) return EXIT.failed;
   return detailedExitcode === true && found.warnings.length > 0 ? EXIT.changes : EXIT.good;

@@ -1,4 +1,4 @@
-import type { KitState } from '../../../shared/ipc/secrets.js';
+import type { KitState } from '../../../shared/live/index.js';
 import { isSecured } from '../../../shared/topology/index.js';
 import { useSecretsState } from '../../lib/secrets-state.js';
 import { useVisit } from '../../stores/visit.js';
