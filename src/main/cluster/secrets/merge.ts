@@ -1,6 +1,8 @@
 /** Combines two versions of a cluster's secrets without losing a value. Pure. */
-import { z } from 'zod';
 import { GOSSIP_KEY } from '../../../shared/desired/index.js';
+import { areRelated as areRelatedLineages } from '../../../shared/plan/lineage/find.js';
+import type { Lineage } from '../../../shared/plan/lineage/types.js';
+import { lineageSchema, parsed } from '../lineage/formats.js';
 import {
   type Contents,
   changedAt,
@@ -11,25 +13,12 @@ import {
   withChanges,
 } from './history.js';
 
-const lineageSchema = z.object({
-  id: z.string(),
-  follows: z.array(z.string()).default([]),
-  updated: z.string().default(''),
-});
-
-function lineageOf({ lineage }: Contents): z.output<typeof lineageSchema> | undefined {
-  try {
-    return lineage === undefined ? undefined : lineageSchema.parse(JSON.parse(lineage));
-  } catch {
-    return undefined;
-  }
-}
+const lineageOf = ({ lineage }: Contents): Lineage | undefined => parsed(lineageSchema, lineage);
 
 /** Returns whether two versions belong to the same deployment, or one to the successor of the other. Without a record, they may. */
 export function areRelated(ours: Contents, theirs: Contents): boolean {
   const [a, b] = [lineageOf(ours), lineageOf(theirs)];
-  if (a === undefined || b === undefined) return true;
-  return a.id === b.id || a.follows.includes(b.id) || b.follows.includes(a.id);
+  return a === undefined || b === undefined || areRelatedLineages(a, b);
 }
 
 function laterLineage(ours: Contents, theirs: Contents): string | undefined {

@@ -1,8 +1,10 @@
 /** A computer with its own home and store, for tests of secrets. */
+
 import { join } from 'node:path';
 import { vi } from 'vitest';
 import { SecretAccess } from '../../../../src/main/cluster/secrets/access.js';
 import type { ClusterSecrets } from '../../../../src/main/cluster/secrets/index.js';
+import { accessorOf } from '../../../../src/main/cluster/secrets/tokens.js';
 import { topologyOf } from '../../../../src/main/cluster/topology-of.js';
 import { memoryStore } from '../../../../src/main/store/secrets/memory.js';
 import { english } from '../../../../src/shared/text/index.js';
@@ -64,5 +66,7 @@ export async function rotate(secrets: ClusterSecrets): Promise<string> {
   return secrets.value('gossip-key');
 }
 
+const uuidOf = (name: string): string => accessorOf('lineage', name);
+
 export const lineage = (id: string, updated: string, follows: readonly string[] = []): string =>
-  JSON.stringify({ id, follows, updated });
+  JSON.stringify({ id: uuidOf(id), follows: follows.map(uuidOf), name: 'shop', updated, servers: [] });
