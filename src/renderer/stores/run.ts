@@ -8,24 +8,13 @@ import type { Facts } from '../../shared/plan/facts.js';
 import type { ClusterWay, UpgradeTask } from '../../shared/plan/index.js';
 import type { PlannedOperation } from '../../shared/plan/operation.js';
 import type { PlanIssue, Step } from '../../shared/plan/types.js';
-import type { ApplySummary, ProgressEvent, StepState } from '../../shared/run/types.js';
-import { msg, type Text } from '../../shared/text/index.js';
+import type { ApplySummary, ProgressEvent } from '../../shared/run/types.js';
+import { msg } from '../../shared/text/index.js';
 import { call, listen, newTask } from '../lib/ipc.js';
 import { isDirty, useDocument } from './document.js';
 import { catchUpWithFile, checkFile, saveDocument } from './file.js';
+import { type StepRun, stepAfter } from './step-run.js';
 import { useUi } from './ui.js';
-
-export interface StepRun {
-  readonly state: StepState;
-  /** 0..1; undefined if unknown. */
-  readonly progress?: number;
-  readonly message?: Text;
-  readonly error?: ErrorEnvelope;
-  readonly ms?: number;
-  /** `performance.now()` when the step started. */
-  readonly startedAt?: number;
-  readonly output: string;
-}
 
 export type RunPhase = 'idle' | 'checking' | 'planning' | 'applying';
 
@@ -99,9 +88,6 @@ interface RunActions {
   cancel(): Promise<void>;
   reset(): void;
 }
-
-/** Output kept for each step, in characters: bounded for steps that write output for hours. */
-const OUTPUT_LIMIT = 64 * 1024;
 
 /** Operations whose plan is discarded when its page is left, and that always need an explicit click to run. */
 const DESTRUCTIVE: ReadonlySet<PlannedOperation> = new Set(['destroy', 'recovery', 'token-reset']);
@@ -321,25 +307,6 @@ export function applyOptions(): PlanOptionsInput {
     ...kept
   } = rest;
   return kept;
-}
-
-/** Returns the state of a step after an event. Pure. */
-export function stepAfter(before: StepRun | undefined, event: ProgressEvent, now: number): StepRun | null {
-  if (event.type === 'output') {
-    const output = `${before?.output ?? ''}${event.text}`.slice(-OUTPUT_LIMIT);
-    return { ...(before ?? { state: 'running' }), output };
-  }
-  if (event.type !== 'step') return null;
-  const startedAt = event.state === 'running' ? (before?.startedAt ?? now) : before?.startedAt;
-  return {
-    state: event.state,
-    output: before?.output ?? '',
-    ...(event.progress === undefined ? {} : { progress: event.progress }),
-    ...(event.message === undefined ? {} : { message: event.message }),
-    ...(event.error === undefined ? {} : { error: event.error }),
-    ...(event.ms === undefined ? {} : { ms: event.ms }),
-    ...(startedAt === undefined ? {} : { startedAt }),
-  };
 }
 
 /** Each update copies the state of all steps, so the events of a larger plan are collected first. */

@@ -7,7 +7,7 @@ import type { Tally } from '../../../shared/run/tally.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Upgrade } from '../../commands/upgrade.js';
-import type { StepRun } from '../../stores/run.js';
+import type { StepRun } from '../../stores/step-run.js';
 
 export interface Lane {
   readonly host: string;

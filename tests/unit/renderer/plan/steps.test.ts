@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { laneState, lanesOf, progressOf, tallyOf } from '../../../../src/renderer/features/plan/steps.js';
-import type { StepRun } from '../../../../src/renderer/stores/run.js';
+import type { StepRun } from '../../../../src/renderer/stores/step-run.js';
 import type { Plan, Step } from '../../../../src/shared/plan/types.js';
 import { msg } from '../../../../src/shared/text/index.js';
 

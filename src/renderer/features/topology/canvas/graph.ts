@@ -19,7 +19,7 @@ import type {
 } from '../../../../shared/topology/index.js';
 import type { Quorum } from '../../../../shared/values/index.js';
 import type { NodeOperation } from '../../../commands/nodes.js';
-import type { StepRun } from '../../../stores/run.js';
+import type { StepRun } from '../../../stores/step-run.js';
 import { PAD, type PlacedArea, type PlacedNode } from './arrange.js';
 import { CARD, COMPACT, MAX_LINKED } from './layout.js';
 
