@@ -8,7 +8,7 @@ import { english } from '../../../src/shared/text/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { bareFacts } from './fixture.js';
-import { servers } from './six-hosts.js';
+import { deployed, servers } from './six-hosts.js';
 
 const base = servers(1);
 const grown = servers(3);
@@ -76,13 +76,23 @@ describe('a document that lacks unseen revisions', () => {
   });
 
   it('is blocked if the servers have moved to hosts that it does not list', () => {
-    const on = (address: string) => {
-      const servers = [{ datacenter: 'dc1', addresses: [address] }];
-      const lineage = { id: 'first', follows: [], name: 'shop', updated: first.at, servers };
-      return movedServersIssue({ kind: 'destroy' }, base, lineage, first, false);
+    const on = (address: string, updated = '2026-02-01T00:00:00.000Z') => {
+      const lineage = {
+        id: 'first',
+        follows: [],
+        name: 'shop',
+        updated,
+        servers: [{ datacenter: 'dc1', addresses: [address] }],
+      };
+      const found = deployed(base)['docker01'];
+      if (found?.reachable !== true) throw new Error('the server was not deployed');
+      // The host has the revision from its time as a server.
+      const facts = { docker01: { ...found, workdir: { ...found.workdir, lineage, revision: first } } };
+      return movedServersIssue({ kind: 'destroy' }, base, facts, first, false);
     };
     expect(on('192.0.2.99')).toMatchObject({ severity: 'blocker', code: 'revision-unseen' });
     expect(on('192.0.2.1')).toBeNull();
+    expect(on('192.0.2.99', '2025-01-01T00:00:00.000Z')).toBeNull();
   });
 
   it('shows no control characters from the host', () => {

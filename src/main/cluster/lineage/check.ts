@@ -132,11 +132,9 @@ export async function checkRevision(
     remember(inspection),
     current !== undefined && standing.kind === 'matching' ? records.markSeen(current) : undefined,
   ]);
-  const onHosts = lineageOnHosts(topology, facts);
   const issue =
-    current === undefined
-      ? onHosts && seen && movedServersIssue(plan, topology, onHosts, seen, overwrite)
-      : revisionIssue(plan, standing, current, overwrite);
+    (seen && movedServersIssue(plan, topology, facts, seen, overwrite)) ??
+    (current && revisionIssue(plan, standing, current, overwrite));
   return {
     plan: issue == null ? plan : withIssue(plan, issue),
     baseline: {

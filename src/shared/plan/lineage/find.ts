@@ -51,7 +51,7 @@ export function lineageOnHosts(topology: Topology, facts: Facts): Lineage | unde
 }
 
 /** Returns whether the document lists the host of a recorded server. */
-export const sharesHost = (record: Pick<Lineage, 'servers'>, { hosts }: Topology): boolean =>
+export const sharesHost = (record: Pick<Lineage, 'servers'>, { hosts }: Pick<Topology, 'hosts'>): boolean =>
   addressesIn(record).some((address) => hosts.some(({ advertise }) => sameAddress(advertise, address)));
 
 /** Returns whether a record describes a deployed cluster with another name and no host in common: the document is a copy. */

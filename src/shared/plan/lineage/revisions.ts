@@ -1,13 +1,14 @@
 /** Compares a document with the cluster's revision, so that an old copy does not undo the work of another computer. */
 import { oneLine } from '../../clean.js';
 import { type Message, msg, nameList, suggest, utcText } from '../../text/index.js';
-import { readTopology } from '../../topology/index.js';
+import { hostOf, readTopology } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
+import type { Facts } from '../facts.js';
 import { blockingIssues, changeCount } from '../plan.js';
 import type { Plan, PlanIssue } from '../types.js';
 import { documentChanges, ITEM, type KeyChange, undoneChanges } from './changes.js';
-import { addressesIn } from './find.js';
-import type { Lineage, Revision, RevisionEntry } from './types.js';
+import { addressesIn, hostsOfCluster, lineageOnHosts, sharesHost } from './find.js';
+import type { Revision, RevisionEntry } from './types.js';
 import { withoutHosts } from './update.js';
 
 export interface Revisions {
@@ -97,10 +98,18 @@ function byAuthor(current: Revision, undone: readonly KeyChange[]): readonly Mes
 export function movedServersIssue(
   { kind }: Pick<Plan, 'kind'>,
   topology: Topology,
-  lineage: Lineage,
+  facts: Facts,
   seen: Revision,
   overwrite: boolean,
 ): PlanIssue | null {
+  const lineage = lineageOnHosts(topology, facts);
+  // An older record may still list hosts that this computer has replaced.
+  if (lineage === undefined || lineage.updated <= seen.at) return null;
+  // A former server's host keeps its last revision, which says nothing about the cluster now.
+  const withRevision = hostsOfCluster(topology, facts).flatMap(({ host, workdir }) =>
+    workdir.revision === undefined ? [] : [hostOf(topology, host)],
+  );
+  if (sharesHost(lineage, { hosts: withRevision })) return null;
   const hosts = [topology, readTopology(seen.document).topology].flatMap((one) => one?.hosts ?? []);
   const moved = addressesIn({ servers: withoutHosts(lineage.servers, hosts) }).map((address) =>
     oneLine(address, MAX_TEXT),
