@@ -145,11 +145,14 @@ describe('an apply that nobody reads', () => {
 });
 
 describe('hosts that cannot be used', () => {
-  it('one unreachable host: the others are prepared, and the summary says what is where', async () => {
+  it('an unreachable host blocks a first deployment; with --start-empty, the others are prepared', async () => {
     const dead = withHost(topology, 'docker03', (host) => ({ ...host, ssh: { ...host.ssh, port: 1 } }));
     const plan = await planFor(dead);
     expect(plan.issues.find((issue) => issue.code === 'host-unreachable')?.host).toBe('docker03');
-    const { summary } = await applyTo(dead);
+    await expect(applyTo(dead)).rejects.toThrow(
+      'it may already run on hosts that cannot be reached: docker03',
+    );
+    const { summary } = await applyTo(dead, { startEmpty: ['dc1'] });
     expect(summary.result).toBe('partial');
     expect(summary.hosts['docker03']).toContain('unreachable');
     expect(summary.failed.some((failure) => failure.error.code === 'quorum-not-reached')).toBe(true);
