@@ -118,7 +118,7 @@ export class Disturbances {
     const { computer } = this.operator;
     const ended = await computer.attempt(...words);
     // A recovery that an earlier attempt completed cannot be repeated.
-    const isRecovered = this.step.disturbances.length > 0 && ended.stdout.includes('blocker has-quorum');
+    const isRecovered = this.step.disturbances.length > 0 && /blocker (has-quorum|led):/.test(ended.stdout);
     if (ended.code !== 0 && !isRecovered)
       throw computer.failure(words, `exited with ${ended.code}, not 0`, ended);
   }
