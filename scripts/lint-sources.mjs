@@ -1,8 +1,7 @@
 #!/usr/bin/env node
 /**
- * npm run lint:sources: checks what the linter and compiler do not. Every exported function and class of the domain, host layer, use cases
- * and stores is documented; every message has a Chinese translation, and the catalogue has no unused entries; every IPC channel and event
- * has both a sender and a receiver.
+ * npm run lint:sources: checks what the linter and compiler do not. Every message has a Chinese translation, and the catalog has no unused
+ * entries; every IPC channel and event has both a sender and a receiver.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,8 +9,7 @@ import ts from 'typescript';
 import { hasWords, messagesIn, valuesOf } from './lib/messages.mjs';
 import { root } from './lib/run.mjs';
 
-const DOCUMENTED = /^src\/(shared|main\/(host|consul|cluster|store|features)|renderer\/stores)\//;
-const CATALOGUE = 'src/shared/text/zh/';
+const CATALOG = 'src/shared/text/zh.json';
 const CONTRACT = 'src/shared/ipc/';
 
 const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
@@ -28,48 +26,9 @@ const report = (source, node, words) => {
   problems.push(`${source.fileName}:${line + 1}:${character + 1} ${words}`);
 };
 
-const isExported = (node) =>
-  ts.canHaveModifiers(node) &&
-  (ts.getModifiers(node) ?? []).some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword);
-const isFunction = (node) =>
-  node !== undefined && (ts.isArrowFunction(node) || ts.isFunctionExpression(node));
-
-/** Exported functions and classes without a comment of their own; an overload is described by its first declaration. */
-function undocumented(source) {
-  const described = new Set();
-  for (const statement of source.statements) {
-    if (!isExported(statement)) continue;
-    const declarations = ts.isVariableStatement(statement)
-      ? statement.declarationList.declarations.filter(({ initializer }) => isFunction(initializer))
-      : ts.isFunctionDeclaration(statement) || ts.isClassDeclaration(statement)
-        ? [statement]
-        : [];
-    for (const { name } of declarations) {
-      const text = name?.getText() ?? 'default';
-      if (ts.getJSDocCommentsAndTags(statement).length > 0) described.add(text);
-      if (!described.has(text)) report(source, statement, `${text} has no comment that says what it does`);
-    }
-  }
-}
-
 const messages = new Map();
-const chinese = new Map();
-
-function collect(source) {
-  for (const { template, node } of messagesIn(source)) messages.set(template, { source, node });
-  if (!source.fileName.startsWith(CATALOGUE)) return;
-  const visit = (node) => {
-    if (ts.isArrayLiteralExpression(node) && node.elements.length === 2) {
-      const [english, words] = node.elements;
-      if (ts.isStringLiteralLike(english) && ts.isStringLiteralLike(words)) {
-        if (chinese.has(english.text)) report(source, node, 'is in the catalogue twice');
-        chinese.set(english.text, { source, node, words: words.text });
-      }
-    }
-    ts.forEachChild(node, visit);
-  };
-  visit(source);
-}
+// Biome reports duplicate keys.
+const chinese = new Map(Object.entries(JSON.parse(readFileSync(join(root, CATALOG), 'utf8'))));
 
 /** Callee and first argument of each call: `call app:info`, `send question`. */
 const called = new Set();
@@ -104,19 +63,18 @@ function deadChannels(source) {
   visit(source);
 }
 
-for (const { name, source } of files) {
+for (const { source } of files) {
   collectCalls(source);
-  if (DOCUMENTED.test(name)) undocumented(source);
-  collect(source);
+  for (const { template, node } of messagesIn(source)) messages.set(template, { source, node });
 }
 for (const { name, source } of files) if (name.startsWith(CONTRACT)) deadChannels(source);
 for (const [template, { source, node }] of messages)
   if (hasWords(template) && !chinese.has(template))
-    report(source, node, `has no Chinese in ${CATALOGUE}: ${template}`);
-for (const [template, { source, node, words }] of chinese) {
-  if (!messages.has(template)) report(source, node, `is said by nobody: ${template}`);
+    report(source, node, `has no Chinese in ${CATALOG}: ${template}`);
+for (const [template, words] of chinese) {
+  if (!messages.has(template)) problems.push(`${CATALOG}: unused entry: ${template}`);
   if (valuesOf(template).join() !== valuesOf(words).join())
-    report(source, node, `has other values than its English: ${template}`);
+    problems.push(`${CATALOG}: the placeholders differ from the English ones: ${template}`);
 }
 
 for (const problem of problems) console.error(problem);

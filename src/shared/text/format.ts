@@ -14,7 +14,7 @@ const catalogues: Record<string, Catalogue> = {};
 
 /** Loads the catalogue of a language; until then, its messages are rendered in English. */
 export async function loadLanguage(language: Language): Promise<void> {
-  if (language === 'zh') catalogues[language] ??= new Map((await import('./zh/index.js')).zh);
+  if (language === 'zh') catalogues[language] ??= new Map((await import('./chinese.js')).zh);
 }
 
 /** Returns a message in the given language; untranslated messages and output of other programs are returned as they are. */

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { zh as catalogue } from '../../../src/shared/text/zh/index.js';
+import { zh as catalogue } from '../../../src/shared/text/chinese.js';
 import { guideExamples } from '../../compatibility/applications/guide.js';
 import { raftyard } from '../cli/fake-io.js';
 

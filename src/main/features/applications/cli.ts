@@ -14,7 +14,6 @@ import type { HostOptions, RotateOptions } from './cli-commands.js';
 
 const commands = () => import('./cli-commands.js');
 
-/** Adds the commands to the program. */
 export function addApplicationCommands(program: Command, act: Act): void {
   const group = program.command('app').description(msg`Manage application access to the cluster`.template);
   const command = (name: string, description: Message): Command =>

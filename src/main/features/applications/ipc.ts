@@ -9,7 +9,6 @@ import { applicationsInOverlap } from './rotation.js';
 
 const masked = (content: string): string => content.replace(/^(\w*TOKEN=).*$/gm, '$1••••••••');
 
-/** Returns the handlers. */
 export function applicationHandlers(cluster: ClusterOperations, tasks: Tasks) {
   return {
     'applications:env': ({ task, text, name, reveal, ...where }) =>

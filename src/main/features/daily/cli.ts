@@ -13,7 +13,6 @@ import type { ConsulOptions, LogsOptions, RestartOptions, TokenOptions } from '.
 
 const commands = () => import('./cli-commands.js');
 
-/** Adds the commands to the program. */
 export function addDailyCommands(program: Command, act: Act): void {
   vaultOptions(program.command('consul'))
     .description(msg`Run the Consul CLI against the cluster; read-only without --write`.template)

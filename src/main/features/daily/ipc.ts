@@ -5,7 +5,6 @@ import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { issueManagementToken } from './token.js';
 
-/** Returns the handlers. */
 export function dailyHandlers(cluster: ClusterOperations, tasks: Tasks) {
   return {
     'token:create': ({ task, text, ttlMs }) =>

@@ -15,7 +15,6 @@ import type { HeldPlans } from '../../ipc/held-plans.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { isSavable, PlanFiles } from './ipc-saved-plan.js';
 
-/** Returns the handlers. */
 export function deployHandlers(cluster: ClusterOperations, tasks: Tasks, plans: HeldPlans, dialogs: Dialogs) {
   const files = new PlanFiles(dialogs);
   const plan = (

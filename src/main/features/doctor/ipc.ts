@@ -3,7 +3,6 @@ import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { checkComputer } from './operations.js';
 
-/** Returns the handlers. */
 export function doctorHandlers(tasks: Tasks) {
   return {
     'doctor:check': ({ task }) => tasks.run(task, (signal) => checkComputer({ env: process.env, signal })),

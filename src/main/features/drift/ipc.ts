@@ -5,7 +5,6 @@ import type { ClusterOperations } from '../../cluster/index.js';
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import { findDrift } from './operations.js';
 
-/** Returns the handlers. */
 export function driftHandlers(cluster: ClusterOperations, watched: () => Topology) {
   return {
     'live:drift': () => findDrift(cluster, watched(), { unlock: false }),

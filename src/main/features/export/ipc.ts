@@ -28,7 +28,6 @@ export function freePath(folder: string, name: string): string {
   }
 }
 
-/** Returns the handlers. */
 export function exportHandlers(dialogs: Dialogs) {
   return {
     'export:save': async ({ text, format, style, zip }) => {

@@ -6,7 +6,6 @@ import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { readHistory } from './operations.js';
 
-/** Returns the handlers. */
 export function historyHandlers(cluster: ClusterOperations, tasks: Tasks) {
   return {
     'cluster:history': ({ task, text }) =>

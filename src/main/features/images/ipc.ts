@@ -8,7 +8,6 @@ import type { HeldPlans } from '../../ipc/held-plans.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { fetchImagesForPlan, listVersions, pinImages } from './operations.js';
 
-/** Returns the handlers. */
 export function imageHandlers(cluster: ClusterOperations, tasks: Tasks, plans: HeldPlans, dialogs: Dialogs) {
   return {
     'cluster:choose-archive': async () => {

@@ -6,7 +6,6 @@ import { hostOfInput } from '../../ipc/hosts.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { importDocument } from './operations.js';
 
-/** Returns the handlers. */
 export function importHandlers(cluster: ClusterOperations, tasks: Tasks) {
   return {
     'cluster:import': ({ task, hosts, token }) =>

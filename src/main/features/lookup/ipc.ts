@@ -6,7 +6,6 @@ import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { lookUpName } from './operations.js';
 
-/** Returns the handlers. */
 export function lookupHandlers(cluster: ClusterOperations, tasks: Tasks, watched: () => Topology) {
   return {
     'live:look-up': ({ task, name, ...selector }) =>

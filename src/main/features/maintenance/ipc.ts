@@ -6,7 +6,6 @@ import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { changeMaintenance } from './operations.js';
 
-/** Returns the handlers. */
 export function maintenanceHandlers(cluster: ClusterOperations, tasks: Tasks, watched: () => Topology) {
   return {
     'live:maintenance': ({ task, ...request }) =>

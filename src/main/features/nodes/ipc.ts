@@ -6,7 +6,6 @@ import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { operateAgent, transferLeader } from './operations.js';
 
-/** Returns the handlers. */
 export function nodeHandlers(cluster: ClusterOperations, tasks: Tasks, watched: () => Topology) {
   return {
     'live:operate': ({ task, node, operation, anyway = false }) =>

@@ -9,7 +9,6 @@ import { hostOfInput } from '../../ipc/hosts.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { fetchApplied, markPulled, revisionsOn, summaryOf } from './operations.js';
 
-/** Returns the handlers. */
 export function pullHandlers(cluster: ClusterOperations, tasks: Tasks) {
   let shown: readonly Revision[] = [];
   return {

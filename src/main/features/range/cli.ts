@@ -17,7 +17,6 @@ import type { RangeOptions, RangeTopologyCommandOptions, RangeUpCommandOptions }
 
 const NAME = () => new Option('--name <name>', msg`Practice range name`.template).default('default');
 
-/** Adds the commands to the program. */
 export function addRangeCommands(program: Command, act: Act): void {
   const choice = (flags: string, about: string, ...values: string[]): Option =>
     new Option(flags, about).choices(values);

@@ -36,7 +36,6 @@ export const twinServices = {
 /** Removes the twin clusters of killed processes. */
 export const tidy = (): Promise<unknown> => removeLeftovers(rangeDown);
 
-/** Returns the handlers. */
 export function rangeHandlers(tasks: Tasks, dialogs: Pick<Dialogs, 'openConsul'>) {
   return {
     'range:availability': rangeAvailability,

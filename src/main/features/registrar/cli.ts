@@ -4,7 +4,6 @@ import { msg } from '../../../shared/text/index.js';
 import { type Act, JSON_OPTION, vaultOptions, YES } from '../../cli/program/options.js';
 import type { ContainersOptions } from './cli-containers.js';
 
-/** Adds the command to the program. */
 export function addContainersCommand(program: Command, act: Act): void {
   vaultOptions(program.command('containers'))
     .description(

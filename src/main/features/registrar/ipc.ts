@@ -6,7 +6,6 @@ import type { Tasks } from '../../ipc/tasks.js';
 import { listContainers } from './containers.js';
 import { removeInstance } from './deregister.js';
 
-/** Returns the handlers. */
 export function registrarHandlers(cluster: ClusterOperations, tasks: Tasks) {
   return {
     // The app polls this request, so it must not prompt for the passphrase; the live view does that.

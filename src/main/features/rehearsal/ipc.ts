@@ -7,7 +7,6 @@ import type { Tasks } from '../../ipc/tasks.js';
 import { twinServices } from '../range/ipc.js';
 import { rehearse } from './rehearse.js';
 
-/** Returns the handlers. */
 export function rehearsalHandlers(cluster: ClusterOperations, tasks: Tasks, plans: HeldPlans) {
   return {
     'cluster:rehearse': ({ task, plan: id, consul }) =>

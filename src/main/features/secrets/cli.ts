@@ -19,7 +19,6 @@ import type { KitOptions, RestoreKitOptions, ScrapeOptions } from './cli-command
 
 type Change = typeof import('./cli-rotate.js').rotate;
 
-/** Adds the commands to the program. */
 export function addSecretCommands(program: Command, act: Act): void {
   const change = (name: string, description: Message, load: () => Promise<Change>): void => {
     vaultOptions(program.command(name))

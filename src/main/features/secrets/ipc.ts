@@ -14,7 +14,6 @@ import { writeCertificates, writePrometheusFiles } from './operations.js';
 /** Maximum number of CA files read; a certificate and a key are enough. */
 const MAX_FILES = 4;
 
-/** Returns the handlers. */
 export function secretHandlers(cluster: ClusterOperations, dialogs: Dialogs) {
   const { secrets } = cluster;
   /** The recovery kit that the user chose last: the only one that may replace keys. */

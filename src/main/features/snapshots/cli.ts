@@ -17,7 +17,6 @@ import type { DrillOptions } from '../rehearsal/cli-commands.js';
 import type { DeleteOptions, DownloadOptions, SaveOptions, WhereOptions } from './cli-commands.js';
 import type { RestoreSnapshotOptions } from './cli-restore.js';
 
-/** Adds the commands to the program. */
 export function addSnapshotCommands(program: Command, act: Act): void {
   const snapshot = program
     .command('snapshot')

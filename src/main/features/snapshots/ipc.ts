@@ -20,7 +20,6 @@ import { isOnHost } from './on-hosts.js';
 import * as snapshots from './operations.js';
 import { listSnapshots, readSnapshot } from './store/index.js';
 
-/** Returns the handlers. */
 export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialogs: Dialogs) {
   /** The renderer confirms the planned restore and never sends an archive itself. `place`: the archive's location. */
   let held: {

@@ -6,7 +6,6 @@ import type { SomeHandlers } from '../../ipc/gateway.js';
 import { readAutopilot } from './operations.js';
 import { readDatacenter } from './read-datacenter.js';
 
-/** Returns the handlers. */
 export function statusHandlers(cluster: ClusterOperations, watched: () => Topology) {
   return {
     'live:autopilot': ({ datacenter }) => readAutopilot(cluster, watched(), datacenter, { unlock: false }),

@@ -6,7 +6,6 @@ import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { Tasks } from '../../ipc/tasks.js';
 import { findUpgradePath, listUpgradeTasks } from './operations.js';
 
-/** Returns the handlers. */
 export function upgradeHandlers(cluster: ClusterOperations, tasks: Tasks) {
   return {
     'cluster:upgrade': ({ task, text, version }) =>

@@ -2,7 +2,6 @@
 import type { SomeHandlers } from '../../ipc/gateway.js';
 import type { ClusterList } from './cluster-list.js';
 
-/** Returns the handlers. */
 export function clusterListHandlers(list: ClusterList) {
   return {
     'cluster-list:list': () => list.refresh(),
