@@ -14,6 +14,13 @@ export function clean(text: string): string {
 export const oneLine = (text: string, limit = 200): string =>
   clean(text).replace(/\s+/g, ' ').trim().slice(0, limit);
 
+/** Replaces each control character, so that the rest of a value keeps its form and an altered value is not mistaken for another. */
+export const maskControls = (text: string, mask = ' '): string =>
+  text.replace(CONTROLS, mask).replace(/[\t\n]/g, mask);
+
+/** Returns a value that a host reported, such as a version or a path, without control characters and limited in length. */
+export const cleanField = (text: string, limit = 120): string => maskControls(text).trim().slice(0, limit);
+
 /** Returns a copy of the value with every string in it cleaned, including keys. */
 export function cleaned<T>(value: T): T {
   return deep(value) as T;

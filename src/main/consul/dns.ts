@@ -1,6 +1,8 @@
 /** Queries an agent's DNS interface over TCP through the connection to its host. */
+
 import type { Duplex } from 'node:stream';
 import { type Answer, streamDecode, streamEncode } from 'dns-packet';
+import { maskControls } from '../../shared/clean.js';
 import { RaftyardError } from '../../shared/errors.js';
 import type { DnsRecord, DnsReply, RecordType } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
@@ -12,7 +14,7 @@ const LENGTH_BYTES = 2;
 const RECURSION_DESIRED = 0x0100;
 
 /** Replaces control characters, because remote data is printed to a terminal. */
-const plain = (text: string): string => text.replace(/[\u0000-\u001f\u007f-\u009f]/g, '?');
+const plain = (text: string): string => maskControls(text, '?');
 
 function toRecord(answer: Answer): DnsRecord[] {
   // Skip extensions and signatures.

@@ -1,4 +1,5 @@
 /** Maps error responses of an agent to RaftyardErrors. */
+import { maskControls } from '../../shared/clean.js';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg, type Text } from '../../shared/text/index.js';
 import type { HttpResponse } from '../host/types.js';
@@ -8,7 +9,7 @@ export function excerpt(body: string): string {
   const [first = '', second = ''] = body.trim().split(/\n\s*/);
   // A list of errors begins with a line that only counts them.
   const line = /^\d+ errors? occurred:$/.test(first) ? `${first} ${second}` : first;
-  return line.replace(/[\u0000-\u001f\u007f-\u009f]/g, ' ').slice(0, 200);
+  return maskControls(line).slice(0, 200);
 }
 
 /** Consul 1.15 and later limit request rates and reply in plain text: https://developer.hashicorp.com/consul/docs/manage/rate-limit */

@@ -70,3 +70,32 @@ export async function pollUntil<Answer>(
     await pause(everyMs, cancellable);
   }
 }
+
+export interface Retrying extends Polling {
+  /** Maximum number of attempts; by default, only the time limits them. */
+  readonly attempts?: number;
+  readonly isTransient: (error: unknown) => boolean;
+}
+
+/**
+ * Repeats `work` while it fails with a transient error.
+ * @throws any other error at once, and the last transient one when the time or the attempts run out; RaftyardError cancelled
+ */
+export async function retry<T>(
+  { attempts = Number.POSITIVE_INFINITY, isTransient, ...polling }: Retrying,
+  work: () => Promise<T>,
+): Promise<T> {
+  let made = 0;
+  const attempt = async (): Promise<{ readonly value: T } | { readonly error: unknown }> => {
+    made += 1;
+    try {
+      return { value: await work() };
+    } catch (error) {
+      if (made >= attempts || !isTransient(error)) throw error;
+      return { error };
+    }
+  };
+  const last = await pollUntil(polling, attempt, (outcome) => 'value' in outcome);
+  if ('error' in last) throw last.error;
+  return last.value;
+}

@@ -2,6 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import type PQueue from 'p-queue';
+import { RaftyardError } from '../../../shared/errors.js';
 import type { PastRun } from '../../../shared/plan/facts.js';
 import type { Step, StepAction, StepKind } from '../../../shared/plan/types.js';
 import type { Text } from '../../../shared/text/index.js';
@@ -9,7 +10,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
 import type { HostConnection, HostConnector } from '../../host/types.js';
 import type { ConnectionOf } from '../../host/with-host.js';
-import { type Polling, pollUntil, stopIfAborted } from '../../lib/wait.js';
+import { type Polling, pollUntil, retry, stopIfAborted } from '../../lib/wait.js';
 import type { ClusterSecrets } from '../secrets/index.js';
 import type { Registry } from '../secrets/registry-login.js';
 import { agentApi, type NodeLocation } from '../sessions/servers.js';
@@ -83,6 +84,16 @@ export async function pollInStep<Answer>(
   isGood?: (answer: Answer) => boolean,
 ): Promise<Answer> {
   return await pollUntil({ ...times, signal, host: connection.host.name }, ask, isGood);
+}
+
+/** Retries for a minute while there is no leader or ACLs are not bootstrapped. @throws Consul's last error on timeout */
+export async function retryUntilReady(
+  { signal, connection }: Pick<StepContext, 'signal' | 'connection'>,
+  attempt: () => Promise<void>,
+): Promise<void> {
+  stopIfCancelled({ signal, connection });
+  const isTransient = (error: unknown): boolean => error instanceof RaftyardError && error.code !== 'usage';
+  await retry({ everyMs: 250, withinMs: 60_000, signal, host: connection.host.name, isTransient }, attempt);
 }
 
 /** Returns the API client for the step's agent. */

@@ -1,5 +1,6 @@
 /** Reads how a host resolves names: its resolvers, systemd-resolved, and the engine's bridge and DNS configuration. */
 
+import { cleanField } from '../../../shared/clean.js';
 import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import type { DnsFacts, EngineFileFacts, ResolvedFacts } from '../../../shared/plan/dns/facts.js';
@@ -17,7 +18,6 @@ import { busSetting } from '../../host/firewall/bus-answer.js';
 import type { Sections } from '../../host/firewall/sections.js';
 import { sha256 } from '../sha256.js';
 import type { Engine } from './docker.js';
-import { clean } from './parse.js';
 
 /** POSIX sh functions that print the firewalld zone of the bridge $1 for {@link isTrusted}. They need `have` and {@link BUS_FUNCTIONS}. */
 export const BRIDGE_ZONE_FUNCTIONS = `bridge_over_bus() {
@@ -110,7 +110,7 @@ export function defaultBridge(
   }[],
 ): string | undefined {
   const standard = networks.find(({ Name }) => Name === 'bridge');
-  return standard && clean(standard.Options?.['com.docker.network.bridge.name'] ?? DEFAULT_BRIDGE, 15);
+  return standard && cleanField(standard.Options?.['com.docker.network.bridge.name'] ?? DEFAULT_BRIDGE, 15);
 }
 
 /** Returns a bridge with its IPv4 address; nothing if it has none. */
@@ -174,7 +174,7 @@ export function resolversOf(
   return {
     resolvers: [...new Set(servers.filter((address) => isServer(address) && !ours.includes(address)))],
     search: (search.length > 0 ? search : words(plain, /^domain/))
-      .map((domain) => clean(domain, 253))
+      .map((domain) => cleanField(domain, 253))
       .filter((domain) => domain !== '.'),
   };
 }
@@ -195,7 +195,7 @@ function resolvedFacts(all: Sections, ours: readonly string[]): ResolvedFacts | 
       .slice('Global:'.length)
       .trim()
       .split(/\s+/)
-      .map((server) => clean(server, 60).replace(/#.*$/, ''))
+      .map((server) => cleanField(server, 60).replace(/#.*$/, ''))
       .filter(
         (server) => server !== '' && !ours.includes(server.replace(/:\d+$/, '')) && !/^127\./.test(server),
       ),
@@ -220,7 +220,7 @@ export function parseDns(
     subnets: engine.subnets,
     bridgeTrusted: isTrusted(all, engine.bridge),
     ...resolversOf(all, ours),
-    daemonJson: engineFile(all, 'daemon-json', 'config', clean(first(all, 'config-path'), 255)),
+    daemonJson: engineFile(all, 'daemon-json', 'config', cleanField(first(all, 'config-path'), 255)),
     ...(read ? { dockerOpts: engineFile(all, 'docker-opts', 'opts', DOCKER_OPTS_PATH) } : {}),
     flags: dnsFlags(all.get('arg') ?? []),
     pending: first(all, 'pending') === 'yes',

@@ -1,6 +1,7 @@
 /** Reads the facts of a host's Docker Engine: the engine itself, the image, and the containers and volume relevant to the plan. */
 
 import type Docker from 'dockerode';
+import { cleanField } from '../../../shared/clean.js';
 import {
   hasOfficialEntrypoint,
   imageFamily,
@@ -21,7 +22,6 @@ import { inTime } from '../../lib/wait.js';
 import { type Registry, wantsLogin } from '../secrets/registry-login.js';
 import { eachContainer } from './each-container.js';
 import type { EngineDefaults } from './host-options.js';
-import { clean } from './parse.js';
 import { adoptionFacts, imageOfContainer } from './run-options.js';
 
 /** A registry that does not answer must not delay preflight. */
@@ -161,7 +161,7 @@ export async function pullable(
     // No response from the engine is inconclusive: the registry may only be slow.
     if (dockerStatus(error) === undefined) return {};
     const rawMessage = error instanceof Error ? error.message : String(error);
-    const message = clean(rawMessage, 300);
+    const message = cleanField(rawMessage, 300);
     if (registry.user !== undefined && wantsLogin(message)) return {};
     if (/schema 1|manifest\.v1\+|unsupported manifest/i.test(message)) {
       return { pullable: false, schema1: true, pullProblem: message };
@@ -222,7 +222,7 @@ async function image(docker: Docker, node: DesiredNode, registry: Registry): Pro
     present: true,
     id: info.Id,
     ...(node.image.digest === undefined ? {} : { digests: manifestDigests(info) }),
-    ...(version === undefined ? {} : { consulVersion: clean(version, 40) }),
+    ...(version === undefined ? {} : { consulVersion: cleanField(version, 40) }),
     ...(hasOfficialEntrypoint([info.Config?.Entrypoint ?? []].flat()) ? { official: true as const } : {}),
   };
 }
@@ -283,9 +283,9 @@ async function ask(
   return {
     docker: {
       kind: kindOf(version, security, root, path),
-      version: clean(version.Version, 40),
-      apiVersion: clean(version.ApiVersion, 20),
-      storageDriver: clean(info.Driver ?? '', 40),
+      version: cleanField(version.Version, 40),
+      apiVersion: cleanField(version.ApiVersion, 20),
+      storageDriver: cleanField(info.Driver ?? '', 40),
       usernsRemap: security.some((option) => option.includes('name=userns')),
       ...(path === '' ? { noProgram: true as const } : {}),
       liveRestore: info.LiveRestoreEnabled === true,
@@ -300,7 +300,7 @@ async function ask(
 
 /** Converts an unexpected error to docker-failed: Docker refused the request, or its answer does not match the Engine API. */
 function unusable(error: unknown, problem: ErrorEnvelope): ErrorEnvelope {
-  const problemText = clean(english(problem.message), 300);
+  const problemText = cleanField(english(problem.message), 300);
   const message =
     error instanceof TypeError ? msg`unexpected response from the Docker API: ${problemText}` : problemText;
   return { ...problem, code: 'docker-failed', message };
@@ -330,7 +330,7 @@ export async function dockerFacts(
         containers: [],
         dockerProblem: {
           code: 'docker-not-installed',
-          message: msg`\`docker\` is provided by Podman (${clean(version, 60)}), and no Docker Engine responds`,
+          message: msg`\`docker\` is provided by Podman (${cleanField(version, 60)}), and no Docker Engine responds`,
           host: host.name,
           hint: msg`Replace podman-docker with Docker Engine (package docker.io or docker-ce).`,
           retryable: false,

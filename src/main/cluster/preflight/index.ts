@@ -1,6 +1,7 @@
 /** Preflight: gathers the facts of all hosts, in parallel and read-only. */
 
 import PQueue from 'p-queue';
+import { cleanField } from '../../../shared/clean.js';
 import { desiredNodes, resolverPath } from '../../../shared/desired/index.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
@@ -58,7 +59,7 @@ const first = (all: Sections, name: string): string => all.get(name)?.[0] ?? '';
 function cannotAnswer(connection: HostConnection, { code, stderr }: ExecResult): RaftyardError {
   return new RaftyardError(
     'command-failed',
-    msg`the host’s shell cannot run the checks: ${parse.clean(stderr, 200) || msg`exit code ${code}`}`,
+    msg`the host’s shell cannot run the checks: ${cleanField(stderr, 200) || msg`exit code ${code}`}`,
     { host: connection.host.name, hint: msg`The login user needs a POSIX shell.` },
   );
 }

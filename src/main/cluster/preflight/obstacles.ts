@@ -1,7 +1,7 @@
 /** The part of preflight that finds what would keep Raftyard from writing its files. It writes nothing itself. */
+import { cleanField } from '../../../shared/clean.js';
 import type { Obstacle, ObstacleFacts } from '../../../shared/plan/obstacle-facts.js';
 import type { Sections } from '../../host/firewall/sections.js';
-import { clean } from './parse.js';
 
 /** Programs that write and verify files. Without `sed` or `cat`, preflight itself cannot run. */
 const PROGRAMS = 'base64 chmod head mkdir mktemp mv rm rmdir sha256sum stat tr wc';
@@ -58,7 +58,7 @@ export function obstacleFacts(all: Sections): ObstacleFacts {
   const obstacles = (all.get('obstacle') ?? []).flatMap((line): Obstacle[] => {
     const [word, file = '', at = ''] = line.split('\t');
     const problem = word === 'space' && full.has(at) ? 'full' : PROBLEMS.find((known) => known === word);
-    return problem === undefined ? [] : [{ problem, file: clean(file, 4096), at: clean(at, 4096) }];
+    return problem === undefined ? [] : [{ problem, file: cleanField(file, 4096), at: cleanField(at, 4096) }];
   });
   const missingPrograms = PROGRAMS.split(' ').filter((name) => all.get('missing-program')?.includes(name));
   return {

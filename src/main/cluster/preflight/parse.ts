@@ -1,5 +1,7 @@
 /** Parses the output of the preflight scripts into facts. Pure, and defensive: a host may print anything. */
+
 import { z } from 'zod';
+import { cleanField } from '../../../shared/clean.js';
 import type {
   FileFacts,
   ListenerFacts,
@@ -12,14 +14,6 @@ import { canonicalAddress, isLinkLocal, isLoopback, isPrivateAddress } from '../
 import type { Sections } from '../../host/firewall/sections.js';
 
 type Addresses = ReachableFacts['addresses'];
-
-/** Returns text from a host in a displayable form: without control characters, and limited in length. */
-export function clean(text: string, limit = 120): string {
-  return text
-    .replace(/[\u0000-\u001f\u007f-\u009f]/g, ' ')
-    .trim()
-    .slice(0, limit);
-}
 
 const MACHINES: Readonly<Record<string, string>> = {
   x86_64: 'amd64',
@@ -37,7 +31,7 @@ const MACHINES: Readonly<Record<string, string>> = {
 
 /** Returns Docker's name for an architecture reported by `uname -m`. */
 export function dockerArchitecture(machine: string): string {
-  return MACHINES[machine] ?? (clean(machine, 20) || 'unknown');
+  return MACHINES[machine] ?? (cleanField(machine, 20) || 'unknown');
 }
 
 /**
@@ -111,7 +105,7 @@ export function parseListeners(all: Sections): ListenerFacts[] {
   const add = (protocol: string, local: string, process: string | undefined): void => {
     const at = portOf(local);
     if (at === null || !/^(tcp|udp)/.test(protocol)) return;
-    const name = process === undefined ? '' : clean(process, 40);
+    const name = process === undefined ? '' : cleanField(process, 40);
     found.push({
       protocol: protocol.startsWith('tcp') ? 'tcp' : 'udp',
       ...at,
@@ -168,12 +162,12 @@ export function parseDisk(line: string | undefined): number {
 export function parseOs(all: Sections): ReachableFacts['os'] {
   const value = (key: string): string => {
     const line = (all.get('os') ?? []).find((entry) => entry.startsWith(`${key}=`));
-    return clean((line ?? '').slice(key.length + 1).replace(/^(["'])(.*)\1$/, '$2'));
+    return cleanField((line ?? '').slice(key.length + 1).replace(/^(["'])(.*)\1$/, '$2'));
   };
   return {
     id: value('ID') || 'unknown',
     pretty: value('PRETTY_NAME') || 'Linux',
-    kernel: clean(all.get('kernel')?.[0] ?? ''),
+    kernel: cleanField(all.get('kernel')?.[0] ?? ''),
     architecture: dockerArchitecture(all.get('machine')?.[0] ?? ''),
   };
 }

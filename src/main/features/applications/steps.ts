@@ -1,10 +1,11 @@
 /** Steps of applications. A token reaches a host only through standard input or a request. */
+
 import { randomUUID } from 'node:crypto';
 import { MANAGEMENT_TOKEN, parent } from '../../../shared/desired/index.js';
 import { applicationOfToken, applicationPolicy } from '../../../shared/features/applications/acl.js';
 import type { Action, StepContext } from '../../cluster/apply/context.js';
+import { retryUntilReady } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { retryUntilReady } from '../../cluster/apply/steps/acl.js';
 import { createDirectories, runAsRoot } from '../../cluster/apply/steps/files.js';
 import { secretsOf } from '../../cluster/apply/steps/secrets.js';
 import { accessorOf } from '../../cluster/secrets/tokens.js';

@@ -1,6 +1,6 @@
 /** The part of preflight that examines a host without Docker. */
+import { cleanField } from '../../../shared/clean.js';
 import type { InstallerFacts } from '../../../shared/features/docker-install/plan-types.js';
-import { clean } from '../../cluster/preflight/parse.js';
 import type { Sections } from '../../host/firewall/sections.js';
 
 /**
@@ -35,10 +35,10 @@ export const INSTALLER_SCRIPT = `have docker || {
 export function installerFacts(all: Sections): { readonly installer?: InstallerFacts } {
   const [manager] = all.get('installer') ?? [];
   if (manager === undefined) return {};
-  const first = (name: string): string => clean(all.get(`installer-${name}`)?.[0] ?? '');
+  const first = (name: string): string => cleanField(all.get(`installer-${name}`)?.[0] ?? '');
   const os = (key: string): string => {
     const line = all.get('installer-os')?.find((entry) => entry.startsWith(`${key}=`)) ?? '';
-    return clean(line.slice(key.length + 1).replaceAll(/["']/g, ''));
+    return cleanField(line.slice(key.length + 1).replaceAll(/["']/g, ''));
   };
   const free = (all.get('installer-space') ?? []).flatMap((line) => {
     const found = /^(\d+) (\d+)$/.exec(line);

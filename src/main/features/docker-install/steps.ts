@@ -1,4 +1,5 @@
 /** The step that installs Docker Engine. It runs exactly the commands that its plan shows. */
+import { cleanField } from '../../../shared/clean.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { DockerInstallAction } from '../../../shared/features/docker-install/plan-types.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
@@ -6,7 +7,6 @@ import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import { type StepContext, stopIfCancelled } from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
 import { runAsRoot } from '../../cluster/apply/steps/files.js';
-import { clean } from '../../cluster/preflight/parse.js';
 import type { ExecResult } from '../../host/types.js';
 import { ENGINE_SCRIPT } from './preflight.js';
 
@@ -31,7 +31,7 @@ function run(context: Context, command: readonly string[]): Promise<ExecResult> 
 /** Returns the end of a failed command's output. */
 function reasonOf({ code, stdout, stderr }: ExecResult): Text {
   const lines = (stderr.trim() || stdout.trim()).split('\n').slice(-3);
-  return clean(lines.join(' '), 600) || msg`exit code ${code}`;
+  return cleanField(lines.join(' '), 600) || msg`exit code ${code}`;
 }
 
 async function runOrThrow(context: Context, command: readonly string[], hint: Message): Promise<void> {

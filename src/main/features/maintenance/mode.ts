@@ -16,7 +16,7 @@ import { verifiedAgent } from '../../cluster/sessions/verified-agent.js';
 import type { ConsulApi, OtherDatacenter } from '../../consul/client.js';
 import { Absent } from '../../consul/refusals.js';
 import type { HostContext } from '../../host/with-host.js';
-import { pollUntil } from '../../lib/wait.js';
+import { pollUntil, retry } from '../../lib/wait.js';
 
 export interface MaintenanceRequest {
   readonly node: string;
@@ -185,29 +185,15 @@ export async function setMaintenance(
         return agent.setMaintenance(service?.id, switchOn, reason);
       });
     // Consul keeps the first reason while maintenance is on.
-    if (before !== undefined) await retryUntilTokenKnown(signal, token !== null, () => change(false));
-    if (on) await retryUntilTokenKnown(signal, token !== null, () => change(true));
+    // A new token is not known to every server at once.
+    const isTransient = (error: unknown): boolean =>
+      token !== null && error instanceof Absent && error.status === 403;
+    const untilTokenKnown = { everyMs: PAUSE_MS, withinMs: TOKEN_WITHIN_MS, signal, isTransient };
+    if (before !== undefined) await retry(untilTokenKnown, () => change(false));
+    if (on) await retry(untilTokenKnown, () => change(true));
     const told = await known();
     // Not earlier: the agent updates the servers with this token.
     if (!on && told) await forget();
     return { changed: true, told, ...named };
   });
-}
-
-/** Retries while a new token is not known to every server yet. */
-async function retryUntilTokenKnown(
-  signal: AbortSignal | undefined,
-  fresh: boolean,
-  work: () => Promise<void>,
-): Promise<void> {
-  const denied = await pollUntil({ everyMs: PAUSE_MS, withinMs: TOKEN_WITHIN_MS, signal }, () =>
-    work().then(
-      () => null,
-      (error: unknown) => {
-        if (fresh && error instanceof Absent && error.status === 403) return error;
-        throw error;
-      },
-    ),
-  );
-  if (denied !== null) throw denied;
 }

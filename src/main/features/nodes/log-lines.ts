@@ -1,16 +1,10 @@
 /** Splits an agent's log into lines. */
+import { clean } from '../../../shared/clean.js';
 import type { LogLine } from '../../../shared/ipc/types.js';
 import { FrameSplitter, LineSplitter } from '../../host/docker/stream.js';
 
 /** Longer lines are cut, because the app would have to render them. */
 const LONGEST = 16 * 1024;
-
-/** Removes terminal escape sequences and control characters except tabs. */
-function plain(text: string): string {
-  return text
-    .replace(/\u001b\[[0-9;?]*[ -/]*[@-~]/g, '')
-    .replace(/[\u0000-\u0008\u000a-\u001f\u007f-\u009f]/g, '');
-}
 
 /** `2026-11-23T05:00:00.123456789Z text`, the format of Docker's `timestamps` option. */
 const STAMPED = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)) ?(.*)$/s;
@@ -40,7 +34,7 @@ export class LogSplitter {
   #emit(stream: LogLine['stream'], lines: readonly string[]): void {
     for (const whole of lines) {
       const [, at = '', text = whole] = STAMPED.exec(whole) ?? [];
-      this.onLine({ stream, at, text: plain(text).slice(0, LONGEST) });
+      this.onLine({ stream, at, text: clean(text).slice(0, LONGEST) });
     }
   }
 }

@@ -1,4 +1,5 @@
 /** Steps that start and remove a host's registrar. */
+
 import type Docker from 'dockerode';
 import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { sha256Hex } from '../../../shared/digest.js';
@@ -13,9 +14,14 @@ import {
 import { REGISTRAR_LABEL, registrarPaths } from '../../../shared/features/registrar/paths.js';
 import { english, msg } from '../../../shared/text/index.js';
 import { fields, text } from '../../../shared/topology/lenient.js';
-import { type Action, agentWith, pollInStep, type StepContext } from '../../cluster/apply/context.js';
+import {
+  type Action,
+  agentWith,
+  pollInStep,
+  retryUntilReady,
+  type StepContext,
+} from '../../cluster/apply/context.js';
 import type { StepResult } from '../../cluster/apply/scheduler.js';
-import { retryUntilReady } from '../../cluster/apply/steps/acl.js';
 import { assertRunning, ensureStopped, inspectOrNull } from '../../cluster/apply/steps/containers.js';
 import { runAsRoot } from '../../cluster/apply/steps/files.js';
 import { type ConsulApi, consulApi } from '../../consul/client.js';

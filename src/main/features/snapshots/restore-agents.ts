@@ -4,7 +4,7 @@ import PQueue from 'p-queue';
 import { WRITE_TOKEN } from '../../../shared/desired/index.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
-import { retryUntilReady } from '../../cluster/apply/steps/acl.js';
+import { retryUntilReady } from '../../cluster/apply/context.js';
 import { STOP_SECONDS } from '../../cluster/apply/steps/containers.js';
 import { syncNow } from '../../cluster/apply/steps/register.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';

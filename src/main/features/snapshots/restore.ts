@@ -1,4 +1,5 @@
 /** Restores a snapshot into a running cluster. */
+
 import { createReadStream } from 'node:fs';
 import type { AutopilotValues } from '../../../shared/consul/index.js';
 import { primaryDatacenter, READ_TOKEN, WRITE_TOKEN } from '../../../shared/desired/index.js';
@@ -10,8 +11,8 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { upgradeProblem } from '../../../shared/versions/index.js';
 import { acceptedManagement } from '../../cluster/acl/outdated.js';
 import { type PreservedAcls, restoreTokens, tokensToPreserve } from '../../cluster/acl/restore.js';
+import { retryUntilReady } from '../../cluster/apply/context.js';
 import { HostLocks } from '../../cluster/apply/run-locks.js';
-import { retryUntilReady } from '../../cluster/apply/steps/acl.js';
 import { writeAutopilot } from '../../cluster/apply/steps/autopilot.js';
 import { releaseNodeNames } from '../../cluster/apply/steps/register.js';
 import type { ClusterSecrets } from '../../cluster/secrets/index.js';

@@ -23,12 +23,9 @@ import { putPolicies, putToken, scrapeToken, skippingAbsentTokens } from '../../
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { accessorOf } from '../../secrets/tokens.js';
 import { verifiedAgent } from '../../sessions/verified-agent.js';
-import { type Action, agentWith, pollInStep, type StepContext, stopIfCancelled } from '../context.js';
+import { type Action, agentWith, retryUntilReady, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { secretsOf } from './secrets.js';
-
-const DEADLINE_MS = 60_000;
-const PAUSE_MS = 250;
 
 /** Context needed to reach the agents of a cluster. */
 export type AgentAccess = Pick<StepContext, 'connection' | 'connectionOf' | 'nodes' | 'signal'>;
@@ -38,24 +35,6 @@ function serverWith(context: StepContext, container: string | undefined, token: 
   if (container === undefined) return agentWith(context, token);
   const server = { name: context.step.node ?? '', role: 'server', container } as const;
   return verifiedAgent(context.connection, server, context.secrets, token);
-}
-
-/** Retries while there is no leader or ACLs are not bootstrapped. @throws Consul's last error on timeout */
-export async function retryUntilReady(
-  context: Pick<AgentAccess, 'connection' | 'signal'>,
-  attempt: () => Promise<void>,
-): Promise<void> {
-  stopIfCancelled(context);
-  const last = await pollInStep(context, { everyMs: PAUSE_MS, withinMs: DEADLINE_MS }, () =>
-    attempt().then(
-      () => null,
-      (error: unknown) => {
-        if (error instanceof RaftyardError && error.code !== 'usage') return error;
-        throw error;
-      },
-    ),
-  );
-  if (last !== null) throw last;
 }
 
 /** Returns whether the stored token can manage ACLs here; one of an earlier cluster of this document cannot. */

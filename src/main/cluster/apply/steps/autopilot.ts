@@ -5,9 +5,8 @@ import { WRITE_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { ConsulApi } from '../../../consul/client.js';
-import { type Action, agentWith, type StepContext } from '../context.js';
+import { type Action, agentWith, retryUntilReady, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
-import { retryUntilReady } from './acl.js';
 
 /**
  * Sets values with check-and-set and verifies them; retries if another client changed the configuration meanwhile. Skipped if they are

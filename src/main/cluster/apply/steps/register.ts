@@ -1,4 +1,5 @@
 /** Re-registers agents whose names the catalog reserves for other node IDs. */
+
 import { agentToken, WRITE_TOKEN } from '../../../../shared/desired/index.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
@@ -7,9 +8,8 @@ import type { HostConnection } from '../../../host/types.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import type { NodeLocation } from '../../sessions/servers.js';
 import { verifiedAgent } from '../../sessions/verified-agent.js';
-import { type Action, agentWith, pollInStep, type StepContext } from '../context.js';
+import { type Action, agentWith, pollInStep, retryUntilReady, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
-import { retryUntilReady } from './acl.js';
 
 /** The leader compares members and catalog once a minute. */
 const REGISTERED_WITHIN_MS = 150_000;

@@ -6,10 +6,11 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import type { KeyringPool } from '../../../consul/client.js';
 import { dockerStatus } from '../../../host/docker/errors.js';
+import { retry } from '../../../lib/wait.js';
 import { keyDigest } from '../../preflight/keyring.js';
 import type { ClusterSecrets } from '../../secrets/index.js';
 import { verifiedAgent } from '../../sessions/verified-agent.js';
-import { type Action, agentWith, pollInStep, type StepContext, stopIfCancelled } from '../context.js';
+import { type Action, agentWith, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { reloadCertificate } from './certificates.js';
 import { runAsRoot } from './files.js';
@@ -20,17 +21,19 @@ const PAUSE_MS = 250;
 const KEYRING_ATTEMPTS = 4;
 
 /** Repeats a keyring request that failed. Consul sends it to all agents over UDP, and answers 500 if a single response is lost. */
-async function retrying<T>(context: StepContext, request: () => Promise<T>): Promise<T> {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return await request();
-    } catch (error) {
-      const isTransient = error instanceof RaftyardError && error.code === 'consul-api' && error.retryable;
-      if (!isTransient || attempt === KEYRING_ATTEMPTS) throw error;
-      stopIfCancelled(context);
-    }
-  }
-}
+const keyringRequest = <T>({ signal, connection }: StepContext, request: () => Promise<T>): Promise<T> =>
+  retry(
+    {
+      everyMs: 0,
+      withinMs: Number.POSITIVE_INFINITY,
+      attempts: KEYRING_ATTEMPTS,
+      signal,
+      host: connection.host.name,
+      isTransient: (error) =>
+        error instanceof RaftyardError && error.code === 'consul-api' && error.retryable,
+    },
+    request,
+  );
 
 /** Returns the cluster's secrets. @throws RaftyardError secrets-needed if there are none, or not for this host */
 export function secretsOf(context: StepContext): ClusterSecrets {
@@ -117,7 +120,7 @@ async function waitForPools(
   wanted: PoolCheck,
 ): Promise<readonly Message[] | null> {
   return await pollInStep(context, { everyMs: PAUSE_MS, withinMs: EVERYWHERE_MS }, async () => {
-    const late = (await retrying(context, readPools)).filter((pool) => !wanted(pool));
+    const late = (await keyringRequest(context, readPools)).filter((pool) => !wanted(pool));
     if (late.length === 0) return null;
     const lan = new Set(late.flatMap(({ wan, datacenter }) => (wan ? [] : [datacenter])));
     const pools = [...lan].map((datacenter) => msg`LAN pool of ${datacenter}`);
@@ -153,10 +156,10 @@ export async function changeKeyring(action: Action<'keyring'>, context: StepCont
   const api = agentWith(context, MANAGEMENT_TOKEN);
   const change = async (): Promise<StepResult> => {
     if (action.op === 'remove') {
-      const pools = await retrying(context, () => api.keyring());
+      const pools = await keyringRequest(context, () => api.keyring());
       if (pools.every((pool) => pool.keys[key] === undefined)) return 'skipped';
     }
-    await retrying(context, () => api.changeKeyring(action.op, key));
+    await keyringRequest(context, () => api.changeKeyring(action.op, key));
     if (action.op !== 'install') return 'done';
     const late = await waitForPools(
       context,
@@ -186,7 +189,7 @@ export async function repairKeyring(
   const server = { name: context.step.node ?? '', role: 'server', container } as const;
   const api = verifiedAgent(context.connection, server, secrets, MANAGEMENT_TOKEN);
   const change = (op: 'install' | 'use' | 'remove', which: string): Promise<void> =>
-    retrying(context, () => api.changeKeyring(op, which));
+    keyringRequest(context, () => api.changeKeyring(op, which));
   const expect = async (wanted: PoolCheck): Promise<void> => {
     const late = await waitForPools(context, () => api.keyring(), wanted);
     if (late !== null)
@@ -197,7 +200,7 @@ export async function repairKeyring(
       });
   };
   const repair = async (): Promise<StepResult> => {
-    const pools = await retrying(context, () => api.keyring());
+    const pools = await keyringRequest(context, () => api.keyring());
     const installed = new Set(pools.flatMap(({ keys }) => Object.keys(keys)));
     const foreign = [...installed].filter((one) => one !== key && remove.includes(keyDigest(one)));
     if (foreign.length === 0) return 'skipped';
