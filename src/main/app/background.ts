@@ -2,7 +2,7 @@
 
 import { networkInterfaces } from 'node:os';
 import { app, Menu, type NativeImage, Notification, nativeImage, powerMonitor, Tray } from 'electron';
-import { type KnownCluster, stateOf } from '../../shared/live/index.js';
+import { type KnownCluster, stateOf } from '../../shared/live/cluster-summary.js';
 import { format, type Language, msg, type Text } from '../../shared/text/index.js';
 import { ClusterList, type ClusterListDeps } from '../features/watch/cluster-list.js';
 import type { Outbox } from '../ipc/gateway.js';

@@ -1,6 +1,8 @@
 /** Decides the content and timing of notifications: one per cluster at a time, with all changes since the last one. */
 import { cleaned } from '../../shared/clean.js';
-import { type Alert, type KnownCluster, keyOf, type LiveProblem } from '../../shared/live/index.js';
+import { type Alert, keyOf } from '../../shared/live/alerts.js';
+import type { KnownCluster } from '../../shared/live/cluster-summary.js';
+import type { LiveProblem } from '../../shared/live/types.js';
 import { format, type Language, msg, type Text, withoutCommands } from '../../shared/text/index.js';
 
 const GAP_MS = 20_000;

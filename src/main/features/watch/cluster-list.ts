@@ -5,14 +5,10 @@ import { basename } from 'node:path';
 import PQueue from 'p-queue';
 import { z } from 'zod';
 import { toEnvelope } from '../../../shared/errors.js';
-import {
-  type Alert,
-  Alerts,
-  type ClusterSummary,
-  type KnownCluster,
-  type LiveProblem,
-  problem,
-} from '../../../shared/live/index.js';
+import { type Alert, Alerts } from '../../../shared/live/alerts.js';
+import type { ClusterSummary, KnownCluster } from '../../../shared/live/cluster-summary.js';
+import { problem } from '../../../shared/live/problems.js';
+import type { LiveProblem } from '../../../shared/live/types.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConnectorPrompts } from '../../host/types.js';
