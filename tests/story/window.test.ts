@@ -1,4 +1,5 @@
 /** The full workflow in the window: apply, watch, lose the leader, Consul's UI, export, destroy. */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator } from 'playwright';
@@ -8,6 +9,7 @@ import { appOnRange } from '../e2e/fixture.js';
 import { afterEarlierSteps } from '../integration/steps.js';
 import { rangeDocument, rootScript } from '../integration/support.js';
 import { temporaryFolder } from '../temporary.js';
+import { until } from '../until.js';
 
 const out = temporaryFolder('raftyard-e2e-out-');
 const it = appOnRange();
@@ -199,10 +201,11 @@ describe('the story of a cluster', () => {
   });
 
   it('finds a key and an action on a node with Ctrl+K', async ({ page, main }) => {
-    await rootScript(
-      await rangeDocument(),
-      'docker02',
-      'docker exec consul02 consul kv put shop/checkout/currency EUR',
+    const topology = await rangeDocument();
+    const put = 'docker exec consul02 consul kv put shop/checkout/currency EUR';
+    // Consul fails the first request on a pooled connection to a server that was killed, as in the previous step.
+    await until('the key is written', 30_000, async () =>
+      (await rootScript(topology, 'docker02', put)).includes('Success'),
     );
     await (await main.search('currency')).filter({ hasText: 'shop/checkout/currency' }).click();
     await page.getByTestId('kv-value').getByText('EUR').waitFor();
