@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { ClusterSecrets, withReadToken } from '../../src/main/cluster/index.js';
+import { type ClusterSecrets, withReadToken } from '../../src/main/cluster/index.js';
 import { nodeLocations } from '../../src/main/cluster/sessions/servers.js';
 import { verifiedAgent } from '../../src/main/cluster/sessions/verified-agent.js';
 import { watchCluster } from '../../src/main/features/watch/index.js';
@@ -14,6 +14,7 @@ import { english } from '../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { putKey, readKey } from './keys.js';
+import { secretsIn } from './secrets.js';
 import { ALL, asking, changesLeft, kinds, secretsFor, withClient } from './secured.js';
 import { afterEarlierSteps } from './steps.js';
 import {
@@ -243,7 +244,7 @@ describe('a cluster that allows everything', () => {
     await asking(topology, name, old, (api) =>
       api.aclPutToken({ accessor, secret: person, description: 'Break glass', policies }, false),
     );
-    const lost = await ClusterSecrets.of(topology, memoryStore());
+    const lost = await secretsIn(topology, memoryStore());
     const plain = await planFor(topology, { secrets: lost.forPlan() }, lost);
     const blockers = plain.issues.filter(({ severity }) => severity === 'blocker');
     expect(blockers.map(({ code }) => code)).toEqual(Array(3).fill('secrets-missing'));

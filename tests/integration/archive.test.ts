@@ -4,7 +4,7 @@ import { copyFile, readFile, rm, stat, truncate, writeFile } from 'node:fs/promi
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { applyPlan, preflight } from '../../src/main/cluster/index.js';
-import type { ApplySummary, ProgressEvent } from '../../src/main/cluster/types.js';
+import type { ProgressEvent } from '../../src/main/cluster/types.js';
 import { changeCount, planApply } from '../../src/shared/plan/index.js';
 import type { Plan } from '../../src/shared/plan/types.js';
 import { english, type Rendered } from '../../src/shared/text/index.js';
@@ -158,25 +158,19 @@ describe('an image archive', () => {
 
   it('whose loading is cancelled in the middle ends soon', async () => {
     const controller = new AbortController();
-    let [cancelledAt, endedAt] = [0, 0];
-    const context = newContext(topology, {
+    let cancelledAt = 0;
+    const { summary } = await applyTo(topology, {
+      imageArchive: archiveOf(topology.image),
       signal: controller.signal,
-      onEvent: (event) => {
+      onStep: (event) => {
         if (event.type !== 'step' || cancelledAt > 0 || (event.progress ?? 0) < 0.3) return;
         cancelledAt = performance.now();
         controller.abort();
       },
     });
-    let summary: ApplySummary;
-    try {
-      const plan = planApply(topology, await preflight(topology, context), { archive: true });
-      summary = await applyPlan(topology, plan, context, { imageArchive: archiveOf(topology.image) });
-      endedAt = performance.now();
-    } finally {
-      await context.close();
-    }
+    const endedAt = performance.now();
     expect(summary.result).toBe('cancelled');
-    expect(english(summary.hosts[HOST] ?? '')).toContain('stopped before');
+    expect(summary.hosts[HOST]).toContain('stopped before');
     expect(cancelledAt).toBeGreaterThan(0);
     expect(endedAt - cancelledAt).toBeLessThan(SOON_MS);
     expect(await images(HOST)).toBe('');

@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { ClusterSecrets } from '../../src/main/cluster/index.js';
+import type { ClusterSecrets } from '../../src/main/cluster/index.js';
 import { consulApi } from '../../src/main/consul/client.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
 import { GOSSIP_KEY } from '../../src/shared/desired/index.js';
@@ -11,6 +11,8 @@ import type { Step } from '../../src/shared/plan/types.js';
 import { english } from '../../src/shared/text/index.js';
 import { NOT_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { secretsIn } from './secrets.js';
+import { secretsFor } from './secured.js';
 import { afterEarlierSteps } from './steps.js';
 import {
   applyTo,
@@ -49,12 +51,6 @@ async function keys(topology: Topology): Promise<string[][]> {
       ]),
     ),
   );
-}
-
-async function secretsFor(topology: Topology, store = memoryStore()): Promise<ClusterSecrets> {
-  const secrets = await ClusterSecrets.of(topology, store);
-  await secrets.make();
-  return secrets;
 }
 
 const changesLeft = async (topology: Topology, secrets: ClusterSecrets): Promise<number> =>
@@ -220,7 +216,7 @@ describe('a cluster that talks in the clear', () => {
     expect(other.issues.filter((issue) => issue.severity === 'blocker').map(({ code }) => code)).toEqual(
       everywhere(topology, 'other-key'),
     );
-    const empty = await ClusterSecrets.of(topology, memoryStore());
+    const empty = await secretsIn(topology, memoryStore());
     const lost = await planFor(topology, { secrets: empty.forPlan() });
     expect(lost.issues.filter((issue) => issue.severity === 'blocker').map(({ code }) => code)).toEqual(
       everywhere(topology, 'secrets-missing'),

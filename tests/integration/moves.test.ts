@@ -1,6 +1,7 @@
 /** The settings that move data, `data` and `workdir`, on a secured cluster. The judge is a key that is read back. */
+
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { ClusterSecrets, preflight } from '../../src/main/cluster/index.js';
+import { type ClusterSecrets, preflight } from '../../src/main/cluster/index.js';
 import type { HostConnection } from '../../src/main/host/types.js';
 import { preparePracticeHosts } from '../../src/main/range/index.js';
 import { memoryStore } from '../../src/main/store/secrets/memory.js';
@@ -8,6 +9,7 @@ import { WRITE_TOKEN } from '../../src/shared/desired/index.js';
 import { planDestroy } from '../../src/shared/plan/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { putKey, readKey } from './keys.js';
+import { secretsIn } from './secrets.js';
 import { ALL, asking, changesLeft, secretsFor } from './secured.js';
 import { afterEarlierSteps, more } from './steps.js';
 import {
@@ -148,7 +150,7 @@ describe('the only server of a secured cluster', () => {
   more.it('is recognized by a computer that has its secrets, and no record of the host', async () => {
     const other = { ...topology, workdir: '/opt/consul' };
     await store.write({ [`hosts/${topology.id}`]: null });
-    const second = await ClusterSecrets.of(other, store);
+    const second = await secretsIn(other, store);
     expect(await onHost(other, host, (connection) => second.heldBy(connection))).toBe(true);
   });
 

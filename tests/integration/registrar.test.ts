@@ -1,9 +1,10 @@
 /** Containers register themselves on a secured cluster, judged by DNS. */
+
 import { setMaxListeners } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { ClusterOperations, ClusterSecrets } from '../../src/main/cluster/index.js';
+import { ClusterOperations, type ClusterSecrets } from '../../src/main/cluster/index.js';
 import { askDns } from '../../src/main/consul/dns.js';
 import { findDrift } from '../../src/main/features/drift/operations.js';
 import { listContainers } from '../../src/main/features/registrar/containers.js';
@@ -18,6 +19,7 @@ import { renderMessages } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
 import { remoteEngines } from './compose.js';
+import { secretsIn } from './secrets.js';
 import { ALL, changesLeft, kinds } from './secured.js';
 import { afterEarlierTests, more } from './steps.js';
 import {
@@ -80,7 +82,7 @@ function placed(server: string, client?: string): Topology['datacenters'] {
 
 async function apply(asked?: 'reset-acl') {
   await preparePracticeHosts(topology);
-  secrets = await ClusterSecrets.of(topology, store);
+  secrets = await secretsIn(topology, store);
   const { plan, summary } = await applyTo(topology, { secrets, ...(asked && { asked }) });
   expect(summary.failed).toEqual([]);
   return plan;

@@ -1,6 +1,6 @@
 /** What the tests of secured clusters share. */
 
-import { ClusterSecrets } from '../../src/main/cluster/index.js';
+import type { ClusterSecrets } from '../../src/main/cluster/index.js';
 import { authorised } from '../../src/main/consul/authorised.js';
 import { consulApi } from '../../src/main/consul/client.js';
 import type { HostConnection } from '../../src/main/host/types.js';
@@ -9,12 +9,13 @@ import { changeCount } from '../../src/shared/plan/index.js';
 import type { Step } from '../../src/shared/plan/types.js';
 import { FULLY_SECURED } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
+import { secretsIn } from './secrets.js';
 import { newContext, planFor } from './support.js';
 
 export const ALL = { secure: FULLY_SECURED };
 
 export async function secretsFor(topology: Topology, store = memoryStore()): Promise<ClusterSecrets> {
-  const secrets = await ClusterSecrets.of(topology, store);
+  const secrets = await secretsIn(topology, store);
   await secrets.make();
   return secrets;
 }

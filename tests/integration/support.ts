@@ -1,4 +1,5 @@
 /** Shared by the integration tests: a connector for the range's hosts, host clean-up, and independent inspection. */
+
 import { execFile } from 'node:child_process';
 import { setMaxListeners } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,12 +8,14 @@ import { promisify } from 'node:util';
 import Docker from 'dockerode';
 import { afterAll, inject } from 'vitest';
 import {
-  applyPlan,
+  ClusterOperations,
   type ClusterSecrets,
   preflight,
   type UseCaseContext,
   withReadToken,
 } from '../../src/main/cluster/index.js';
+import type { Change } from '../../src/main/cluster/secrets/change.js';
+import { Connections } from '../../src/main/cluster/sessions/connections.js';
 import type {
   ApplyOptions,
   ApplySummary,
@@ -26,13 +29,7 @@ import { rangeTopology } from '../../src/main/range/index.js';
 import type { RangeStatus } from '../../src/main/range/types.js';
 import { journalDirectory } from '../../src/main/store/paths.js';
 import { imageFamily } from '../../src/shared/consul/index.js';
-import {
-  changeCount,
-  type PlanOptions,
-  type PlanSecrets,
-  planApply,
-  planDestroy,
-} from '../../src/shared/plan/index.js';
+import { changeCount, type PlanOptions, type PlanSecrets, planApply } from '../../src/shared/plan/index.js';
 import type { Plan } from '../../src/shared/plan/types.js';
 import { type Rendered, renderMessages } from '../../src/shared/text/index.js';
 import { readTopology } from '../../src/shared/topology/index.js';
@@ -40,6 +37,7 @@ import type { Topology } from '../../src/shared/topology/types.js';
 import type { ImageFamilyName } from '../../src/shared/values/index.js';
 import { ownOf } from '../lane.js';
 import { temporaryFolder } from '../temporary.js';
+import { sourceOf } from './secrets.js';
 import { WIPE, ZONE_RULES } from './wipe.js';
 
 export { until } from '../until.js';
@@ -183,47 +181,50 @@ export async function planFor(
   );
 }
 
-export async function applyTo(
-  topology: Topology,
-  given: Omit<PlanOptions, 'secrets'> &
-    ApplyOptions & {
-      readonly asked?: PlanSecrets['asked'];
-      readonly signal?: AbortSignal;
-      onStep?(event: ProgressEvent): void;
-    } = {},
-): Promise<Applied> {
+/** Returns the product's operations, on the shared connections. */
+function operationsOn(topology: Topology, secrets?: ClusterSecrets): ClusterOperations {
+  const { connector } = sharedContext(topology);
+  const keyring = secrets === undefined ? null : sourceOf(secrets).store;
+  const vault = join(sharedHome, 'vault.json');
+  const caller = { prompts: noPrompts, secrets: { keyring, vault, passphrase: async () => null } };
+  class Given extends Connections {
+    override hold() {
+      return { connector, release: () => undefined };
+    }
+  }
+  return new ClusterOperations(caller, new Given(caller));
+}
+
+interface RunOptions extends Pick<ApplyOptions, 'secrets' | 'imageArchive' | 'breakLock'> {
+  readonly signal?: AbortSignal;
+  onStep?(event: ProgressEvent): void;
+}
+
+/** Makes a change as a user does: plans it, then applies the plan, which the product makes again under the hosts' locks. */
+async function runChange(topology: Topology, change: Change, options: RunOptions): Promise<Applied> {
+  const { secrets, imageArchive, breakLock = false, signal = new AbortController().signal } = options;
+  setMaxListeners(0, signal);
   const events: Rendered<ProgressEvent>[] = [];
-  const { asked, signal, onStep, secrets, ...options } = given;
-  const context = sharedContext(topology, {
-    onEvent: (event) => {
-      events.push(renderMessages(event));
-      onStep?.(event);
-    },
-    ...(signal === undefined ? {} : { signal }),
-  });
-  const known = secrets?.forPlan();
-  const plan = planApply(topology, await preflight(topology, withReadToken(context, secrets), secrets), {
-    // A snapshot would be saved in the home folder of whoever runs the tests.
-    snapshot: false,
-    ...options,
-    ...(known === undefined
-      ? {}
-      : {
-          secrets: {
-            ...known,
-            rotate: known.rotate || asked === 'rotate',
-            ...(asked === undefined ? {} : { asked }),
-          },
-        }),
-  });
-  // As on the command line: missing secrets are generated once the plan is known, and its hosts are allowed to receive them.
-  await secrets?.admit();
-  await secrets?.make();
-  const summary = await applyPlan(topology, plan, context, {
-    ...options,
-    ...(secrets === undefined ? {} : { secrets }),
-  });
-  return { plan, summary: renderMessages(summary), events };
+  const onEvent = (event: ProgressEvent): void => {
+    events.push(renderMessages(event));
+    options.onStep?.(event);
+  };
+  const operations = operationsOn(topology, secrets);
+  try {
+    const planned = await operations.plan(topology, change, { signal, imageArchive, apply: true });
+    const summary = await operations.apply(planned, { signal, onEvent, breakLock });
+    return { plan: planned.plan, summary: renderMessages(summary), events };
+  } finally {
+    if (secrets !== undefined) await sourceOf(secrets).reload();
+  }
+}
+
+export function applyTo(
+  topology: Topology,
+  given: Omit<PlanOptions, 'secrets'> & RunOptions & { readonly asked?: PlanSecrets['asked'] } = {},
+): Promise<Applied> {
+  const { asked, signal, onStep, secrets, imageArchive, breakLock, ...options } = given;
+  return runChange(topology, asked === undefined ? { kind: 'apply', options } : { kind: asked }, given);
 }
 
 /** Applies, and cancels at the first matching event. */
@@ -239,9 +240,7 @@ export async function cancelledAt(
 }
 
 export async function destroyAll(topology: Topology, keepData = false): Promise<Rendered<ApplySummary>> {
-  const context = sharedContext(topology);
-  const plan = planDestroy(topology, await preflight(topology, context), { keepData, snapshot: false });
-  return renderMessages(await applyPlan(topology, plan, context));
+  return (await runChange(topology, { kind: 'destroy', keepData }, {})).summary;
 }
 
 /** The status, with its problems in words. */

@@ -1,8 +1,9 @@
 /** Tokens and catalog of a secured cluster through restores, a reset and a replaced machine, judged with an application's own token. */
+
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, expect, it } from 'vitest';
-import { ClusterSecrets, clusterPrefix } from '../../src/main/cluster/index.js';
+import { type ClusterSecrets, clusterPrefix } from '../../src/main/cluster/index.js';
 import { scrapeCredentials } from '../../src/main/features/secrets/prometheus.js';
 import { planRestore, restoreSnapshot } from '../../src/main/features/snapshots/restore.js';
 import { saveSnapshot } from '../../src/main/features/snapshots/save.js';
@@ -11,6 +12,7 @@ import { agentToken, MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js'
 import { english } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { temporaryFolder } from '../temporary.js';
+import { secretsIn } from './secrets.js';
 import { ALL, asking, changesLeft, kinds } from './secured.js';
 import { afterEarlierSteps, more } from './steps.js';
 import { applyTo, bareHosts, planFor, rangeDocument, rootScript, sharedContext, until } from './support.js';
@@ -44,7 +46,7 @@ more.describe('the tokens of a secured cluster', () => {
     })),
   });
   const apply = async (asked?: 'reset-acl') => {
-    secrets = await ClusterSecrets.of(topology, store);
+    secrets = await secretsIn(topology, store);
     const { plan, summary } = await applyTo(topology, { secrets, ...(asked && { asked }) });
     expect(summary.failed).toEqual([]);
     return plan;
@@ -130,7 +132,7 @@ more.describe('the tokens of a secured cluster', () => {
     expect(await valid(old)).not.toContain(true);
     prometheus = await scrapeToken();
     await works();
-    const outdated = await ClusterSecrets.of(topology, kit);
+    const outdated = await secretsIn(topology, kit);
     const { issues } = await planFor(topology, { secrets: outdated.forPlan() }, outdated);
     expect(issues).toContainEqual(expect.objectContaining({ severity: 'blocker', code: 'other-tokens' }));
     await expect(saveSnapshot(topology, { out: file() }, sharedContext(topology), outdated)).rejects.toThrow(

@@ -33,9 +33,9 @@ export class ClusterOperations {
   readonly #planner: Planner;
   readonly #caller: Caller;
 
-  constructor(caller: Caller) {
+  constructor(caller: Caller, connections = new Connections(caller)) {
     this.#caller = caller;
-    this.connections = new Connections(caller);
+    this.connections = connections;
     this.secrets = new SecretAccess(caller.secrets);
     this.#planner = new Planner(caller, this.secrets);
   }
